@@ -17,6 +17,23 @@ const WHOLE = new Set([
   "securityContext",
   "monitoring.dashboardLabels",
 ]);
+/** As in most charts, so the page only names them. */
+const USUAL = new Set([
+  "image.pullPolicy",
+  "serviceAccount.create",
+  "serviceAccount.name",
+  "serviceAccount.annotations",
+  "extraEnv",
+  "podSecurityContext",
+  "securityContext",
+  "podAnnotations",
+  "podLabels",
+  "tolerations",
+  "affinity",
+  "priorityClassName",
+  "nameOverride",
+  "fullnameOverride",
+]);
 
 const read = (path) => readFileSync(join(root, path), "utf8");
 const schema = JSON.parse(read(`${CHART}/values.schema.json`));
@@ -36,7 +53,8 @@ function rowsOf(map, allowed, path) {
     if (text === "") {
       throw new Error(`${name} has no comment in ${VALUES}`);
     }
-    return [listItem(name, [allowedOf(field), defaultOf(value.toJSON())], text)];
+    const facts = [allowedOf(field), defaultOf(value.toJSON())];
+    return USUAL.has(name) ? [] : [listItem(name, facts, text)];
   });
 }
 
@@ -72,6 +90,7 @@ const page = [
   "# Values of the chart `raft-operator`",
   "Give them with `--set NAME=VALUE` or `--values FILE` to `helm install` and `helm upgrade`. Unknown names and values are refused. Values without a default are empty or `false`. Clusters have settings [of their own](raftcluster.md).",
   rowsOf(parseDocument(read(VALUES)).contents, schema, "").join("\n"),
+  `\`helm show values\` also explains the usual ones: \`${[...USUAL].join("`, `")}\`.`,
 ];
 settleFiles(
   {

@@ -34,7 +34,7 @@ const outputs = {
     source: SOURCE,
     notes:
       "[A sample](../../manifests/samples/raftcluster-full.yaml) sets every field. " +
-      "`kubectl explain raftcluster.PATH` describes those that this page only names.",
+      "`kubectl explain raftcluster.PATH` has more about each.",
   }),
   "crds/raftbackups.raft.crabmq.io.yaml": `${headerOf(BACKUP_SOURCE)}${backup.text}`,
   "src/gen/raftbackup.d.ts": typesOf(backup.definition, BACKUP_SOURCE),

@@ -5,9 +5,8 @@ import { rulesOf } from "./code.mjs";
 /** Kubernetes has the same fields elsewhere, so the page leaves them to `kubectl explain`. */
 const LIKE_IN_KUBERNETES = new Set([
   "imagePullSecrets[]",
-  "podTemplate.spec.affinity",
-  "podTemplate.spec.tolerations[]",
-  "podTemplate.spec.topologySpreadConstraints[]",
+  "resources",
+  "podTemplate.metadata",
   "networkPolicy.clients[]",
   "networkPolicy.metrics[]",
   "auth.namespaceSelector",
@@ -17,14 +16,13 @@ const LIKE_IN_KUBERNETES = new Set([
 const NAMES_ONLY = new Map([
   ["options", " [What they do](node-options.md)."],
   ["env[]", " A value can come from a `secretKeyRef` or `configMapKeyRef`."],
-  ["podTemplate.spec.securityContext", ""],
+  ["podTemplate.spec", ""],
+  ["tls.issuerRef", ""],
   ["auth", " [How to use them](../operating/security.md#3-users)."],
 ]);
 const ON_ANOTHER_PAGE = new Map([["backup.destination", "[RaftBackup](raftbackup.md#spec)"]]);
 /** Their rules are those of any container, or their descriptions say the same. */
 const WITHOUT_RULES = new Set([
-  "resources.requests",
-  "resources.limits",
   "replicas",
   "image",
   "storage.size",
@@ -33,8 +31,8 @@ const WITHOUT_RULES = new Set([
   "clientService.advertisedAddress",
   "destination.s3.bucket",
 ]);
-/** Rules of Kubernetes for labels and containers. */
-const IS_KNOWN = /letters, digits, '-', '_' and '\.'|must not be above|huge pages/;
+/** Rules of Kubernetes for names, labels and containers. */
+const IS_KNOWN = /letters, digits|must not be above|huge pages/;
 
 /**
  * @throws Error for a field without a description: `kubectl explain` would have no text for it
@@ -54,36 +52,43 @@ export function referenceOf(definition, { source, notes }) {
       .map(({ message }) => sentenceOf(message))
       .join(" "),
     "## spec",
-    fieldsOf(spec, { isSpec: true }),
+    fieldsOf(spec),
     "## status",
-    fieldsOf(status, { isSpec: false }),
+    statusOf(status),
   ]
     .filter((text) => text !== "")
     .join("\n\n")
     .concat("\n");
 }
 
-/**
- * Nested like the fields. An object that stands at more than one place is listed at the first.
- * Objects of the status only name their fields, which `kubectl explain` describes.
- */
-function fieldsOf(root, { isSpec }) {
+function descriptionOf(field, path) {
+  if (field.description === undefined) {
+    throw new Error(`${path} has no description in the definition`);
+  }
+  return field.description;
+}
+
+/** The first sentence about each field; `kubectl explain` has the rest. */
+function statusOf({ properties }) {
+  return Object.entries(properties)
+    .map(([name, field]) => listItem(name, [], descriptionOf(field, name).split(/(?<=\.) /)[0]))
+    .join("\n");
+}
+
+/** Nested like the fields. An object that stands at more than one place is listed at the first. */
+function fieldsOf(root) {
   const places = new Map();
   const linesOf = (schema, path, indent) =>
     Object.entries(schema.properties ?? {}).flatMap(([name, field]) => {
       const [element, at] =
         field.items === undefined ? [field, `${path}${name}`] : [field.items, `${path}${name}[]`];
-      if (field.description === undefined) {
-        throw new Error(`${at} has no description in the definition`);
-      }
-      const limits = isSpec ? limitsOf(field, (schema.required ?? []).includes(name)) : [];
-      const rules = isSpec ? rulesIn(field, at) : [];
-      const row = (...more) =>
-        `${indent}${listItem(at, limits, [field.description, ...rules, ...more].join(" "))}`;
+      const limits = limitsOf(field, (schema.required ?? []).includes(name));
+      const sentences = [descriptionOf(field, at), ...rulesIn(field, at)];
+      const row = (...more) => `${indent}${listItem(at, limits, [...sentences, ...more].join(" "))}`;
       if (element.properties === undefined || LIKE_IN_KUBERNETES.has(at)) return [row()];
-      if (!isSpec || NAMES_ONLY.has(at)) {
+      if (NAMES_ONLY.has(at)) {
         const names = Object.keys(element.properties).map((inner) => `\`${inner}\``);
-        return [row(`Fields: ${names.join(", ")}.${isSpec ? NAMES_ONLY.get(at) : ""}`)];
+        return [row(`Fields: ${names.join(", ")}.${NAMES_ONLY.get(at)}`)];
       }
       const place = places.get(element) ?? ON_ANOTHER_PAGE.get(at);
       places.set(element, `\`${at}\``);

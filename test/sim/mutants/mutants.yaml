@@ -1463,7 +1463,7 @@ mutants:
   - name: old-members-not-told-of-a-recovery
     group: operator
     rule: "members of a cluster that is replaced are told to serve nobody before the new one begins"
-    source: "docs/operating/lost-quorum.md"
+    source: "docs/operating/something-is-lost.md"
     killedBy: sim
     profile: operator
     edits:
@@ -1475,7 +1475,7 @@ mutants:
   - name: volume-of-the-old-cluster-deleted
     group: operator
     rule: "a volume that a cluster without its quorum has left is neither deleted nor reused"
-    source: "docs/operating/lost-quorum.md"
+    source: "docs/operating/something-is-lost.md"
     killedBy: sim
     profile: operator
     edits:

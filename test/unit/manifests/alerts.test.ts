@@ -30,11 +30,15 @@ function anchorOf(heading: string): string {
 
 describe("the alerts", () => {
   it("are those of the manual's table, with the same severities", () => {
-    const rows = [
-      ...read("docs/operating/monitoring.md").matchAll(/^\| `(Raft\w+)` \| (\w+) \|/gm),
-    ];
+    const rows = [...read("docs/operating/monitoring.md").matchAll(/^\| \[.*?\|(.*)\|(.*)\|$/gm)];
+    const named = (cell: string, severity: string): readonly string[] =>
+      (cell.match(/Raft\w+/g) ?? []).map((name) => `${name} ${severity}`);
+    const listed = rows.flatMap(([, critical = "", warning = ""]) => [
+      ...named(critical, "critical"),
+      ...named(warning, "warning"),
+    ]);
 
-    expect(rows.map(([, name, severity]) => `${name} ${severity}`).toSorted()).toEqual(
+    expect(listed.toSorted()).toEqual(
       alerts.map(({ alert, labels }) => `${alert} ${labels.severity}`).toSorted(),
     );
   });
