@@ -72,7 +72,8 @@ export async function serveArchivePages(
   }
 }
 
-function statusOf(state: ArchiveState, { destination, key }: ArchiveFolder): object {
+/** The document at `/status`. */
+export function statusOf(state: ArchiveState, { destination, key }: ArchiveFolder): object {
   const { reason, message, clusterRevision, bufferedBytes, oldestKept } = state;
   const { periods, gaps } = timelineText(state);
   return {

@@ -46,7 +46,7 @@ export async function askArchive(
 }
 
 /** Only what the CRD accepts: the pod may be of another release than the operator. */
-function reportOf(answer: unknown): ArchiveReport | null {
+export function reportOf(answer: unknown): ArchiveReport | null {
   const [folder, reason] = [textAt(answer, "folder"), textAt(answer, "reason")];
   if (folder === null || reason === null) {
     return null;

@@ -4,6 +4,7 @@ import { namedSeeds } from "../../support/differential-seeds.ts";
 import { Random } from "../../support/random.ts";
 import { checkDamage, checkTimeline, restoreAndCompare, timelineIn } from "./checks.ts";
 import { ModelCluster } from "./model-cluster.ts";
+import { OperatedArchive } from "./operated-archive.ts";
 import { VirtualTime } from "./world.ts";
 import { FOLDER, type World, Writer, type WriterSettings } from "./writer.ts";
 
@@ -67,7 +68,69 @@ async function disturb(
   }
 }
 
+/** What people and machines do to a continuous backup on Kubernetes. */
+async function disturbOperated(world: World, archive: OperatedArchive): Promise<void> {
+  const { time, random, cluster } = world;
+  const forAWhile = async (spec: (isOn: boolean) => object): Promise<void> => {
+    archive.changeSpec(spec(true));
+    await write(world, random.below(20));
+    archive.changeSpec(spec(false));
+  };
+  const faults = [
+    () => archive.changeSpec({ image: `node:${random.below(1000)}` }),
+    () => forAWhile((suspend) => ({ backup: { suspend } })),
+    () => forAWhile((isOff) => ({ backup: { continuous: isOff ? null : { days: 7 } } })),
+    () => archive.deleteDeployment(),
+    () => archive.losePods(),
+    () => cluster.compact(),
+    () => {
+      for (const writer of archive.running) {
+        writer.bucketAwayUntilMs = time.now() + random.below(40_000);
+      }
+    },
+  ];
+  await random.pick(faults)();
+}
+
+/** Both ends of each period in the status can be restored, however old the status is. */
+async function checkStatus(world: World, archive: OperatedArchive): Promise<void> {
+  const copy = { cluster: world.cluster, bucket: new Map(world.bucket) };
+  for (const { from, until } of archive.status?.periods ?? []) {
+    const timeMs = Date.parse(world.random.pick([from, until]));
+    expect(await restoreAndCompare(copy, { kind: "time", timeMs })).toEqual(
+      expect.objectContaining({ kind: "restored" }),
+    );
+  }
+}
+
 describe("an archive in a simulation", () => {
+  it.each(SEEDS)("is kept and reported by operators that are killed, with seed %i", async (seed) => {
+    const world = createWorld(seed);
+    const archive = new OperatedArchive(world, ROOMY);
+    archive.killedPercent = 8;
+    world.lostPercent = world.random.pick([0, 2, 10]);
+    for (let round = 0; round < 20; round += 1) {
+      await write(world, world.random.below(20));
+      await disturbOperated(world, archive);
+      await checkStatus(world, archive);
+    }
+    archive.killedPercent = 0;
+    world.lostPercent = 0;
+    await write(world, 10);
+    await world.time.advance(150_000);
+
+    const failures = archive.writers.flatMap(({ failure }) => failure ?? []);
+    expect([...archive.failures, ...failures]).toEqual([]);
+    expect(archive.operatorsKilled).toBeGreaterThan(0);
+    expect(archive.running).toHaveLength(1);
+    const { gaps } = await timelineIn(world.bucket);
+    expect(archive.status).toMatchObject({ reason: "Archiving", gaps: { length: gaps.length } });
+    expect(archive.status?.periods?.at(-1)?.untilRevision).toBe(world.cluster.revision);
+    await checkStatus(world, archive);
+    await expectNewest(world);
+    await checkTimeline(world, 10);
+  });
+
   it.each(SEEDS)("restores the model's states, with seed %i", async (seed) => {
     const world = createWorld(seed);
     const { time, random } = world;
