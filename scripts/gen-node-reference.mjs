@@ -22,6 +22,7 @@ const { ProcessMetrics } = await import("../src/process/process-metrics.ts");
 const { NodeMetrics } = await import("../src/core/node-metrics.ts");
 const { TransportMetrics } = await import("../src/transport/transport-metrics.ts");
 const { SessionMetrics } = await import("../src/state-machine/sessions/session-metrics.ts");
+const { registerMeters } = await import("../src/api/tenants/user-metrics.ts");
 const { RuntimeMetrics } = await import("../src/operator/kube/runtime-metrics.ts");
 const { registerUserMetrics } = await import("../src/operator/users/user-metrics.ts");
 const { registerClusterMetrics } = await import("../src/operator/kubernetes/cluster-metrics.ts");
@@ -135,6 +136,7 @@ async function metricsPage() {
     watchCounts: () => null,
     version: "",
   });
+  registerMeters(registry, { read: () => [] });
   const node = await metricsList(registry);
   const etcd = await metricsList(createEtcdRegistry(registry, calls), { known: registry });
   const archiveRegistry = new Registry();

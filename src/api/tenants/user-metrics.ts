@@ -6,11 +6,11 @@ export function reportedMeters(
   dependencies: UserMetersDependencies & { readonly registry: Registry },
 ): UserMeters {
   const meters = new UserMeters(dependencies);
-  register(dependencies.registry, meters);
+  registerMeters(dependencies.registry, meters);
   return meters;
 }
 
-function register(registry: Registry, meters: Pick<UserMeters, "read">): void {
+export function registerMeters(registry: Registry, meters: Pick<UserMeters, "read">): void {
   const common = { registers: [registry], labelNames: ["user"] };
   const gauge = (name: string, help: string, read: (user: UserReading) => number | null): Gauge =>
     new Gauge({

@@ -35,7 +35,7 @@ export interface ArchiveReconcilerDependencies extends Omit<ArchiveDependencies,
 }
 
 /** Where the backups of a cluster are, and what runs there. */
-interface Place {
+interface BackupTarget {
   readonly schedule: Schedule;
   readonly folder: string;
   readonly image: string;
@@ -62,17 +62,17 @@ export class ArchiveReconciler implements Reconciler {
     const cluster = toRaftCluster(found);
     const { backup, paused } = cluster.spec;
     const isAsked = backup?.continuous !== undefined || backup?.trialRestore !== undefined;
-    const place = isAsked ? placeOf(cluster, backup) : null;
-    if (isAsked && place === null) {
+    const target = isAsked ? targetOf(cluster, backup) : null;
+    if (isAsked && target === null) {
       return { requeueAfterMs: CHANGING_MS };
     }
     const { trialRestore, lastTrialRestore, ...before } = cluster.status?.archive ?? {};
-    const report = await this.#keepArchive(cluster, { place, before }, signal);
+    const report = await this.#keepArchive(cluster, { target, before }, signal);
     const kept = {
       ...(trialRestore && { trialRestore }),
       ...(lastTrialRestore && { lastTrialRestore }),
     };
-    const trial = paused ? kept : await this.#keepTrial(cluster, { place, report }, signal);
+    const trial = paused ? kept : await this.#keepTrial(cluster, { target, report }, signal);
     await this.#write(cluster, { ...report, ...trial }, signal);
     for (const event of archiveEvents(before, report)) {
       this.#dependencies.events.record(cluster, event);
@@ -83,11 +83,11 @@ export class ArchiveReconciler implements Reconciler {
 
   async #keepArchive(
     cluster: RaftCluster,
-    { place, before }: { readonly place: Place | null; readonly before: ArchiveReport },
+    { target, before }: { readonly target: BackupTarget | null; readonly before: ArchiveReport },
     signal: AbortSignal,
   ): Promise<ArchiveReport> {
-    const days = place?.schedule.continuous?.days;
-    if (place === null || days === undefined) {
+    const days = target?.schedule.continuous?.days;
+    if (target === null || days === undefined) {
       if (cluster.spec.paused || before.folder === undefined) {
         return before;
       }
@@ -95,26 +95,26 @@ export class ArchiveReconciler implements Reconciler {
       return {};
     }
     // The folder is recorded first, because only the status shows that a Deployment may exist.
-    if (before.folder !== place.folder) {
-      const starting = { folder: place.folder, reason: "Starting", message: "its pod is starting" };
+    if (before.folder !== target.folder) {
+      const starting = { folder: target.folder, reason: "Starting", message: "its pod is starting" };
       return cluster.spec.paused ? before : starting;
     }
-    const wanted = { ...place, destination: place.schedule.destination, days };
+    const wanted = { ...target, destination: target.schedule.destination, days };
     return await keepArchive(cluster, { wanted, before }, this.#dependencies, signal);
   }
 
   async #keepTrial(
     cluster: RaftCluster,
-    { place, report }: { readonly place: Place | null; readonly report: ArchiveReport },
+    { target, report }: { readonly target: BackupTarget | null; readonly report: ArchiveReport },
     signal: AbortSignal,
   ): Promise<TrialStatus> {
-    if (place?.schedule.trialRestore === undefined) {
+    if (target?.schedule.trialRestore === undefined) {
       return {};
     }
     const hasBackup =
       (report.recoverableUntil ?? cluster.status?.backup?.lastSuccessTime) !== undefined;
-    const mayStart = hasBackup && !place.isSuspended;
-    const facts = { ...place, cluster, mayStart, nowMs: this.#dependencies.nowMs() };
+    const mayStart = hasBackup && !target.isSuspended;
+    const facts = { ...target, cluster, mayStart, nowMs: this.#dependencies.nowMs() };
     return await keepTrial(facts, this.#dependencies, signal);
   }
 
@@ -157,7 +157,7 @@ export class ArchiveReconciler implements Reconciler {
 }
 
 /** Null until the cluster is made. */
-function placeOf({ metadata, spec, status }: RaftCluster, schedule: Schedule): Place | null {
+function targetOf({ metadata, spec, status }: RaftCluster, schedule: Schedule): BackupTarget | null {
   const image = spec.image ?? status?.image;
   const clusterID = status?.clusterID;
   if (image === undefined || clusterID === undefined) {

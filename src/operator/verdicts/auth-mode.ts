@@ -126,7 +126,7 @@ export function authenticatedVerdict(observation: ClusterObservation): Verdict |
     return no("AuthModeRefused", `${what} is not in force: ${authRefusal}`);
   }
   if (step.kind !== "done") {
-    const why = step.kind === "wait" ? step.why : "the members are being told";
+    const why = step.kind === "wait" ? step.why : "the members are changing their mode";
     return no("Changing", `${wanted} is not in force yet: ${why}`);
   }
   const report = reportOf(assignedPods(observation));
