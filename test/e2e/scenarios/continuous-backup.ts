@@ -105,15 +105,11 @@ async function loseBucket(scene: Scene): Promise<void> {
       ({ periods }) => (periods?.at(-1)?.untilRevision ?? 0) >= last,
     );
   };
-  const comeBack = (): void => {
-    way.heal();
-    way.cut();
-  };
   await context.step(`for ${OUTAGE_MS / 1000} s: the pod's buffer bridges it`, async () => {
     way.blackHole();
     await writeAndCompact(OUTAGE_MS);
     await until(scene, "the reason", ({ reason }) => reason === "DestinationUnavailable");
-    comeBack();
+    way.heal();
     const { gaps = [], folder = "" } = await caughtUp();
     check(gaps.length === 0, `there are gaps: ${JSON.stringify(gaps)}`);
     const toRevision = load.writes[load.writes.length >> 1]?.revision ?? 0;
@@ -129,7 +125,7 @@ async function loseBucket(scene: Scene): Promise<void> {
       const pods = ["pods", "--namespace", cluster.namespace, "--selector", ARCHIVE_LABEL];
       await context.kubernetes.kubectl(["delete", ...pods]);
       await writeAndCompact(1);
-      comeBack();
+      way.heal();
       const { gaps = [] } = await caughtUp();
       const [from, end] = [gaps[0]?.from ?? "", gaps[0]?.until ?? ""];
       check(
