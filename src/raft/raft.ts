@@ -305,7 +305,13 @@ export class Raft {
     );
     const isFromLeader =
       message.type === "append" || message.type === "heartbeat" || message.type === "snapshot";
+    const { electionElapsed } = this;
     this.becomeFollower(message.term, isFromLeader ? message.from : null);
+    if (message.type === "requestVote" && this.log.isStateMissing) {
+      // It waits longer than all others. Without pre-vote, candidates that can never win would
+      // restart that wait for ever. A vote that it grants still restarts it.
+      this.electionElapsed = electionElapsed;
+    }
     return null;
   }
 

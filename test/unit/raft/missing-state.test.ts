@@ -48,6 +48,20 @@ describe("a node that has given up its applied state", () => {
     expect(node.raw.status()).toMatchObject({ role: "candidate", lastIndex: last });
   });
 
+  it("campaigns after that time, although a candidate with an older log asks again and again", () => {
+    const { raw } = clusterWithout().node(3);
+    const hopeless = { from: 2, to: 3, index: 0, logTerm: 0, commit: 0, commitTerm: 0, priority: 0 };
+
+    for (let tick = 1; tick <= 40; tick += 1) {
+      if (tick % 10 === 5) {
+        raw.step({ ...hopeless, type: "requestVote", campaign: "election", term: tick });
+      }
+      raw.tick();
+    }
+
+    expect(raw.status()).toMatchObject({ role: "candidate", term: 36 });
+  });
+
   it("campaigns among those who vote now, though it applies no change of them", () => {
     const node = new TestNode({ voters: VOTERS, id: 3 });
     node.raw.step(append({ to: 3, term: 1, entries: [entry(1, 1)], commit: 1 }));
