@@ -84,7 +84,8 @@ function fieldsOf(root) {
         field.items === undefined ? [field, `${path}${name}`] : [field.items, `${path}${name}[]`];
       const limits = limitsOf(field, (schema.required ?? []).includes(name));
       const sentences = [descriptionOf(field, at), ...rulesIn(field, at)];
-      const row = (...more) => `${indent}${listItem(at, limits, [...sentences, ...more].join(" "))}`;
+      const row = (...more) =>
+        `${indent}${listItem(at, limits, [...sentences, ...more].join(" "))}`;
       if (element.properties === undefined || LIKE_IN_KUBERNETES.has(at)) return [row()];
       if (NAMES_ONLY.has(at)) {
         const names = Object.keys(element.properties).map((inner) => `\`${inner}\``);

@@ -32,8 +32,8 @@ export interface ReadyRequest {
   readonly key: ClusterKey;
   readonly signal: AbortSignal;
   /**
-   * Some members already accept clients while others are missing; called whenever their number
-   * changes.
+   * Members already serve clients, but others are missing or a volume is full; called whenever
+   * that changes.
    */
   readonly partly?: (sentence: string, endpoints: readonly string[]) => void;
 }
@@ -45,6 +45,7 @@ export interface ReadyRequest {
 export async function untilReady(request: ReadyRequest): Promise<LocalCluster | null> {
   const { root, key, signal, partly } = request;
   let reported: string | null = null;
+  let hasReportedFull = false;
   for (;;) {
     const cluster = await readCluster(root, key);
     if (cluster === null) {
@@ -54,6 +55,11 @@ export async function untilReady(request: ReadyRequest): Promise<LocalCluster | 
       return cluster;
     }
     const sentence = servingSentence(cluster.resource);
+    if (isFull(cluster.resource) && areAllThere(cluster) && !hasReportedFull) {
+      // It accepts no write until somebody frees space, and for that they need the addresses.
+      hasReportedFull = true;
+      partly?.("serving only reads and deletions, because a volume is full", clientUrls(cluster));
+    }
     if (sentence !== null && sentence !== reported) {
       const writable = await writableUrls(cluster, signal);
       const isComplete = writable.length === clientEndpoints(cluster).length;
@@ -73,6 +79,10 @@ export async function untilReady(request: ReadyRequest): Promise<LocalCluster | 
 export function isAsleep({ resource: { metadata, spec, status }, state }: LocalCluster): boolean {
   const isObserved = status?.observedGeneration === metadata.generation;
   return isSuspended(spec) && isObserved && state.pods.length === 0;
+}
+
+function isFull({ status }: RaftCluster): boolean {
+  return status?.conditions?.find(({ type }) => type === "Degraded")?.reason === "VolumesFull";
 }
 
 const READY = "ready";

@@ -96,7 +96,11 @@ export class ArchiveReconciler implements Reconciler {
     }
     // The folder is recorded first, because only the status shows that a Deployment may exist.
     if (before.folder !== target.folder) {
-      const starting = { folder: target.folder, reason: "Starting", message: "its pod is starting" };
+      const starting = {
+        folder: target.folder,
+        reason: "Starting",
+        message: "its pod is starting",
+      };
       return cluster.spec.paused ? before : starting;
     }
     const wanted = { ...target, destination: target.schedule.destination, days };
@@ -157,7 +161,10 @@ export class ArchiveReconciler implements Reconciler {
 }
 
 /** Null until the cluster is made. */
-function targetOf({ metadata, spec, status }: RaftCluster, schedule: Schedule): BackupTarget | null {
+function targetOf(
+  { metadata, spec, status }: RaftCluster,
+  schedule: Schedule,
+): BackupTarget | null {
   const image = spec.image ?? status?.image;
   const clusterID = status?.clusterID;
   if (image === undefined || clusterID === undefined) {

@@ -138,6 +138,10 @@ describe.skipIf(!canMount)("a cluster on a full disk (root on Linux: it mounts a
       expect.stringContaining("writes are refused"),
     ]);
     expect((await raftctl.run("kv", "get", "a")).stdout).toBe("1\n");
+    await eventually(async () => {
+      const again = await raftctl.run("local", "up", "it", "--detach", "--timeout", "2");
+      expect(again.stderr).toContain("serving only reads and deletions");
+    });
 
     await rm(ballast);
     await eventually(async () => {

@@ -104,32 +104,35 @@ async function checkStatus(world: World, archive: OperatedArchive): Promise<void
 }
 
 describe("an archive in a simulation", () => {
-  it.each(SEEDS)("is kept and reported by operators that are killed, with seed %i", async (seed) => {
-    const world = createWorld(seed);
-    const archive = new OperatedArchive(world, ROOMY);
-    archive.killedPercent = 8;
-    world.lostPercent = world.random.pick([0, 2, 10]);
-    for (let round = 0; round < 20; round += 1) {
-      await write(world, world.random.below(20));
-      await disturbOperated(world, archive);
-      await checkStatus(world, archive);
-    }
-    archive.killedPercent = 0;
-    world.lostPercent = 0;
-    await write(world, 10);
-    await world.time.advance(150_000);
+  it.each(SEEDS)(
+    "is kept and reported by operators that are killed, with seed %i",
+    async (seed) => {
+      const world = createWorld(seed);
+      const archive = new OperatedArchive(world, ROOMY);
+      archive.killedPercent = 8;
+      world.lostPercent = world.random.pick([0, 2, 10]);
+      for (let round = 0; round < 20; round += 1) {
+        await write(world, world.random.below(20));
+        await disturbOperated(world, archive);
+        await checkStatus(world, archive);
+      }
+      archive.killedPercent = 0;
+      world.lostPercent = 0;
+      await write(world, 10);
+      await world.time.advance(150_000);
 
-    const failures = archive.writers.flatMap(({ failure }) => failure ?? []);
-    expect([...archive.failures, ...failures]).toEqual([]);
-    expect(archive.operatorsKilled).toBeGreaterThan(0);
-    expect(archive.running).toHaveLength(1);
-    const { gaps } = await timelineIn(world.bucket);
-    expect(archive.status).toMatchObject({ reason: "Archiving", gaps: { length: gaps.length } });
-    expect(archive.status?.periods?.at(-1)?.untilRevision).toBe(world.cluster.revision);
-    await checkStatus(world, archive);
-    await expectNewest(world);
-    await checkTimeline(world, 10);
-  });
+      const failures = archive.writers.flatMap(({ failure }) => failure ?? []);
+      expect([...archive.failures, ...failures]).toEqual([]);
+      expect(archive.operatorsKilled).toBeGreaterThan(0);
+      expect(archive.running).toHaveLength(1);
+      const { gaps } = await timelineIn(world.bucket);
+      expect(archive.status).toMatchObject({ reason: "Archiving", gaps: { length: gaps.length } });
+      expect(archive.status?.periods?.at(-1)?.untilRevision).toBe(world.cluster.revision);
+      await checkStatus(world, archive);
+      await expectNewest(world);
+      await checkTimeline(world, 10);
+    },
+  );
 
   it.each(SEEDS)("restores the model's states, with seed %i", async (seed) => {
     const world = createWorld(seed);

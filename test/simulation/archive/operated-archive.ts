@@ -115,7 +115,11 @@ export class OperatedArchive {
     await time.sleep(afterMs);
     const transport = { send: (request: KubeRequest) => this.#send(request) };
     const reconciler = new ArchiveReconciler({
-      client: new KubeClient(KUBE_CLIENT_DEFAULTS, { transport, clock: NO_CLOCK, metrics: METRICS }),
+      client: new KubeClient(KUBE_CLIENT_DEFAULTS, {
+        transport,
+        clock: NO_CLOCK,
+        metrics: METRICS,
+      }),
       events: { record: () => undefined },
       nowMs: () => time.now(),
       ask: async (address) => this.#reportAt(address),

@@ -50,7 +50,15 @@ describe("a node that has given up its applied state", () => {
 
   it("campaigns after that time, although a candidate with an older log asks again and again", () => {
     const { raw } = clusterWithout().node(3);
-    const hopeless = { from: 2, to: 3, index: 0, logTerm: 0, commit: 0, commitTerm: 0, priority: 0 };
+    const hopeless = {
+      from: 2,
+      to: 3,
+      index: 0,
+      logTerm: 0,
+      commit: 0,
+      commitTerm: 0,
+      priority: 0,
+    };
 
     for (let tick = 1; tick <= 40; tick += 1) {
       if (tick % 10 === 5) {
