@@ -76,7 +76,7 @@ async function disturbOperated(world: World, archive: OperatedArchive): Promise<
     await write(world, random.below(20));
     archive.changeSpec(spec(false));
   };
-  const faults = [
+  const faults: readonly (() => unknown)[] = [
     () => archive.changeSpec({ image: `node:${random.below(1000)}` }),
     () => forAWhile((suspend) => ({ backup: { suspend } })),
     () => forAWhile((isOff) => ({ backup: { continuous: isOff ? null : { days: 7 } } })),
