@@ -1,5 +1,5 @@
-import { BACKUP_LABEL, SCHEDULED_LABEL } from "../crd/names.ts";
-import { integerAt } from "../../utils/json.ts";
+import { BACKUP_LABEL, type ClusterKey, SCHEDULED_LABEL } from "../crd/names.ts";
+import { integerAt, valueAt } from "../../utils/json.ts";
 import { JOBS, RAFT_BACKUPS, RAFT_CLUSTERS } from "../kube/kube-kinds.ts";
 import type { KubeObject, ResourceKind } from "../kube/kube-object.ts";
 import {
@@ -21,11 +21,11 @@ function watched(
   kind: ResourceKind,
   rest: Pick<WatchedKind, "primary"> & Partial<WatchedKind>,
 ): WatchedKind {
-  const toKey = ({ metadata }: KubeObject) => ({
-    namespace: metadata.namespace ?? "",
-    name: metadata.name,
-  });
-  return { kind, optional: true, toKey, ...rest };
+  return { kind, optional: true, toKey: keyOf, ...rest };
+}
+
+function keyOf({ metadata }: KubeObject): ClusterKey {
+  return { namespace: metadata.namespace ?? "", name: metadata.name };
 }
 
 function named(kind: ResourceKind, label: string): WatchedKind {
@@ -39,8 +39,20 @@ function named(kind: ResourceKind, label: string): WatchedKind {
   });
 }
 
+/** Also while its status still has to be cleared. */
+function hasBackups(cluster: KubeObject): boolean {
+  return [
+    valueAt(cluster, "spec", "backup"),
+    valueAt(cluster, "status", "backup"),
+    valueAt(cluster, "status", "archive"),
+  ].some((field) => (field ?? null) !== null);
+}
+
+/** Clusters without backups are left out, because each look at one costs a request. */
 const CLUSTER_SPECS = watched(RAFT_CLUSTERS, {
   primary: true,
+  keeps: (cluster) => ({ hasBackups: hasBackups(cluster) }),
+  toKey: (kept) => (kept["hasBackups"] === true ? keyOf(kept) : null),
   versionOf: ({ metadata }) => String(integerAt(metadata, "generation")),
 });
 

@@ -94,6 +94,7 @@ export class MainLoop {
     readonly optional: boolean;
     readonly namespace: string | null;
     readonly kind: ResourceKind;
+    readonly toKey: WatchedKind["toKey"];
     readonly informer: Informer;
   }[];
   /** Events arrive all the time, but only the leader queues them. */
@@ -118,6 +119,7 @@ export class MainLoop {
         optional: watched.optional === true,
         namespace,
         kind: watched.kind,
+        toKey: watched.toKey,
         informer: this.#createInformer(watched, namespace, dependencies),
       })),
     );
@@ -294,8 +296,10 @@ export class MainLoop {
   /** Queues all known resources at once, and again after each `resyncMs`. */
   async #resync(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      for (const key of this.resources) {
-        this.#enqueue(key);
+      for (const { primary, toKey, informer } of this.#informers) {
+        for (const key of primary ? informer.objects().flatMap((one) => toKey(one) ?? []) : []) {
+          this.#enqueue(key);
+        }
       }
       const delayMs = this.#options.resyncMs * (0.9 + 0.1 * this.#random());
       await pause(delayMs, { clock: this.#clock, signal });
