@@ -241,6 +241,32 @@ describe("operator process", () => {
     await server.stop();
   });
 
+  it("looks after the backups of a cluster only once it asks for some", async () => {
+    const server = new FakeApiServer();
+    await server.start();
+    const port = await freePort();
+    const listenHttp = { host: "127.0.0.1", port };
+    const operator = startOperator(server, { lease: null, listenHttp, resyncMs: 50 });
+    const looks = async (): Promise<readonly number[]> => {
+      const text = await (await fetch(`http://127.0.0.1:${port}/metrics`)).text();
+      return ["raftcluster", "raftbackupschedule", "raftarchive"].map((name) =>
+        Number(
+          new RegExp(`^workqueue_adds_total{name="${name}"} (\\d+)`, "m").exec(text)?.[1] ?? 0,
+        ),
+      );
+    };
+    server.create("raftclusters", raftCluster("demo"));
+
+    await eventually(async () => expect((await looks())[0]).toBeGreaterThan(3));
+    expect((await looks()).slice(1)).toEqual([0, 0]);
+    const backup = { schedule: "0 3 * * *", destination: { s3: { bucket: "b" } } };
+    server.change("raftclusters", "demo", { spec: { backup } });
+    await eventually(async () => expect(Math.min(...(await looks()))).toBeGreaterThan(3));
+
+    await operator.stop();
+    await server.stop();
+  });
+
   it("passes its crash points before and after each step", async () => {
     const server = new FakeApiServer();
     await server.start();
