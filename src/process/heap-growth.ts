@@ -1,4 +1,6 @@
-import { setFlagsFromString } from "node:v8";
+import { Buffer } from "node:buffer";
+import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
+import type { Clock } from "../utils/clock.ts";
 
 /**
  * By how much the old objects may grow before all objects are collected. V8's own choice is a
@@ -6,16 +8,57 @@ import { setFlagsFromString } from "node:v8";
  * Buffers as old. With values of 4 KiB, a node then collected everything twice a second, which took
  * a quarter of its CPU. The limits of the heap are not changed by this.
  */
-const GROWTH_PERCENT = 200;
+const GROWTH_PERCENT_MAX = 200;
+const GROWTH_PERCENT_MIN = 40;
+const GROWTH_PERCENT_STEP = 20;
+/** Thousands of connections have many old objects: twice as much garbage would not fit. */
+const GARBAGE_SHARE = 0.1;
+const GARBAGE_BYTES_MIN: number = 96 * 1024 * 1024;
+const ADJUST_EVERY_MS = 1000;
+/**
+ * A small Buffer keeps its whole pool in memory, and each idle stream its last message. Newer
+ * versions of Node.js have pools of 64 KiB.
+ */
+const POOL_BYTES: number = 8 * 1024;
 /** The first major version of Node.js whose V8 has the flag below. */
 const COUNTS_BUFFERS_WITH_HEAP = 24;
 
 /** For this process, from now on. */
 export function collectOldObjectsLater(): void {
-  setFlagsFromString(`--heap-growing-percent=${GROWTH_PERCENT}`);
+  Buffer.poolSize = POOL_BYTES;
+  setGrowth(GROWTH_PERCENT_MAX);
   // Without it, V8 also collects everything after each 64 MiB of new Buffers: every 600 puts of
   // 16 kB. With it, they count towards the heap's own limit.
   if (Number.parseInt(process.versions.node, 10) >= COUNTS_BUFFERS_WITH_HEAP) {
     setFlagsFromString("--external-memory-accounted-in-global-limit");
   }
+}
+
+/** Collects sooner while there are many old objects. For this process, from now on. */
+export function limitGarbage(
+  { limitBytes }: { readonly limitBytes: number },
+  { clock }: { readonly clock: Pick<Clock, "every"> },
+): void {
+  let percent = GROWTH_PERCENT_MAX;
+  clock.every(ADJUST_EVERY_MS, () => {
+    const old = getHeapSpaceStatistics().find(({ space_name: name }) => name === "old_space");
+    const next = growthPercent({ oldBytes: old?.space_used_size ?? 0, limitBytes });
+    if (next !== percent) {
+      percent = next;
+      setGrowth(percent);
+    }
+  });
+}
+
+export function growthPercent(memory: {
+  readonly oldBytes: number;
+  readonly limitBytes: number;
+}): number {
+  const garbageBytes = Math.max(GARBAGE_BYTES_MIN, memory.limitBytes * GARBAGE_SHARE);
+  const steps = Math.floor((100 * garbageBytes) / memory.oldBytes / GROWTH_PERCENT_STEP);
+  return Math.min(GROWTH_PERCENT_MAX, Math.max(GROWTH_PERCENT_MIN, steps * GROWTH_PERCENT_STEP));
+}
+
+function setGrowth(percent: number): void {
+  setFlagsFromString(`--heap-growing-percent=${percent}`);
 }

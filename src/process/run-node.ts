@@ -5,7 +5,7 @@ import { type Logger, createLogger } from "../utils/logger.ts";
 import { AdminToken } from "../api/admin-token.ts";
 import { createCrashPointHook } from "../utils/crash-point.ts";
 import { AbandonedClusters } from "./abandoned-clusters.ts";
-import { collectOldObjectsLater } from "./heap-growth.ts";
+import { collectOldObjectsLater, limitGarbage } from "./heap-growth.ts";
 import { heapFlags, restartWithHeap, startAgain } from "./heap-restart.ts";
 import { type MemoryPlan, memoryLimit, planMemory } from "./memory-plan.ts";
 import type { NodeProcess } from "./node-process.ts";
@@ -101,6 +101,7 @@ async function startNode(options: NodeProcessOptions, logger: Logger): Promise<N
   const crashPoint = createCrashPointHook(options.crashPoint);
   // First, because it may start the process again. Only then is the rest of the program loaded.
   const memory = readMemoryPlan(options, logger);
+  limitGarbage(memory, { clock });
   const { NodeProcess } = await import("./node-process.ts");
   if (options.stateMachine.kind === "module") {
     // The state machine is created once the volume has an identity, which may be much later.

@@ -350,3 +350,13 @@ export class ByteWriter {
     }
   }
 }
+
+/**
+ * A copy for something that lives long. A small Buffer is part of a pool of up to 64 KiB, all of
+ * which it keeps in memory.
+ */
+export function keptCopy(bytes: Uint8Array): Buffer {
+  const copy = Buffer.allocUnsafeSlow(bytes.length);
+  copy.set(bytes);
+  return copy;
+}

@@ -457,7 +457,9 @@ export class WatchStream {
     const { raftTerm } = header;
     let last = this.#lastHeader;
     if (last?.revision !== revision || last.raftTerm !== raftTerm) {
-      last = { revision, raftTerm, bytes: WatchResponse.encode({ header }).finish() };
+      // A copy: the encoder's bytes are a view of a larger buffer, which the stream would keep.
+      const bytes = new Uint8Array(WatchResponse.encode({ header }).finish());
+      last = { revision, raftTerm, bytes };
       this.#lastHeader = last;
     }
     return last.bytes;

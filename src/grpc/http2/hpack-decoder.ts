@@ -6,6 +6,7 @@ import { ERROR_CODE } from "./protocol.ts";
 /** No valid index, length or size is larger. */
 const INTEGER_MAX = 0x0fff_ffff;
 const INTEGER_OCTETS_MAX = 5;
+const NOTHING = Buffer.alloc(0);
 
 export interface HpackDecoderOptions {
   /** The limit that the client was told, SETTINGS_HEADER_TABLE_SIZE. */
@@ -41,7 +42,7 @@ export class HpackDecoder {
   #tableBytesMax: number;
   #changeCount = 0;
   /** The block that is being decoded. */
-  #block: Buffer = Buffer.alloc(0);
+  #block: Buffer = NOTHING;
   #at = 0;
   #names: string[] = [];
   #values: string[] = [];
@@ -81,6 +82,8 @@ export class HpackDecoder {
         hasField = true;
       }
     }
+    // It would keep all that the socket has read with it.
+    this.#block = NOTHING;
     return {
       names: this.#names,
       values: this.#values,

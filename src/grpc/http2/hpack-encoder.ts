@@ -1,5 +1,6 @@
 import { ENTRY_OVERHEAD_BYTES, STATIC_TABLE } from "./hpack-tables.ts";
 import { assert } from "../../utils/assert.ts";
+import { keptCopy } from "../../utils/bytes.ts";
 import { DEFAULT_HEADER_TABLE_BYTES } from "./protocol.ts";
 
 /** The most that we use of the peer's table: a server repeats only few fields. */
@@ -71,7 +72,7 @@ export class HpackEncoder {
     const before = this.#inserted.length;
     const bytes = Buffer.concat(block.fields.map((field) => this.#encodeField(field)));
     if (block.isShared && before === this.#inserted.length) {
-      this.#cache.set(block, { bytes, inserted: before });
+      this.#cache.set(block, { bytes: keptCopy(bytes), inserted: before });
     }
     return bytes;
   }

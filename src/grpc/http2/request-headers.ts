@@ -1,3 +1,4 @@
+import { keptCopy } from "../../utils/bytes.ts";
 import type { HeaderList, HpackDecoder } from "./hpack-decoder.ts";
 
 /** Cached blocks: enough for a client that calls several methods in turn. */
@@ -109,7 +110,7 @@ export class RequestHeadersReader {
     if (this.#cached.length >= CACHED_BLOCKS_MAX) {
       this.#cached.shift();
     }
-    this.#cached.push({ block: Buffer.from(block), request });
+    this.#cached.push({ block: keptCopy(block), request });
   }
 }
 

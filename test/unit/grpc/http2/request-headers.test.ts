@@ -1,3 +1,6 @@
+import { setImmediate } from "node:timers/promises";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { describe, expect, it } from "vitest";
 import { HpackDecoder } from "../../../../src/grpc/http2/hpack-decoder.ts";
 import { HeaderBlock } from "../../../../src/grpc/http2/hpack-encoder.ts";
@@ -96,4 +99,34 @@ describe("a request's header section", () => {
     expect(valueOf(insert("1"))).toBe("1");
     expect(valueOf(newest)).toBe("1");
   });
+});
+
+it("keeps neither the socket's chunk nor Buffer's pool for an idle connection", async () => {
+  setFlagsFromString("--expose-gc");
+  const collect = runInNewContext("gc") as () => void;
+  const reader = newReader();
+  const readFromChunk = (): readonly WeakRef<ArrayBufferLike>[] => {
+    const nextPool = (): ArrayBufferLike => {
+      const { buffer } = Buffer.allocUnsafe(1);
+      let next = buffer;
+      while (next === buffer) {
+        next = Buffer.allocUnsafe(100).buffer;
+      }
+      return next;
+    };
+    const chunk = Buffer.allocUnsafeSlow(64 * 1024);
+    const length = literal(REQUEST).copy(chunk);
+    const pool = nextPool();
+    reader.read(chunk.subarray(0, length));
+    nextPool();
+    return [new WeakRef(chunk.buffer), new WeakRef(pool)];
+  };
+
+  const memory = readFromChunk();
+  // A WeakRef keeps its target until the end of the turn.
+  await setImmediate();
+  collect();
+
+  expect(memory.map((one) => one.deref()?.byteLength)).toEqual([undefined, undefined]);
+  expect(reader.read(literal(REQUEST)).kind).toBe("request");
 });
