@@ -719,7 +719,7 @@ spec:
                   enum: [debug, info, warn, error]
                   default: info
                 connectionsMax:
-                  description: Maximum number of connections to each port of a node. If unset, it is 2,000, or more for clients if a tenth of the node's memory is enough for them. A change rolls the pods.
+                  description: Maximum number of connections to each port of a node. If unset, it is 2,000, or more for clients if the node has memory for them. A change rolls the pods.
                   type: integer
                   format: int32
                   minimum: 100

@@ -405,7 +405,7 @@ export interface SpecFields {
   readonly terminationGracePeriodSeconds: number;
   /** The lowest level of the messages that the nodes log. */
   readonly logLevel: "debug" | "info" | "warn" | "error";
-  /** Maximum number of connections to each port of a node. If unset, it is 2,000, or more for clients if a tenth of the node's memory is enough for them. A change rolls the pods. */
+  /** Maximum number of connections to each port of a node. If unset, it is 2,000, or more for clients if the node has memory for them. A change rolls the pods. */
   readonly connectionsMax?: number;
   /** How much history of keys and values is kept. History beyond either limit is compacted automatically. If unset, the limits in status.compaction apply; without those, all history is kept. With tenants, it is then five minutes at most. A change restarts nothing. */
   readonly compaction?: {

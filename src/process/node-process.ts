@@ -29,7 +29,11 @@ import { WatchHubs } from "../api/watch/watch-hubs.ts";
 import { CallMetrics } from "../grpc/call-metrics.ts";
 import type { AbandonedClusters } from "./abandoned-clusters.ts";
 import { AssignedNode } from "./assigned-node.ts";
-import { planConnections, readOpenFilesMax } from "../utils/connection-limit.ts";
+import {
+  planConnections,
+  planTlsConnections,
+  readOpenFilesMax,
+} from "../utils/connection-limit.ts";
 import { checkVolume, type IdentityRequest, needsIdentity } from "../api/identity-request.ts";
 import { whyCopied } from "./copied-volume.ts";
 import { handOverLeadership } from "./hand-over.ts";
@@ -487,6 +491,7 @@ export class NodeProcess implements ProcessControl {
         memoryLimitBytes: memory.limitBytes,
         openFilesMax: readOpenFilesMax(),
       }),
+      clientTlsConnectionsMax: planTlsConnections({ memoryLimitBytes: memory.limitBytes }),
       clock,
       logger,
     });

@@ -221,7 +221,7 @@ const SPECS = {
   "connections-max": {
     placeholder: "N",
     default: "",
-    help: `maximum number of connections per port; default: ${CONNECTIONS_MAX_DEFAULT}, and more from clients if they fit into a tenth of the memory`,
+    help: `maximum number of connections per port; default: ${CONNECTIONS_MAX_DEFAULT}, and more from clients if there is memory for them`,
   },
   "connection-streams-max": {
     placeholder: "N",

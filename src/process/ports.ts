@@ -6,9 +6,8 @@ import { CONNECTIONS_MAX_DEFAULT } from "../utils/connection-limit.ts";
 import { GrpcFront } from "../grpc/grpc-front.ts";
 import type { HttpService } from "../grpc/http/http-exchange.ts";
 import type { ReceiveWindows } from "../grpc/http2/frame-receiver.ts";
-import type { Entrance } from "../tls/entrance.ts";
+import type { Entrance, EntranceOptions } from "../tls/entrance.ts";
 import type { NodeTls } from "../tls/node-tls.ts";
-import type { GuardedPort } from "../tls/policy.ts";
 import { ClientPort } from "./client-port.ts";
 import { HttpServer } from "./http-server.ts";
 import type { NodeProcessOptions } from "./options.ts";
@@ -38,6 +37,8 @@ export interface PortsDependencies {
   readonly clientRequestsBytesMax: number;
   /** Limit of client connections if the options do not set one. */
   readonly clientConnectionsMax: number;
+  /** How many of them may use TLS. */
+  readonly clientTlsConnectionsMax: number;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -87,17 +88,21 @@ export class Ports {
     const connectionsMax = options.limits.connectionsMax ?? CONNECTIONS_MAX_DEFAULT;
     const { metrics } = dependencies;
     const callers = callersOf(dependencies.health);
-    const entranceOf = (port: GuardedPort): Entrance => {
-      const entrance = dependencies.tls.entranceOf(port, {
+    const entranceOf = (guarded: EntranceOptions): Entrance => {
+      const { port } = guarded;
+      const entrance = dependencies.tls.entranceOf(guarded, {
         onRefused: () => metrics.connectionsRefused.inc({ port }),
       });
       metrics.observeConnections(port, (protocol) => entrance.countOf(protocol));
       return entrance;
     };
     const entrances = {
-      client: entranceOf("client"),
-      admin: entranceOf("admin"),
-      peer: entranceOf("peer"),
+      client: entranceOf({
+        port: "client",
+        connectionsMax: options.limits.connectionsMax ?? dependencies.clientTlsConnectionsMax,
+      }),
+      admin: entranceOf({ port: "admin" }),
+      peer: entranceOf({ port: "peer" }),
     };
     const requestsBytesMax = {
       client: dependencies.clientRequestsBytesMax,

@@ -27,6 +27,13 @@ const HANDSHAKES_A_TURN = 4;
 const HANDSHAKE_TIMEOUT_MS = 10_000;
 /** Without P-521 and the like, which cost Node.js 20 several times as much for each handshake. */
 const CURVES = "X25519:P-256:P-384";
+const PROTOCOLS = ["h2", "http/1.1"];
+
+export interface EntranceOptions {
+  readonly port: GuardedPort;
+  /** Of those that use TLS, which take ten times the memory. Default: as many as the port has. */
+  readonly connectionsMax?: number;
+}
 
 export interface EntranceDependencies {
   /** Null if this node has no certificate. Each change of the files gives another object. */
@@ -59,17 +66,21 @@ interface SecureServer {
  */
 export class Entrance {
   readonly #port: GuardedPort;
+  readonly #connectionsMax: number;
   readonly #dependencies: EntranceDependencies;
   readonly #refusals: RefusalLog;
   readonly #plaintext: PlaintextLog;
   readonly #open = new Map<Socket, Security>();
   readonly #waiting: Handshake[] = [];
   readonly #shaking = new Map<string, Handshake>();
+  /** Connections whose handshake has begun. */
+  #tlsCount = 0;
   #secure: SecureServer | null = null;
   #isScheduled = false;
 
-  constructor(options: { readonly port: GuardedPort }, dependencies: EntranceDependencies) {
+  constructor(options: EntranceOptions, dependencies: EntranceDependencies) {
     this.#port = options.port;
+    this.#connectionsMax = options.connectionsMax ?? Number.POSITIVE_INFINITY;
     this.#dependencies = dependencies;
     this.#refusals = new RefusalLog(options, dependencies);
     this.#plaintext = new PlaintextLog(dependencies);
@@ -126,8 +137,19 @@ export class Entrance {
       this.#refuse(socket, "this node has no certificate, and the connection uses TLS");
       return;
     }
+    if (this.#tlsCount >= this.#connectionsMax) {
+      this.#refuse(
+        socket,
+        `${this.#connectionsMax} connections with TLS are open, which is all that this node has memory for: raise its memory limit, or set --connections-max (connectionsMax in the spec of a RaftCluster)`,
+      );
+      return;
+    }
+    this.#tlsCount += 1;
     this.#shaking.set(peer, handshake);
-    socket.once("close", () => this.#shaking.delete(peer));
+    socket.once("close", () => {
+      this.#tlsCount -= 1;
+      this.#shaking.delete(peer);
+    });
     this.#serverFor(credentials).emit("connection", socket);
   }
 
@@ -157,8 +179,9 @@ export class Entrance {
         // A resumed session would keep a client's identity beyond the end of its certificate.
         secureOptions: constants.SSL_OP_NO_TICKET,
       },
-      // grpc-go refuses servers without ALPN.
-      ALPNProtocols: ["h2", "http/1.1"],
+      // grpc-go refuses servers without ALPN. Of a list, each socket would keep a copy, and with it
+      // 64 KiB of Buffer's pool.
+      ALPNCallback: ({ protocols }) => PROTOCOLS.find((protocol) => protocols.includes(protocol)),
       handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
       requestCert: asksForCertificate,
       // `#judge` decides, so that the log can say why.

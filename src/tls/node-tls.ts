@@ -3,8 +3,8 @@ import type { Clock } from "../utils/clock.ts";
 import type { Logger } from "../utils/logger.ts";
 import { errorText } from "../utils/thrown.ts";
 import { CertificateFolder, type Credentials } from "./certificate-folder.ts";
-import { Entrance } from "./entrance.ts";
-import type { GuardedPort, TlsPolicy } from "./policy.ts";
+import { Entrance, type EntranceOptions } from "./entrance.ts";
+import type { TlsPolicy } from "./policy.ts";
 import type { OutgoingSecurity } from "./secure-socket.ts";
 import { readStoredPolicy, storePolicy } from "./stored-policy.ts";
 
@@ -92,16 +92,13 @@ export class NodeTls {
       : { kind: "tls", credentials, hosts: this.#dependencies.memberHosts() };
   }
 
-  entranceOf(port: GuardedPort, dependencies: { readonly onRefused: () => void }): Entrance {
-    const entrance = new Entrance(
-      { port },
-      {
-        ...this.#dependencies,
-        ...dependencies,
-        credentials: () => this.#credentials,
-        policy: () => this.#policy,
-      },
-    );
+  entranceOf(options: EntranceOptions, dependencies: { readonly onRefused: () => void }): Entrance {
+    const entrance = new Entrance(options, {
+      ...this.#dependencies,
+      ...dependencies,
+      credentials: () => this.#credentials,
+      policy: () => this.#policy,
+    });
     this.#entrances.add(entrance);
     return entrance;
   }

@@ -13,6 +13,10 @@ const CONNECTION_BYTES = 12 * 1024;
  * Share of the open files that connections may use, so that the database can always open a file.
  */
 const FILES_SHARE = 0.5;
+/** With TLS, a watch and the garbage of its calls: 4,800 of them took 570 MiB. */
+const TLS_CONNECTION_BYTES = 120 * 1024;
+/** Most of that is outside the heap, which needs little of its own share then. */
+const TLS_MEMORY_SHARE = 0.65;
 const LOG_INTERVAL_MS = 60_000;
 
 /**
@@ -25,6 +29,12 @@ export function planConnections(facts: {
   const byMemory = Math.floor((facts.memoryLimitBytes * MEMORY_SHARE) / CONNECTION_BYTES);
   const byFiles = Math.floor((facts.openFilesMax ?? 0) * FILES_SHARE);
   return Math.max(CONNECTIONS_MAX_DEFAULT, Math.min(byMemory, byFiles));
+}
+
+/** How many of the client connections may use TLS by default. */
+export function planTlsConnections(facts: { readonly memoryLimitBytes: number }): number {
+  const byMemory = Math.floor((facts.memoryLimitBytes * TLS_MEMORY_SHARE) / TLS_CONNECTION_BYTES);
+  return Math.max(CONNECTIONS_MAX_DEFAULT, byMemory);
 }
 
 /**

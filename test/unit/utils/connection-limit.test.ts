@@ -3,6 +3,7 @@ import { afterEach, describe, expect, it } from "vitest";
 import {
   limitConnections,
   planConnections,
+  planTlsConnections,
   readOpenFilesMax,
 } from "../../../src/utils/connection-limit.ts";
 import { listen } from "../../../src/utils/listen.ts";
@@ -27,6 +28,13 @@ describe("how many clients may be connected", () => {
     const memoryLimitBytes = limitMib * MIB;
 
     expect(planConnections({ memoryLimitBytes, openFilesMax })).toBe(expected);
+  });
+
+  it.each([
+    [192, 2000],
+    [1024, 5679],
+  ])("is lower for TLS, but not below the default: with %i MiB, %i", (limitMib, expected) => {
+    expect(planTlsConnections({ memoryLimitBytes: limitMib * MIB })).toBe(expected);
   });
 
   it.skipIf(process.platform !== "linux")("knows how many files may be open", () => {

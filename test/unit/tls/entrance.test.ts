@@ -1,0 +1,61 @@
+import { once } from "node:events";
+import { mkdtemp, rm } from "node:fs/promises";
+import { createServer, type Socket } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { connect, type TLSSocket } from "node:tls";
+import { expect, it, onTestFinished } from "vitest";
+import { awaitFirstBytes } from "../../../src/grpc/http/first-bytes.ts";
+import { NodeTls } from "../../../src/tls/node-tls.ts";
+import { listen } from "../../../src/utils/listen.ts";
+import { type Logger, SILENT_LOGGER } from "../../../src/utils/logger.ts";
+import { FakeClock } from "../../support/service-fakes.ts";
+import { TestCa, tlsOptions, writeCertificates } from "../../support/test-certificates.ts";
+
+it("refuses TLS beyond its limit, says why, and accepts it again when one has left", async () => {
+  const dataDir = await mkdtemp(join(tmpdir(), "raft-entrance-"));
+  onTestFinished(() => rm(dataDir, { recursive: true }));
+  const certificateDir = join(dataDir, "tls");
+  const authority = await TestCa.create("cluster");
+  await writeCertificates(certificateDir, { pair: await authority.issue(), trusted: [authority] });
+  const logged: unknown[] = [];
+  const logger: Logger = { ...SILENT_LOGGER, warn: (_text, fields) => void logged.push(fields) };
+  const tls = new NodeTls(
+    { certificateDir, dataDir },
+    { clock: new FakeClock(), logger, memberHosts: () => [] },
+  );
+  let refusals = 0;
+  const entrance = tls.entranceOf(
+    { port: "client", connectionsMax: 2 },
+    { onRefused: () => void (refusals += 1) },
+  );
+  const accepted: Socket[] = [];
+  const server = createServer((socket) => {
+    accepted.push(socket);
+    awaitFirstBytes(socket, () => entrance.admitTls(socket, (secured) => secured.resume()));
+  });
+  onTestFinished(() => void server.close());
+  const address = await listen(server, {
+    purpose: "this test",
+    address: { host: "127.0.0.1", port: 0 },
+  });
+  const open = async (): Promise<TLSSocket> => {
+    const socket = connect({ ...address, ...tlsOptions(authority, null) });
+    onTestFinished(() => void socket.destroy());
+    await once(socket, "secureConnect");
+    return socket;
+  };
+  const first = await open();
+  await open();
+
+  await expect(open()).rejects.toMatchObject({ code: "ECONNRESET" });
+  expect(refusals).toBe(1);
+  expect(logged).toMatchObject([
+    { port: "client", reason: expect.stringMatching(/^2 connections with TLS .* memory limit/) },
+  ]);
+
+  first.destroy();
+  await Promise.all(accepted.slice(0, 1).map((socket) => once(socket, "close")));
+  await expect(open()).resolves.toMatchObject({ authorized: true });
+  await expect(open()).rejects.toMatchObject({ code: "ECONNRESET" });
+});
