@@ -1,7 +1,8 @@
 import { Buffer } from "node:buffer";
+import { LARGE_VALUE_BYTES } from "../../../utils/key-value.ts";
 import { PAGE_BYTES_MAX } from "../rows/pages.ts";
 import type { LocatedRecord } from "../rows/records-at.ts";
-import { isReference } from "../rows/stored-record.ts";
+import { isReference, referenceTo } from "../rows/stored-record.ts";
 
 /** The table of a generation has one slot for this many bytes of entries. */
 const BYTES_PER_SLOT = 64;
@@ -75,8 +76,9 @@ export class RecordCache {
 
   /** Keeps a record that was read, not written. */
   keep(key: string, record: Uint8Array): void {
-    if (record.length <= READ_BYTES_MAX) {
-      this.set(key, record);
+    const kept = cachedForm(record);
+    if (kept.length <= READ_BYTES_MAX) {
+      this.set(key, kept);
     }
   }
 
@@ -103,6 +105,14 @@ export class RecordCache {
     this.#young.clear();
     this.#old.clear();
   }
+}
+
+/**
+ * Of a large record only the reference: the next write needs no more, a read finds the value by it,
+ * and the value would displace the references of a hundred others.
+ */
+export function cachedForm(record: Uint8Array): Uint8Array {
+  return record.length < LARGE_VALUE_BYTES ? record : referenceTo(record);
 }
 
 /** Consecutive entries, and a hash table of their offsets. */

@@ -1,5 +1,4 @@
 import { assertNever } from "../../../utils/assert.ts";
-import { LARGE_VALUE_BYTES } from "../../../utils/key-value.ts";
 import { toByteString } from "../../bytes.ts";
 import type {
   Command,
@@ -37,7 +36,7 @@ import type { KvRecord } from "../commands/record.ts";
 import { readsOlderRevision } from "../commands/txn-contents.ts";
 import { limitsOf } from "../commands/txn-limits.ts";
 import type { KeyCounts } from "../counting/key-counts.ts";
-import type { RecordCache } from "../reading/record-cache.ts";
+import { cachedForm, type RecordCache } from "../reading/record-cache.ts";
 import {
   type Compaction,
   encodeCompaction,
@@ -336,8 +335,7 @@ export class KvBatch {
       if (record === null) {
         cache.delete(keyString);
       } else {
-        // The next write needs only the head of a large record, which would displace many others.
-        cache.set(keyString, record.length < LARGE_VALUE_BYTES ? record : referenceTo(record));
+        cache.set(keyString, cachedForm(record));
       }
     }
   }

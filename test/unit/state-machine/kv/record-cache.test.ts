@@ -1,6 +1,7 @@
 import { Buffer } from "node:buffer";
 import { describe, expect, it } from "vitest";
 import { RecordCache } from "../../../../src/state-machine/kv/reading/record-cache.ts";
+import { encodeRecord, referenceTo } from "../../../../src/state-machine/kv/rows/stored-record.ts";
 
 const bytes = (length: number): Uint8Array => Buffer.alloc(length);
 
@@ -36,6 +37,18 @@ describe("record cache", () => {
 
     expect(cache.get("small")).toHaveLength(16 * 1024);
     expect(cache.get("large")).toBeNull();
+  });
+
+  it("keeps only the reference of a large record that was read", () => {
+    const cache = new RecordCache({ bytesMax: 1024 * 1024 });
+    const head = { modRevision: 7, createRevision: 2, version: 3, lease: 0 };
+    const small = encodeRecord({ ...head, value: bytes(1000) }, 0);
+    const large = encodeRecord({ ...head, value: bytes(20_000) }, 0);
+    cache.keep("small", small);
+    cache.keep("large", large);
+
+    expect(cache.get("small")).toEqual(small);
+    expect(cache.get("large")).toEqual(referenceTo(large));
   });
 
   it("never gives a record that was deleted, or replaced by one too large for it", () => {
