@@ -223,7 +223,7 @@ const SCALES: Readonly<Record<ScaleName, (bench: Bench, count: number) => Promis
     const { programs, nodeArgs: args, runtimeFlags, seconds } = options;
     // A p99 needs thousands of calls.
     const setting = { program: programs[0] ?? null, args, runtimeFlags, seconds: 3 * seconds };
-    const figures = await measureTenants(setting, count);
+    const figures = await measureTenants({ ...setting, progress: say }, count);
     say(`\n${formatTenants(figures, count)}`);
     return figures;
   },

@@ -23,11 +23,15 @@ const KINDS = 60;
 const API_SERVERS = 2;
 const OBJECTS_OF_A_KIND = 5;
 const VALUE = Buffer.alloc(2000, "value");
-/** Of each tenant; every other one is a write. */
-const CALLS_A_SECOND = 10;
+/** Every other one is a write: the leases of a quiet control plane with ten Kubernetes nodes. */
+const CALLS_A_SECOND = 4;
 const LIMITS = { storageBytes: 2 ** 31, watches: 1000, callsPerSecond: 500 };
+/** Calls a second at each member. Two slow cores cannot serve the second one in full. */
+const FLOOD_LIMITS = [50, LIMITS.callsPerSecond];
 const FLOOD_CALLS_AT_ONCE = 256;
 const CONNECTING_AT_ONCE = 32;
+/** After many handshakes, members and clients collect garbage and compile code. */
+const WARM_UP_SECONDS = 15;
 const WAIT_MS = 300_000;
 
 export interface TenantFigures {
@@ -53,14 +57,17 @@ interface Link {
   connection: H2Connection | null;
 }
 
-type Setting = Pick<OurOptions, "program" | "args" | "runtimeFlags"> & { readonly seconds: number };
+interface Setting extends Pick<OurOptions, "program" | "args" | "runtimeFlags"> {
+  readonly seconds: number;
+  readonly progress: (line: string) => void;
+}
 
 /**
  * Hosted control planes on three members with 1 GiB each, by TLS with certificates: by themselves,
  * beside a neighbour that floods the store, and with one member down.
  */
 export async function measureTenants(
-  { seconds, ...setting }: Setting,
+  { seconds, progress, ...setting }: Setting,
   count: number,
 ): Promise<readonly TenantFigures[]> {
   const folder = await mkdtemp(join(tmpdir(), "bench-tenants-"));
@@ -72,14 +79,21 @@ export async function measureTenants(
   const spec = { resources: { limits: { memory: "1Gi" } } };
   const cluster = await OurCluster.start({ ...setting, name: "ours", members: 3, tlsDir, spec });
   const planes = new ControlPlanes(cluster, { ...cas, seconds });
+  const measure = async (phase: string, floodLimit: number | null): Promise<TenantFigures> => {
+    progress(`measuring tenants: ${phase}`);
+    return await planes.measure(phase, floodLimit);
+  };
   try {
+    progress(`creating ${count} tenants`);
     await planes.create(count);
-    const figures = [await planes.measure("alone", null)];
-    figures.push(await planes.measure("flood, limited", LIMITS.callsPerSecond));
-    figures.push(await planes.measure("flood, no limit", 0));
+    const figures = [await measure("alone", null)];
+    for (const limit of FLOOD_LIMITS) {
+      figures.push(await measure(`flood, limit ${limit}`, limit));
+    }
+    figures.push(await measure("flood, no limit", 0));
     await cluster.kill(await cluster.leader());
     await cluster.leader();
-    return [...figures, await planes.measure("one member down", null)];
+    return [...figures, await measure("one member down", null)];
   } finally {
     planes.close();
     await cluster.stop();
@@ -161,6 +175,7 @@ class ControlPlanes {
     const missing = this.#tenants
       .flat()
       .filter(({ connection, node }) => connection === null || !nodes.includes(node));
+    const isWarmUpDue = missing.length > 0;
     const connectNext = async (): Promise<void> => {
       for (let link = missing.pop(); link !== undefined; link = missing.pop()) {
         link.connection?.close();
@@ -173,7 +188,9 @@ class ControlPlanes {
       }
     };
     await Promise.all(Array.from({ length: CONNECTING_AT_ONCE }, connectNext));
-    await this.#load(1);
+    if (isWarmUpDue) {
+      await this.#load(WARM_UP_SECONDS);
+    }
   }
 
   /** `floodLimit`: the calls a second that a flooding neighbour may make; null: there is none. */
@@ -277,8 +294,10 @@ class ControlPlanes {
     const user = { name, ...tenant, limits, acceptsCertificates: true, command: "bench" };
     await this.#manage("ManagedUsers/PutUser", v1.PutUserRequest.encode({ user }).finish());
     const pair = await this.#options.users.issueTo(name);
+    // The curve of Go's clients: with that of Node.js, a handshake takes three times as long.
+    const options = { ...tlsOptions(this.#options.members, pair), ecdhCurve: "X25519" };
     // Reading the key again for each connection would take longer than its handshake.
-    return { secureContext: createSecureContext(tlsOptions(this.#options.members, pair)) };
+    return { secureContext: createSecureContext(options) };
   }
 
   async #manage(method: string, request: Uint8Array): Promise<void> {
@@ -301,7 +320,7 @@ async function open(node: RaftNodeProcess, tls: ConnectionOptions): Promise<H2Co
 /** If the watch ends, its link counts as broken. The members' metrics show whether it is open. */
 async function watch(link: Link, request: Uint8Array): Promise<void> {
   const { connection } = link;
-  await Promise.allSettled([connection?.call("/etcdserverpb.Watch/Watch", request)]);
+  await Promise.allSettled([connection?.follow("/etcdserverpb.Watch/Watch", request)]);
   connection?.close();
   link.connection = link.connection === connection ? null : link.connection;
 }

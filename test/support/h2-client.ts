@@ -18,6 +18,7 @@ const FRAME = {
 };
 const FLAG = { endStream: 0x1, ack: 0x1, endHeaders: 0x4, padded: 0x8 };
 const WINDOW_MAX = 0x7fffffff;
+const NOTHING = Buffer.alloc(0);
 const PREFACE = Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", "latin1");
 
 function frame(head: { type: number; flags: number; stream: number }, payload: Uint8Array): Buffer {
@@ -54,7 +55,8 @@ export interface UnaryAnswer {
 
 interface Call {
   readonly resolve: (body: Buffer | null) => void;
-  readonly pieces: Buffer[];
+  /** Null if the messages are dropped. */
+  readonly pieces: Buffer[] | null;
 }
 
 export class H2Connection {
@@ -64,7 +66,7 @@ export class H2Connection {
   readonly #authority: string;
   readonly #bearer: string | null;
   readonly #waiting: Buffer[] = [];
-  #rest: Buffer = Buffer.alloc(0);
+  #rest: Buffer = NOTHING;
   #stream = 1;
   #sendWindow = 65_535;
   #failure: Error | null = null;
@@ -125,6 +127,15 @@ export class H2Connection {
 
   /** All messages of a response, each after its five-byte prefix; null if there is none. */
   call(path: string, message: Uint8Array): Promise<Buffer | null> {
+    return this.#start(path, message, []);
+  }
+
+  /** Takes the messages of a response without keeping them; resolves when it ends. */
+  async follow(path: string, message: Uint8Array): Promise<void> {
+    await this.#start(path, message, null);
+  }
+
+  #start(path: string, message: Uint8Array, pieces: Call["pieces"]): Promise<Buffer | null> {
     if (this.#failure !== null) {
       return Promise.reject(this.#failure);
     }
@@ -135,7 +146,7 @@ export class H2Connection {
     body.writeUInt32BE(message.length, 1);
     body.set(message, 5);
     return new Promise((resolve) => {
-      this.#calls.set(stream, { resolve, pieces: [] });
+      this.#calls.set(stream, { resolve, pieces });
       this.#write(
         frame({ type: FRAME.headers, flags: FLAG.endHeaders, stream }, this.#block(path)),
       );
@@ -214,13 +225,14 @@ export class H2Connection {
       );
       bytes = bytes.subarray(9 + size);
     }
-    this.#rest = bytes;
+    // Even an empty view would keep the chunk, for each of thousands of connections.
+    this.#rest = bytes.length === 0 ? NOTHING : bytes;
   }
 
   #receiveFrame(head: { type: number; flags: number; stream: number }, payload: Buffer): void {
     switch (head.type) {
       case FRAME.data: {
-        this.#calls.get(head.stream)?.pieces.push(Buffer.from(payload));
+        this.#calls.get(head.stream)?.pieces?.push(Buffer.from(payload));
         break;
       }
       case FRAME.headers:
