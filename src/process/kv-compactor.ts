@@ -16,7 +16,7 @@ const PAUSE_MS = 30_000;
  * The most revisions of one compaction. A long history goes in steps, each after the rows of the
  * last one are removed, so that clients hardly notice. More than a cluster writes in that time.
  */
-const STEP_REVISIONS_MAX = 50_000;
+const STEP_REVISIONS_MAX = 200_000;
 
 export interface KvCompactorDependencies {
   readonly node: Pick<RaftNode, "isLeader" | "propose">;

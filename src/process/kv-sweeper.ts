@@ -2,16 +2,27 @@ import { RaftError } from "../core/errors.ts";
 import type { RaftNode } from "../node.ts";
 import { encodeKvCommand } from "../state-machine/kv/commands/command.ts";
 import type { KvStateMachine } from "../state-machine/kv/kv-state-machine.ts";
+import { SWEEP_CHANGES_MAX } from "../state-machine/kv/writing/sweep.ts";
 import type { Clock } from "../utils/clock.ts";
 import type { Logger } from "../utils/logger.ts";
 
 /** How soon removal begins after a compaction or a change of leader. */
 const LOOK_INTERVAL_MS = 500;
 const SWEEP_TIMEOUT_MS = 10_000;
+/**
+ * Sweeps without a pause took two fifths of the clients' throughput. So while clients write, each
+ * sweep waits for half as many changes as it removes: the history still shrinks.
+ */
+const PAUSE_CHANGES: number = SWEEP_CHANGES_MAX / 2;
+const PAUSE_MAX_MS = 1000;
+const PAUSE_STEP_MS = 10;
 
 export interface KvSweeperDependencies {
   readonly node: Pick<RaftNode, "isLeader" | "propose">;
-  readonly machine: Pick<KvStateMachine, "compaction" | "observeDeletions">;
+  readonly machine: Pick<
+    KvStateMachine,
+    "changeCount" | "compaction" | "observeDeletions" | "revision" | "settledRevision"
+  >;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -27,6 +38,8 @@ export class KvSweeper implements Disposable {
   readonly #timer: Disposable;
   readonly #listening: Disposable;
   #isSweeping = false;
+  #pause: Disposable | null = null;
+  #isDisposed = false;
 
   constructor(dependencies: KvSweeperDependencies) {
     this.#dependencies = dependencies;
@@ -39,27 +52,54 @@ export class KvSweeper implements Disposable {
   [Symbol.dispose](): void {
     this.#timer[Symbol.dispose]();
     this.#listening[Symbol.dispose]();
+    this.#pause?.[Symbol.dispose]();
+    this.#isDisposed = true;
   }
 
   #look(): void {
-    if (!this.#isSweeping && this.#isDue) {
+    if (!this.#isSweeping && this.#pause === null && this.#isDue) {
       void this.#sweep();
     }
   }
 
   get #isDue(): boolean {
     const { node, machine } = this.#dependencies;
-    return node.isLeader() && !machine.compaction().isSwept;
+    return !this.#isDisposed && node.isLeader() && !machine.compaction().isSwept;
+  }
+
+  /** Watches wait for the sweeps of a large deletion. */
+  get #isUrgent(): boolean {
+    const { machine } = this.#dependencies;
+    return machine.settledRevision() < machine.revision();
+  }
+
+  /** `changeCount` is that from before the last sweep. */
+  #beginPause(changeCount: number): void {
+    const { machine, clock } = this.#dependencies;
+    const untilMs = clock.now() + PAUSE_MAX_MS;
+    this.#pause = clock.every(PAUSE_STEP_MS, () => {
+      const changes = machine.changeCount() - changeCount;
+      if (this.#isUrgent || changes >= PAUSE_CHANGES || clock.now() >= untilMs) {
+        this.#pause?.[Symbol.dispose]();
+        this.#pause = null;
+        this.#look();
+      }
+    });
   }
 
   async #sweep(): Promise<void> {
-    const { node, clock, logger } = this.#dependencies;
+    const { node, machine, clock, logger } = this.#dependencies;
     this.#isSweeping = true;
     try {
       while (this.#isDue) {
+        const changeCount = machine.changeCount();
         await node.propose(encodeKvCommand({ type: "sweep" }), {
           deadlineMs: clock.now() + SWEEP_TIMEOUT_MS,
         });
+        if (this.#isDue && !this.#isUrgent && machine.changeCount() > changeCount) {
+          this.#beginPause(changeCount);
+          return;
+        }
       }
     } catch (err) {
       // The next round tries again. A fatal error stops the node by itself.

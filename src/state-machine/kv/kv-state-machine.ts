@@ -106,6 +106,7 @@ export class KvStateMachine implements StateMachine {
   #listener: ChangeListener | null = null;
   readonly #deletionListeners = new Set<() => void>();
   #notifiedRevision = 0;
+  #changeCount = 0;
   #compactedChanges: CompactedChanges | null = null;
 
   /**
@@ -146,6 +147,11 @@ export class KvStateMachine implements StateMachine {
    */
   revision(): number {
     return this.#revision;
+  }
+
+  /** About how many keys were put or deleted one by one since this object was created. */
+  changeCount(): number {
+    return this.#changeCount;
   }
 
   /**
@@ -302,6 +308,7 @@ export class KvStateMachine implements StateMachine {
       // Sweeps of a large deletion write changes of its revision, which is lower.
       const isInOrder = this.#deletions.isEmpty && pending.deletions.isEmpty;
       this.#revision = pending.revision;
+      this.#changeCount += pending.changeCount;
       this.#compaction = pending.compaction;
       this.#forgotten = pending.forgotten;
       this.#lastCompaction = pending.lastCompaction ?? this.#lastCompaction;

@@ -129,18 +129,18 @@ describe("compaction by itself", () => {
 
   it("takes a long history in steps, each after the last one's rows are gone", async () => {
     const cluster = new Cluster();
-    cluster.revision = 121_000;
+    cluster.revision = 481_000;
     cluster.start(1);
     await cluster.pass(3);
     cluster.bounds = THOUSAND;
     await cluster.pass(1);
     cluster.isSwept = false;
     await cluster.pass(5);
-    expect(cluster.compactions).toEqual([50_001]);
+    expect(cluster.compactions).toEqual([200_001]);
 
     cluster.isSwept = true;
     await cluster.pass(5);
-    expect(cluster.compactions).toEqual([50_001, 100_001, 120_000]);
+    expect(cluster.compactions).toEqual([200_001, 400_001, 480_000]);
   });
 
   it("waits while a member does not know compactions, and says so once", async () => {

@@ -14,6 +14,15 @@ async function settle(): Promise<void> {
   });
 }
 
+interface State {
+  sweepsLeft: number;
+  isLeader: boolean;
+  failures: number;
+  /** What clients have written, and what they write during each sweep. */
+  changes?: { count: number; readonly during: number };
+  hasLargeDeletion?: boolean;
+}
+
 describe("the removal of compacted rows", () => {
   const sweepers: KvSweeper[] = [];
 
@@ -21,7 +30,7 @@ describe("the removal of compacted rows", () => {
     sweepers.splice(0).forEach((sweeper) => sweeper[Symbol.dispose]());
   });
 
-  function create(state: { sweepsLeft: number; isLeader: boolean; failures: number }): {
+  function create(state: State): {
     readonly clock: FakeClock;
     readonly deleteMany: () => void;
     readonly proposed: string[];
@@ -37,6 +46,9 @@ describe("the removal of compacted rows", () => {
           throw new RaftError("no leader", { code: "PROPOSAL_DROPPED", reason: "noLeader" });
         }
         state.sweepsLeft -= 1;
+        if (state.changes !== undefined) {
+          state.changes.count += state.changes.during;
+        }
         return {
           index: 1,
           term: 1,
@@ -50,6 +62,9 @@ describe("the removal of compacted rows", () => {
         deleteMany = listener;
         return { [Symbol.dispose]: () => undefined };
       },
+      changeCount: () => state.changes?.count ?? 0,
+      revision: () => 9,
+      settledRevision: () => (state.hasLargeDeletion === true ? 8 : 9),
       compaction: () => ({ revision: 5, isSwept: state.sweepsLeft === 0 }),
     };
     sweepers.push(new KvSweeper({ node, machine, clock, logger: SILENT_LOGGER }));
@@ -72,6 +87,40 @@ describe("the removal of compacted rows", () => {
     await settle();
 
     expect(proposed).toEqual(["sweep", "sweep", "sweep"]);
+  });
+
+  it("lets clients write between its steps: half as much as a step removes, or a second", async () => {
+    const changes = { count: 0, during: 100 };
+    const { clock, proposed } = create({ sweepsLeft: 9, isLeader: true, failures: 0, changes });
+    const after = async (ms: number): Promise<number> => {
+      clock.advance(ms);
+      await settle();
+      return proposed.length;
+    };
+    expect(await after(500)).toBe(1);
+
+    changes.count = 999;
+    expect(await after(600)).toBe(1);
+    changes.count = 1000;
+    expect(await after(10)).toBe(2);
+
+    expect(await after(990)).toBe(2);
+    expect(await after(10)).toBe(3);
+  });
+
+  it("does not wait for clients while watches wait for a large deletion", async () => {
+    const changes = { count: 0, during: 100 };
+    const state: State = { sweepsLeft: 4, isLeader: true, failures: 0, changes };
+    const { clock, proposed } = create(state);
+    clock.advance(500);
+    await settle();
+    expect(proposed).toHaveLength(1);
+
+    state.hasLargeDeletion = true;
+    clock.advance(10);
+    await settle();
+
+    expect(proposed).toHaveLength(4);
   });
 
   it("is left to the leader, and taken up by a new one", async () => {

@@ -80,6 +80,8 @@ export class ChangeWriter {
   #subCount = 0;
   #txn: OpenTxn | null = null;
   #heldBytes = 0;
+  /** Calls of `writeKey`, also those that were undone. */
+  changeCount = 0;
 
   constructor(
     options: {
@@ -192,6 +194,7 @@ export class ChangeWriter {
     const revision = this.#revision;
     const change = { revision, sub: this.#subCount };
     this.#subCount += 1;
+    this.changeCount += 1;
     // A record of this same revision was never visible, so it has no history.
     const isUndone = previousRevision === revision;
     const replaced = isUndone ? this.#replacedByTxn(keyString) : previous;

@@ -159,6 +159,10 @@ export class KvBatch {
     return this.#writer.revision;
   }
 
+  get changeCount(): number {
+    return this.#writer.changeCount;
+  }
+
   /** In order; null if they are not collected. */
   get changes(): readonly KvChange[] | null {
     return this.#writer.changes;
