@@ -152,18 +152,20 @@ export class ValueCollector {
     if (file === undefined || this.isWriting(file) || isNeeded(file)) {
       return null;
     }
-    return this.#usedShare(file, generation) < (isShort ? USED_SHARE_MIN_SHORT : USED_SHARE_MIN)
-      ? { file, generation, next: rangeOf(file, generation).start, copy: null }
-      : null;
+    return this.#hasInUse(file, generation, isShort ? USED_SHARE_MIN_SHORT : USED_SHARE_MIN)
+      ? null
+      : { file, generation, next: rangeOf(file, generation).start, copy: null };
   }
 
-  /** The share of a file's bytes that rows refer to, from a few places in it. */
-  #usedShare(file: number, generation: number): number {
+  /** Whether rows refer to at least this share of a file's bytes, by a few places in it. */
+  #hasInUse(file: number, generation: number, share: number): boolean {
+    const needed = share * SAMPLES;
     const size = this.#files.sizes.get(file) ?? 0;
     const cursor = this.#db.openCursor(rangeOf(file, generation), { reverse: true });
     let used = 0;
     try {
-      for (let sample = 0; sample < SAMPLES; sample += 1) {
+      // Until the other samples cannot change the answer.
+      for (let sample = 0; used < needed && used + SAMPLES - sample >= needed; sample += 1) {
         const offset = Math.floor(((sample + 0.5) * size) / SAMPLES);
         cursor.seek(valueKey(generation, { file, offset: offset + 1 }));
         const [row] = this.#inUse(cursor.next(1), generation);
@@ -172,7 +174,7 @@ export class ValueCollector {
     } finally {
       cursor.close();
     }
-    return used / SAMPLES;
+    return used >= needed;
   }
 
   /** The rows that still have the places that these `valueKey`s name. */
