@@ -641,7 +641,9 @@ export class KvStateMachine implements StateMachine {
     const revision = storedRevision(view);
     for (const chunk of snapshotChunks(view, { chunkBytesMax, revision, appliedIndex })) {
       signal.throwIfAborted();
-      yield chunk;
+      if (chunk !== null) {
+        yield chunk;
+      }
       await this.#views.pause(signal);
     }
   }

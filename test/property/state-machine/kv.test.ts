@@ -309,7 +309,7 @@ class Subject {
 
   #plainRows(): readonly KeyValue[] {
     const view = this.#store.view();
-    const rows = [...plainRows(view)];
+    const rows = [...plainRows(view)].filter((row) => row !== null);
     view.close();
     return rows;
   }

@@ -167,6 +167,7 @@ function* changedKeys(
   const rows = {
     start: changeKey({ revision: since.revision + 1, sub: 0 }),
     end: Uint8Array.of(TABLE_CHANGES + 1),
+    areHeadsEnough: true,
   };
   for (const page of scanPages(view, rows)) {
     left -= page.length;

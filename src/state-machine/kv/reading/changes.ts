@@ -80,7 +80,7 @@ export function changesToRemember(
     start: changeKey({ revision, sub: 0 }),
     end: changeKey({ revision: revision + 1, sub: 0 }),
   };
-  const rows = view.scan({ ...bounds, limit: REMEMBERED_CHANGES_MAX + 1 });
+  const rows = view.scan({ ...bounds, limit: REMEMBERED_CHANGES_MAX + 1, areHeadsEnough: true });
   return rows.length > REMEMBERED_CHANGES_MAX ? null : { revision, changes: rows.map(toKeyChange) };
 }
 
@@ -127,7 +127,8 @@ export class ChangeReader {
     let bytes = 0;
     /** Of the last revision. */
     let count = 0;
-    for (const page of scanPages(this.#view, { start: changeKey(start), end: changeKey(end) })) {
+    const rows = { start: changeKey(start), end: changeKey(end), areHeadsEnough: true };
+    for (const page of scanPages(this.#view, rows)) {
       for (const row of page) {
         const change = toKeyChange(row);
         const last = changes.at(-1);

@@ -38,6 +38,8 @@ export interface ChangeRow extends Change {
   readonly hasHistory: boolean;
 }
 
+export type ChangeHead = Omit<ChangeRow, "record">;
+
 export function isAfter(left: ChangePosition, right: ChangePosition): boolean {
   return (
     left.revision > right.revision || (left.revision === right.revision && left.sub > right.sub)

@@ -1,5 +1,11 @@
 import type { KeyValueView } from "../../../utils/key-value.ts";
-import { changeKey, type ChangePosition, type ChangeRow, decodeChange } from "./change-rows.ts";
+import {
+  type ChangeHead,
+  changeKey,
+  type ChangePosition,
+  type ChangeRow,
+  decodeChange,
+} from "./change-rows.ts";
 import { corruptRow, historyKey, historyKeyAfter, latestKey } from "./layout.ts";
 import { PAGE_BYTES_MAX } from "./pages.ts";
 import { decodeHead, isReference, changeOf } from "./stored-record.ts";
@@ -117,6 +123,16 @@ export function changeAt(view: KeyValueView, position: ChangePosition): ChangeRo
     throw corruptRow(`change ${position.revision}/${position.sub} is missing`);
   }
   return change;
+}
+
+/** Like `changeAt`, without reading a large value. */
+export function changeHeadAt(view: KeyValueView, { revision, sub }: ChangePosition): ChangeHead {
+  const [start, end] = [changeKey({ revision, sub }), changeKey({ revision, sub: sub + 1 })];
+  const [row] = view.scan({ start, end, limit: 1, areHeadsEnough: true });
+  if (row === undefined) {
+    throw corruptRow(`change ${revision}/${sub} is missing`);
+  }
+  return decodeChange(row);
 }
 
 export function recordIn({ record, revision, sub }: ChangeRow): Uint8Array {

@@ -21,6 +21,7 @@ export function* exportedHistory(
   const bounds = {
     start: changeKey({ revision: compactedRevision + 1, sub: 0 }),
     end: Uint8Array.of(TABLE_CHANGES + 1),
+    areHeadsEnough: true,
   };
   for (const page of scanPages(past.view, bounds)) {
     for (const row of page) {

@@ -1,8 +1,9 @@
 import type { KeyValue, KeyValueView } from "../../../utils/key-value.ts";
-import { compareBytes } from "../../bytes.ts";
+import { compareBytes, fromByteString, toByteString } from "../../bytes.ts";
 import {
+  type ChangeHead,
+  changeKey,
   type ChangePosition,
-  type ChangeRow,
   changeValue,
   decodeChange,
   isAfter,
@@ -11,14 +12,15 @@ import { ALL_KEYS } from "../rows/key-bounds.ts";
 import {
   decodeHistoryKey,
   historyKey,
+  latestKey,
   REVISION_KEY,
   TABLE_CHANGES,
   TABLE_HISTORY,
   TABLE_LATEST,
 } from "../rows/layout.ts";
-import { scanPages } from "../rows/pages.ts";
-import { changeAt, recordIn, recordOf } from "../rows/record-rows.ts";
-import { latestRows } from "../rows/records-at.ts";
+import { PAGE_ROWS_MAX, scanPages } from "../rows/pages.ts";
+import { changeAt, changeHeadAt, recordIn, recordOf } from "../rows/record-rows.ts";
+import { latestRows, type LocatedRecord } from "../rows/records-at.ts";
 import { isReference, changeOf, plainRecord } from "../rows/stored-record.ts";
 import {
   encodeRevision,
@@ -27,11 +29,19 @@ import {
   storesOnce,
 } from "../rows/stored-state.ts";
 
+/** Memory for the keys that have changed since the last compaction, and how long they are sought. */
+const CHANGED_KEYS_BYTES_MAX: number = 4 * 1024 * 1024;
+const KEY_OVERHEAD_BYTES = 64;
+const CHANGES_MAX = 1_000_000;
+
+/** Null: many rows were read that gave none, so the caller should let other work run. */
+type WithPauses<Item, Result = void> = Generator<Item | null, Result, void>;
+
 /**
  * All rows in the layout of the first release, in key order. They are the same on all members,
  * whichever layout each one has, so snapshots consist of them.
  */
-export function* plainRows(view: KeyValueView): Generator<KeyValue, void, void> {
+export function* plainRows(view: KeyValueView): WithPauses<KeyValue> {
   if (!storesOnce(view)) {
     yield* scanRows(view, { start: 0, end: null });
     return;
@@ -45,10 +55,9 @@ export function* plainRows(view: KeyValueView): Generator<KeyValue, void, void> 
     yield { key, value: plainRecord(recordOf(view, value)) };
   }
   yield* plainHistory(view, next);
-  for (const row of scanRows(view, { start: TABLE_CHANGES, end: TABLE_CHANGES + 1 })) {
-    const change = decodeChange(row);
-    // A swept change has a row only for its record.
-    if (!isAfter(next, change)) {
+  for (const page of unsweptChanges(view, next)) {
+    for (const row of page) {
+      const change = decodeChange(row);
       yield { key: row.key, value: changeValue(change.kind, change.key) };
     }
   }
@@ -65,20 +74,79 @@ function* scanRows(
   }
 }
 
+/** In pages, without large values. A swept change has a row only for its record. */
+function unsweptChanges(view: KeyValueView, next: ChangePosition): Iterable<readonly KeyValue[]> {
+  const end = Uint8Array.of(TABLE_CHANGES + 1);
+  return scanPages(view, { start: changeKey(next), end, areHeadsEnough: true });
+}
+
+/**
+ * The latest rows in key order, at least those with an unswept change. A receiver gives up if a
+ * snapshot is silent for long, so all rows are read only if very many keys have changed.
+ */
+function* changedRows(view: KeyValueView, next: ChangePosition): WithPauses<LocatedRecord> {
+  const keys = yield* changedKeys(view, next);
+  if (keys === null) {
+    for (const page of latestRows(view, ALL_KEYS)) {
+      yield* page;
+      yield null;
+    }
+    return;
+  }
+  for (const [at, keyString] of keys.entries()) {
+    const key = fromByteString(keyString);
+    const record = view.get(latestKey(key));
+    if (record !== null) {
+      yield { key, record };
+    }
+    if ((at + 1) % PAGE_ROWS_MAX === 0) {
+      yield null;
+    }
+  }
+}
+
+/** As sorted byte strings; null if there are too many. */
+function* changedKeys(
+  view: KeyValueView,
+  next: ChangePosition,
+): WithPauses<never, readonly string[] | null> {
+  const keys = new Set<string>();
+  let bytes = 0;
+  let changes = 0;
+  for (const page of unsweptChanges(view, next)) {
+    if (changes > 0) {
+      yield null;
+    }
+    changes += page.length;
+    for (const row of page) {
+      const key = toByteString(decodeChange(row).key);
+      bytes += keys.has(key) ? 0 : key.length + KEY_OVERHEAD_BYTES;
+      keys.add(key);
+    }
+    if (bytes > CHANGED_KEYS_BYTES_MAX || changes > CHANGES_MAX) {
+      return null;
+    }
+  }
+  return [...keys].sort();
+}
+
 /** A row for each replaced record, by key and by the revision at which it was replaced. */
-function* plainHistory(view: KeyValueView, next: ChangePosition): Generator<KeyValue, void, void> {
+function* plainHistory(view: KeyValueView, next: ChangePosition): WithPauses<KeyValue> {
   const links = scanRows(view, { start: TABLE_HISTORY, end: TABLE_CHANGES });
   let link = links.next().value ?? null;
-  for (const page of latestRows(view, ALL_KEYS)) {
-    for (const { key, record } of page) {
-      while (link !== null && compareBytes(decodeHistoryKey(link.key).key, key) <= 0) {
-        yield* rowsOfLink(view, link, next);
-        link = links.next().value ?? null;
-      }
-      const position = changeOf(record);
-      if (position !== null) {
-        yield* replacedRows(view, key, replacedBy(changeAt(view, position), next));
-      }
+  for (const latest of changedRows(view, next)) {
+    if (latest === null) {
+      yield null;
+      continue;
+    }
+    const { key, record } = latest;
+    while (link !== null && compareBytes(decodeHistoryKey(link.key).key, key) <= 0) {
+      yield* rowsOfLink(view, link, next);
+      link = links.next().value ?? null;
+    }
+    const position = changeOf(record);
+    if (position !== null && !isAfter(next, position)) {
+      yield* replacedRows(view, key, replacedBy(changeHeadAt(view, position), next));
     }
   }
   while (link !== null) {
@@ -110,7 +178,7 @@ interface Replaced {
 }
 
 /** Null if the change has replaced no record, or the replaced one is in HISTORY or swept. */
-function replacedBy(change: ChangeRow, next: ChangePosition): Replaced | null {
+function replacedBy(change: ChangeHead, next: ChangePosition): Replaced | null {
   const { revision: until, replaced: position } = change;
   return position === null || change.hasHistory || isAfter(next, change)
     ? null
@@ -129,7 +197,7 @@ function* replacedRows(
   const found: Replaced[] = [];
   for (let replaced = newest; replaced !== null; ) {
     found.push(replaced);
-    replaced = replacedBy(changeAt(view, replaced.position), replaced.next);
+    replaced = replacedBy(changeHeadAt(view, replaced.position), replaced.next);
   }
   for (const { until, position } of found.toReversed()) {
     yield { key: historyKey(key, until), value: plainRecord(recordIn(changeAt(view, position))) };

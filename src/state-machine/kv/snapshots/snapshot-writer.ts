@@ -13,7 +13,7 @@ import {
 
 /**
  * All rows of `view` as chunks. The view must stay open until the last one. The memory of a chunk
- * belongs to its receiver.
+ * belongs to its receiver. Null is no chunk, but a moment to let other work run.
  *
  * @throws RangeError if `chunkBytesMax` is below 64.
  */
@@ -24,7 +24,7 @@ export function* snapshotChunks(
     readonly revision: number;
     readonly appliedIndex: LogIndex;
   },
-): Generator<Uint8Array, void, void> {
+): Generator<Uint8Array | null, void, void> {
   const { chunkBytesMax } = options;
   if (!Number.isSafeInteger(chunkBytesMax) || chunkBytesMax < CHUNK_BYTES_MIN) {
     throw new RangeError(
@@ -38,6 +38,10 @@ export function* snapshotChunks(
   let chunk = Buffer.allocUnsafe(chunkBytesMax);
   let filled = CHUNK_HEADER_BYTES;
   for (const row of plainRows(view)) {
+    if (row === null) {
+      yield null;
+      continue;
+    }
     rowCount += 1;
     for (const part of [rowHeader(row), row.key, row.value]) {
       streamBytes += part.length;

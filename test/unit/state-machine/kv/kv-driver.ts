@@ -76,6 +76,8 @@ export class CountingStore implements StateStore {
   gets = 0;
   scans = 0;
   rowsScanned = 0;
+  /** Of the values that a store with value files would have read. */
+  valueBytes = 0;
   openViews = 0;
 
   view(): KeyValueView & { readonly appliedIndex: number } {
@@ -86,12 +88,17 @@ export class CountingStore implements StateStore {
       appliedIndex: view.appliedIndex,
       get: (key) => {
         this.gets += 1;
-        return view.get(key);
+        const value = view.get(key);
+        this.valueBytes += value?.length ?? 0;
+        return value;
       },
       scan: (range) => {
         this.scans += 1;
         const rows = view.scan(range);
         this.rowsScanned += rows.length;
+        for (const { value } of range.areHeadsEnough === true ? [] : rows) {
+          this.valueBytes += value.length;
+        }
         return rows;
       },
       close: () => {
@@ -106,6 +113,7 @@ export class CountingStore implements StateStore {
     this.gets = 0;
     this.scans = 0;
     this.rowsScanned = 0;
+    this.valueBytes = 0;
   }
 }
 

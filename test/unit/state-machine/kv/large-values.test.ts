@@ -13,6 +13,45 @@ async function storeWith(count: number, value: string): Promise<KvDriver> {
   return kv;
 }
 
+async function snapshotOf({ machine }: KvDriver): Promise<Buffer> {
+  const chunks: Uint8Array[] = [];
+  const { signal } = new AbortController();
+  for await (const chunk of machine.createSnapshot({ chunkBytesMax: 4 * BYTES_MAX, signal })) {
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks);
+}
+
+describe("the history in a snapshot", () => {
+  it("is found without reading the keys that have not changed since the compaction", async () => {
+    const kv = await storeWith(1000, "short");
+    await kv.apply({ type: "compact", revision: 1001 }, { type: "sweep" }, put("key 7", "new"));
+    kv.store.forget();
+
+    await snapshotOf(kv);
+
+    expect(kv.store.rowsScanned).toBeLessThan(1020);
+  });
+
+  it.each([
+    ["few", 300],
+    ["more than it can remember", 4500],
+  ])("is that of the first release, with pauses, if %s keys have changed", async (_name, count) => {
+    const keys = Array.from({ length: count }, (_, at) => `key ${at}`.padEnd(1000, "."));
+    const commands = [...keys.map((key) => put(key)), put(keys[7] ?? "", "new")];
+    const plain = new KvDriver();
+    let pauses = 0;
+    const yieldToIo = async (): Promise<void> => void (pauses += 1);
+    const kv = new KvDriver({ mayStoreOnce: () => true }, { yieldToIo });
+    await plain.apply(...commands);
+    await kv.apply(...commands);
+
+    expect((await snapshotOf(kv)).equals(await snapshotOf(plain))).toBe(true);
+    // Three of them follow its three chunks.
+    expect(pauses).toBeGreaterThan(3 + count / 256);
+  });
+});
+
 describe("a large value", () => {
   it("is read for a comparison only if its value is compared", async () => {
     const kv = await storeWith(0, "");
@@ -53,6 +92,37 @@ describe("a large value", () => {
 
     expect(lengths).toEqual(Array.from({ length: 100 }, () => LARGE.length));
     expect(kv.store.gets).toBe(0);
+  });
+
+  it("is read once for a snapshot, also if it was replaced", async () => {
+    const kv = await storeWith(50, LARGE);
+    await kv.apply(...Array.from({ length: 50 }, (_, at) => put(`key ${at}`, LARGE)));
+    kv.store.forget();
+
+    const { length } = await snapshotOf(kv);
+
+    expect(length).toBeGreaterThan(100 * LARGE.length);
+    expect(kv.store.valueBytes).toBeLessThan(1.01 * length);
+  });
+
+  it("is not read to find the changes that a watch has missed, nor to count keys", async () => {
+    const kv = await storeWith(100, LARGE);
+    while (kv.machine.countKeys());
+    kv.store.forget();
+
+    const { changes } = kv.machine.readChanges((reader) =>
+      reader.read({ from: { revision: 2, sub: 0 }, end: { revision: 102, sub: 0 } }),
+    );
+    const counted = kv.machine.range({
+      ...KV_RANGE_DEFAULTS,
+      ...ALL,
+      revision: 100,
+      countOnly: true,
+    });
+
+    expect(changes).toHaveLength(100);
+    expect(counted).toMatchObject({ count: 99 });
+    expect(kv.store.valueBytes).toBeLessThan(2 * LARGE.length);
   });
 
   it.each([
