@@ -29,11 +29,6 @@ import { WatchHubs } from "../api/watch/watch-hubs.ts";
 import { CallMetrics } from "../grpc/call-metrics.ts";
 import type { AbandonedClusters } from "./abandoned-clusters.ts";
 import { AssignedNode } from "./assigned-node.ts";
-import {
-  planConnections,
-  planTlsConnections,
-  readOpenFilesMax,
-} from "../utils/connection-limit.ts";
 import { checkVolume, type IdentityRequest, needsIdentity } from "../api/identity-request.ts";
 import { whyCopied } from "./copied-volume.ts";
 import { handOverLeadership } from "./hand-over.ts";
@@ -487,11 +482,7 @@ export class NodeProcess implements ProcessControl {
         REQUESTS_BYTES_MAX,
         Math.floor(memory.limitBytes * REQUESTS_MEMORY_SHARE),
       ),
-      clientConnectionsMax: planConnections({
-        memoryLimitBytes: memory.limitBytes,
-        openFilesMax: readOpenFilesMax(),
-      }),
-      clientTlsConnectionsMax: planTlsConnections({ memoryLimitBytes: memory.limitBytes }),
+      memoryLimitBytes: memory.limitBytes,
       clock,
       logger,
     });

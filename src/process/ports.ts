@@ -2,7 +2,12 @@ import type { Registry } from "prom-client";
 import type { Clock } from "../utils/clock.ts";
 import { type HostPort, formatHostPort } from "../utils/host-port.ts";
 import type { Logger } from "../utils/logger.ts";
-import { CONNECTIONS_MAX_DEFAULT } from "../utils/connection-limit.ts";
+import {
+  CONNECTIONS_MAX_DEFAULT,
+  planConnections,
+  planTlsConnections,
+  readOpenFilesMax,
+} from "../utils/connection-limit.ts";
 import { GrpcFront } from "../grpc/grpc-front.ts";
 import type { HttpService } from "../grpc/http/http-exchange.ts";
 import type { ReceiveWindows } from "../grpc/http2/frame-receiver.ts";
@@ -35,10 +40,8 @@ export interface PortsDependencies {
   readonly tls: Pick<NodeTls, "entranceOf">;
   /** Memory for the requests of clients, and as much for their streams. */
   readonly clientRequestsBytesMax: number;
-  /** Limit of client connections if the options do not set one. */
-  readonly clientConnectionsMax: number;
-  /** How many of them may use TLS. */
-  readonly clientTlsConnectionsMax: number;
+  /** The default limits of client connections follow from it. */
+  readonly memoryLimitBytes: number;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -86,7 +89,11 @@ export class Ports {
     const names = dependencies.services.client.map((service) => service.name);
     this.#health = new GrpcHealth(["", ...names]);
     const connectionsMax = options.limits.connectionsMax ?? CONNECTIONS_MAX_DEFAULT;
-    const { metrics } = dependencies;
+    const { metrics, memoryLimitBytes } = dependencies;
+    const clientConnectionsMax = planConnections({
+      memoryLimitBytes,
+      openFilesMax: readOpenFilesMax(),
+    });
     const callers = callersOf(dependencies.health);
     const entranceOf = (guarded: EntranceOptions): Entrance => {
       const { port } = guarded;
@@ -99,7 +106,7 @@ export class Ports {
     const entrances = {
       client: entranceOf({
         port: "client",
-        connectionsMax: options.limits.connectionsMax ?? dependencies.clientTlsConnectionsMax,
+        connectionsMax: options.limits.connectionsMax ?? planTlsConnections({ memoryLimitBytes }),
       }),
       admin: entranceOf({ port: "admin" }),
       peer: entranceOf({ port: "peer" }),
@@ -123,7 +130,7 @@ export class Ports {
           requestTimeoutMs: options.requestTimeoutMs,
           connectionsMax:
             port === "client"
-              ? (options.limits.connectionsMax ?? dependencies.clientConnectionsMax)
+              ? (options.limits.connectionsMax ?? clientConnectionsMax)
               : connectionsMax,
           connectionStreamsMax: options.limits.connectionStreamsMax,
           ...(port === "peer" ? { windows: PEER_WINDOWS } : {}),

@@ -29,7 +29,7 @@ import {
   storesOnce,
 } from "../rows/stored-state.ts";
 
-/** Memory for the keys that have changed since the last compaction, and how long they are sought. */
+/** Limits for finding the keys that have changed since the last compaction. */
 const CHANGED_KEYS_BYTES_MAX: number = 4 * 1024 * 1024;
 const KEY_OVERHEAD_BYTES = 64;
 const CHANGES_MAX = 1_000_000;
