@@ -7,8 +7,8 @@ import { fileURLToPath } from "node:url";
 import { RaftNodeProcess, createNodeFolder, putKey, range } from "../support/raft-node-process.ts";
 import { failedSyncStopsTheMember } from "./member-sync.ts";
 import {
+  isOwnSync,
   isSocketWrite,
-  isValueSync,
   isValueWrite,
   isWalSync,
   isWalWrite,
@@ -67,7 +67,7 @@ function spawnTraced(
   subject: Subject,
   run: { readonly folder: string; readonly trace: string; readonly inject?: string },
 ): Promise<RaftNodeProcess> {
-  const calls = "trace=write,writev,pwrite64,sendmsg,sendto,fsync,fdatasync";
+  const calls = "trace=openat,write,writev,pwrite64,pwritev,sendmsg,sendto,fsync,fdatasync";
   const inject = run.inject === undefined ? [] : ["-e", `inject=${run.inject}`];
   return RaftNodeProcess.spawn({
     folder: run.folder,
@@ -113,7 +113,10 @@ async function answersWaitForTheirSync(subject: Subject, valueBytes = 0): Promis
     const check = (isSync: (call: SystemCall) => boolean, { after }: { after: SystemCall }): void =>
       checkSynced(calls, { i, isSync, after, answered });
     if (isLarge) {
-      check(isValueSync, { after: find(isValueWrite, i) });
+      const written = find(isValueWrite, i);
+      if (!isOwnSync(written, calls) || written.returnedAt > answered.enteredAt) {
+        throw new Error(`the answer to put ${i} left the socket before its value was synced`);
+      }
       // The log is written at the same time, and does not have the mark.
       check(isWalSync, { after: find(isSocketWrite, i - 2) });
     } else {
@@ -210,6 +213,35 @@ async function failedSyncStopsTheNode(subject: Subject): Promise<string> {
   return `exit 74 with a sentence; ${acknowledged.size} acknowledged, each with a sync that succeeded, all there after a restart`;
 }
 
+/** Only value files are written at a position, and the write reports the error of their sync. */
+async function failedValueStopsTheNode(subject: Subject): Promise<string> {
+  const folder = await prepare();
+  const inject = "pwrite64,pwritev:error=EIO:when=10+";
+  const node = await spawnTraced(subject, { folder, trace: join(folder, "trace"), inject });
+  await lead(node);
+  const connection = await node.connectClient();
+  const acknowledged = new Map<string, string>();
+  for (let i = 0; i < 2000; i += 1) {
+    const put = { key: `key-${i}`, value: mark(i).padEnd(LARGE_BYTES, ".") };
+    if ((await putKey(connection, put).catch(() => null)) === null) {
+      break;
+    }
+    acknowledged.set(put.key, put.value);
+  }
+  if (acknowledged.size === 2000) {
+    node.kill("SIGTERM");
+  }
+  const exit = await node.exited;
+  if (exit.code !== 74 || !node.logLines.some((line) => line.includes(".values"))) {
+    throw new Error(
+      `the node ended with ${exit.code ?? exit.signal}, expected 74 and the file's name:\n${node.logLines.slice(-5).join("\n")}`,
+    );
+  }
+  await checkAllPresent(folder, acknowledged);
+  await node.removeFolder();
+  return `exit 74 with a sentence; ${acknowledged.size} acknowledged, all there after a restart`;
+}
+
 async function checkAllPresent(
   folder: string,
   acknowledged: ReadonlyMap<string, string>,
@@ -233,7 +265,7 @@ const LOG_SYNCS: readonly Gate[] = [
   [/\{ sync: options\.sync \}/g, "{ sync: false }"],
   [/fdatasync\d*\(file\.descriptor, /g, "((done) => setImmediate(done, null))("],
 ];
-const VALUE_SYNC: readonly Gate[] = [[/syncValues\(descriptor\)/g, "null"]];
+const VALUE_SYNC: readonly Gate[] = [[/constants\d*\.O_DSYNC/g, "0"]];
 
 /** The last build with some of its syncs taken out: what the tests must catch. */
 function buildWithout(
@@ -321,6 +353,10 @@ cases.push([
     mustFail(() =>
       answersWaitForTheirSync({ program: valueMutant.program, persistMode: "worker" }, LARGE_BYTES),
     ),
+]);
+cases.push([
+  "EIO from a value file stops the node",
+  () => failedValueStopsTheNode({ program: built, persistMode: "worker" }),
 ]);
 cases.push(["EIO from fdatasync stops a member, not its program", failedSyncStopsTheMember]);
 let failed = 0;

@@ -61,7 +61,14 @@ export const isWalSync = (call: SystemCall): boolean =>
   /^f(?:data)?sync$/.test(call.name) && WAL_FILE.test(call.text);
 export const isValueWrite = (call: SystemCall): boolean =>
   /^p?write/.test(call.name) && VALUE_FILE.test(call.text);
-export const isValueSync = (call: SystemCall): boolean =>
-  /^f(?:data)?sync$/.test(call.name) && VALUE_FILE.test(call.text);
+/** Whether the file of a write was opened so that the write returns only after its sync. */
+export function isOwnSync(write: SystemCall, calls: readonly SystemCall[]): boolean {
+  const [descriptor] = write.text.split(",", 1);
+  const opened = calls.findLast(
+    (call) =>
+      call.name === "openat" && call.result === descriptor && call.returnedAt < write.enteredAt,
+  );
+  return opened?.text.includes("O_DSYNC") ?? false;
+}
 export const isSocketWrite = (call: SystemCall): boolean =>
   /^(?:write|writev|sendmsg|sendto)$/.test(call.name) && SOCKET.test(call.text);

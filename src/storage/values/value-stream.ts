@@ -1,6 +1,7 @@
 import { Buffer } from "node:buffer";
-import { close, fdatasync, open, writev } from "node:fs";
+import { close, constants, fdatasync, open, writev } from "node:fs";
 import { dirname } from "node:path";
+import process from "node:process";
 import { promisify } from "node:util";
 import { crc32 } from "node:zlib";
 import { syncFolder } from "../../utils/durable-file.ts";
@@ -10,6 +11,18 @@ import type { ValuePlace } from "./value-place.ts";
 const openFile = promisify(open);
 const closeFile = promisify(close);
 const syncValues = promisify(fdatasync);
+
+/**
+ * On Linux a write is its own sync. A separate one could begin only when the busy main thread asks
+ * for it, and would miss the journal commit of the log's sync: that costs a tenth of the puts. On
+ * macOS the flag leaves the data in the drive's cache.
+ */
+const WRITES_ARE_SYNCED = process.platform === "linux";
+const CREATE_FLAGS =
+  constants.O_WRONLY |
+  constants.O_CREAT |
+  constants.O_EXCL |
+  (WRITES_ARE_SYNCED ? constants.O_DSYNC : 0);
 
 interface StreamFile {
   readonly number: number;
@@ -80,7 +93,7 @@ export class ValueStream {
   #begin(): StreamFile {
     const number = this.#files.create();
     const path = this.#files.pathOf(number);
-    const descriptor = openFile(path, "wx", 0o600).then(async (opened) => {
+    const descriptor = openFile(path, CREATE_FLAGS, 0o600).then(async (opened) => {
       await syncFolder(dirname(path));
       return opened;
     });
@@ -103,7 +116,9 @@ async function write(
     // A full volume takes a part, and refuses the rest.
     rest = at < end ? [Buffer.concat(rest).subarray(written)] : [];
   }
-  await syncValues(descriptor);
+  if (!WRITES_ARE_SYNCED) {
+    await syncValues(descriptor);
+  }
   if (isLast) {
     await closeFile(descriptor);
   }
