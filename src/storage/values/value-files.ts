@@ -1,8 +1,9 @@
 import { Buffer } from "node:buffer";
-import { closeSync, openSync, readdirSync, readSync, statSync, unlinkSync } from "node:fs";
+import { close, closeSync, openSync, readdirSync, readSync, statSync, unlinkSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
+import { readOpenFilesMax } from "../../utils/connection-limit.ts";
 import { syncFile, syncFolder } from "../../utils/durable-file.ts";
 import { errorCode, errorText, isDiskFull } from "../../utils/thrown.ts";
 import { DISK_FULL } from "../full-volume.ts";
@@ -11,7 +12,11 @@ import type { ValuePlace } from "./value-place.ts";
 
 /** RocksDB ignores files with unknown names. */
 const NAME = /^(\d+)\.values$/;
-const OPEN_FILES_MAX = 64;
+/** Enough for 32 GiB. Reads go to any file, and opening one takes as long as the read. */
+const OPEN_FILES_MAX = 1024;
+/** Of the files that the process may have open; connections and RocksDB need the others. */
+const OPEN_FILES_SHARE = 1 / 16;
+const PROCESS_FILES_USUAL = 1024;
 
 interface KnownBytes {
   readonly start: number;
@@ -30,6 +35,10 @@ export class ValueFiles {
   readonly #sizes: Map<number, number>;
   /** Open for reading; the least recently used first. */
   readonly #descriptors = new Map<number, number>();
+  readonly #descriptorsMax = Math.min(
+    OPEN_FILES_MAX,
+    (readOpenFilesMax() ?? PROCESS_FILES_USUAL) * OPEN_FILES_SHARE,
+  );
   /** Bytes in memory whose place is known, by the memory that they are in. */
   readonly #known = new WeakMap<ArrayBufferLike, KnownBytes[]>();
   #highest: number;
@@ -256,12 +265,12 @@ export class ValueFiles {
     }
     this.#unneeded = this.#unneeded.filter(({ pin }) => pin >= oldest);
     for (const { file } of free) {
-      const descriptor = this.#descriptors.get(file);
+      // Freeing a file's blocks and cached pages takes many milliseconds. While it is open, that is
+      // left to the thread that closes it.
+      const descriptor = this.#descriptorOf(file);
       this.#descriptors.delete(file);
-      if (descriptor !== undefined) {
-        closeSync(descriptor);
-      }
       unlinkSync(this.pathOf(file));
+      close(descriptor);
     }
   }
 
@@ -270,7 +279,7 @@ export class ValueFiles {
     this.#descriptors.delete(file);
     const descriptor = open ?? openSync(this.pathOf(file), "r");
     this.#descriptors.set(file, descriptor);
-    if (this.#descriptors.size > OPEN_FILES_MAX) {
+    if (this.#descriptors.size > this.#descriptorsMax) {
       for (const [oldest, unused] of this.#descriptors) {
         this.#descriptors.delete(oldest);
         closeSync(unused);

@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import { readdirSync, statSync } from "node:fs";
 import { cp, mkdtemp, open as openFile, readdir, rm, stat, truncate } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -10,6 +11,7 @@ import { FORMAT_VERSION_VALUE_FILES } from "../../../src/utils/format-versions.t
 import { splitPut } from "../../../src/utils/key-value.ts";
 import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
 import { CONF_STATE, MEMBER_BOOK, NOTHING } from "../../compliance/storage.ts";
+import { eventually } from "../../support/eventually.ts";
 
 const MEBIBYTE = 1024 * 1024;
 const VALUE_BYTES = 16_000;
@@ -91,6 +93,15 @@ function get(storage: RocksDbStorage, key: string): Buffer {
 
 async function filesIn(path: string): Promise<readonly string[]> {
   return (await readdir(path)).filter((name) => name.endsWith(".values")).toSorted();
+}
+
+/** They would keep their space. Only Linux tells. */
+function deletedButOpen(): readonly string[] {
+  const links = process.platform === "linux" ? readdirSync("/proc/self/fd") : [];
+  return links.filter((name) => {
+    const stats = statSync(`/proc/self/fd/${name}`, { throwIfNoEntry: false });
+    return stats?.nlink === 0 && stats.size >= MEBIBYTE && stats.size < MEBIBYTE + 2 * VALUE_BYTES;
+  });
 }
 
 /** Overwrites a key until the first file is full, and compacts the log. */
@@ -215,6 +226,7 @@ describe("large values", () => {
     const files = await filesIn(folder);
     // 24 MB were written, of which 0.8 MB are in use.
     expect(files.length).toBeLessThan(8);
+    await eventually(() => expect(deletedButOpen()).toEqual([]));
     for (const [key, value] of values) {
       expect(get(storage, key).equals(rowOf(value))).toBe(true);
     }
