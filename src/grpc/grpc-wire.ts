@@ -101,7 +101,7 @@ export function decodeStatusMessage(text: string): string {
 
 /**
  * Splits the body of a call into messages. It buffers at most twice one message of the allowed size
- * and one chunk.
+ * and one chunk. A length that is only announced gets no memory.
  */
 export class MessageReader {
   readonly #messageBytesMax: number;
@@ -111,6 +111,8 @@ export class MessageReader {
    */
   #held: Buffer = NOTHING;
   #heldBytes = 0;
+  /** Of the messages so far. */
+  #longestBytes = 0;
 
   constructor(options: { readonly messageBytesMax: number }) {
     this.#messageBytesMax = options.messageBytesMax;
@@ -137,6 +139,7 @@ export class MessageReader {
     for (let end = this.#endIn(rest); end !== null; end = this.#endIn(rest)) {
       // The messages own the buffered memory now.
       this.clear();
+      this.#longestBytes = Math.max(this.#longestBytes, end);
       isRestHeld = false;
       yield { isCompressed: rest[0] === 1, bytes: rest.subarray(PREFIX_BYTES, end) };
       rest = rest.subarray(end);
@@ -171,7 +174,7 @@ export class MessageReader {
   #hold(bytes: Buffer): void {
     const needed = this.#heldBytes + bytes.byteLength;
     if (needed > this.#held.byteLength) {
-      const grown = Buffer.allocUnsafe(Math.max(needed, this.#sizeAhead()));
+      const grown = Buffer.allocUnsafe(Math.max(needed, this.#sizeAhead(bytes)));
       this.#held.copy(grown, 0, 0, this.#heldBytes);
       this.#held = grown;
     }
@@ -179,11 +182,15 @@ export class MessageReader {
     this.#heldBytes = needed;
   }
 
-  /** Twice as much as now, so that it seldom grows, but no more than the message will need. */
-  #sizeAhead(): number {
-    return this.#heldBytes < PREFIX_BYTES
-      ? 0
-      : Math.min(2 * this.#held.byteLength, PREFIX_BYTES + this.#held.readUInt32BE(1));
+  /**
+   * Twice what has arrived of this message or an earlier one, but no more than it will need. So the
+   * messages of a stream, such as a leader's entries, are copied only once.
+   */
+  #sizeAhead(added: Buffer): number {
+    const [start, known] =
+      this.#heldBytes === 0 ? [added, added.byteLength] : [this.#held, this.#heldBytes];
+    const arrived = Math.max(this.#heldBytes + added.byteLength, this.#longestBytes);
+    return known < PREFIX_BYTES ? 0 : Math.min(2 * arrived, PREFIX_BYTES + start.readUInt32BE(1));
   }
 }
 

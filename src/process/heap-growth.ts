@@ -8,7 +8,13 @@ import type { Clock } from "../utils/clock.ts";
  * Buffers as old. With values of 4 KiB, a node then collected everything twice a second, which took
  * a quarter of its CPU. The limits of the heap are not changed by this.
  */
-const GROWTH_PERCENT_MAX = 200;
+const GROWTH_PERCENT = 200;
+/**
+ * With this much, the Buffers of 16 kB values die young before they add up to the limit. That saves
+ * a seventh of a follower's CPU, and takes memory that a small node does not have.
+ */
+const GROWTH_PERCENT_ROOMY = 320;
+const ROOMY_LIMIT_BYTES: number = 768 * 1024 * 1024;
 const GROWTH_PERCENT_MIN = 40;
 const GROWTH_PERCENT_STEP = 20;
 /** Thousands of connections have many old objects: twice as much garbage would not fit. */
@@ -26,7 +32,7 @@ const COUNTS_BUFFERS_WITH_HEAP = 24;
 /** For this process, from now on. */
 export function collectOldObjectsLater(): void {
   Buffer.poolSize = POOL_BYTES;
-  setGrowth(GROWTH_PERCENT_MAX);
+  setGrowth(GROWTH_PERCENT);
   // Without it, V8 also collects everything after each 64 MiB of new Buffers: every 600 puts of
   // 16 kB. With it, they count towards the heap's own limit.
   if (Number.parseInt(process.versions.node, 10) >= COUNTS_BUFFERS_WITH_HEAP) {
@@ -34,12 +40,12 @@ export function collectOldObjectsLater(): void {
   }
 }
 
-/** Collects sooner while there are many old objects. For this process, from now on. */
+/** From now on, this process collects later where it has room, sooner with many old objects. */
 export function limitGarbage(
   { limitBytes }: { readonly limitBytes: number },
   { clock }: { readonly clock: Pick<Clock, "every"> },
 ): void {
-  let percent = GROWTH_PERCENT_MAX;
+  let percent = GROWTH_PERCENT;
   clock.every(ADJUST_EVERY_MS, () => {
     const old = getHeapSpaceStatistics().find(({ space_name: name }) => name === "old_space");
     const next = growthPercent({ oldBytes: old?.space_used_size ?? 0, limitBytes });
@@ -56,7 +62,8 @@ export function growthPercent(memory: {
 }): number {
   const garbageBytes = Math.max(GARBAGE_BYTES_MIN, memory.limitBytes * GARBAGE_SHARE);
   const steps = Math.floor((100 * garbageBytes) / memory.oldBytes / GROWTH_PERCENT_STEP);
-  return Math.min(GROWTH_PERCENT_MAX, Math.max(GROWTH_PERCENT_MIN, steps * GROWTH_PERCENT_STEP));
+  const max = memory.limitBytes >= ROOMY_LIMIT_BYTES ? GROWTH_PERCENT_ROOMY : GROWTH_PERCENT;
+  return Math.min(max, Math.max(GROWTH_PERCENT_MIN, steps * GROWTH_PERCENT_STEP));
 }
 
 function setGrowth(percent: number): void {

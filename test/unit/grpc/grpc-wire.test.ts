@@ -56,6 +56,25 @@ describe("the reader of a call's body", () => {
     }
   });
 
+  it("takes the memory for a message at once if one of half its length has come before", () => {
+    const reader = new MessageReader({ messageBytesMax: LIMIT });
+    const start = frameMessage(Buffer.alloc(LIMIT)).subarray(0, 10);
+
+    textsOf(reader.read(Buffer.concat([frameMessage(Buffer.alloc(LIMIT / 2)), start])));
+
+    expect(reader.heldBytes).toBe(5 + LIMIT);
+  });
+
+  it("does not take it after short messages, however many", () => {
+    const reader = new MessageReader({ messageBytesMax: LIMIT });
+    const short = Array.from({ length: 100 }, () => frameMessage(Buffer.alloc(20)));
+    const start = frameMessage(Buffer.alloc(LIMIT)).subarray(0, 10);
+
+    textsOf(reader.read(Buffer.concat([...short, start])));
+
+    expect(reader.heldBytes).toBe(2 * (5 + 20));
+  });
+
   it("does not hold on to a chunk of which it needs a part", () => {
     const reader = new MessageReader({ messageBytesMax: LIMIT });
     const chunk = frameMessage(Buffer.from("whole")).subarray(0, 8);
