@@ -1,3 +1,4 @@
+import { StateMachineError } from "../../src/state-machine/errors.ts";
 import type { ClientLoop } from "./client-loop.ts";
 import { createClients } from "./clients.ts";
 import type { CoverageCounts } from "./coverage.ts";
@@ -110,6 +111,12 @@ class Run {
       this.#underFaults();
       this.#heal();
       this.#lookBack();
+    } catch (error) {
+      // The checks read the members' rows themselves. Any other error is the simulator's own.
+      if (!(error instanceof StateMachineError)) {
+        throw error;
+      }
+      this.#world.violate("replicas-equal", `a member could not be read: ${error.message}`);
     } finally {
       process.off("unhandledRejection", unhandled);
       Error.stackTraceLimit = stackTraceLimit;
