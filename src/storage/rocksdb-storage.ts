@@ -345,7 +345,9 @@ export class RocksDbStorage implements Storage {
       this.#crashPoint("before-persist");
       this.#truncating = truncated;
       try {
-        await this.#persist(writes, { sync, appended });
+        await (appended === null
+          ? this.#measured("persist", writes, { sync })
+          : this.#persistWithValues(writes, { sync, appended }));
       } finally {
         this.#truncating = null;
       }
@@ -460,7 +462,9 @@ export class RocksDbStorage implements Storage {
   }
 
   async reclaim(options: { readonly isAsked: boolean } = { isAsked: false }): Promise<void> {
-    await this.#collectValues();
+    if (this.#values.files.sizes.size > 0) {
+      await this.#collectValues();
+    }
     const { space } = this.#spaceWatch;
     const now = performance.now();
     if (now - this.#frozenAtMs >= FROZEN_KEPT_MS) {
@@ -586,14 +590,10 @@ export class RocksDbStorage implements Storage {
   }
 
   /** The data of large entries is written and synced at the same time as the rest. */
-  async #persist(
+  async #persistWithValues(
     operations: readonly WriteOperation[],
-    { sync, appended }: { readonly sync: boolean; readonly appended: AppendedValues | null },
+    { sync, appended }: { readonly sync: boolean; readonly appended: AppendedValues },
   ): Promise<void> {
-    if (appended === null) {
-      await this.#measured("persist", operations, { sync });
-      return;
-    }
     await this.#latch.run(() =>
       allWritten([this.#measured("persist", operations, { sync }), appended.durable]),
     );
