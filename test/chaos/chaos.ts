@@ -22,6 +22,7 @@ import { ChaosCluster } from "./members.ts";
 import { MembershipKeeper, type MembershipKeeperResult } from "./membership.ts";
 import { RegisterHistory, type WorkloadResult } from "./register-history.ts";
 import { SessionWorkload } from "./session-workload.ts";
+import { findShortfall } from "./targets.ts";
 import { ChaosViolation } from "./violation.ts";
 import { Witnesses, type WitnessResult } from "./witnesses.ts";
 import { type Load, Workload } from "./workload.ts";
@@ -76,6 +77,8 @@ const HEAP_MIB = 160;
 const FIRST_FAULTS = 2;
 const ROWS_MODULE: string = fileURLToPath(new URL("registers.mjs", import.meta.url));
 const BETWEEN_FAULTS_MS_MAX = 1000;
+const LOOK_AT_END_MS = 100;
+const TIME_FACTOR_MAX = 3;
 const POLL_MS = 100;
 
 /**
@@ -224,7 +227,12 @@ class ChaosRun {
     for (const task of [load, witnessing, keeping]) {
       task.catch(() => faultsOver.abort());
     }
-    const timer = setTimeout(() => faultsOver.abort(), this.#options.seconds * 1000);
+    const startMs = performance.now();
+    const timer = setInterval(() => {
+      if (this.#isEnough((performance.now() - startMs) / 1000)) {
+        faultsOver.abort();
+      }
+    }, LOOK_AT_END_MS);
     try {
       await this.#runFaults(faultsOver.signal);
       await keeping;
@@ -235,7 +243,7 @@ class ChaosRun {
       await this.#witnesses?.finish({ withinMs: WHOLE_WITHIN_MS });
       await witnessing;
     } finally {
-      clearTimeout(timer);
+      clearInterval(timer);
       faultsOver.abort();
       loadOver.abort();
       await this.#witnesses?.stop();
@@ -268,6 +276,14 @@ class ChaosRun {
         records.map((record) => `${JSON.stringify(record)}\n`),
       );
     }
+  }
+
+  /** A busy machine gets more time for what a long run must show. */
+  #isEnough(passedSeconds: number): boolean {
+    const { seconds } = this.#options;
+    const { acknowledgedWrites } = this.#history.result;
+    const isShown = findShortfall(seconds, { ...this.#counts, acknowledgedWrites }) === null;
+    return passedSeconds >= seconds * (isShown ? 1 : TIME_FACTOR_MAX);
   }
 
   async #runFaults(signal: AbortSignal): Promise<void> {

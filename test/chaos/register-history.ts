@@ -1,5 +1,9 @@
+import { LARGE_VALUE_BYTES } from "../../src/utils/key-value.ts";
 import type { Operation } from "../support/linearizability.ts";
 import type { RegisterInput, RegisterOutput } from "../support/register-model.ts";
+
+/** Every so many values, one is large enough for a value file. */
+const LARGE_EVERY = 8;
 
 export interface RegisterOptions {
   /**
@@ -89,7 +93,8 @@ export class RegisterHistory {
     key.requests += 1;
     this.#values += 1;
     const { name } = key;
-    const value = `v${this.#values}`;
+    const isLarge = !this.#options.appends && this.#values % LARGE_EVERY === 0;
+    const value = `v${this.#values}`.padEnd(isLarge ? LARGE_VALUE_BYTES : 0, ".");
     const kind = random(10);
     if (kind < 3) {
       return { kind: "get", key: name };
