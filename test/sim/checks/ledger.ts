@@ -58,6 +58,14 @@ export class Ledger implements Check {
   readonly #compared = new Map<Life, LogIndex>();
   /** Every volume that ever was a member's, lost ones too. */
   readonly #volumes = new Map<NodeId, SimVolume>();
+  /**
+   * The configuration before a leader's last change, and how far it had committed by then. Entries
+   * behind the change may be among those, and come here only when a later batch applies them.
+   */
+  readonly #changed = new WeakMap<
+    Life,
+    { readonly before: ConfState; readonly commit: LogIndex }
+  >();
   readonly #committed: ((entry: Entry, committedTerm: Term) => void)[] = [];
 
   constructor(
@@ -144,6 +152,10 @@ export class Ledger implements Check {
       entries: [],
       term: termOf(life),
     });
+    if (operations.confState !== null && life.parts?.node.isLeader() === true) {
+      const before = life.storage.initialState().confState;
+      this.#changed.set(life, { before, commit: life.parts.node.status().commit });
+    }
   }
 
   answered(life: Life, answer: ProposalAnswered): void {
@@ -235,7 +247,12 @@ export class Ledger implements Check {
     }
     const { confState } = life.storage.initialState();
     const missing = this.#findMissing(confState, entry);
-    if (missing !== null) {
+    const changed = this.#changed.get(life);
+    const wasOnQuorum =
+      changed !== undefined &&
+      entry.index <= changed.commit &&
+      this.#findMissing(changed.before, entry) === null;
+    if (missing !== null && !wasOnQuorum) {
       this.#world.violate(
         "commit-on-quorum",
         `leader ${life.nodeId} committed ${describeEntry(entry)}, which is durable on only [${missing.durable.join(", ")}] of the voters [${missing.voters.join(", ")}]`,

@@ -1,5 +1,5 @@
 import { EXIT_CODE } from "../../../src/cli/exit-codes.ts";
-import { integerAt, textAt, valueAt } from "../../../src/utils/json.ts";
+import { integerAt, listAt, textAt, valueAt } from "../../../src/utils/json.ts";
 import { trueConditionOf } from "../../../src/operator/kube/kube-object.ts";
 import type { FakeObject } from "../../support/fake-api-objects.ts";
 import type { Random } from "../../support/random.ts";
@@ -62,7 +62,13 @@ export class Jobs {
   }
 
   start(): void {
+    const gone = new Set<string>();
     this.#kube.objects.onEvent(({ type, plural, object }) => {
+      const uid = textAt(listAt(object, "metadata", "ownerReferences")[0], "uid") ?? "";
+      if (type !== "DELETED" && gone.has(uid)) {
+        // Its request was on the way when the owner went.
+        this.#simulation.world.schedule(this.#tickUs, () => this.#kube.collect(uid));
+      }
       if (type === "ADDED" && plural === "jobs") {
         this.#begin(object);
       } else if (type === "DELETED") {
@@ -73,6 +79,7 @@ export class Jobs {
     this.#api.watch(() => {
       const uid = this.#api.state.cluster?.metadata.uid ?? null;
       if (owner !== null && owner !== uid) {
+        gone.add(owner);
         this.#kube.collect(owner);
       }
       owner = uid;

@@ -32,6 +32,8 @@ export const answerSet: AnswerKind = (call, parts) => {
   switch (method) {
     case "GET":
       return { status: 200, body: toObject(set) };
+    case "PATCH":
+      return { status: 200, body: toObject(scale(set, call, parts)) };
     case "DELETE":
       checkUid(KEY.name, set.uid, uidToDelete(call.request));
       tell(parts, call.caller, "deletes the StatefulSet");
@@ -42,19 +44,44 @@ export const answerSet: AnswerKind = (call, parts) => {
   }
 };
 
-function apply({ request, caller }: KubeCall, parts: KubeParts): StoredSet {
-  const { api, checks } = parts;
-  const { set } = api.state;
-  const asked = request.body ?? {};
+/** The operator changes only the size if its whole manifest was not taken. */
+function scale(set: StoredSet, call: KubeCall, parts: KubeParts): StoredSet {
+  const { request, caller } = call;
+  const size = integerAt(request.body, "spec", "replicas");
+  if (size === null) {
+    throw notSimulated(call);
+  }
+  checkUid(KEY.name, set.uid, textAt(request.body, "metadata", "uid"));
+  checkVersion(request.body, set);
+  return store({ ...set, size }, caller, parts);
+}
+
+function checkVersion(asked: Json | null, set: StoredSet | null): void {
   const version = textAt(asked, "metadata", "resourceVersion");
   if (version !== null && version !== String(set?.version)) {
     throw new FakeRefusal(409, "Conflict", "the StatefulSet has been modified", KEY.name);
   }
+}
+
+function apply({ request, caller }: KubeCall, parts: KubeParts): StoredSet {
+  const { set } = parts.api.state;
+  const asked = request.body ?? {};
+  checkVersion(asked, set);
   const wanted = toStored(asked);
   if (set !== null && set.claimBytes !== wanted.claimBytes) {
     const message = "updates to statefulset spec for volumeClaimTemplates are forbidden";
     throw new FakeRefusal(422, "Invalid", message, KEY.name);
   }
+  return store(wanted, caller, parts);
+}
+
+function store(
+  wanted: Omit<StoredSet, "uid" | "version">,
+  caller: KubeCall["caller"],
+  parts: KubeParts,
+): StoredSet {
+  const { api, checks } = parts;
+  const { set } = api.state;
   if (set !== null && set.size === wanted.size && set.manifestText === wanted.manifestText) {
     return set;
   }
