@@ -48,6 +48,9 @@ export interface AbsenceDependencies {
  * a quorum was. A survivor that is reached refuses it and says why, and this node withdraws.
  *
  * A leader that is heard from ends this at once: the cluster has gone on.
+ *
+ * The node may have missed a change of the members, and see no quorum where there is one. So the
+ * requests of a candidate that is ahead of it count as a quorum that is reached.
  */
 export class Absence {
   readonly #options: AbsenceOptions;
@@ -59,6 +62,8 @@ export class Absence {
   #leaderAtMs = Number.NEGATIVE_INFINITY;
   /** Since when a quorum is connected; null if none is. */
   #quorumSinceMs: number | null = null;
+  /** When a candidate that is ahead last asked for a vote. */
+  #askedAtMs = Number.NEGATIVE_INFINITY;
   #isHeld = false;
 
   constructor(options: AbsenceOptions, dependencies: AbsenceDependencies) {
@@ -120,8 +125,13 @@ export class Absence {
   }
 
   /** False for a message of an election that this node must not take part in yet. */
-  admits({ type }: Message): boolean {
-    return !this.#isHeld || !ELECTION_MESSAGES.has(type);
+  admits(message: Message): boolean {
+    const { core, clock } = this.#dependencies;
+    const isRequest = message.type === "requestVote" || message.type === "requestPreVote";
+    if (isRequest && message.index > core.status().applied) {
+      this.#askedAtMs = clock.now();
+    }
+    return !this.#isHeld || !ELECTION_MESSAGES.has(message.type);
   }
 
   #decide(): void {
@@ -158,7 +168,8 @@ export class Absence {
     const { storage, transport } = this.#dependencies;
     const isHere = (nodeId: NodeId): boolean =>
       nodeId === this.#options.nodeId || contacts.get(nodeId) === "member";
-    if (!hasQuorum(storage.initialState().confState, isHere)) {
+    const isAsked = nowMs - this.#askedAtMs < this.#absentMs;
+    if (!isAsked && !hasQuorum(storage.initialState().confState, isHere)) {
       this.#quorumSinceMs = null;
       return false;
     }

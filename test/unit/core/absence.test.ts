@@ -8,7 +8,8 @@ import { FakeTransport } from "../../support/fake-transport.ts";
 const TICK_MS = 100;
 const ELECTION_TICKS = 10;
 const ELECTION_MS = TICK_MS * ELECTION_TICKS;
-const VOTE = { type: "requestVote" } as Message;
+const APPLIED = 30;
+const VOTE = { type: "requestVote", index: APPLIED } as Message;
 const APPEND = { type: "append" } as Message;
 
 /** Node 1 of three voters. */
@@ -32,7 +33,7 @@ function setup(options: { readonly leader?: NodeId | null } = {}) {
   const members = [1, 2, 3].map((nodeId) => ({ nodeId, address: "h:1", storeId: `s${nodeId}` }));
   const dependencies = {
     core: {
-      status: () => ({ leader: world.leader }),
+      status: () => ({ leader: world.leader, applied: APPLIED }),
       tick: () => {
         world.ticks += 1;
         if (world.ticks >= world.ticksToStepDown) {
@@ -99,6 +100,21 @@ describe("a member that has just started", () => {
 
     expect(pass(119_000)).toBe(false);
     expect(pass(2000)).toBe(true);
+  });
+
+  it.each([
+    ["votes for a candidate that may know of other members, after the same wait", 1, true],
+    ["does not vote without a quorum for one that knows no more than itself", 0, false],
+  ])("%s", (_name, ahead, mayElect) => {
+    const { absence, pass } = setup();
+    const asked = (): boolean => {
+      absence.admits({ type: "requestPreVote", index: APPLIED + ahead } as Message);
+      return pass(2 * ELECTION_MS);
+    };
+
+    expect([asked(), asked(), asked(), asked()]).toEqual([false, false, mayElect, mayElect]);
+    // The candidate is gone.
+    expect(pass(5 * ELECTION_MS)).toBe(false);
   });
 
   it("follows a leader that it hears from", () => {
