@@ -56,7 +56,7 @@ export function defaultPod(spec: object = {}): DefaultPod {
   };
 }
 
-function imageEnvironment(): Readonly<Record<string, string>> {
+export function imageEnvironment(): Readonly<Record<string, string>> {
   const dockerfile = readFileSync(new URL("../../Dockerfile", import.meta.url), "utf8");
   const [, settings = ""] = /^ENV (.*)$/m.exec(dockerfile) ?? [];
   return Object.fromEntries(

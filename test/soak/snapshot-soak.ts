@@ -1,5 +1,6 @@
 import { planMemory } from "../../src/process/memory-plan.ts";
 import { heapFlags } from "../../src/process/heap-restart.ts";
+import { imageEnvironment } from "../bench/default-pod.ts";
 import { raft } from "../../src/gen/proto.js";
 import { GrpcChannel } from "../support/grpc-channel.ts";
 import { RaftCluster } from "../support/raft-cluster.ts";
@@ -93,7 +94,7 @@ export class SnapshotSoak {
       tickMs: TICK_MS,
       isDirect: true,
       args: [`--memory-limit-mb=${options.memoryLimitMib}`],
-      environment: { NODE_OPTIONS: heapOptions(options.memoryLimitMib) },
+      environment: { ...imageEnvironment(), NODE_OPTIONS: heapOptions(options.memoryLimitMib) },
     });
     try {
       return await new SnapshotSoak(options, { ...dependencies, cluster }).#run();
