@@ -122,8 +122,11 @@ const INT32_MAX = 2 ** 31 - 1;
 /** About how many bytes one `next` of a cursor copies; the last row may exceed it. */
 const CURSOR_BYTES_MAX = 1024 * 1024;
 
-/** A batch of more bytes is not used again, so that it does not keep its memory. */
-const BATCH_KEPT_BYTES_MAX: number = 1024 * 1024;
+/**
+ * A batch of more bytes is not used again, so that it does not keep its memory. Those of a snapshot
+ * must be below it: they come by the thousand, and would be freed a hundred at a time.
+ */
+const BATCH_KEPT_BYTES_MAX: number = 4 * 1024 * 1024;
 
 /** The column of a write that names none. */
 const DEFAULT_COLUMN = {};
