@@ -13,7 +13,7 @@ export class Abandonment {
   readonly #lists = new Map<string, { readonly atUs: number; readonly isListed: boolean }>();
   /** By volume: what the operator told last. */
   readonly #told = new Map<string, readonly string[]>();
-  /** Volumes that a member of the new cluster has refused. */
+  /** By volume and cluster: a member of the new cluster has refused it. */
   readonly #heard = new Set<string>();
   /** Leaders of a replaced cluster, with the time since which they can reach its successor. */
   readonly #reached = new WeakMap<Life, { readonly sinceUs: number; seenUs: number }>();
@@ -24,14 +24,14 @@ export class Abandonment {
 
   isKnownTo({ volume, process }: Life, clusterId: string): boolean {
     return (
-      this.#heard.has(volume.storeId) ||
+      this.#heard.has(`${volume.storeId} ${clusterId}`) ||
       this.#told.get(volume.storeId)?.includes(clusterId) === true ||
       this.#isListed(process.place, clusterId)
     );
   }
 
-  hear({ volume }: Life): void {
-    this.#heard.add(volume.storeId);
+  hear({ volume, parts }: Life): void {
+    this.#heard.add(`${volume.storeId} ${parts?.clusterId}`);
   }
 
   tell({ volume }: Life, clusterIds: readonly string[]): void {
