@@ -14,7 +14,7 @@ const GROWTH_PERCENT = 200;
  * a seventh of a follower's CPU, and takes memory that a small node does not have.
  */
 const GROWTH_PERCENT_ROOMY = 320;
-const ROOMY_LIMIT_BYTES: number = 768 * 1024 * 1024;
+const ROOMY_LIMIT_BYTES: number = 900 * 1024 * 1024;
 const GROWTH_PERCENT_MIN = 40;
 const GROWTH_PERCENT_STEP = 20;
 /** Thousands of connections have many old objects: twice as much garbage would not fit. */
@@ -33,11 +33,6 @@ const COUNTS_BUFFERS_WITH_HEAP = 24;
 export function collectOldObjectsLater(): void {
   Buffer.poolSize = POOL_BYTES;
   setGrowth(GROWTH_PERCENT);
-  // Without it, V8 also collects everything after each 64 MiB of new Buffers: every 600 puts of
-  // 16 kB. With it, they count towards the heap's own limit.
-  if (Number.parseInt(process.versions.node, 10) >= COUNTS_BUFFERS_WITH_HEAP) {
-    setFlagsFromString("--external-memory-accounted-in-global-limit");
-  }
 }
 
 /** From now on, this process collects later where it has room, sooner with many old objects. */
@@ -45,6 +40,14 @@ export function limitGarbage(
   { limitBytes }: { readonly limitBytes: number },
   { clock }: { readonly clock: Pick<Clock, "every"> },
 ): void {
+  // Without it, V8 also collects everything after each 64 MiB of new Buffers: every 600 puts of
+  // 16 kB. With it, they count towards the heap's own limit, and a snapshot leaves 150 MiB of them.
+  if (
+    limitBytes >= ROOMY_LIMIT_BYTES &&
+    Number.parseInt(process.versions.node, 10) >= COUNTS_BUFFERS_WITH_HEAP
+  ) {
+    setFlagsFromString("--external-memory-accounted-in-global-limit");
+  }
   let percent = GROWTH_PERCENT;
   clock.every(ADJUST_EVERY_MS, () => {
     const old = getHeapSpaceStatistics().find(({ space_name: name }) => name === "old_space");

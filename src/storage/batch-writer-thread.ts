@@ -13,11 +13,20 @@ const db: RocksDb = await RocksDb.attach(data);
 
 const respond = (response: WriterResponse): void => port.postMessage(response);
 
+/**
+ * This thread makes few objects, so it collects seldom: a snapshot left 100 MiB of batches here.
+ * Node.js 20 cannot do this, but collects after 64 MiB.
+ */
+function free(memory: ArrayBufferLike & { readonly transfer?: (bytes: number) => unknown }): void {
+  memory.transfer?.(0);
+}
+
 function run(request: Exclude<WriterRequest, { kind: "stop" }>): WriterResponse {
   try {
     switch (request.kind) {
       case "write":
         db.write(decodeBatch(request.batch), { sync: request.sync });
+        free(request.batch.buffer);
         break;
       case "deleteRange":
         db.deleteRange(request.range);
