@@ -183,14 +183,14 @@ export class MessageReader {
   }
 
   /**
-   * Twice what has arrived of this message or an earlier one, but no more than it will need. So the
+   * Twice as much as now or as an earlier message, but no more than this one will need. So the
    * messages of a stream, such as a leader's entries, are copied only once.
    */
   #sizeAhead(added: Buffer): number {
     const [start, known] =
       this.#heldBytes === 0 ? [added, added.byteLength] : [this.#held, this.#heldBytes];
-    const arrived = Math.max(this.#heldBytes + added.byteLength, this.#longestBytes);
-    return known < PREFIX_BYTES ? 0 : Math.min(2 * arrived, PREFIX_BYTES + start.readUInt32BE(1));
+    const before = Math.max(this.#held.byteLength, this.#longestBytes);
+    return known < PREFIX_BYTES ? 0 : Math.min(2 * before, PREFIX_BYTES + start.readUInt32BE(1));
   }
 }
 
