@@ -122,12 +122,6 @@ const INT32_MAX = 2 ** 31 - 1;
 /** About how many bytes one `next` of a cursor copies; the last row may exceed it. */
 const CURSOR_BYTES_MAX = 1024 * 1024;
 
-/**
- * A batch of more bytes is not used again, so that it does not keep its memory. Those of a snapshot
- * must be below it: they come by the thousand, and would be freed a hundred at a time.
- */
-const BATCH_KEPT_BYTES_MAX: number = 4 * 1024 * 1024;
-
 /** The column of a write that names none. */
 const DEFAULT_COLUMN = {};
 
@@ -144,8 +138,6 @@ export class RocksDb {
   readonly #path: string;
   readonly #synced: SyncedSequence;
   #batch: Native | null = null;
-  /** Of its last operations. */
-  #batchBytes = 0;
   #isOpen = true;
 
   private constructor(
@@ -301,7 +293,6 @@ export class RocksDb {
   write(operations: readonly WriteOperation[], options: { readonly sync: boolean }): void {
     this.#run("write to", { code: "WRITE_FAILED" }, () => {
       const batch = this.#emptyBatch();
-      this.#batchBytes = bytesOf(operations);
       this.#binding.batch_put(batch, SYNC_MARK_KEY, this.#synced.mark(), DEFAULT_COLUMN);
       for (const { column, key, value } of operations) {
         if (value === null) {
@@ -318,11 +309,11 @@ export class RocksDb {
   }
 
   /**
-   * The same batch each time, with the memory that it has: Node.js does not know the size of a
-   * batch, and would free many of them late.
+   * The same batch each time, with the memory of the largest so far: Node.js does not know the size
+   * of a batch, and would free many of them late.
    */
   #emptyBatch(): Native {
-    if (this.#batch === null || this.#batchBytes > BATCH_KEPT_BYTES_MAX) {
+    if (this.#batch === null) {
       this.#batch = this.#binding.batch_init();
     } else {
       this.#binding.batch_clear(this.#batch);

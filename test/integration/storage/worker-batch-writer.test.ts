@@ -10,7 +10,6 @@ import {
 import { importBinding, loadBinding } from "../../../src/storage/rocksdb-native.ts";
 import { WalSync } from "../../../src/storage/wal-sync.ts";
 import { WorkerBatchWriter } from "../../../src/storage/worker-batch-writer.ts";
-import { SNAPSHOT_CHUNK_BYTES_MAX } from "../../../src/transport/types.ts";
 
 const MEMORY: ColumnMemory = { memtableBytes: 1024 * 1024, cacheBytes: 64 * 1024 };
 const row = (key: string): readonly WriteOperation[] => [
@@ -45,9 +44,9 @@ describe("a batch writer with a thread of its own", () => {
     expect(db.get("log", Buffer.from("b"))).toEqual(Buffer.from("value"));
   });
 
-  it("has a database that uses one native batch for all chunks of a snapshot", async () => {
+  it("has a database that uses one native batch for all writes, however large", async () => {
     const create = vi.spyOn(await loadBinding(importBinding), "batch_init");
-    const value = Buffer.alloc(2 * SNAPSHOT_CHUNK_BYTES_MAX);
+    const value = Buffer.alloc(8 * 1024 * 1024);
 
     for (const key of ["a", "b", "c"]) {
       db.write([{ column: "state", key: Buffer.from(key), value }], { sync: false });
