@@ -101,7 +101,7 @@ export function decodeStatusMessage(text: string): string {
 
 /**
  * Splits the body of a call into messages. It buffers at most twice one message of the allowed size
- * and one chunk. A length that is only announced gets no memory.
+ * and one chunk. An announced length gets no more than twice what a message has really had.
  */
 export class MessageReader {
   readonly #messageBytesMax: number;
