@@ -24,6 +24,14 @@ describe("two voters and a learner", () => {
     await client.put("a", "1");
     await client.put("a", "2");
     client.close();
+    // A member tells its client address when it connects, and nothing above waits for a connection
+    // between two followers.
+    for (const nodeId of [1, 2, 3]) {
+      await cluster.until(`node ${nodeId} has heard from the others`, async () => {
+        const members = await membersAt(nodeId);
+        return members.every(({ clientURLs }) => clientURLs?.length === 1);
+      });
+    }
   });
 
   afterAll(async () => {
@@ -35,17 +43,20 @@ describe("two voters and a learner", () => {
     new TestClient(cluster.node(nodeId).addresses.client);
   const urlOf = (nodeId: number): string => `http://${cluster.node(nodeId).addresses.client}`;
 
+  async function membersAt(nodeId: number): Promise<readonly etcdserverpb.Member.$Properties[]> {
+    const client = clientOf(nodeId);
+    const { members } = await client.unary(
+      "/etcdserverpb.Cluster/MemberList",
+      { request: pb.MemberListRequest, response: pb.MemberListResponse },
+      { linearizable: true },
+    );
+    client.close();
+    return members;
+  }
+
   it("list each other with addresses that clients can dial, whoever is asked", async () => {
     for (const nodeId of [1, 2, 3]) {
-      const client = clientOf(nodeId);
-      const { members } = await client.unary(
-        "/etcdserverpb.Cluster/MemberList",
-        { request: pb.MemberListRequest, response: pb.MemberListResponse },
-        { linearizable: true },
-      );
-      client.close();
-
-      expect(members).toMatchObject([
+      expect(await membersAt(nodeId)).toMatchObject([
         { ID: 1, name: "node-1", clientURLs: [urlOf(1)], isLearner: false },
         { ID: 2, name: "node-2", clientURLs: [urlOf(2)], isLearner: false },
         { ID: 3, name: "node-3", clientURLs: [urlOf(3)], isLearner: true },

@@ -63,10 +63,13 @@ describe.skipIf(etcd === null || etcdctl === null).each([
     });
 
     it("finds the other members by the addresses that one of them lists", async () => {
-      const { end, text } = await person.type({ call: "endpoint health --cluster" });
-
-      expect(end, text).toBe(0);
-      expect(text.match(/^https:\S+ is healthy/gm)).toHaveLength(3);
+      // A follower knows the other one's address only once that has connected.
+      await expect
+        .poll(async () => {
+          const { end, text } = await person.type({ call: "endpoint health --cluster" });
+          return { end, text, healthy: text.match(/^https:\S+ is healthy/gm)?.length };
+        })
+        .toMatchObject({ end: 0, healthy: 3 });
     });
   },
 );
