@@ -6,8 +6,10 @@ import type { KubeApi } from "./kube-api.ts";
 /**
  * What holds for each RaftBackup, seen in every change of it.
  * - `backup-ends-once`: it ends as Complete or Failed, and stays so.
- * - `backup-one-job`: it never has a second Job.
- * - `backup-as-saved`: a complete one names a snapshot that was saved.
+ * - `backup-one-job`: it never has a second Job, unless the first one is gone before any operator
+ *   has recorded it. Nobody can tell that from a Job that was never made.
+ * - `backup-as-saved`: a complete one names a snapshot that was saved. The retention of a later
+ *   backup may have deleted it before an operator sees that the Job has ended.
  * - `kept-backup-listed`: the resource of a snapshot that is kept is not deleted, so neither is the
  *   newest complete one.
  */
@@ -15,9 +17,10 @@ export class BackupChecks {
   readonly #world: World;
   readonly #kube: KubeApi;
   readonly #isSaved: (location: string) => boolean;
+  readonly #wasSaved: (location: string) => boolean;
   /** By uid. */
   readonly #ends = new Map<string, string>();
-  /** Uids of backups that have had a Job. */
+  /** Uids of backups whose status has recorded a start. */
   readonly #started = new Set<string>();
 
   constructor(dependencies: {
@@ -25,10 +28,13 @@ export class BackupChecks {
     readonly kube: KubeApi;
     /** Whether there is a snapshot at the location; for a folder, whether there is one in it. */
     readonly isSaved: (location: string) => boolean;
+    /** The same at any time so far. */
+    readonly wasSaved: (location: string) => boolean;
   }) {
     this.#world = dependencies.world;
     this.#kube = dependencies.kube;
     this.#isSaved = dependencies.isSaved;
+    this.#wasSaved = dependencies.wasSaved;
   }
 
   start(): void {
@@ -55,11 +61,13 @@ export class BackupChecks {
     if (textAt(owner, "kind") === "RaftBackup" && this.#started.has(uid)) {
       this.#violate("backup-one-job", `${job.metadata.name} is the second Job of its RaftBackup`);
     }
-    this.#started.add(uid);
   }
 
   #checkEnd(backup: FakeObject): void {
     const { name, uid } = backup.metadata;
+    if (textAt(backup, "status", "startedAt") !== null) {
+      this.#started.add(uid);
+    }
     const end = endOf(backup);
     const before = this.#ends.get(uid) ?? null;
     if (before !== null && before !== end) {
@@ -68,8 +76,11 @@ export class BackupChecks {
     if (end !== null && before === null) {
       this.#ends.set(uid, end);
       const location = textAt(backup, "status", "location") ?? "";
-      if (end === "Complete" && !this.#isSaved(location)) {
-        this.#violate("backup-as-saved", `${name} is Complete, and nothing is in "${location}"`);
+      if (end === "Complete" && !this.#wasSaved(location)) {
+        this.#violate(
+          "backup-as-saved",
+          `${name} is Complete, and nothing was saved in "${location}"`,
+        );
       }
     }
   }

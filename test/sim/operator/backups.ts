@@ -31,6 +31,8 @@ export class Backups {
   readonly #tickUs: number;
   readonly #checks: BackupChecks;
   readonly #saved = new Set<string>();
+  /** Also those that retention has deleted. */
+  readonly #everSaved = new Set<string>();
   #mayDeleteJobs = false;
   #isCalm = false;
   #count = 0;
@@ -48,9 +50,14 @@ export class Backups {
     this.#calendar = dependencies.calendar;
     this.#random = simulation.world.random("backups");
     this.#tickUs = simulation.options.tickMs * 1000;
-    const isSaved = (location: string): boolean =>
-      [...this.#saved].some((key) => key === location || isFolderOf(location, key));
-    this.#checks = new BackupChecks({ world: simulation.world, kube, isSaved });
+    const isIn = (keys: ReadonlySet<string>) => (location: string) =>
+      [...keys].some((key) => key === location || isFolderOf(location, key));
+    this.#checks = new BackupChecks({
+      world: simulation.world,
+      kube,
+      isSaved: isIn(this.#saved),
+      wasSaved: isIn(this.#everSaved),
+    });
   }
 
   /** `backupMeanTicks`: between two things that people do. */
@@ -89,6 +96,7 @@ export class Backups {
     const { nowMs } = this.#calendar;
     const key = `${folder}${snapshotName(nowMs, revision)}`;
     this.#saved.add(key);
+    this.#everSaved.add(key);
     this.#simulation.coverage.add("backups");
     const path = `${MOUNT}${key}`;
     const result = { path, bytes: 544, revision, sha256: "ab" };
