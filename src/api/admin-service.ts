@@ -145,6 +145,13 @@ export function createAdminService(
           return {};
         },
       ),
+      unaryMethod(
+        { name: "GiveUpRecovery", request: v1.RecoverRequest, response: v1.RecoverResponse },
+        async (request) => {
+          await control.giveUpRecovery(checkRecoveryRequest(request));
+          return {};
+        },
+      ),
       ...createMembershipMethods(dependencies),
       setAuthModeMethod(dependencies),
       compactLogMethod(dependencies),
@@ -235,6 +242,7 @@ function toStatusResponse(
     spaceShortage: status.spaceShortage ?? "",
     historyBounds: status.historyBounds,
     restartReason: status.restartReason ?? "",
+    givenUpClusterIds: [...status.givenUpClusterIds],
     tls: toTlsStatus(status.tls),
     lastTerm: status.lastTerm,
     revision: status.revision ?? 0,

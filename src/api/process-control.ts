@@ -41,6 +41,8 @@ export interface ProcessStatus {
   readonly revision: number | null;
   /** Null where `revision` is. */
   readonly auth: AuthStatus | null;
+  /** Clusters that this member will never begin, because their recoveries were given up. */
+  readonly givenUpClusterIds: readonly string[];
 }
 
 /** A checked request to begin a new cluster with this member. */
@@ -75,6 +77,8 @@ export interface ProcessControl {
    * durable once it resolves.
    */
   recover(request: RecoveryRequest): Promise<void>;
+  /** Once this resolves, `recover` refuses the request for good. Rejects if it has come first. */
+  giveUpRecovery(request: RecoveryRequest): Promise<void>;
   /** Stops gracefully and starts again, if there is a `restartReason`. Does not wait for it. */
   restart(): void;
 }

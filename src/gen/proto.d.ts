@@ -12450,6 +12450,9 @@ export namespace raft {
             /** Calls Recover. */
             recover: raft.v1.Admin.Recover;
 
+            /** Calls GiveUpRecovery. */
+            giveUpRecovery: raft.v1.Admin.GiveUpRecovery;
+
             /** Calls AddLearnerNode. */
             addLearnerNode: raft.v1.Admin.AddLearnerNode;
 
@@ -12563,6 +12566,25 @@ export namespace raft {
               (request: raft.v1.IRecoverRequest): Promise<raft.v1.RecoverResponse>;
               readonly name: "Recover";
               readonly path: "/raft.v1.Admin/Recover";
+              readonly requestType: "RecoverRequest";
+              readonly responseType: "RecoverResponse";
+              readonly requestStream: undefined;
+              readonly responseStream: undefined;
+            };
+
+            /**
+             * Callback as used by {@link raft.v1.Admin#giveUpRecovery}.
+             * @param error Error, if any
+             * @param [response] RecoverResponse
+             */
+            type GiveUpRecoveryCallback = (error: (Error|null), response?: raft.v1.RecoverResponse) => void;
+
+            /** Calls GiveUpRecovery. */
+            type GiveUpRecovery = {
+              (request: raft.v1.IRecoverRequest, callback: raft.v1.Admin.GiveUpRecoveryCallback): void;
+              (request: raft.v1.IRecoverRequest): Promise<raft.v1.RecoverResponse>;
+              readonly name: "GiveUpRecovery";
+              readonly path: "/raft.v1.Admin/GiveUpRecovery";
               readonly requestType: "RecoverRequest";
               readonly responseType: "RecoverResponse";
               readonly requestStream: undefined;
@@ -13555,6 +13577,9 @@ export namespace raft {
             /** StatusResponse auth. */
             auth?: (raft.v1.AuthStatus.$Properties|null);
 
+            /** StatusResponse givenUpClusterIds. */
+            givenUpClusterIds: string[];
+
             /**
              * Creates a new StatusResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -13695,6 +13720,9 @@ export namespace raft {
 
                 /** StatusResponse auth */
                 auth?: (raft.v1.AuthStatus.$Properties|null);
+
+                /** StatusResponse givenUpClusterIds */
+                givenUpClusterIds?: (string[]|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

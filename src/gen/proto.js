@@ -28763,6 +28763,47 @@ export const raft = $root.raft = (() => {
             });
 
             /**
+             * Callback as used by {@link raft.v1.Admin#giveUpRecovery}.
+             * @memberof raft.v1.Admin
+             * @typedef GiveUpRecoveryCallback
+             * @type {function}
+             * @param {Error|null} error Error, if any
+             * @param {raft.v1.RecoverResponse} [response] RecoverResponse
+             */
+
+            /**
+             * Calls GiveUpRecovery.
+             * @memberof raft.v1.Admin
+             * @typedef GiveUpRecovery
+             * @type {{
+             *   (request: raft.v1.IRecoverRequest, callback: raft.v1.Admin.GiveUpRecoveryCallback): void;
+             *   (request: raft.v1.IRecoverRequest): Promise<raft.v1.RecoverResponse>;
+             *   readonly name: "GiveUpRecovery";
+             *   readonly path: "/raft.v1.Admin/GiveUpRecovery";
+             *   readonly requestType: "RecoverRequest";
+             *   readonly responseType: "RecoverResponse";
+             *   readonly requestStream: undefined;
+             *   readonly responseStream: undefined;
+             * }}
+             */
+
+            /**
+             * Calls GiveUpRecovery.
+             * @name raft.v1.Admin#giveUpRecovery
+             * @type {raft.v1.Admin.GiveUpRecovery}
+             */
+            $Object.defineProperties(Admin.prototype.giveUpRecovery = function(request, callback) {
+                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Admin.prototype.giveUpRecovery, $root.raft.v1.RecoverRequest, $root.raft.v1.RecoverResponse, request, callback);
+            }, {
+                name: { value: "GiveUpRecovery" },
+                path: { value: "/raft.v1.Admin/GiveUpRecovery" },
+                requestType: { value: "RecoverRequest" },
+                responseType: { value: "RecoverResponse" },
+                requestStream: { value: $undefined },
+                responseStream: { value: $undefined }
+            });
+
+            /**
              * Callback as used by {@link raft.v1.Admin#addLearnerNode}.
              * @memberof raft.v1.Admin
              * @typedef AddLearnerNodeCallback
@@ -30817,6 +30858,7 @@ export const raft = $root.raft = (() => {
              * @property {number|null} [lastTerm] StatusResponse lastTerm
              * @property {number|null} [revision] StatusResponse revision
              * @property {raft.v1.AuthStatus.$Properties|null} [auth] StatusResponse auth
+             * @property {Array.<string>|null} [givenUpClusterIds] StatusResponse givenUpClusterIds
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -30843,6 +30885,7 @@ export const raft = $root.raft = (() => {
              */
             const StatusResponse = function (properties) {
                 this.members = [];
+                this.givenUpClusterIds = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -31122,6 +31165,14 @@ export const raft = $root.raft = (() => {
             StatusResponse.prototype.auth = null;
 
             /**
+             * StatusResponse givenUpClusterIds.
+             * @member {Array.<string>} givenUpClusterIds
+             * @memberof raft.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.givenUpClusterIds = $util.emptyArray;
+
+            /**
              * Creates a new StatusResponse instance using the specified properties.
              * @function create
              * @memberof raft.v1.StatusResponse
@@ -31222,6 +31273,9 @@ export const raft = $root.raft = (() => {
                     writer.uint32(/* id 33, wireType 0 =*/264).uint64(message.revision);
                 if (message.auth != null && $Object.hasOwnProperty.call(message, "auth"))
                     $root.raft.v1.AuthStatus.encode(message.auth, writer.uint32(/* id 34, wireType 2 =*/274).fork(), _depth + 1).ldelim();
+                if (message.givenUpClusterIds != null && message.givenUpClusterIds.length)
+                    for (let i = 0; i < message.givenUpClusterIds.length; ++i)
+                        writer.uint32(/* id 35, wireType 2 =*/282).string(message.givenUpClusterIds[i]);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -31554,6 +31608,14 @@ export const raft = $root.raft = (() => {
                             if (wireType !== 2)
                                 break;
                             message.auth = $root.raft.v1.AuthStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.auth);
+                            continue;
+                        }
+                    case 35: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.givenUpClusterIds && message.givenUpClusterIds.length))
+                                message.givenUpClusterIds = [];
+                            message.givenUpClusterIds.push(reader.stringVerify());
                             continue;
                         }
                     }

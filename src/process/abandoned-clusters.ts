@@ -11,6 +11,8 @@ const LISTED_FILE = "abandoned-clusters";
 const NOTED_FILE = "abandoned-clusters.json";
 /** How long a changed list may go unnoticed. */
 const RECHECK_MS = 1000;
+/** A late request is one of the last few: each recovery needs a person. */
+const GIVEN_UP_MAX = 16;
 
 /** Ids by how this node learned of them. The volume stores them under these names. */
 interface Notes {
@@ -20,9 +22,11 @@ interface Notes {
   readonly heard: readonly string[];
   /** The node has left these clusters for a new one. */
   readonly left: readonly string[];
+  /** New clusters that the node must not begin, because the old one has gone on. */
+  readonly givenUp: readonly string[];
 }
 
-const NOTHING: Notes = { told: [], heard: [], left: [] };
+const NOTHING: Notes = { told: [], heard: [], left: [], givenUp: [] };
 
 export interface AbandonedClustersOptions {
   /** Null if no list of abandoned clusters is kept. */
@@ -95,6 +99,17 @@ export class AbandonedClusters {
     await this.#store();
   }
 
+  get givenUp(): readonly string[] {
+    return this.#notes.givenUp;
+  }
+
+  /** This node will never begin the new cluster. Rejects if that cannot be stored. */
+  async giveUp(clusterId: string): Promise<void> {
+    const others = this.#notes.givenUp.filter((other) => other !== clusterId);
+    this.#notes = { ...this.#notes, givenUp: [...others, clusterId].slice(-GIVEN_UP_MAX) };
+    await this.#store();
+  }
+
   /** Resolves once everything is stored, or could not be. */
   async settled(): Promise<void> {
     await this.#writes;
@@ -142,14 +157,15 @@ export class AbandonedClusters {
     if (text === null || text === "") {
       return NOTHING;
     }
-    const { told, heard, left } = parseNotes(text);
+    const { told, heard, left, givenUp } = parseNotes(text);
     if (told === null || heard === null || left === null) {
       // The other members, the list and the operator still know it.
       this.#logger.error("what was known of abandoned clusters is damaged", {
         path: this.#notesPath,
       });
     }
-    return { told: told ?? [], heard: heard ?? [], left: left ?? [] };
+    // Older releases do not write `givenUp`.
+    return { told: told ?? [], heard: heard ?? [], left: left ?? [], givenUp: givenUp ?? [] };
   }
 
   /** Empty if there is no such file; null if it cannot be read. */
@@ -181,5 +197,10 @@ function parseNotes(text: string): { readonly [Name in keyof Notes]: readonly st
       typeof found === "object" && found !== null ? Reflect.get(found, name) : null;
     return Array.isArray(value) && value.every((one) => typeof one === "string") ? value : null;
   };
-  return { told: field("told"), heard: field("heard"), left: field("left") };
+  return {
+    told: field("told"),
+    heard: field("heard"),
+    left: field("left"),
+    givenUp: field("givenUp"),
+  };
 }

@@ -1,11 +1,9 @@
 import { Registry } from "prom-client";
-import { describeShortage } from "../core/volume-space.ts";
 import { planClusterRecovery } from "../core/cluster-recovery.ts";
 import { DivergedError, type Divergence } from "../raft/index.ts";
 import type { IdentityAssignment, Storage, StoreIdentity } from "../storage/types.ts";
 import type { HistoryBounds } from "../state-machine/kv/history-window.ts";
 import { SessionMetrics } from "../state-machine/sessions/session-metrics.ts";
-import { STATE_DELETED } from "../storage/full-volume.ts";
 import { TransportMetrics } from "../transport/transport-metrics.ts";
 import type { Introduction, PeerPlace } from "../transport/types.ts";
 import { NodeTls } from "../tls/node-tls.ts";
@@ -47,7 +45,8 @@ import { createRangeBudgets } from "./range-budgets.ts";
 import { ownNames } from "./own-names.ts";
 import { type ProcessOutcome, failedOutcome } from "./process-outcome.ts";
 import { type NodeCondition, Readiness, runningCondition } from "./readiness.ts";
-import { ABANDONED, whyNotRecovered } from "./recovery-refusal.ts";
+import { ABANDONED, checkGivingUp, whyNotRecovered } from "./recovery-refusal.ts";
+import { quotaBytesOf, spaceShortageOf } from "./space-status.ts";
 import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
 import { ProcessMetrics } from "./process-metrics.ts";
 
@@ -199,8 +198,8 @@ export class NodeProcess implements ProcessControl {
       node: this.#assigned?.node.status() ?? null,
       readiness: this.#readiness.check(),
       diskBytes: this.#storage.usage().diskBytes,
-      spaceShortage: this.#spaceShortage(),
-      quotaBytes: this.#quotaBytes(),
+      spaceShortage: spaceShortageOf(this.#storage),
+      quotaBytes: quotaBytesOf(this.#storage),
       divergence: this.#divergence,
       scaleCommand: this.#scaleCommand,
       historyBounds: this.#history.bounds,
@@ -209,25 +208,13 @@ export class NodeProcess implements ProcessControl {
       lastTerm: lastTermOf(this.#storage),
       revision: this.#assigned?.kv?.revision() ?? null,
       auth: authStatusOf(this.#assigned?.kv?.auth.state, this.#anonymousCalls),
+      givenUpClusterIds: this.#dependencies.abandoned.givenUp,
     };
   }
 
   #restartReason(): string | null {
     const { memory, memoryLimitBytes } = this.#dependencies;
     return this.#isStopping ? null : whyPlanAgain(memory.limitBytes, memoryLimitBytes());
-  }
-
-  #quotaBytes(): number | null {
-    const space = this.#storage.space?.();
-    return space === undefined || !Number.isFinite(space.volumeBytes)
-      ? null
-      : Math.floor(space.volumeBytes - space.marginBytes);
-  }
-
-  #spaceShortage(): string | null {
-    return this.#storage.isStateMissing?.() === true
-      ? STATE_DELETED
-      : describeShortage(this.#storage.space?.());
   }
 
   claimVolume(bytes: number): void {
@@ -304,6 +291,17 @@ export class NodeProcess implements ProcessControl {
     await this.#inTurn(async () => await this.#recoverNow(request));
   }
 
+  async giveUpRecovery(request: RecoveryRequest): Promise<void> {
+    await this.#inTurn(async () => {
+      checkGivingUp(request, this.#storage.identity());
+      // A recovery that has failed halfway may have reached the disk.
+      if (this.#isStopping) {
+        throw new RpcError(RPC_CODE.UNAVAILABLE, "this node is stopping");
+      }
+      await this.#dependencies.abandoned.giveUp(request.clusterId);
+    });
+  }
+
   async #recoverNow(request: RecoveryRequest): Promise<void> {
     const { clusterId, abandonedClusterId, storeId } = request;
     const { crashPoint, logger } = this.#dependencies;
@@ -320,6 +318,7 @@ export class NodeProcess implements ProcessControl {
       withdrawn: this.#withdrawn,
       leaderlessMs: this.#readiness.leaderlessMs(),
       electionTimeoutMs: this.#options.electionTicks * this.#options.tickMs,
+      givenUpClusterIds: this.#dependencies.abandoned.givenUp,
     });
     if (refusal !== null) {
       throw new RpcError(RPC_CODE.FAILED_PRECONDITION, refusal);
@@ -424,9 +423,9 @@ export class NodeProcess implements ProcessControl {
       registry,
       storageUsage: () => this.#storage.usage(),
       storageSpace: () => this.#storage.space?.(),
-      quotaBytes: () => this.#quotaBytes(),
+      quotaBytes: () => quotaBytesOf(this.#storage),
       alarms: () => ({
-        NOSPACE: this.#spaceShortage() !== null,
+        NOSPACE: spaceShortageOf(this.#storage) !== null,
         CORRUPT: this.#divergence !== null,
       }),
       certificateExpiresAtMs: () => this.#tls.status().credentials?.expiresAtMs,

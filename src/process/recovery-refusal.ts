@@ -1,7 +1,9 @@
+import { checkVolume } from "../api/identity-request.ts";
 import type { RecoveryRequest } from "../api/process-control.ts";
 import { RECOVERY_ELECTIONS_MIN } from "../core/absence.ts";
 import { whyNotRecoverable } from "../core/cluster-recovery.ts";
-import type { Storage } from "../storage/types.ts";
+import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
+import type { Storage, StoreIdentity } from "../storage/types.ts";
 import { REPLACED_CLUSTER } from "../transport/other-cluster.ts";
 
 export const ABANDONED: string = `the cluster of this member ${REPLACED_CLUSTER}, so it serves nobody: read its data with raftctl member read, or delete its volume`;
@@ -14,17 +16,21 @@ export interface RecoveryFacts {
   /** The time since a leader was last known, or since the start. */
   readonly leaderlessMs: number;
   readonly electionTimeoutMs: number;
+  readonly givenUpClusterIds: readonly string[];
 }
 
 /** Why this member may not begin a new cluster, a sentence; null if it may. */
 export function whyNotRecovered(
-  { abandonedClusterId }: RecoveryRequest,
+  { clusterId, abandonedClusterId }: RecoveryRequest,
   storage: Storage,
   facts: RecoveryFacts,
 ): string | null {
   const identity = storage.identity();
   if (identity.kind === "assigned" && identity.clusterId !== abandonedClusterId) {
     return `this member belongs to cluster ${identity.clusterId}, not to ${abandonedClusterId}`;
+  }
+  if (facts.givenUpClusterIds.includes(clusterId)) {
+    return `the recovery that was to begin cluster ${clusterId} was given up: ask for a new one`;
   }
   if (storage.recover === undefined) {
     return "this store cannot begin a new cluster";
@@ -40,4 +46,16 @@ export function whyNotRecovered(
       ? null
       : `this member had a leader, or was started, ${Math.round(facts.leaderlessMs)} ms ago: a new cluster can begin only after ${neededMs} ms without a leader`)
   );
+}
+
+/** @throws RpcError FAILED_PRECONDITION if this member cannot promise to stay in its cluster. */
+export function checkGivingUp(
+  { clusterId, storeId }: RecoveryRequest,
+  identity: StoreIdentity,
+): void {
+  checkVolume(identity, storeId);
+  if (identity.kind === "assigned" && identity.clusterId === clusterId) {
+    const message = `this member has already begun the new cluster ${clusterId}`;
+    throw new RpcError(RPC_CODE.FAILED_PRECONDITION, message);
+  }
 }

@@ -15,6 +15,8 @@ export class Abandonment {
   readonly #told = new Map<string, readonly string[]>();
   /** By volume and cluster: a member of the new cluster has refused it. */
   readonly #heard = new Set<string>();
+  /** By volume: new clusters that its member will never begin. */
+  readonly #givenUp = new Map<string, readonly string[]>();
   /** Leaders of a replaced cluster, with the time since which they can reach its successor. */
   readonly #reached = new WeakMap<Life, { readonly sinceUs: number; seenUs: number }>();
 
@@ -36,6 +38,14 @@ export class Abandonment {
 
   tell({ volume }: Life, clusterIds: readonly string[]): void {
     this.#told.set(volume.storeId, clusterIds);
+  }
+
+  givenUpBy({ volume }: Life): readonly string[] {
+    return this.#givenUp.get(volume.storeId) ?? [];
+  }
+
+  giveUp(life: Life, clusterId: string): void {
+    this.#givenUp.set(life.volume.storeId, [...this.givenUpBy(life), clusterId]);
   }
 
   /** True if it leads a replaced cluster although it can reach the new one, and not just now. */

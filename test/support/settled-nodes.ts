@@ -35,6 +35,7 @@ export class SettledNodes implements AdminApi {
   readonly bootstrap: AdminApi["bootstrap"] = this.#refuse;
   readonly join: AdminApi["join"] = this.#refuse;
   readonly recover: AdminApi["recover"] = this.#refuse;
+  readonly giveUpRecovery: AdminApi["giveUpRecovery"] = this.#refuse;
   readonly restart: AdminApi["restart"] = this.#refuse;
   readonly setDefaultLimits: AdminApi["setDefaultLimits"] = this.#refuse;
   readonly setAuthMode: AdminApi["setAuthMode"] = this.#refuse;

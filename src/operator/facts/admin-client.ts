@@ -79,6 +79,8 @@ export type NodeStatus =
        * reason, and absent from nodes of versions that do not report it.
        */
       readonly restartReason?: string;
+      /** Clusters that the node will never begin, because their recoveries were given up. */
+      readonly givenUpClusterIds?: readonly string[];
       /** The end of the log, and the revision of the applied keys. 0 from versions without it. */
       readonly lastIndex?: number;
       readonly lastTerm?: number;
@@ -217,6 +219,12 @@ export interface AdminApi {
    */
   recover(target: AdminTarget, call: RecoverCall, options: AdminCallOptions): Promise<void>;
   /**
+   * Makes the node refuse that call of `recover` for good. Idempotent.
+   *
+   * @throws AdminError REFUSED if the node has begun the new cluster, or is of an older release.
+   */
+  giveUpRecovery(target: AdminTarget, call: RecoverCall, options: AdminCallOptions): Promise<void>;
+  /**
    * Restarts the node in its container, if it still has a reason for it. Does not wait for that.
    *
    * @throws AdminError
@@ -303,6 +311,10 @@ const RESTART = adminMethod("Restart", {
   response: v1.RestartResponse,
 });
 const RECOVER = adminMethod("Recover", {
+  request: v1.RecoverRequest,
+  response: v1.RecoverResponse,
+});
+const GIVE_UP_RECOVERY = adminMethod("GiveUpRecovery", {
   request: v1.RecoverRequest,
   response: v1.RecoverResponse,
 });
@@ -396,6 +408,14 @@ export class AdminClient implements AdminApi {
     options: AdminCallOptions,
   ): Promise<void> {
     await call(target, RECOVER, request, options);
+  }
+
+  async giveUpRecovery(
+    target: AdminTarget,
+    request: RecoverCall,
+    options: AdminCallOptions,
+  ): Promise<void> {
+    await call(target, GIVE_UP_RECOVERY, request, options);
   }
 
   async restart(target: AdminTarget, options: AdminCallOptions): Promise<void> {
@@ -569,6 +589,9 @@ export function statusFrom(answer: raft.v1.StatusResponse, address: string): Nod
     notReadyReason: answer.notReadyReason,
     spaceShortage: answer.spaceShortage,
     restartReason: answer.restartReason,
+    ...(answer.givenUpClusterIds.length === 0
+      ? {}
+      : { givenUpClusterIds: answer.givenUpClusterIds }),
     lastIndex: number("last_index", answer.lastIndex),
     lastTerm: number("last_term", answer.lastTerm),
     revision: number("revision", answer.revision),

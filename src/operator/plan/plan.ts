@@ -13,7 +13,13 @@ import type { StepFailure } from "../verdicts/step-failure.ts";
 import type { PodObservation } from "../facts/host.ts";
 import { planDeletion } from "./deletion.ts";
 import { recordedImage, wantedImage } from "./image.ts";
-import { abandonedBy, abandonedByStart, decideRecovery, stalePods } from "./recovery.ts";
+import {
+  abandonedBy,
+  abandonedByStart,
+  callOfSurvivor,
+  decideRecovery,
+  stalePods,
+} from "./recovery.ts";
 import { planRoll } from "./roll.ts";
 import { transferFrom } from "../members/scale-in.ts";
 import type { MembershipIntent } from "../members/intent.ts";
@@ -229,23 +235,13 @@ function recoveryStep(facts: Facts): Step | null {
         ...decided(facts, { recovery, ...abandonedByStart(observation) }, [event]),
       };
     }
-    case "recover": {
-      const { recovery, survivor } = decision;
-      return {
-        kind: "recover",
-        node: { podName: survivor.pod.name, adminAddress: survivor.pod.adminAddress },
-        call: {
-          clusterId: recovery.clusterID,
-          abandonedClusterId: recovery.abandonedClusterID,
-          storeId: recovery.storeID,
-        },
-      };
-    }
+    case "recover":
+      return { kind: "recover", ...callOfSurvivor(decision) };
     case "giveUp": {
       const message = `not recovered: ${decision.why}`;
       return {
         kind: "giveUpRecovery",
-        clusterId: decision.recovery.abandonedClusterID,
+        ...callOfSurvivor(decision),
         ...decided(withoutRecovery(facts), {}, [
           recoveryEvent("Normal", "RecoveryGivenUp", message),
         ]),

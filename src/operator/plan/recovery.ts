@@ -4,6 +4,7 @@ import type { PodRemoval } from "../facts/host.ts";
 import { type AssignedPod, assignedPods, leaderOf } from "../members/identity.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import { majorityOf } from "../members/membership-view.ts";
+import type { SurvivorCall } from "./step.ts";
 
 /**
  * What a permanent loss of quorum needs next. A person asks for the recovery, by an annotation that
@@ -14,7 +15,12 @@ export type RecoveryDecision =
   | { readonly kind: "refuse"; readonly why: string }
   | { readonly kind: "reserve"; readonly survivor: AssignedPod }
   /** The old cluster has its quorum back before the survivor has left it. */
-  | { readonly kind: "giveUp"; readonly recovery: RecoveryStatus; readonly why: string }
+  | {
+      readonly kind: "giveUp";
+      readonly recovery: RecoveryStatus;
+      readonly survivor: AssignedPod;
+      readonly why: string;
+    }
   | {
       readonly kind: "recover";
       readonly recovery: RecoveryStatus;
@@ -89,18 +95,36 @@ function continueRecovery(
       ? { kind: "finish", recovery, survivor }
       : { kind: "forgetRequest" };
   }
-  // A survivor that does not answer may have left already. Then the old cluster must not go on.
-  const why = survivor === undefined ? null : whyNotLost(observation, recovery.abandonedClusterID);
-  if (why !== null) {
-    return { kind: "giveUp", recovery, why };
-  }
+  // A survivor that stops or does not answer may have left. Then the old cluster must not go on.
   if (survivor !== undefined && !survivor.node.stopping) {
-    return { kind: "recover", recovery, survivor };
+    const why =
+      whyNotLost(observation, recovery.abandonedClusterID) ??
+      (survivor.node.givenUpClusterIds?.includes(recovery.clusterID) === true
+        ? "the cluster had a quorum again meanwhile"
+        : null);
+    return why === null
+      ? { kind: "recover", recovery, survivor }
+      : { kind: "giveUp", recovery, survivor, why };
   }
   // The survivor may never come back, either, so a person can name another one.
   const isForAnother = request !== undefined && !request.endsWith(`/${recovery.storeID}`);
   const goesOnAnyway = survivor === undefined ? () => null : whyNotLost;
   return isForAnother ? startRecovery(observation, request, goesOnAnyway) : { kind: "wait" };
+}
+
+/** Where to ask for a recovery or to give it up, and with which request. */
+export function callOfSurvivor({
+  recovery,
+  survivor,
+}: Extract<RecoveryDecision, { readonly kind: "recover" | "giveUp" }>): SurvivorCall {
+  return {
+    node: { podName: survivor.pod.name, adminAddress: survivor.pod.adminAddress },
+    call: {
+      clusterId: recovery.clusterID,
+      abandonedClusterId: recovery.abandonedClusterID,
+      storeId: recovery.storeID,
+    },
+  };
 }
 
 /** Why the cluster can go on by itself, as a sentence; null if it has lost its quorum. */

@@ -71,7 +71,7 @@ export type Step =
   /** Records the identity of the new cluster before anything of the old one is given up. */
   | ({ readonly kind: "reserveRecovery" } & StatusStep)
   /** From here on, members of the old cluster that return serve nobody. */
-  | { readonly kind: "recover"; readonly node: NodeTarget; readonly call: RecoverCall }
+  | ({ readonly kind: "recover" } & SurvivorCall)
   | { readonly kind: "forgetRecoveryRequest"; readonly events: readonly ClusterEvent[] }
   | ({
       readonly kind: "endRecovery";
@@ -79,7 +79,7 @@ export type Step =
       readonly stale: readonly PodRemoval[];
     } & StatusStep)
   /** The old cluster goes on, so its members may serve again. */
-  | ({ readonly kind: "giveUpRecovery"; readonly clusterId: string } & StatusStep)
+  | ({ readonly kind: "giveUpRecovery" } & SurvivorCall & StatusStep)
   | JoinStep
   | LeaderStep
   | {
@@ -126,3 +126,9 @@ export type Step =
     };
 
 export type StepKind = Step["kind"];
+
+/** A recovery, as the member that survives is told of it. */
+export interface SurvivorCall {
+  readonly node: NodeTarget;
+  readonly call: RecoverCall;
+}

@@ -1,3 +1,4 @@
+import { RPC_CODE } from "../../grpc/rpc-error.ts";
 import { assertNever } from "../../utils/assert.ts";
 import type { AdminApi, AdminCallOptions, AdminTarget } from "../facts/admin-client.ts";
 import { AdminError } from "../facts/admin-client.ts";
@@ -104,10 +105,15 @@ async function execute(
     case "forgetRecoveryRequest":
       await host.forgetRecoveryRequest(cluster, signal);
       return recordEvents(host, cluster, step.events);
-    case "giveUpRecovery":
-      await host.setAbandoned(cluster, { clusterId: step.clusterId, isOver: true }, signal);
+    case "giveUpRecovery": {
+      // First, because a call of `recover` may still be on its way, also from another operator.
+      const target = await targetOf(step.node, host, request);
+      await admin.giveUpRecovery(target, step.call, { deadlineMs, signal }).catch(unlessOlder);
+      const clusterId = step.call.abandonedClusterId;
+      await host.setAbandoned(cluster, { clusterId, isOver: true }, signal);
       await writeStatus(step, host, request);
       return;
+    }
     case "join":
       return admin.join(await targetOf(step.node, host, request), step.call, {
         deadlineMs,
@@ -258,4 +264,12 @@ async function deletePod(
       message: `replacing ${step.podName}: ${step.because}`,
     },
   ]);
+}
+
+/** Throws the error again, unless it says that the node's release lacks the method. */
+function unlessOlder(error: unknown): void {
+  const detail = error instanceof AdminError ? error.detail : null;
+  if (detail?.code !== "REFUSED" || detail.grpcCode !== RPC_CODE.UNIMPLEMENTED) {
+    throw error;
+  }
 }

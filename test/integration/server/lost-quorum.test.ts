@@ -4,7 +4,14 @@ import { afterEach, describe, expect, it } from "vitest";
 import { KvClient } from "../../../src/cli/raftctl/kv-client.ts";
 import { raft } from "../../../src/gen/proto.js";
 import { RaftCluster } from "../../support/raft-cluster.ts";
-import { leadsNewCluster, recover, restart, withdrawn } from "./recovered-cluster.ts";
+import {
+  followRestarts,
+  giveUpRecovery,
+  leadsNewCluster,
+  recover,
+  restart,
+  withdrawn,
+} from "./recovered-cluster.ts";
 
 let cluster: RaftCluster | null = null;
 
@@ -102,8 +109,7 @@ describe("a cluster that has lost its quorum for good", () => {
     }
     // The quorum was not lost after all.
     await listForAll(nodes, "");
-    await Promise.all([1, 2, 3].map((nodeId) => nodes.node(nodeId).exited));
-    await Promise.all([1, 2, 3].map((nodeId) => restart(nodes, nodeId)));
+    await followRestarts(nodes, [1, 2, 3]);
     await nodes.put(1, "key", "later value");
 
     await listForAll(nodes, "test\n");
@@ -123,8 +129,25 @@ describe("a cluster that has lost its quorum for good", () => {
     // Too late: the new cluster has begun.
     await abandon(nodes, 1, "");
     await abandon(nodes, 3, "");
-    await Promise.all([1, 3].map((nodeId) => nodes.node(nodeId).exited));
-    await Promise.all([1, 3].map((nodeId) => restart(nodes, nodeId)));
+    await followRestarts(nodes, [1, 3]);
     await withdrawn(nodes, [1, 3]);
+  });
+
+  it("either begins a new cluster or gives that up, whichever is asked first", async () => {
+    const nodes = await started(1);
+    await listForAll(nodes, "test\n");
+    await withdrawn(nodes, [1]);
+
+    expect(await giveUpRecovery(nodes.node(1), { storeId: "another" })).toBe(false);
+    expect(await giveUpRecovery(nodes.node(1), { clusterId: "late" })).toBe(true);
+    await restart(nodes, 1);
+    await withdrawn(nodes, [1]);
+    expect((await nodes.node(1).status()).givenUpClusterIds).toEqual(["late"]);
+    expect(await recover(nodes.node(1), { clusterId: "late" })).toBe(false);
+
+    expect(await recover(nodes.node(1))).toBe(true);
+    await restart(nodes, 1);
+    await leadsNewCluster(nodes, 1);
+    expect(await giveUpRecovery(nodes.node(1))).toBe(false);
   });
 });

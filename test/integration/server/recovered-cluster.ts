@@ -7,12 +7,21 @@ import { TestClient } from "./grpc-client.ts";
 
 /** False if it is refused. */
 export async function recover(node: RaftNodeProcess, change: object = {}): Promise<boolean> {
+  return await isAccepted(node, "Recover", change);
+}
+
+/** False if it is refused. */
+export async function giveUpRecovery(node: RaftNodeProcess, change: object = {}): Promise<boolean> {
+  return await isAccepted(node, "GiveUpRecovery", change);
+}
+
+async function isAccepted(node: RaftNodeProcess, method: string, change: object): Promise<boolean> {
   const { storeId } = await node.status();
   const request = { clusterId: "new", abandonedClusterId: "test", storeId, ...change };
   const admin = new TestClient(node.addresses.admin);
   try {
     await admin.unary(
-      "/raft.v1.Admin/Recover",
+      `/raft.v1.Admin/${method}`,
       { request: raft.v1.RecoverRequest, response: raft.v1.RecoverResponse },
       request,
       { token: node.token },
@@ -30,6 +39,21 @@ export async function recover(node: RaftNodeProcess, change: object = {}): Promi
 export async function restart(nodes: RaftCluster, nodeId: number): Promise<void> {
   await nodes.kill(nodeId);
   await nodes.start(nodeId);
+}
+
+/** Waits until the members have stopped by themselves to start again, and then restarts them. */
+export async function followRestarts(
+  nodes: RaftCluster,
+  nodeIds: readonly number[],
+): Promise<void> {
+  await nodes.until(`nodes ${nodeIds.join(", ")} have stopped`, async () =>
+    nodeIds.every((nodeId) => {
+      const { child, logLines } = nodes.node(nodeId);
+      const starts = logLines.filter((line) => line.includes('"msg":"listening"'));
+      return child.exitCode !== null || starts.length > 1;
+    }),
+  );
+  await Promise.all(nodeIds.map((nodeId) => restart(nodes, nodeId)));
 }
 
 export async function leadsNewCluster(nodes: RaftCluster, nodeId: number): Promise<void> {

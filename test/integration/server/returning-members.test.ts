@@ -4,7 +4,13 @@ import { afterEach, describe, expect, it } from "vitest";
 import { raft } from "../../../src/gen/proto.js";
 import { RaftCluster } from "../../support/raft-cluster.ts";
 import { putKey } from "../../support/raft-node-process.ts";
-import { leadsNewCluster, recover, restart, withdrawn } from "./recovered-cluster.ts";
+import {
+  followRestarts,
+  leadsNewCluster,
+  recover,
+  restart,
+  withdrawn,
+} from "./recovered-cluster.ts";
 
 const OLD = [1, 2] as const;
 const SURVIVOR = 3;
@@ -151,8 +157,7 @@ describe("members of a cluster that was replaced while they were away", () => {
     await withdrawn(nodes, OLD);
 
     await tell([]);
-    await Promise.all(OLD.map((nodeId) => nodes.node(nodeId).exited));
-    await Promise.all(OLD.map((nodeId) => restart(nodes, nodeId)));
+    await followRestarts(nodes, OLD);
     await nodes.put(1, "after", "value");
     expect(await nodes.get(1, "before")).toBe("value");
   });

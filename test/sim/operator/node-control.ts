@@ -14,7 +14,11 @@ import {
 } from "../../../src/api/identity-request.ts";
 import { planClusterRecovery } from "../../../src/core/cluster-recovery.ts";
 import { refuseRestored } from "../../../src/process/identity-checks.ts";
-import { ABANDONED, whyNotRecovered } from "../../../src/process/recovery-refusal.ts";
+import {
+  ABANDONED,
+  checkGivingUp,
+  whyNotRecovered,
+} from "../../../src/process/recovery-refusal.ts";
 import type { RunningNode } from "../../../src/api/node-access.ts";
 import { type NodeCondition, Readiness, runningCondition } from "../../../src/process/readiness.ts";
 import type { RpcContext, RpcService } from "../../../src/grpc/rpc.ts";
@@ -120,6 +124,13 @@ export class NodeControl implements ProcessControl {
     await this.#inTurn(async () => await this.#recoverNow(request));
   }
 
+  async giveUpRecovery(request: RecoveryRequest): Promise<void> {
+    await this.#inTurn(async () => {
+      checkGivingUp(request, this.#life.storage.identity());
+      this.#simulation.abandonment.giveUp(this.#life, request.clusterId);
+    });
+  }
+
   /** Simulated processes have no memory limit, and so never a reason. */
   restart(): void {}
 
@@ -142,6 +153,7 @@ export class NodeControl implements ProcessControl {
       lastTerm: 0,
       revision: null,
       auth: null,
+      givenUpClusterIds: this.#simulation.abandonment.givenUpBy(this.#life),
     };
   }
 
@@ -215,6 +227,7 @@ export class NodeControl implements ProcessControl {
       withdrawn: null,
       leaderlessMs: this.#readiness.leaderlessMs(),
       electionTimeoutMs: this.#electionMs,
+      givenUpClusterIds: this.#simulation.abandonment.givenUpBy(this.#life),
     });
     if (refusal !== null) {
       throw new RpcError(RPC_CODE.FAILED_PRECONDITION, refusal);

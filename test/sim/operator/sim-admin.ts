@@ -82,6 +82,15 @@ export class SimAdmin implements AdminApi {
     await this.#change("Recover", request, { target, options, text: JSON.stringify(call) });
   }
 
+  async giveUpRecovery(
+    target: AdminTarget,
+    call: RecoverCall,
+    options: AdminCallOptions,
+  ): Promise<void> {
+    const request = v1.RecoverRequest.encode(call).finish();
+    await this.#change("GiveUpRecovery", request, { target, options, text: JSON.stringify(call) });
+  }
+
   async restart(target: AdminTarget, options: AdminCallOptions): Promise<void> {
     const request = v1.RestartRequest.encode({}).finish();
     await this.#change("Restart", request, { target, options, text: "" });

@@ -30,6 +30,7 @@ function setup(
       scaleCommand: null,
       historyBounds: UNBOUNDED_HISTORY,
       restartReason: null,
+      givenUpClusterIds: [],
       tls: WITHOUT_TLS,
       lastTerm: 3,
       revision: 5,
@@ -45,6 +46,7 @@ function setup(
     bootstrap: async (request) => void calls.push({ bootstrap: request }),
     join: async (request) => void calls.push({ join: request }),
     recover: async (request) => void calls.push({ recover: request }),
+    giveUpRecovery: async (request) => void calls.push({ giveUpRecovery: request }),
     restart: () => void calls.push({ restart: true }),
   };
   const service = createAdminService(

@@ -27,6 +27,7 @@ function setup(scaleCommand: string | null = null) {
         scaleCommand,
         historyBounds: UNBOUNDED_HISTORY,
         restartReason: null,
+        givenUpClusterIds: [],
         tls: WITHOUT_TLS,
         lastTerm: 3,
         revision: 5,

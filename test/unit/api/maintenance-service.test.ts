@@ -89,6 +89,7 @@ function setup(facts: Facts = {}) {
           scaleCommand: null,
           historyBounds: UNBOUNDED_HISTORY,
           restartReason: null,
+          givenUpClusterIds: [],
           tls: WITHOUT_TLS,
           lastTerm: 3,
           revision: 5,

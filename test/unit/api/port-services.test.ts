@@ -50,6 +50,7 @@ function services(facts: { readonly isKv: boolean }): ReturnType<typeof createPo
       bootstrap: refuse("the process was asked"),
       join: refuse("the process was asked"),
       recover: refuse("the process was asked"),
+      giveUpRecovery: refuse("the process was asked"),
       restart: refuse("the process was asked"),
     },
     clock,

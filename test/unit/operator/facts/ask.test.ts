@@ -12,6 +12,7 @@ const UNASKED: AdminApi = {
   bootstrap: refuse,
   join: refuse,
   recover: refuse,
+  giveUpRecovery: refuse,
   restart: refuse,
   setAuthMode: refuse,
   setDefaultLimits: refuse,

@@ -85,6 +85,8 @@ export interface FakeVolume {
  * go wrong it sets from outside.
  */
 export class FakeWorld implements Host, AdminApi {
+  /** By store. */
+  readonly #givenUp = new Map<string, readonly string[]>();
   readonly certificates: MemoryCertificates = new MemoryCertificates();
   cluster: RaftCluster | null;
   workload: { size: number; image: string; upToDate: boolean; minAvailable: number } | null = null;
@@ -522,6 +524,7 @@ export class FakeWorld implements Host, AdminApi {
     return Promise.resolve({
       ...status,
       ...(this.resized.has(ordinal) ? { restartReason: "its memory limit has changed" } : {}),
+      givenUpClusterIds: this.#givenUp.get(volume.storeId) ?? [],
       ...(this.diverged.has(ordinal)
         ? { ready: false, divergence: { index: 8, committedIndex: 11 } }
         : {}),
@@ -572,6 +575,9 @@ export class FakeWorld implements Host, AdminApi {
     ) {
       return Promise.reject(refused("the volume has another identity"));
     }
+    if (this.#givenUp.get(storeId)?.includes(call.clusterId) === true) {
+      return Promise.reject(refused("the recovery was given up"));
+    }
     if (!this.abandoned.has(call.abandonedClusterId)) {
       this.violations.push("the old cluster could still serve when the new one began");
     }
@@ -582,6 +588,14 @@ export class FakeWorld implements Host, AdminApi {
     volume.identity = { clusterId: call.clusterId, nodeId };
     this.writes.push("recover");
     this.leaderAnswer("recover");
+    return Promise.resolve();
+  }
+
+  giveUpRecovery(target: AdminTarget, { clusterId, storeId }: RecoverCall): Promise<void> {
+    if (this.volumes.get(Number(target.address))?.identity?.clusterId === clusterId) {
+      return Promise.reject(refused("the new cluster has begun"));
+    }
+    this.#givenUp.set(storeId, [...(this.#givenUp.get(storeId) ?? []), clusterId]);
     return Promise.resolve();
   }
 

@@ -1,4 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
+import { AdminError } from "../../../../src/operator/facts/admin-client.ts";
 import type { FakeWorld } from "./fake-world.ts";
 import {
   everyViolation,
@@ -263,6 +265,84 @@ describe("a cluster without a quorum", () => {
     expect(world.abandoned.size).toBe(0);
     expect(world.current().metadata.annotations).toEqual({});
     expect(reasons(world)).toContain("RecoveryGivenUp");
+  });
+});
+
+describe("a quorum that returns while the call to recover is on its way", () => {
+  /** `arrive` delivers that call. */
+  async function callLate(): Promise<{
+    readonly world: FakeWorld;
+    readonly old: string | undefined;
+    readonly arrive: () => Promise<void>;
+  }> {
+    const world = await loseQuorum();
+    const old = world.current().status?.clusterID;
+    ask(world);
+    const recover = world.recover.bind(world);
+    let late = (): Promise<void> => Promise.reject(new Error("nobody has called"));
+    world.recover = (target, call) => {
+      late = () => recover(target, call);
+      return Promise.reject(world.noAnswer());
+    };
+    await look(world);
+    world.recover = recover;
+    world.starting.delete(0);
+    return { world, old, arrive: late };
+  }
+
+  it("goes on, and the call is refused", async () => {
+    const { world, old, arrive } = await callLate();
+    await settle(world);
+
+    await expect(arrive()).rejects.toThrow("given up");
+
+    world.starting.clear();
+    await settle(world);
+    expectReady(world, [0, 1, 2]);
+    expect(world.current().status?.clusterID).toBe(old);
+  });
+
+  it("stays abandoned if the call arrives after the operator has looked", async () => {
+    const { world, old, arrive } = await callLate();
+    const giveUp = world.giveUpRecovery.bind(world);
+    world.giveUpRecovery = async (target, call) => {
+      await arrive();
+      await giveUp(target, call);
+    };
+
+    await expect(look(world)).rejects.toThrow("has begun");
+    await settle(world);
+
+    expectRecovered(world, old);
+  });
+
+  it("is recovered under another id if it is lost again before the operator has noted it", async () => {
+    const { world, old } = await callLate();
+    const first = world.current().status?.recovery?.clusterID;
+    const giveUp = world.giveUpRecovery.bind(world);
+    world.giveUpRecovery = async (target, call) => {
+      await giveUp(target, call);
+      world.giveUpRecovery = giveUp;
+      world.starting.add(0);
+      throw world.noAnswer();
+    };
+
+    await settle(world);
+
+    expectRecovered(world, old);
+    expect(world.current().status?.clusterID).not.toBe(first);
+  });
+
+  it("goes on with a survivor of a release that cannot give up a recovery", async () => {
+    const { world, old } = await callLate();
+    const detail = { code: "REFUSED", address: "1", grpcCode: RPC_CODE.UNIMPLEMENTED } as const;
+    world.giveUpRecovery = () => Promise.reject(new AdminError("no such method", detail));
+    world.starting.clear();
+
+    await settle(world);
+
+    expectReady(world, [0, 1, 2]);
+    expect(world.current().status?.clusterID).toBe(old);
   });
 });
 
