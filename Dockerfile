@@ -54,7 +54,8 @@ LABEL org.opencontainers.image.title="raftcluster" \
       org.opencontainers.image.description="A Raft node on RocksDB with the etcd v3 API, and the operator that runs clusters of it on Kubernetes" \
       org.opencontainers.image.licenses="Apache-2.0"
 # Two pools of memory in place of eight for each processor: a loaded node is a tenth smaller.
-ENV NODE_ENV=production MALLOC_ARENA_MAX=2
+# Ten threads for files in place of four: eight large values can be read from a slow disk at once.
+ENV NODE_ENV=production MALLOC_ARENA_MAX=2 UV_THREADPOOL_SIZE=10
 COPY --from=build /image /
 COPY LICENSE package.json /app/
 COPY --from=build /app/node_modules /app/node_modules

@@ -81,11 +81,17 @@ export class RangeReader {
     checkRead(query, call.context, machine);
     // A single key is answered at once. A range is read in steps, so that it does not block other
     // requests.
-    const result = isList(query)
-      ? await machine.rangeInTurns(query, { signal: limit.signal, bytesMax })
-      : machine.range(query);
+    const { result, reading } = isList(query)
+      ? {
+          result: await machine.rangeInTurns(query, { signal: limit.signal, bytesMax }),
+          reading: null,
+        }
+      : machine.get(query);
     if (result.kind === "range") {
       reservation?.resize(recordsBytes(result.kvs));
+      if (reading !== null) {
+        await reading;
+      }
       return result;
     }
     if (result.code !== "RESOURCE_EXHAUSTED" || !canDivide) {

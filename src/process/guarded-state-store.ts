@@ -1,7 +1,7 @@
 import { checkStateKept } from "../node.ts";
 import type { StateStore } from "../state-machine/types.ts";
 import { StorageError, type Storage } from "../storage/types.ts";
-import type { KeyValueView } from "../utils/key-value.ts";
+import { type KeyValueView, postponeTails } from "../utils/key-value.ts";
 
 /** `CLOSED` is no damage: the reader was still at work when the store closed during a stop. */
 function isFatal(error: unknown): boolean {
@@ -22,14 +22,17 @@ export function guardStateStore(dependencies: {
   readonly isServing?: () => boolean;
 }): StateStore {
   const { storage, failed, isServing = () => true } = dependencies;
+  const report = (error: unknown): never => {
+    if (isFatal(error)) {
+      failed(error);
+    }
+    throw error;
+  };
   const guard = <T>(read: () => T): T => {
     try {
       return read();
     } catch (error) {
-      if (isFatal(error)) {
-        failed(error);
-      }
-      throw error;
+      return report(error);
     }
   };
   return {
@@ -47,6 +50,10 @@ export function guardStateStore(dependencies: {
         ...(getWrittenOnce === undefined
           ? {}
           : { getWrittenOnce: (request) => guard(() => getWrittenOnce.call(view, request)) }),
+        postponeTails: (read) => {
+          const { result, readTails } = postponeTails(view, read);
+          return { result, readTails: () => guard(readTails)?.catch(report) ?? null };
+        },
         scan: (range) => guard(() => view.scan(range)),
         close: () => view.close(),
       };

@@ -4,6 +4,7 @@ import { assert } from "../utils/assert.ts";
 import type {
   KeyValue,
   KeyValueView,
+  Postponed,
   RowRead,
   RowsRequest,
   ScanRange,
@@ -20,6 +21,7 @@ import { createRecordCorruption, decodeApplied } from "./record-codec.ts";
 import type { RocksDb, RocksDbCursor } from "./rocksdb-binding.ts";
 import type { LogStore } from "./rocksdb-log.ts";
 import { rowHead, wholeRow, wholeRows } from "./values/split-row.ts";
+import type { Tail } from "./values/tail-reader.ts";
 import type { ValueFiles } from "./values/value-files.ts";
 
 /**
@@ -95,24 +97,35 @@ export class FrozenState {
     }
   }
 
-  get(key: Uint8Array): Uint8Array | null {
+  /** The files stay until the tails are read, even if every view is closed meanwhile. */
+  readTails(tails: readonly Tail[]): Promise<void> | null {
+    const reading = this.#files.tails.read(tails);
+    if (reading === null) {
+      return null;
+    }
+    this.retain();
+    return reading.finally(() => this.release());
+  }
+
+  /** `postponed`, here and below, is as in `TailSource`. */
+  get(key: Uint8Array, postponed: Tail[] | null): Uint8Array | null {
     const target = rowKey(this.#generation, key);
     this.#forward.seek(target);
     const [row] = this.#forward.next(1);
     return row !== undefined && Buffer.compare(row.key, target) === 0
-      ? wholeRow(row.value, this.#files)
+      ? wholeRow(row.value, { files: this.#files, postponed })
       : null;
   }
 
-  getWrittenOnce({ keys, bytesMax }: RowsRequest): readonly RowRead[] {
+  getWrittenOnce({ keys, bytesMax }: RowsRequest, postponed: Tail[] | null): readonly RowRead[] {
     const rows = this.#db.getMany("state", {
       keys: keys.map((key) => rowKey(this.#generation, key)),
       bytesMax,
     });
-    return wholeRows(rows, { files: this.#files, bytesMax });
+    return wholeRows(rows, { files: this.#files, postponed, bytesMax });
   }
 
-  scan(range: ScanRange): readonly KeyValue[] {
+  scan(range: ScanRange, postponed: Tail[] | null): readonly KeyValue[] {
     const { limit, bytesMax = Number.POSITIVE_INFINITY, reverse = false } = range;
     const bounds = {
       start: rowKey(this.#generation, range.start),
@@ -142,7 +155,7 @@ export class FrozenState {
           value:
             range.areHeadsEnough === true
               ? rowHead(value, this.#files)
-              : wholeRow(value, this.#files),
+              : wholeRow(value, { files: this.#files, postponed }),
         };
         rows.push(row);
         bytes += row.key.length + row.value.length;
@@ -188,6 +201,7 @@ function readAppliedIndex(cursor: RocksDbCursor, generation: number): LogIndex {
 export class RocksDbStateView implements KeyValueView {
   readonly appliedIndex: LogIndex;
   #state: FrozenState | null;
+  #postponed: Tail[] | null = null;
 
   /** Takes over one use of `state` and releases it. */
   constructor(state: FrozenState) {
@@ -196,15 +210,26 @@ export class RocksDbStateView implements KeyValueView {
   }
 
   get(key: Uint8Array): Uint8Array | null {
-    return this.#open().get(key);
+    return this.#open().get(key, this.#postponed);
   }
 
   getWrittenOnce(request: RowsRequest): readonly RowRead[] {
-    return this.#open().getWrittenOnce(request);
+    return this.#open().getWrittenOnce(request, this.#postponed);
   }
 
   scan(range: ScanRange): readonly KeyValue[] {
-    return this.#open().scan(range);
+    return this.#open().scan(range, this.#postponed);
+  }
+
+  postponeTails<Result>(read: () => Result): Postponed<Result> {
+    assert(this.#postponed === null, "tails are postponed already");
+    const tails: Tail[] = [];
+    this.#postponed = tails;
+    try {
+      return { result: read(), readTails: () => this.#open().readTails(tails) };
+    } finally {
+      this.#postponed = null;
+    }
   }
 
   close(): void {

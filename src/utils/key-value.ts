@@ -72,6 +72,16 @@ export interface ScanRange {
   readonly areHeadsEnough?: boolean;
 }
 
+/** What was read while the tails of split values were postponed. */
+export interface Postponed<Result> {
+  readonly result: Result;
+  /**
+   * Fills in the tails; null if they are there already. It must be called before the view is
+   * closed, or not at all if nobody needs them.
+   */
+  readonly readTails: () => Promise<void> | null;
+}
+
 /**
  * A consistent, synchronous view of an ordered store: later writes do not show in it. Reads are
  * synchronous because the binding's are, and a hop to another thread costs more than the read.
@@ -83,8 +93,19 @@ export interface KeyValueView {
    * after the view was opened may be missing here. A view without this method has only `get`.
    */
   readonly getWrittenOnce?: (request: RowsRequest) => readonly RowRead[];
+  /**
+   * While `read` runs, split values have room for their tails, but arbitrary bytes in it: it must
+   * neither look at these nor copy them. Tails are often not in memory, and are then read without
+   * blocking the thread.
+   */
+  readonly postponeTails?: <Result>(read: () => Result) => Postponed<Result>;
   /** Rows in key order. */
   scan(range: ScanRange): readonly KeyValue[];
   /** Releases what the view holds open. Idempotent. The view must not be read afterwards. */
   close(): void;
+}
+
+/** As `KeyValueView.postponeTails`, for any view. */
+export function postponeTails<Result>(view: KeyValueView, read: () => Result): Postponed<Result> {
+  return view.postponeTails?.(read) ?? { result: read(), readTails: () => null };
 }

@@ -3,10 +3,13 @@ import { createKvService } from "../../src/api/kv-service.ts";
 import { createLeaseService } from "../../src/api/lease-service.ts";
 import { RangeBudget } from "../../src/api/range-budget.ts";
 import type { RpcService } from "../../src/grpc/rpc.ts";
+import { guardStateStore } from "../../src/process/guarded-state-store.ts";
 import { KvStateMachine } from "../../src/state-machine/kv/kv-state-machine.ts";
 import type { LeaseId } from "../../src/state-machine/kv/commands/operations.ts";
 import type { CommandResult, StateBatch } from "../../src/state-machine/types.ts";
 import { MemoryStorage } from "../../src/storage/memory-storage.ts";
+import type { Storage } from "../../src/storage/types.ts";
+import { FORMAT_VERSION_VALUE_FILES } from "../../src/utils/format-versions.ts";
 import type { KeyValueWrite } from "../../src/utils/key-value.ts";
 import { fakeAccess } from "./fake-access.ts";
 import { FakeClock, type FakeNode, fakeNode, fakeRangeMetrics } from "./service-fakes.ts";
@@ -24,6 +27,8 @@ export interface KvServiceHarness {
   readonly longRangeBudget: RangeBudget;
   /** For each time that space was reclaimed, whether all that is compacted was removed by then. */
   readonly reclaims: readonly boolean[];
+  /** What would have stopped the node. */
+  readonly fatalErrors: readonly unknown[];
 }
 
 /**
@@ -42,20 +47,33 @@ export async function createKvServiceHarness(options: {
   readonly isJoining?: boolean;
   /** What the member applies until a linearizable read is confirmed. */
   readonly catchUp?: () => Promise<unknown>;
+  /** An empty store, in place of one in memory. It gets large values in files of their own. */
+  readonly storage?: Storage;
 }): Promise<KvServiceHarness> {
-  const storage = new MemoryStorage({ storeId: "s1" });
+  const { storage = new MemoryStorage({ storeId: "s1" }) } = options;
+  const hasValueFiles = options.storage !== undefined;
+  const initial = initialClusterState({
+    nodeId: 7,
+    address: "h:1",
+    storeId: storage.identity().storeId,
+  });
+  const memberBook = hasValueFiles
+    ? { ...initial.memberBook, formatVersion: FORMAT_VERSION_VALUE_FILES }
+    : initial.memberBook;
   await storage.assign({
     clusterId: "c1",
     nodeId: 7,
-    initial:
-      options.isJoining === true
-        ? null
-        : initialClusterState({ nodeId: 7, address: "h:1", storeId: "s1" }),
+    initial: options.isJoining === true ? null : { ...initial, memberBook },
   });
   const { resultBytesMax: rangeBytesMax } = options;
-  const machine = new KvStateMachine(rangeBytesMax === undefined ? {} : { rangeBytesMax }, {
-    store: { view: () => storage.stateView() },
-  });
+  const fatalErrors: unknown[] = [];
+  const machine = new KvStateMachine(
+    {
+      ...(rangeBytesMax === undefined ? {} : { rangeBytesMax }),
+      mayStoreOnce: () => hasValueFiles,
+    },
+    { store: guardStateStore({ storage, failed: (error) => void fatalErrors.push(error) }) },
+  );
   let index = 1;
   const applyAtOnce = async (data: Uint8Array): Promise<CommandResult> => {
     index += 1;
@@ -138,5 +156,6 @@ export async function createKvServiceHarness(options: {
     rangeBudget,
     longRangeBudget,
     reclaims,
+    fatalErrors,
   };
 }

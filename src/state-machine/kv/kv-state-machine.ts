@@ -1,6 +1,7 @@
 import type { LogIndex } from "../../raft/types.ts";
 import { assert } from "../../utils/assert.ts";
 import { yieldToIo } from "../../utils/clock.ts";
+import { postponeTails } from "../../utils/key-value.ts";
 import { StateMachineError } from "../errors.ts";
 import { HeldChunks } from "../held-chunks.ts";
 import type {
@@ -36,18 +37,12 @@ import { type KvStateMachineOptions, withDefaults } from "./kv-options.ts";
 import { hashSteps, type KvHash } from "./reading/hash.ts";
 import { storedRecords } from "./reading/latest-records.ts";
 import { isOfOneRecord, readOneRecord } from "./reading/one-record.ts";
-import {
-  hasBounds,
-  headPages,
-  isProbablyLong,
-  type OpenRange,
-  type RangeSource,
-  rangeSteps,
-  recordPages,
-} from "./reading/range.ts";
+import { openRange } from "./reading/open-range.ts";
+import { isProbablyLong, type OpenRange, type RangeSource, rangeSteps } from "./reading/range.ts";
 import { recentRecords } from "./reading/recent-records.ts";
 import { RecordCache } from "./reading/record-cache.ts";
 import { type StoreView, StoreViews } from "./reading/store-views.ts";
+import { withTailsLater } from "./reading/tail-steps.ts";
 import { areUnchanged } from "./reading/unchanged-keys.ts";
 import {
   type Compaction,
@@ -395,23 +390,44 @@ export class KvStateMachine implements StateMachine {
     // Opened even if the cache has the record: the store refuses if the state was given up.
     const view = this.#views.open();
     try {
-      // A batch may already be written, but the cache has it only once it is reported as applied.
-      if (view.appliedIndex === this.#appliedIndex && isOfOneRecord(request)) {
-        const answer = readOneRecord(request.key, {
+      return (
+        this.#oneRecord(request, view) ?? runAtOnce(rangeSteps(request, this.#rangeSource(view)))
+      );
+    } finally {
+      view.close();
+    }
+  }
+
+  /**
+   * Like `range`, but does not wait for the disk to return a key's large value. Unless `reading` is
+   * null, that value must not be used before it resolves.
+   */
+  get(request: KvRangeRequest): {
+    readonly result: KvRangeResult;
+    readonly reading: Promise<void> | null;
+  } {
+    const view = this.#views.open();
+    try {
+      const { result, readTails } = postponeTails(view, () => this.#oneRecord(request, view));
+      return result === null
+        ? { result: this.range(request), reading: null }
+        : { result, reading: readTails() };
+    } finally {
+      view.close();
+    }
+  }
+
+  #oneRecord(request: KvRangeRequest, view: StoreView): KvRangeResult | null {
+    // A batch may already be written, but the cache has it only once it is reported as applied.
+    return view.appliedIndex === this.#appliedIndex && isOfOneRecord(request)
+      ? readOneRecord(request.key, {
           cache: this.#cache,
           view,
           deletions: this.#deletions,
           revision: this.#revision,
           resultBytesMax: this.#rangeBytesMax,
-        });
-        if (answer !== null) {
-          return answer;
-        }
-      }
-      return runAtOnce(rangeSteps(request, this.#rangeSource(view)));
-    } finally {
-      view.close();
-    }
+        })
+      : null;
   }
 
   /**
@@ -426,7 +442,10 @@ export class KvStateMachine implements StateMachine {
   ): Promise<KvRangeResult> {
     const resultBytesMax = Math.min(options.bytesMax ?? this.#rangeBytesMax, this.#rangeBytesMax);
     return await this.#views.readInTurns(options.signal, (view) =>
-      rangeSteps(request, { ...this.#rangeSource(view), resultBytesMax }),
+      withTailsLater(rangeSteps(request, { ...this.#rangeSource(view), resultBytesMax }), {
+        request,
+        view,
+      }),
     );
   }
 
@@ -450,29 +469,8 @@ export class KvStateMachine implements StateMachine {
     request: KvRangeRequest,
     { signal }: { readonly signal: AbortSignal },
   ): Promise<OpenRange> {
-    const { view, release } = this.#views.keep();
-    try {
-      const source = this.#rangeSource(view);
-      const isWhole = request.limit <= 0 && !hasBounds(request);
-      // Counting may take as long as reading. One key is enough to find what is wrong.
-      const asked = isWhole ? { ...request, rangeEnd: new Uint8Array(0) } : request;
-      const steps = rangeSteps({ ...asked, countOnly: true }, source);
-      const counted = await this.#views.finishInTurns(steps, signal);
-      if (counted.kind === "rejected") {
-        const { code, message } = counted;
-        throw new StateMachineError(message, { code: "REJECTED", rejection: code });
-      }
-      return {
-        revision: counted.revision,
-        count: isWhole ? null : counted.count,
-        pages: (limit) => this.#views.inLine(recordPages({ ...request, limit }, source)),
-        heads: (limit) => this.#views.inLine(headPages({ ...request, limit }, source)),
-        close: release,
-      };
-    } catch (error) {
-      release();
-      throw error;
-    }
+    const sourceOf = (view: StoreView): RangeSource => this.#rangeSource(view);
+    return await openRange(request, { views: this.#views, sourceOf, signal });
   }
 
   /**

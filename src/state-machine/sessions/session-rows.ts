@@ -1,11 +1,12 @@
 import { Buffer } from "node:buffer";
 import { assertNever } from "../../utils/assert.ts";
-import type {
-  KeyValue,
-  KeyValueView,
-  KeyValueWrite,
-  RowRead,
-  RowsRequest,
+import {
+  type KeyValue,
+  type KeyValueView,
+  type KeyValueWrite,
+  postponeTails,
+  type RowRead,
+  type RowsRequest,
 } from "../../utils/key-value.ts";
 import { asBuffer, compareBytes } from "../bytes.ts";
 import { ByteReader, ByteWriter, readUint64, writeUint64 } from "../../utils/bytes.ts";
@@ -174,6 +175,7 @@ export function hideSessionRows(store: StateStore): StateStore {
           const isOpen = range.end === null || isSessionKey(range.end);
           return view.scan(isOpen ? { ...range, end: SESSION_ROWS_START } : range);
         },
+        postponeTails: (read) => postponeTails(view, read),
         close: () => view.close(),
       };
     },

@@ -2,6 +2,7 @@ import { Buffer } from "node:buffer";
 import type { KeyValueWrite, RowRead } from "../../utils/key-value.ts";
 import { rowKey, valueKey } from "../key-layout.ts";
 import type { WriteOperation } from "../rocksdb-binding.ts";
+import type { Tail } from "./tail-reader.ts";
 import type { ValueFiles } from "./value-files.ts";
 import { PLACE_BYTES, readPlace, type ValuePlace, writePlace } from "./value-place.ts";
 
@@ -71,31 +72,75 @@ export function rowOperations(
   return operations;
 }
 
+/** Where the tails of rows come from. */
+export interface TailSource {
+  readonly files: ValueFiles;
+  /** If there is such a list, tails are added to it instead of being read. */
+  readonly postponed?: Tail[] | null;
+}
+
 /** The whole row. @throws StorageError CORRUPTION or READ_FAILED. */
-export function wholeRow(row: Uint8Array, files: ValueFiles): Uint8Array {
-  const place = files.hasRows ? placeOfRow(row) : null;
-  if (place === null) {
-    return row;
+export function wholeRow(row: Uint8Array, source: TailSource): Uint8Array {
+  const place = source.files.hasRows ? placeOfRow(row) : null;
+  return place === null
+    ? row
+    : join({ row, place }, Buffer.allocUnsafeSlow(wholeBytes(row, place)), source);
+}
+
+/**
+ * The whole rows, up to `bytesMax` as in `RowsRequest`. The split ones share their memory: to
+ * allocate and collect it for each would take a fifth of a list's time.
+ */
+export function wholeRows(
+  rows: readonly RowRead[],
+  source: TailSource & { readonly bytesMax: number },
+): readonly RowRead[] {
+  const whole = [...rows];
+  const split: (SplitRow & { readonly at: number })[] = [];
+  let bytes = 0;
+  let splitBytes = 0;
+  for (const [at, row] of rows.entries()) {
+    if (row === null || row === undefined) {
+      continue;
+    }
+    const place = source.files.hasRows ? placeOfRow(row) : null;
+    if (bytes >= source.bytesMax) {
+      whole[at] = undefined;
+    } else if (place === null) {
+      bytes += row.byteLength;
+    } else {
+      split.push({ row, place, at });
+      bytes += wholeBytes(row, place);
+      splitBytes += wholeBytes(row, place);
+    }
   }
-  const head = headOfRow(row);
-  const whole = Buffer.allocUnsafeSlow(head.byteLength + place.length);
-  whole.set(head);
-  files.readInto(whole, head.byteLength, place);
+  const memory = splitBytes === 0 ? NOTHING : Buffer.allocUnsafeSlow(splitBytes);
+  let end = 0;
+  for (const one of split) {
+    const start = end;
+    end += wholeBytes(one.row, one.place);
+    whole[one.at] = join(one, memory.subarray(start, end), source);
+  }
   return whole;
 }
 
-/** The whole rows, up to `bytesMax` as in `RowsRequest`. */
-export function wholeRows(
-  rows: readonly RowRead[],
-  { files, bytesMax }: { readonly files: ValueFiles; readonly bytesMax: number },
-): readonly RowRead[] {
-  let bytes = 0;
-  return rows.map((row) => {
-    if (row === null || row === undefined || bytes >= bytesMax) {
-      return row === null ? null : undefined;
-    }
-    const whole = wholeRow(row, files);
-    bytes += whole.byteLength;
-    return whole;
-  });
+interface SplitRow {
+  readonly row: Uint8Array;
+  readonly place: ValuePlace;
+}
+
+function wholeBytes(row: Uint8Array, place: ValuePlace): number {
+  return row.byteLength - HEAD_AT + place.length;
+}
+
+function join({ row, place }: SplitRow, whole: Uint8Array, source: TailSource): Uint8Array {
+  const head = headOfRow(row);
+  whole.set(head);
+  const tail = { place, target: whole.subarray(head.byteLength) };
+  if (source.postponed === undefined || source.postponed === null) {
+    source.files.readInto(tail.target, place);
+  } else {
+    source.postponed.push(tail);
+  }
+  return whole;
 }

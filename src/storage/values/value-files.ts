@@ -1,5 +1,14 @@
 import { Buffer } from "node:buffer";
-import { close, closeSync, openSync, readdirSync, readSync, statSync, unlinkSync } from "node:fs";
+import {
+  close,
+  closeSync,
+  openSync,
+  read,
+  readdirSync,
+  readSync,
+  statSync,
+  unlinkSync,
+} from "node:fs";
 import { open } from "node:fs/promises";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
@@ -7,7 +16,9 @@ import { readOpenFilesMax } from "../../utils/connection-limit.ts";
 import { syncFile, syncFolder } from "../../utils/durable-file.ts";
 import { errorCode, errorText, isDiskFull } from "../../utils/thrown.ts";
 import { DISK_FULL } from "../full-volume.ts";
+import { createClosedError } from "../storage-errors.ts";
 import { StorageError } from "../types.ts";
+import { readsMaxFor, type Tail, type TailFiles, TailReader } from "./tail-reader.ts";
 import type { ValuePlace } from "./value-place.ts";
 
 /** RocksDB ignores files with unknown names. */
@@ -24,23 +35,35 @@ interface KnownBytes {
   readonly place: ValuePlace;
 }
 
+interface OpenFile {
+  readonly descriptor: number;
+  /** Reads in other threads. Until they end, the number must not be given to another file. */
+  readingCount: number;
+  isLeft: boolean;
+}
+
 /**
  * The files of large values in a store's folder: reads them, and deletes those that nobody needs.
  * Each is written once, from its start to its end, by a `ValueStream`.
  */
-export class ValueFiles {
+export class ValueFiles implements TailFiles {
   /** Whether rows may refer to these files. If not, each row is whole, whatever it begins with. */
   readonly hasRows: boolean;
+  readonly tails: TailReader = new TailReader(
+    { readsMax: readsMaxFor(process.env) },
+    { files: this, now: () => performance.now() },
+  );
   readonly #path: string;
   readonly #sizes: Map<number, number>;
   /** Open for reading; the least recently used first. */
-  readonly #descriptors = new Map<number, number>();
-  readonly #descriptorsMax = Math.min(
+  readonly #open = new Map<number, OpenFile>();
+  readonly #openMax = Math.min(
     OPEN_FILES_MAX,
     (readOpenFilesMax() ?? PROCESS_FILES_USUAL) * OPEN_FILES_SHARE,
   );
   /** Bytes in memory whose place is known, by the memory that they are in. */
   readonly #known = new WeakMap<ArrayBufferLike, KnownBytes[]>();
+  #isClosed = false;
   #highest: number;
   #pinHighest = 0;
   readonly #pins = new Set<number>();
@@ -115,21 +138,39 @@ export class ValueFiles {
   /** @throws StorageError CORRUPTION or READ_FAILED. */
   read(place: ValuePlace): Uint8Array {
     const bytes = Buffer.allocUnsafeSlow(place.length);
-    this.readInto(bytes, 0, place);
+    this.readInto(bytes, place);
     return bytes;
   }
 
   /** @throws StorageError CORRUPTION or READ_FAILED. */
-  readInto(target: Uint8Array, at: number, place: ValuePlace): void {
-    const { file, offset, length, checksum } = place;
+  readInto(target: Uint8Array, place: ValuePlace): void {
+    const { file, offset, length } = place;
     let count: number;
     try {
-      count = readSync(this.#descriptorOf(file), target, at, length, offset);
+      count = readSync(this.#openFile(file).descriptor, target, 0, length, offset);
     } catch (error) {
       throw this.#readError(file, error);
     }
-    if (count !== length || crc32(target.subarray(at, at + length)) !== checksum) {
-      throw this.#damaged(place);
+    this.#check(target, { count, place });
+  }
+
+  /** @throws StorageError CORRUPTION, READ_FAILED or CLOSED. */
+  async readInBackground(target: Uint8Array, place: ValuePlace): Promise<void> {
+    if (this.#isClosed) {
+      throw createClosedError();
+    }
+    let count: number;
+    try {
+      count = await readFrom(this.#openFile(place.file), { target, place });
+    } catch (error) {
+      throw this.#readError(place.file, error);
+    }
+    this.#check(target, { count, place });
+  }
+
+  #check(bytes: Uint8Array, read: { readonly count: number; readonly place: ValuePlace }): void {
+    if (read.count !== read.place.length || crc32(bytes) !== read.place.checksum) {
+      throw this.#damaged(read.place);
     }
   }
 
@@ -250,10 +291,11 @@ export class ValueFiles {
   }
 
   close(): void {
-    for (const descriptor of this.#descriptors.values()) {
-      closeSync(descriptor);
+    this.#isClosed = true;
+    for (const opened of this.#open.values()) {
+      leave(opened);
     }
-    this.#descriptors.clear();
+    this.#open.clear();
   }
 
   #deleteUnneeded(): void {
@@ -266,26 +308,56 @@ export class ValueFiles {
     this.#unneeded = this.#unneeded.filter(({ pin }) => pin >= oldest);
     for (const { file } of free) {
       // Freeing a file's blocks and cached pages takes many milliseconds. While it is open, that is
-      // left to the thread that closes it.
-      const descriptor = this.#descriptorOf(file);
-      this.#descriptors.delete(file);
+      // left to the thread that closes it. Nobody reads it: a reader holds a pin.
+      const { descriptor } = this.#openFile(file);
+      this.#open.delete(file);
       unlinkSync(this.pathOf(file));
       close(descriptor);
     }
   }
 
-  #descriptorOf(file: number): number {
-    const open = this.#descriptors.get(file);
-    this.#descriptors.delete(file);
-    const descriptor = open ?? openSync(this.pathOf(file), "r");
-    this.#descriptors.set(file, descriptor);
-    if (this.#descriptors.size > this.#descriptorsMax) {
-      for (const [oldest, unused] of this.#descriptors) {
-        this.#descriptors.delete(oldest);
-        closeSync(unused);
+  #openFile(file: number): OpenFile {
+    const opened = this.#open.get(file) ?? {
+      descriptor: openSync(this.pathOf(file), "r"),
+      readingCount: 0,
+      isLeft: false,
+    };
+    this.#open.delete(file);
+    this.#open.set(file, opened);
+    if (this.#open.size > this.#openMax) {
+      for (const [oldest, unused] of this.#open) {
+        this.#open.delete(oldest);
+        leave(unused);
         break;
       }
     }
-    return descriptor;
+    return opened;
+  }
+}
+
+/** Resolves with the number of bytes that were read. */
+function readFrom(opened: OpenFile, { target, place }: Tail): Promise<number> {
+  return new Promise((resolve, reject) => {
+    read(opened.descriptor, target, 0, place.length, place.offset, (error, count) => {
+      opened.readingCount -= 1;
+      closeIfUnused(opened);
+      if (error === null) {
+        resolve(count);
+      } else {
+        reject(error);
+      }
+    });
+    opened.readingCount += 1;
+  });
+}
+
+function leave(opened: OpenFile): void {
+  opened.isLeft = true;
+  closeIfUnused(opened);
+}
+
+function closeIfUnused({ descriptor, readingCount, isLeft }: OpenFile): void {
+  if (isLeft && readingCount === 0) {
+    closeSync(descriptor);
   }
 }

@@ -8,10 +8,11 @@ import type { Entry } from "../../../src/raft/types.ts";
 import { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
 import { ValueFiles } from "../../../src/storage/values/value-files.ts";
 import { FORMAT_VERSION_VALUE_FILES } from "../../../src/utils/format-versions.ts";
-import { splitPut } from "../../../src/utils/key-value.ts";
+import { postponeTails, splitPut } from "../../../src/utils/key-value.ts";
 import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
 import { CONF_STATE, MEMBER_BOOK, NOTHING } from "../../compliance/storage.ts";
 import { eventually } from "../../support/eventually.ts";
+import { slowDownDisk } from "../../support/slow-disk.ts";
 
 const MEBIBYTE = 1024 * 1024;
 const VALUE_BYTES = 16_000;
@@ -236,6 +237,48 @@ describe("large values", () => {
       expect(get(again, key).equals(rowOf(value))).toBe(true);
     }
     await again.close();
+  });
+
+  it("that another thread is to read keep their file, although the view is closed", async () => {
+    const storage = await openMember(folder);
+    const value = randomBytes(VALUE_BYTES);
+    await put(storage, { key: "overwritten", value });
+    const view = storage.stateView();
+    await fillFirstFile(storage);
+    await fillFirstFile(storage);
+    const removals = vi.spyOn(ValueFiles.prototype, "remove");
+    while (!removals.mock.calls.some(([file]) => file === 1)) {
+      await storage.reclaim();
+    }
+    slowDownDisk();
+    const { result: rows, readTails } = postponeTails(view, () =>
+      Array.from({ length: 30 }, () => view.get(Buffer.from("overwritten"))),
+    );
+
+    const reading = readTails();
+    view.close();
+    expect(await filesIn(folder)).toContain(FIRST_FILE);
+    await reading;
+
+    expect(rows.every((row) => row !== null && rowOf(value).equals(row))).toBe(true);
+    expect(await filesIn(folder)).not.toContain(FIRST_FILE);
+    await storage.close();
+  });
+
+  it("that wait for another thread are not read once the store is closed", async () => {
+    const storage = await openMember(folder);
+    await put(storage, { key: "key", value: randomBytes(VALUE_BYTES) });
+    const view = storage.stateView();
+    slowDownDisk();
+    const { readTails } = postponeTails(view, () =>
+      Array.from({ length: 2000 }, () => view.get(Buffer.from("key"))),
+    );
+
+    const refused = expect(readTails()).rejects.toMatchObject({ code: "CLOSED" });
+    view.close();
+    await storage.close();
+
+    await refused;
   });
 
   it("that are being moved survive the end of the process at any moment", async () => {

@@ -161,7 +161,7 @@ export function isInKeyOrder(request: KvRangeRequest): boolean {
 export function recordPages(
   request: KvRangeRequest,
   source: RangeSource,
-): Iterable<readonly KvRecord[]> {
+): IterableIterator<readonly KvRecord[]> {
   return matching(locate(request, source), request, ({ key, record }) => {
     const stored = decodeRecord(record);
     return toKvRecord(key, request.keysOnly ? { ...stored, value: EMPTY } : stored);
@@ -172,7 +172,7 @@ export function recordPages(
 export function headPages(
   request: KvRangeRequest,
   source: RangeSource,
-): Iterable<readonly KvHead[]> {
+): IterableIterator<readonly KvHead[]> {
   const bounds = keyBounds(request);
   const rows = isLatest(request, source)
     ? storedRows(source.past(), bounds)

@@ -1,3 +1,6 @@
+/** A step may yield what the next one has to wait for. */
+export type ReadSteps<Answer> = Generator<Promise<void> | void, Answer, void>;
+
 /** Steps that one read may take at first without a pause. A short list needs no more. */
 const STEPS_AT_FIRST = 4;
 /** The same limit for all reads together, in one turn of the event loop. */
@@ -18,11 +21,16 @@ export class ReadTurns {
   }
 
   /** `check` is called after each pause, and may end the read by an exception. */
-  async finish<Answer>(steps: Generator<void, Answer, void>, check: () => void): Promise<Answer> {
+  async finish<Answer>(steps: ReadSteps<Answer>, check: () => void): Promise<Answer> {
     for (let taken = 1; ; taken += 1) {
       const step = steps.next();
       if (step.done === true) {
         return step.value;
+      }
+      if (step.value !== undefined) {
+        await step.value;
+        check();
+        continue;
       }
       const next = this.#nextTurn();
       if (taken < STEPS_AT_FIRST && this.#stepsLeft > 0) {

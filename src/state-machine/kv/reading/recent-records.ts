@@ -8,7 +8,8 @@ import {
   toStringBounds,
 } from "../rows/key-bounds.ts";
 import { PAGE_ROWS_MAX } from "../rows/pages.ts";
-import { latestRecords, type LocatedRecord } from "../rows/records-at.ts";
+import { latestRecords, latestRows, type LocatedRecord, recordsOf } from "../rows/records-at.ts";
+import { recordSize } from "../rows/stored-record.ts";
 import { type LatestRecords, storedRecords } from "./latest-records.ts";
 import type { RecordCache } from "./record-cache.ts";
 
@@ -104,12 +105,13 @@ function* listKeys(
  * may need only a part of the block: they only let the caller pause.
  */
 function* readBlock(block: KeyBounds, source: RecentRecordsSource): RecordPages<void> {
-  const keys: Uint8Array[] = [];
+  const pages: (readonly LocatedRecord[])[] = [];
   let bytes = 0;
-  for (const page of readRows(block, source)) {
-    for (const { key, record } of page) {
-      keys.push(key);
-      bytes += key.length + record.length;
+  // The rows tell the size, so no value is read for a block that is too large.
+  for (const rows of latestRows(source.view, block)) {
+    pages.push(rows);
+    for (const { key, record } of rows) {
+      bytes += key.length + recordSize(record);
     }
     if (bytes > BLOCK_BYTES_MAX) {
       source.counts.dismiss(block);
@@ -117,20 +119,30 @@ function* readBlock(block: KeyBounds, source: RecentRecordsSource): RecordPages<
     }
     yield [];
   }
-  source.counts.learn(block, keys);
+  for (const rows of pages) {
+    for (const page of recordsOf(source.view, rows)) {
+      keep(page, source);
+      yield [];
+    }
+  }
+  source.counts.learn(
+    block,
+    pages.flat().map(({ key }) => key),
+  );
 }
 
 /** Reads rows from the store and keeps their records in the cache. */
-function* readRows(
-  bounds: KeyBounds,
-  { view, cache, isCurrent }: RecentRecordsSource,
-): RecordPages<void> {
-  for (const page of latestRecords(view, bounds)) {
-    if (isCurrent()) {
-      for (const { key, record } of page) {
-        cache.keep(toByteString(key), record);
-      }
-    }
+function* readRows(bounds: KeyBounds, source: RecentRecordsSource): RecordPages<void> {
+  for (const page of latestRecords(source.view, bounds)) {
+    keep(page, source);
     yield page;
+  }
+}
+
+function keep(page: readonly LocatedRecord[], { cache, isCurrent }: RecentRecordsSource): void {
+  if (isCurrent()) {
+    for (const { key, record } of page) {
+      cache.keep(toByteString(key), record);
+    }
   }
 }

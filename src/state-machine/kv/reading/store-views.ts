@@ -1,9 +1,9 @@
 import type { LogIndex } from "../../../raft/types.ts";
-import type { KeyValueView } from "../../../utils/key-value.ts";
+import { type KeyValueView, postponeTails } from "../../../utils/key-value.ts";
 import { NumberMap } from "../../../utils/number-map.ts";
 import { StateMachineError } from "../../errors.ts";
 import type { StateStore } from "../../types.ts";
-import { ReadTurns } from "./read-turns.ts";
+import { type ReadSteps, ReadTurns } from "./read-turns.ts";
 
 export type StoreView = KeyValueView & { readonly appliedIndex: LogIndex };
 
@@ -56,7 +56,7 @@ export class StoreViews {
    */
   async readInTurns<Answer>(
     signal: AbortSignal,
-    read: (view: StoreView) => Generator<void, Answer, void>,
+    read: (view: StoreView) => ReadSteps<Answer>,
   ): Promise<Answer> {
     signal.throwIfAborted();
     const { view, release } = this.keep();
@@ -68,10 +68,7 @@ export class StoreViews {
   }
 
   /** The same for steps that read from a kept view. */
-  async finishInTurns<Answer>(
-    steps: Generator<void, Answer, void>,
-    signal: AbortSignal,
-  ): Promise<Answer> {
+  async finishInTurns<Answer>(steps: ReadSteps<Answer>, signal: AbortSignal): Promise<Answer> {
     return await this.#readTurns.finish(steps, () => {
       signal.throwIfAborted();
       this.assertOpen();
@@ -80,17 +77,24 @@ export class StoreViews {
 
   /**
    * Returns pages as they are read. However many such reads there are, all of them together read
-   * only one page before other work can run.
+   * only one page before other work can run. Making a page must not look at values.
    *
    * @throws StateMachineError CLOSED.
    */
-  async *inLine<Page>(pages: Iterable<Page>): AsyncGenerator<Page, void, void> {
-    this.assertOpen();
-    for (const page of pages) {
-      yield page;
+  async *inLine<Page>(
+    pages: Iterator<Page, void>,
+    { view, hasValues }: { readonly view: StoreView; readonly hasValues: boolean },
+  ): AsyncGenerator<Page, void, void> {
+    for (;;) {
+      this.assertOpen();
+      const { result: page, readTails } = postponeTails(view, () => pages.next());
+      if (page.done === true) {
+        return;
+      }
+      await (hasValues ? readTails() : null);
+      yield page.value;
       this.#line = this.#line.then(() => this.#yieldToIo());
       await this.#line;
-      this.assertOpen();
     }
   }
 

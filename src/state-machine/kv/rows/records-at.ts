@@ -47,16 +47,24 @@ export function* latestRecords(
   expected?: number,
 ): Generator<readonly LocatedRecord[], void, void> {
   for (const rows of latestRows(view, bounds, expected)) {
-    if (!rows.some(({ record }) => isReference(record))) {
-      yield rows;
-      continue;
-    }
-    for (let at = 0; at < rows.length; ) {
-      // The rows of references are short, however large the records are.
-      const page = firstRecords(view, rows.slice(at));
-      yield page;
-      at += page.length;
-    }
+    yield* recordsOf(view, rows);
+  }
+}
+
+/** The records that a page of rows stands for, in pages. */
+export function* recordsOf(
+  view: KeyValueView,
+  rows: readonly LocatedRecord[],
+): Generator<readonly LocatedRecord[], void, void> {
+  if (!rows.some(({ record }) => isReference(record))) {
+    yield rows;
+    return;
+  }
+  for (let at = 0; at < rows.length; ) {
+    // The rows of references are short, however large the records are.
+    const page = firstRecords(view, rows.slice(at));
+    yield page;
+    at += page.length;
   }
 }
 

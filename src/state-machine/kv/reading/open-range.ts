@@ -1,0 +1,49 @@
+import { StateMachineError } from "../../errors.ts";
+import type { KvRangeRequest } from "../commands/query.ts";
+import {
+  hasBounds,
+  headPages,
+  type OpenRange,
+  type RangeSource,
+  rangeSteps,
+  recordPages,
+} from "./range.ts";
+import type { StoreView, StoreViews } from "./store-views.ts";
+
+/** See `KvStateMachine.openRange`. */
+export async function openRange(
+  request: KvRangeRequest,
+  dependencies: {
+    readonly views: StoreViews;
+    readonly sourceOf: (view: StoreView) => RangeSource;
+    readonly signal: AbortSignal;
+  },
+): Promise<OpenRange> {
+  const { views, sourceOf, signal } = dependencies;
+  const { view, release } = views.keep();
+  try {
+    const source = sourceOf(view);
+    const isWhole = request.limit <= 0 && !hasBounds(request);
+    // Counting may take as long as reading. One key is enough to find what is wrong.
+    const asked = isWhole ? { ...request, rangeEnd: new Uint8Array(0) } : request;
+    const steps = rangeSteps({ ...asked, countOnly: true }, source);
+    const counted = await views.finishInTurns(steps, signal);
+    if (counted.kind === "rejected") {
+      const { code, message } = counted;
+      throw new StateMachineError(message, { code: "REJECTED", rejection: code });
+    }
+    const hasValues = !request.keysOnly;
+    return {
+      revision: counted.revision,
+      count: isWhole ? null : counted.count,
+      pages: (limit) =>
+        views.inLine(recordPages({ ...request, limit }, source), { view, hasValues }),
+      heads: (limit) =>
+        views.inLine(headPages({ ...request, limit }, source), { view, hasValues: false }),
+      close: release,
+    };
+  } catch (error) {
+    release();
+    throw error;
+  }
+}
