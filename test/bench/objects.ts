@@ -12,6 +12,10 @@ const PHASES = [
   { name: "update", title: "compare-and-puts, with compactions", callsPerObject: 0.75 },
   { name: "get", title: "gets", callsPerObject: 0.25 },
   { name: "page", title: "pages of 500", callsPerObject: 0.001 },
+  // A machine may evict files that nobody has read for a while. This brings them back for both.
+  { name: "list", title: "keys of one list of all, in pages", callsPerObject: 1 },
+  { name: "get", title: "gets after that", callsPerObject: 0.25 },
+  { name: "page", title: "pages of 500 after that", callsPerObject: 0.001 },
 ] as const;
 
 export interface Phase {

@@ -92,6 +92,47 @@ func (p *phase) call(ctx context.Context, client *clientv3.Client, number int) e
 	return err
 }
 
+// list reads every object at one revision, page by page, and returns the time of each page.
+func list(ctx context.Context, client *clientv3.Client, objects int) (tookMs []float64) {
+	from, revision, found := prefix, int64(0), 0
+	for more := true; more; {
+		asked := time.Now()
+		page, err := client.Get(ctx, from, clientv3.WithRange(clientv3.GetPrefixRangeEnd(prefix)),
+			clientv3.WithLimit(pageKeys), clientv3.WithRev(revision))
+		check(err)
+		tookMs = append(tookMs, time.Since(asked).Seconds()*1000)
+		if revision == 0 {
+			revision = page.Header.Revision
+		}
+		found += len(page.Kvs)
+		if more = page.More; more {
+			from = string(page.Kvs[len(page.Kvs)-1].Key) + "\x00"
+		}
+	}
+	if found != objects {
+		check(fmt.Errorf("the list has %d objects, not %d", found, objects))
+	}
+	return tookMs
+}
+
+// callAll makes the calls with many clients at once, and returns the time of each call.
+func (p *phase) callAll(ctx context.Context, all []*clientv3.Client) []float64 {
+	tookMs := make([]float64, p.Calls)
+	var sent atomic.Int64
+	var running sync.WaitGroup
+	for at := range clients {
+		running.Go(func() {
+			for number := int(sent.Add(1)) - 1; number < p.Calls; number = int(sent.Add(1)) - 1 {
+				asked := time.Now()
+				check(p.call(ctx, all[at%connections], number))
+				tookMs[number] = time.Since(asked).Seconds() * 1000
+			}
+		})
+	}
+	running.Wait()
+	return tookMs
+}
+
 // compact keeps the history of one interval, as kube-apiserver does.
 func compact(ctx context.Context, client *clientv3.Client, interval time.Duration) {
 	var before int64
@@ -119,25 +160,18 @@ func main() {
 	if p.CompactionSeconds > 0 {
 		go compact(ctx, all[0], time.Duration(p.CompactionSeconds)*time.Second)
 	}
-	tookMs := make([]float64, p.Calls)
-	var sent atomic.Int64
-	var running sync.WaitGroup
+	var tookMs []float64
 	started := time.Now()
-	for at := range clients {
-		running.Go(func() {
-			for number := int(sent.Add(1)) - 1; number < p.Calls; number = int(sent.Add(1)) - 1 {
-				asked := time.Now()
-				check(p.call(ctx, all[at%connections], number))
-				tookMs[number] = time.Since(asked).Seconds() * 1000
-			}
-		})
+	if p.Name == "list" {
+		tookMs = list(ctx, all[0], p.Objects)
+	} else {
+		tookMs = p.callAll(ctx, all[:])
 	}
-	running.Wait()
 	seconds := time.Since(started).Seconds()
 	slices.Sort(tookMs)
 	check(json.NewEncoder(os.Stdout).Encode(map[string]float64{
 		"perSecond": float64(p.Calls) / seconds,
-		"p99Ms":     tookMs[p.Calls*99/100],
-		"longestMs": tookMs[p.Calls-1],
+		"p99Ms":     tookMs[len(tookMs)*99/100],
+		"longestMs": tookMs[len(tookMs)-1],
 	}))
 }
