@@ -217,8 +217,11 @@ const SCALES: Readonly<Record<ScaleName, (bench: Bench, count: number) => Promis
   leases: (bench, count) =>
     measureScale(bench, { measure: measureLeases, format: formatLeases }, count),
   keys: (bench, count) => measureScale(bench, { measure: measureKeys, format: formatKeys }, count),
-  objects: (bench, count) =>
-    measureScale(bench, { measure: measureObjects, format: formatObjects }, count),
+  objects: async (bench, count) => {
+    const figures = await withSubjects(bench, (subjects) => measureObjects(subjects, count));
+    bench.say(`\n${formatObjects(figures, count)}`);
+    return figures;
+  },
   tenants: async ({ options, say }, count) => {
     const { programs, nodeArgs: args, runtimeFlags, seconds } = options;
     // A p99 needs thousands of calls.

@@ -3,23 +3,36 @@ import { promisify } from "node:util";
 import { type Figure, formatFigures } from "./figures.ts";
 import { GO_MODULE } from "./generators.ts";
 import { memoryMib, writtenBytes } from "./process-usage.ts";
+import { median } from "./statistics.ts";
 import { type Subject, type SubjectMember, waitForPut } from "./subject.ts";
 
 const COMPACTION_SECONDS = 20;
 
-const PHASES = [
+interface Row {
+  readonly name: Phase["name"];
+  readonly title: string;
+  readonly callsPerObject: number;
+}
+
+const FIRST_PHASES: readonly Row[] = [
   { name: "fill", title: "fill", callsPerObject: 1 },
   { name: "update", title: "compare-and-puts, with compactions", callsPerObject: 0.75 },
   { name: "get", title: "gets", callsPerObject: 0.25 },
   { name: "page", title: "pages of 500", callsPerObject: 0.001 },
-  // A machine may evict files that nobody has read for a while. This brings them back for both.
+];
+
+/** A machine may evict files that nobody has read for a while. The list brings them back. */
+const REPEATED_PHASES: readonly Row[] = [
   { name: "list", title: "keys of one list of all, in pages", callsPerObject: 1 },
   { name: "get", title: "gets after that", callsPerObject: 0.25 },
   { name: "page", title: "pages of 500 after that", callsPerObject: 0.001 },
-] as const;
+];
+const ROUNDS = 3;
+
+const PHASES: readonly Row[] = [...FIRST_PHASES, ...REPEATED_PHASES];
 
 export interface Phase {
-  readonly name: (typeof PHASES)[number]["name"];
+  readonly name: "fill" | "update" | "get" | "page" | "list";
   readonly objects: number;
   readonly calls: number;
   /** The history of this many seconds is kept; all of it if there are none. */
@@ -63,18 +76,57 @@ export async function timeRestart(subject: Subject, member: SubjectMember): Prom
   return (performance.now() - killedAtMs) / 1000;
 }
 
-/** Writes, updates, gets and lists objects as large as pods. */
-export async function measureObjects(subject: Subject, objects: number): Promise<ObjectFigures> {
-  const leader = await subject.leader();
-  const phases: PhaseFigures[] = [];
-  for (const { name, callsPerObject } of PHASES) {
+/** Writes, updates, gets and lists objects as large as pods. Then the subjects read in turns. */
+export async function measureObjects(
+  subjects: readonly Subject[],
+  objects: number,
+): Promise<readonly ObjectFigures[]> {
+  const runs = [];
+  for (const subject of subjects) {
+    const leader = await subject.leader();
+    const first = await runPhases(leader, FIRST_PHASES, objects);
+    const rounds: (readonly PhaseFigures[])[] = [];
+    runs.push({ subject, leader, first, rounds });
+  }
+  for (let round = 0; round < ROUNDS; round += 1) {
+    for (const { leader, rounds } of runs) {
+      rounds.push(await runPhases(leader, REPEATED_PHASES, objects));
+    }
+  }
+  const figures: ObjectFigures[] = [];
+  for (const { subject, leader, first, rounds } of runs) {
+    const repeated = REPEATED_PHASES.map((_, at) =>
+      mediansOf(rounds.flatMap((round) => round[at] ?? [])),
+    );
+    const peakMib = memoryMib(leader.pid)?.peak ?? Number.NaN;
+    const restartSeconds = await timeRestart(subject, leader);
+    figures.push({ name: subject.name, phases: [...first, ...repeated], peakMib, restartSeconds });
+  }
+  return figures;
+}
+
+async function runPhases(
+  member: SubjectMember,
+  phases: readonly Row[],
+  objects: number,
+): Promise<readonly PhaseFigures[]> {
+  const figures: PhaseFigures[] = [];
+  for (const { name, callsPerObject } of phases) {
     const calls = Math.ceil(objects * callsPerObject);
     const compactionSeconds = name === "update" ? COMPACTION_SECONDS : 0;
-    phases.push(await runPhase(leader, { name, objects, calls, compactionSeconds }));
+    figures.push(await runPhase(member, { name, objects, calls, compactionSeconds }));
   }
-  const peakMib = memoryMib(leader.pid)?.peak ?? Number.NaN;
-  const restartSeconds = await timeRestart(subject, leader);
-  return { name: subject.name, phases, peakMib, restartSeconds };
+  return figures;
+}
+
+function mediansOf(rounds: readonly PhaseFigures[]): PhaseFigures {
+  const of = (field: keyof PhaseFigures): number => median(rounds.map((round) => round[field]));
+  return {
+    perSecond: of("perSecond"),
+    p99Ms: of("p99Ms"),
+    longestMs: of("longestMs"),
+    writtenKb: of("writtenKb"),
+  };
 }
 
 export function formatObjects(subjects: readonly ObjectFigures[], count: number): string {
