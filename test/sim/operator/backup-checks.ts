@@ -20,8 +20,10 @@ export class BackupChecks {
   readonly #wasSaved: (location: string) => boolean;
   /** By uid. */
   readonly #ends = new Map<string, string>();
-  /** Uids of backups whose status has recorded a start. */
+  /** Uids of backups that have had a Job. */
   readonly #started = new Set<string>();
+  /** Those of them whose status has recorded a start. */
+  readonly #recorded = new Set<string>();
 
   constructor(dependencies: {
     readonly world: World;
@@ -58,15 +60,16 @@ export class BackupChecks {
   #checkJob(job: FakeObject): void {
     const [owner] = listAt(job, "metadata", "ownerReferences");
     const uid = textAt(owner, "uid") ?? "";
-    if (textAt(owner, "kind") === "RaftBackup" && this.#started.has(uid)) {
+    if (textAt(owner, "kind") === "RaftBackup" && this.#recorded.has(uid)) {
       this.#violate("backup-one-job", `${job.metadata.name} is the second Job of its RaftBackup`);
     }
+    this.#started.add(uid);
   }
 
   #checkEnd(backup: FakeObject): void {
     const { name, uid } = backup.metadata;
-    if (textAt(backup, "status", "startedAt") !== null) {
-      this.#started.add(uid);
+    if (this.#started.has(uid) && textAt(backup, "status", "startedAt") !== null) {
+      this.#recorded.add(uid);
     }
     const end = endOf(backup);
     const before = this.#ends.get(uid) ?? null;
