@@ -1,15 +1,10 @@
-import { closeSync, fdatasync, fstatSync, openSync, readdirSync } from "node:fs";
+import { fdatasync, fstatSync, openSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { assert } from "../utils/assert.ts";
 import { errorCode } from "../utils/thrown.ts";
+import { SharedDescriptor } from "./shared-descriptor.ts";
 
 const LOG_FILE = /^\d+\.log$/;
-
-interface OpenFile {
-  readonly descriptor: number;
-  syncs: number;
-  isLeft: boolean;
-}
 
 /**
  * Syncs the write-ahead log of an open database from outside. RocksDB itself syncs in the thread
@@ -21,7 +16,7 @@ interface OpenFile {
  */
 export class WalSync {
   readonly #path: string;
-  #file: OpenFile | null = null;
+  #file: SharedDescriptor | null = null;
 
   constructor(path: string) {
     this.#path = path;
@@ -44,15 +39,7 @@ export class WalSync {
   async sync(): Promise<void> {
     const file = this.#file;
     assert(file !== null, "only a write to a known file is synced");
-    file.syncs += 1;
-    try {
-      await new Promise<void>((resolve, reject) => {
-        fdatasync(file.descriptor, (error) => (error === null ? resolve() : reject(error)));
-      });
-    } finally {
-      file.syncs -= 1;
-      closeIfUnused(file);
-    }
+    await file.use<void>((done) => fdatasync(file.descriptor, done));
   }
 
   /**
@@ -70,29 +57,20 @@ export class WalSync {
     }
   }
 
-  #openNewest(): OpenFile | null {
+  #openNewest(): SharedDescriptor | null {
     const names = readdirSync(this.#path)
       .filter((name) => LOG_FILE.test(name))
       .sort((left, right) => Number.parseInt(left, 10) - Number.parseInt(right, 10));
     const newest = names.at(-1);
     return newest === undefined
       ? null
-      : { descriptor: openSync(join(this.#path, newest), "r"), syncs: 0, isLeft: false };
+      : new SharedDescriptor(openSync(join(this.#path, newest), "r"));
   }
 
   /** Closes the file. If RocksDB has deleted it, that frees its space. Idempotent. */
   leave(): void {
     const file = this.#file;
     this.#file = null;
-    if (file !== null) {
-      file.isLeft = true;
-      closeIfUnused(file);
-    }
-  }
-}
-
-function closeIfUnused({ descriptor, syncs, isLeft }: OpenFile): void {
-  if (isLeft && syncs === 0) {
-    closeSync(descriptor);
+    file?.leave();
   }
 }

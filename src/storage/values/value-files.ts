@@ -1,14 +1,5 @@
 import { Buffer } from "node:buffer";
-import {
-  close,
-  closeSync,
-  openSync,
-  read,
-  readdirSync,
-  readSync,
-  statSync,
-  unlinkSync,
-} from "node:fs";
+import { close, openSync, read, readdirSync, readSync, statSync, unlinkSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
@@ -16,9 +7,10 @@ import { readOpenFilesMax } from "../../utils/connection-limit.ts";
 import { syncFile, syncFolder } from "../../utils/durable-file.ts";
 import { errorCode, errorText, isDiskFull } from "../../utils/thrown.ts";
 import { DISK_FULL } from "../full-volume.ts";
+import { SharedDescriptor } from "../shared-descriptor.ts";
 import { createClosedError } from "../storage-errors.ts";
 import { StorageError } from "../types.ts";
-import { readsMaxFor, type Tail, type TailFiles, TailReader } from "./tail-reader.ts";
+import { readsMaxFor, type TailFiles, TailReader } from "./tail-reader.ts";
 import type { ValuePlace } from "./value-place.ts";
 
 /** RocksDB ignores files with unknown names. */
@@ -35,13 +27,6 @@ interface KnownBytes {
   readonly place: ValuePlace;
 }
 
-interface OpenFile {
-  readonly descriptor: number;
-  /** Reads in other threads. Until they end, the number must not be given to another file. */
-  readingCount: number;
-  isLeft: boolean;
-}
-
 /**
  * The files of large values in a store's folder: reads them, and deletes those that nobody needs.
  * Each is written once, from its start to its end, by a `ValueStream`.
@@ -56,7 +41,7 @@ export class ValueFiles implements TailFiles {
   readonly #path: string;
   readonly #sizes: Map<number, number>;
   /** Open for reading; the least recently used first. */
-  readonly #open = new Map<number, OpenFile>();
+  readonly #open = new Map<number, SharedDescriptor>();
   readonly #openMax = Math.min(
     OPEN_FILES_MAX,
     (readOpenFilesMax() ?? PROCESS_FILES_USUAL) * OPEN_FILES_SHARE,
@@ -161,7 +146,10 @@ export class ValueFiles implements TailFiles {
     }
     let count: number;
     try {
-      count = await readFrom(this.#openFile(place.file), { target, place });
+      const opened = this.#openFile(place.file);
+      count = await opened.use<number>((done) =>
+        read(opened.descriptor, target, 0, place.length, place.offset, done),
+      );
     } catch (error) {
       throw this.#readError(place.file, error);
     }
@@ -293,7 +281,7 @@ export class ValueFiles implements TailFiles {
   close(): void {
     this.#isClosed = true;
     for (const opened of this.#open.values()) {
-      leave(opened);
+      opened.leave();
     }
     this.#open.clear();
   }
@@ -316,48 +304,17 @@ export class ValueFiles implements TailFiles {
     }
   }
 
-  #openFile(file: number): OpenFile {
-    const opened = this.#open.get(file) ?? {
-      descriptor: openSync(this.pathOf(file), "r"),
-      readingCount: 0,
-      isLeft: false,
-    };
+  #openFile(file: number): SharedDescriptor {
+    const opened = this.#open.get(file) ?? new SharedDescriptor(openSync(this.pathOf(file), "r"));
     this.#open.delete(file);
     this.#open.set(file, opened);
     if (this.#open.size > this.#openMax) {
       for (const [oldest, unused] of this.#open) {
         this.#open.delete(oldest);
-        leave(unused);
+        unused.leave();
         break;
       }
     }
     return opened;
-  }
-}
-
-/** Resolves with the number of bytes that were read. */
-function readFrom(opened: OpenFile, { target, place }: Tail): Promise<number> {
-  return new Promise((resolve, reject) => {
-    read(opened.descriptor, target, 0, place.length, place.offset, (error, count) => {
-      opened.readingCount -= 1;
-      closeIfUnused(opened);
-      if (error === null) {
-        resolve(count);
-      } else {
-        reject(error);
-      }
-    });
-    opened.readingCount += 1;
-  });
-}
-
-function leave(opened: OpenFile): void {
-  opened.isLeft = true;
-  closeIfUnused(opened);
-}
-
-function closeIfUnused({ descriptor, readingCount, isLeft }: OpenFile): void {
-  if (isLeft && readingCount === 0) {
-    closeSync(descriptor);
   }
 }
