@@ -88,8 +88,8 @@ export function wholeRow(row: Uint8Array, source: TailSource): Uint8Array {
 }
 
 /**
- * The whole rows, up to `bytesMax` as in `RowsRequest`. The split ones share their memory: to
- * allocate and collect it for each would take a fifth of a list's time.
+ * The whole rows, up to `bytesMax` as in `RowsRequest`. The split ones share their memory, which
+ * is cheaper to allocate and to collect.
  */
 export function wholeRows(
   rows: readonly RowRead[],
