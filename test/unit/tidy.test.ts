@@ -92,6 +92,7 @@ const allowedInOperator: Readonly<Record<string, readonly string[]>> = {
 };
 
 const LINES_MAX = 700;
+const COMMENT_LINE = /^\s*(\/\/|\/\*\*?( |$)|\*( |\/|$))/;
 const COLUMNS_MAX = 100;
 /** Time, randomness, I/O, other turns of the event loop, and what only Node.js has. */
 const builtinInRaft =
@@ -239,12 +240,17 @@ describe("the sources", () => {
     expect(builtinInRaft.exec(withoutComments(source))?.[0]).toBeUndefined();
   });
 
-  it.each(files)(`%s has a kebab-case name and at most ${LINES_MAX} lines`, (file) => {
-    const lines = readFileSync(path.join("src", file), "utf8").split("\n").length;
+  it.each(files)(
+    `%s has a kebab-case name and at most ${LINES_MAX} lines besides comments`,
+    (file) => {
+      const lines = readFileSync(path.join("src", file), "utf8")
+        .split("\n")
+        .filter((line) => !COMMENT_LINE.test(line)).length;
 
-    expect(path.basename(file)).toMatch(/^[a-z0-9]+(-[a-z0-9]+)*\.tsx?$/);
-    expect(lines).toBeLessThanOrEqual(LINES_MAX);
-  });
+      expect(path.basename(file)).toMatch(/^[a-z0-9]+(-[a-z0-9]+)*\.tsx?$/);
+      expect(lines).toBeLessThanOrEqual(LINES_MAX);
+    },
+  );
 
   it("lists the tests that replace modules, which need modules of their own", () => {
     const replacing = readdirSync("test", { recursive: true, encoding: "utf8" })

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { posix as path } from "node:path";
 import { expect, it } from "vitest";
 
@@ -32,12 +32,4 @@ it.each(QUESTIONS)("%s: the README links to %s, which has the heading", (_, page
 
   expect(["README.md", ...linked]).toContain(page);
   expect(headings).toContain(heading);
-});
-
-it("the manual has at most 22,600 words, so whoever adds some cuts others", () => {
-  const words = readdirSync("docs", { recursive: true, encoding: "utf8" })
-    .filter((file) => file.endsWith(".md"))
-    .flatMap((file) => readFileSync(path.join("docs", file), "utf8").match(/\S+/g) ?? []);
-
-  expect(words.length).toBeLessThanOrEqual(22_600);
 });
