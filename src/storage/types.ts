@@ -211,8 +211,12 @@ export interface Storage extends RaftStorage {
   appliedIndex(): LogIndex;
   writeBatch(operations: PersistOperations): Promise<void>;
   apply(operations: ApplyOperations): Promise<void>;
-  /** May be called at any time and more than once; each stage has its own generation. */
-  stage(): Promise<StagedState>;
+  /**
+   * May be called at any time and more than once; each stage has its own generation.
+   * `formatVersion` is the version that the snapshot's cluster uses. If that version has value
+   * files, the tails of split writes go to them.
+   */
+  stage(options?: { readonly formatVersion?: number }): Promise<StagedState>;
   /**
    * Deletes the state machine's rows, to make space for a snapshot that will replace them. Log,
    * HardState, configuration and the applied index stay. Durable when it resolves; the space is
