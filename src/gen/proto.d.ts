@@ -12765,6 +12765,9 @@ export namespace raft {
             /** StatusRequest historyBoundsAreDefault. */
             historyBoundsAreDefault: boolean;
 
+            /** StatusRequest checkSchedule. */
+            checkSchedule?: (raft.v1.CheckSchedule.$Properties|null);
+
             /**
              * Creates a new StatusRequest instance using the specified properties.
              * @param [properties] Properties to set
@@ -12824,6 +12827,9 @@ export namespace raft {
 
                 /** StatusRequest historyBoundsAreDefault */
                 historyBoundsAreDefault?: (boolean|null);
+
+                /** StatusRequest checkSchedule */
+                checkSchedule?: (raft.v1.CheckSchedule.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -13580,6 +13586,9 @@ export namespace raft {
             /** StatusResponse givenUpClusterIds. */
             givenUpClusterIds: string[];
 
+            /** StatusResponse integrity. */
+            integrity?: (raft.v1.IntegrityStatus.$Properties|null);
+
             /**
              * Creates a new StatusResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -13723,6 +13732,9 @@ export namespace raft {
 
                 /** StatusResponse givenUpClusterIds */
                 givenUpClusterIds?: (string[]|null);
+
+                /** StatusResponse integrity */
+                integrity?: (raft.v1.IntegrityStatus.$Properties|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -13947,6 +13959,9 @@ export namespace raft {
             /** Divergence committedIndex. */
             committedIndex: number;
 
+            /** Divergence stateDiffers. */
+            stateDiffers: boolean;
+
             /**
              * Creates a new Divergence instance using the specified properties.
              * @param [properties] Properties to set
@@ -13991,6 +14006,9 @@ export namespace raft {
 
                 /** Divergence committedIndex */
                 committedIndex?: (number|null);
+
+                /** Divergence stateDiffers */
+                stateDiffers?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];
@@ -15582,6 +15600,976 @@ export namespace raft {
 
             /** Shape of a HashStateResponse. */
             type $Shape = raft.v1.HashStateResponse.$Properties;
+        }
+
+        /** Represents a Checks */
+        class Checks extends $protobuf.rpc.Service {
+
+            /**
+             * Constructs a new Checks service.
+             * @param rpcImpl RPC implementation
+             * @param [requestDelimited=false] Whether requests are length-delimited
+             * @param [responseDelimited=false] Whether responses are length-delimited
+             */
+            constructor(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean);
+
+            /**
+             * Creates new Checks service using the specified rpc implementation.
+             * @param rpcImpl RPC implementation
+             * @param [requestDelimited=false] Whether requests are length-delimited
+             * @param [responseDelimited=false] Whether responses are length-delimited
+             * @returns RPC service. Useful where requests and/or responses are streamed.
+             */
+            static create(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean): Checks;
+
+            /** Calls StartScrub. */
+            startScrub: raft.v1.Checks.StartScrub;
+
+            /** Calls StartComparison. */
+            startComparison: raft.v1.Checks.StartComparison;
+        }
+
+        namespace Checks {
+
+            /**
+             * Callback as used by {@link raft.v1.Checks#startScrub}.
+             * @param error Error, if any
+             * @param [response] StartCheckResponse
+             */
+            type StartScrubCallback = (error: (Error|null), response?: raft.v1.StartCheckResponse) => void;
+
+            /** Calls StartScrub. */
+            type StartScrub = {
+              (request: raft.v1.IStartCheckRequest, callback: raft.v1.Checks.StartScrubCallback): void;
+              (request: raft.v1.IStartCheckRequest): Promise<raft.v1.StartCheckResponse>;
+              readonly name: "StartScrub";
+              readonly path: "/raft.v1.Checks/StartScrub";
+              readonly requestType: "StartCheckRequest";
+              readonly responseType: "StartCheckResponse";
+              readonly requestStream: undefined;
+              readonly responseStream: undefined;
+            };
+
+            /**
+             * Callback as used by {@link raft.v1.Checks#startComparison}.
+             * @param error Error, if any
+             * @param [response] StartCheckResponse
+             */
+            type StartComparisonCallback = (error: (Error|null), response?: raft.v1.StartCheckResponse) => void;
+
+            /** Calls StartComparison. */
+            type StartComparison = {
+              (request: raft.v1.IStartCheckRequest, callback: raft.v1.Checks.StartComparisonCallback): void;
+              (request: raft.v1.IStartCheckRequest): Promise<raft.v1.StartCheckResponse>;
+              readonly name: "StartComparison";
+              readonly path: "/raft.v1.Checks/StartComparison";
+              readonly requestType: "StartCheckRequest";
+              readonly responseType: "StartCheckResponse";
+              readonly requestStream: undefined;
+              readonly responseStream: undefined;
+            };
+        }
+
+        /**
+         * Properties of a StartCheckRequest.
+         * @deprecated Use raft.v1.StartCheckRequest.$Properties instead.
+         */
+        interface IStartCheckRequest extends raft.v1.StartCheckRequest.$Properties {
+        }
+
+        /** Represents a StartCheckRequest. */
+        class StartCheckRequest {
+
+            /**
+             * Constructs a new StartCheckRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.StartCheckRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** StartCheckRequest id. */
+            id: string;
+
+            /**
+             * Creates a new StartCheckRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StartCheckRequest instance
+             */
+            static create(properties: raft.v1.StartCheckRequest.$Shape): raft.v1.StartCheckRequest & raft.v1.StartCheckRequest.$Shape;
+            static create(properties?: raft.v1.StartCheckRequest.$Properties): raft.v1.StartCheckRequest;
+
+            /**
+             * Encodes the specified StartCheckRequest message. Does not implicitly {@link raft.v1.StartCheckRequest.verify|verify} messages.
+             * @param message StartCheckRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.StartCheckRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StartCheckRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.StartCheckRequest & raft.v1.StartCheckRequest.$Shape} StartCheckRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.StartCheckRequest & raft.v1.StartCheckRequest.$Shape;
+
+            /**
+             * Gets the type url for StartCheckRequest
+             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns The type url
+             */
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace StartCheckRequest {
+
+            /** Properties of a StartCheckRequest. */
+            interface $Properties {
+
+                /** StartCheckRequest id */
+                id?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StartCheckRequest. */
+            type $Shape = raft.v1.StartCheckRequest.$Properties;
+        }
+
+        /**
+         * Properties of a StartCheckResponse.
+         * @deprecated Use raft.v1.StartCheckResponse.$Properties instead.
+         */
+        interface IStartCheckResponse extends raft.v1.StartCheckResponse.$Properties {
+        }
+
+        /** Represents a StartCheckResponse. */
+        class StartCheckResponse {
+
+            /**
+             * Constructs a new StartCheckResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.StartCheckResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /**
+             * Creates a new StartCheckResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns StartCheckResponse instance
+             */
+            static create(properties: raft.v1.StartCheckResponse.$Shape): raft.v1.StartCheckResponse & raft.v1.StartCheckResponse.$Shape;
+            static create(properties?: raft.v1.StartCheckResponse.$Properties): raft.v1.StartCheckResponse;
+
+            /**
+             * Encodes the specified StartCheckResponse message. Does not implicitly {@link raft.v1.StartCheckResponse.verify|verify} messages.
+             * @param message StartCheckResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.StartCheckResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StartCheckResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.StartCheckResponse & raft.v1.StartCheckResponse.$Shape} StartCheckResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.StartCheckResponse & raft.v1.StartCheckResponse.$Shape;
+
+            /**
+             * Gets the type url for StartCheckResponse
+             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns The type url
+             */
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace StartCheckResponse {
+
+            /** Properties of a StartCheckResponse. */
+            interface $Properties {
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a StartCheckResponse. */
+            type $Shape = raft.v1.StartCheckResponse.$Properties;
+        }
+
+        /**
+         * Properties of a CheckSchedule.
+         * @deprecated Use raft.v1.CheckSchedule.$Properties instead.
+         */
+        interface ICheckSchedule extends raft.v1.CheckSchedule.$Properties {
+        }
+
+        /** Represents a CheckSchedule. */
+        class CheckSchedule {
+
+            /**
+             * Constructs a new CheckSchedule.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.CheckSchedule.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CheckSchedule intervalSeconds. */
+            intervalSeconds: number;
+
+            /** CheckSchedule bytesPerSecond. */
+            bytesPerSecond: number;
+
+            /**
+             * Creates a new CheckSchedule instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CheckSchedule instance
+             */
+            static create(properties: raft.v1.CheckSchedule.$Shape): raft.v1.CheckSchedule & raft.v1.CheckSchedule.$Shape;
+            static create(properties?: raft.v1.CheckSchedule.$Properties): raft.v1.CheckSchedule;
+
+            /**
+             * Encodes the specified CheckSchedule message. Does not implicitly {@link raft.v1.CheckSchedule.verify|verify} messages.
+             * @param message CheckSchedule message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.CheckSchedule.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CheckSchedule message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.CheckSchedule & raft.v1.CheckSchedule.$Shape} CheckSchedule
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.CheckSchedule & raft.v1.CheckSchedule.$Shape;
+
+            /**
+             * Gets the type url for CheckSchedule
+             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns The type url
+             */
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace CheckSchedule {
+
+            /** Properties of a CheckSchedule. */
+            interface $Properties {
+
+                /** CheckSchedule intervalSeconds */
+                intervalSeconds?: (number|null);
+
+                /** CheckSchedule bytesPerSecond */
+                bytesPerSecond?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CheckSchedule. */
+            type $Shape = raft.v1.CheckSchedule.$Properties;
+        }
+
+        /**
+         * Properties of an IntegrityStatus.
+         * @deprecated Use raft.v1.IntegrityStatus.$Properties instead.
+         */
+        interface IIntegrityStatus extends raft.v1.IntegrityStatus.$Properties {
+        }
+
+        /** Represents an IntegrityStatus. */
+        class IntegrityStatus {
+
+            /**
+             * Constructs a new IntegrityStatus.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.IntegrityStatus.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** IntegrityStatus damage. */
+            damage?: (raft.v1.Damage.$Properties|null);
+
+            /** IntegrityStatus repairedValues. */
+            repairedValues: number;
+
+            /** IntegrityStatus runningScrub. */
+            runningScrub?: (raft.v1.Scrub.$Properties|null);
+
+            /** IntegrityStatus lastScrub. */
+            lastScrub?: (raft.v1.Scrub.$Properties|null);
+
+            /** IntegrityStatus runningComparison. */
+            runningComparison?: (raft.v1.RunningComparison.$Properties|null);
+
+            /** IntegrityStatus lastComparison. */
+            lastComparison?: (raft.v1.Comparison.$Properties|null);
+
+            /**
+             * Creates a new IntegrityStatus instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns IntegrityStatus instance
+             */
+            static create(properties: raft.v1.IntegrityStatus.$Shape): raft.v1.IntegrityStatus & raft.v1.IntegrityStatus.$Shape;
+            static create(properties?: raft.v1.IntegrityStatus.$Properties): raft.v1.IntegrityStatus;
+
+            /**
+             * Encodes the specified IntegrityStatus message. Does not implicitly {@link raft.v1.IntegrityStatus.verify|verify} messages.
+             * @param message IntegrityStatus message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.IntegrityStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an IntegrityStatus message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.IntegrityStatus & raft.v1.IntegrityStatus.$Shape} IntegrityStatus
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.IntegrityStatus & raft.v1.IntegrityStatus.$Shape;
+
+            /**
+             * Gets the type url for IntegrityStatus
+             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns The type url
+             */
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace IntegrityStatus {
+
+            /** Properties of an IntegrityStatus. */
+            interface $Properties {
+
+                /** IntegrityStatus damage */
+                damage?: (raft.v1.Damage.$Properties|null);
+
+                /** IntegrityStatus repairedValues */
+                repairedValues?: (number|null);
+
+                /** IntegrityStatus runningScrub */
+                runningScrub?: (raft.v1.Scrub.$Properties|null);
+
+                /** IntegrityStatus lastScrub */
+                lastScrub?: (raft.v1.Scrub.$Properties|null);
+
+                /** IntegrityStatus runningComparison */
+                runningComparison?: (raft.v1.RunningComparison.$Properties|null);
+
+                /** IntegrityStatus lastComparison */
+                lastComparison?: (raft.v1.Comparison.$Properties|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of an IntegrityStatus. */
+            type $Shape = raft.v1.IntegrityStatus.$Properties;
+        }
+
+        /**
+         * Properties of a Damage.
+         * @deprecated Use raft.v1.Damage.$Properties instead.
+         */
+        interface IDamage extends raft.v1.Damage.$Properties {
+        }
+
+        /** Represents a Damage. */
+        class Damage {
+
+            /**
+             * Constructs a new Damage.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.Damage.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Damage kind. */
+            kind: raft.v1.Damage.Kind;
+
+            /** Damage description. */
+            description: string;
+
+            /** Damage values. */
+            values: number;
+
+            /** Damage keys. */
+            keys: raft.v1.DamagedKey.$Properties[];
+
+            /** Damage foundAtSeconds. */
+            foundAtSeconds: number;
+
+            /** Damage stopped. */
+            stopped: boolean;
+
+            /**
+             * Creates a new Damage instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Damage instance
+             */
+            static create(properties: raft.v1.Damage.$Shape): raft.v1.Damage & raft.v1.Damage.$Shape;
+            static create(properties?: raft.v1.Damage.$Properties): raft.v1.Damage;
+
+            /**
+             * Encodes the specified Damage message. Does not implicitly {@link raft.v1.Damage.verify|verify} messages.
+             * @param message Damage message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.Damage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Damage message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.Damage & raft.v1.Damage.$Shape} Damage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.Damage & raft.v1.Damage.$Shape;
+
+            /**
+             * Gets the type url for Damage
+             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns The type url
+             */
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace Damage {
+
+            /** Properties of a Damage. */
+            interface $Properties {
+
+                /** Damage kind */
+                kind?: (raft.v1.Damage.Kind|null);
+
+                /** Damage description */
+                description?: (string|null);
+
+                /** Damage values */
+                values?: (number|null);
+
+                /** Damage keys */
+                keys?: (raft.v1.DamagedKey.$Properties[]|null);
+
+                /** Damage foundAtSeconds */
+                foundAtSeconds?: (number|null);
+
+                /** Damage stopped */
+                stopped?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Damage. */
+            type $Shape = raft.v1.Damage.$Properties;
+
+            /** Kind enum. */
+            enum Kind {
+
+                /** KIND_UNSPECIFIED value */
+                KIND_UNSPECIFIED = 0,
+
+                /** REPAIRING value */
+                REPAIRING = 1,
+
+                /** NO_GOOD_COPY value */
+                NO_GOOD_COPY = 2,
+
+                /** PERMANENT value */
+                PERMANENT = 3
+            }
+        }
+
+        /**
+         * Properties of a DamagedKey.
+         * @deprecated Use raft.v1.DamagedKey.$Properties instead.
+         */
+        interface IDamagedKey extends raft.v1.DamagedKey.$Properties {
+        }
+
+        /** Represents a DamagedKey. */
+        class DamagedKey {
+
+            /**
+             * Constructs a new DamagedKey.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.DamagedKey.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** DamagedKey key. */
+            key: Uint8Array;
+
+            /** DamagedKey modRevision. */
+            modRevision: number;
+
+            /**
+             * Creates a new DamagedKey instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns DamagedKey instance
+             */
+            static create(properties: raft.v1.DamagedKey.$Shape): raft.v1.DamagedKey & raft.v1.DamagedKey.$Shape;
+            static create(properties?: raft.v1.DamagedKey.$Properties): raft.v1.DamagedKey;
+
+            /**
+             * Encodes the specified DamagedKey message. Does not implicitly {@link raft.v1.DamagedKey.verify|verify} messages.
+             * @param message DamagedKey message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.DamagedKey.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a DamagedKey message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.DamagedKey & raft.v1.DamagedKey.$Shape} DamagedKey
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.DamagedKey & raft.v1.DamagedKey.$Shape;
+
+            /**
+             * Gets the type url for DamagedKey
+             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns The type url
+             */
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace DamagedKey {
+
+            /** Properties of a DamagedKey. */
+            interface $Properties {
+
+                /** DamagedKey key */
+                key?: (Uint8Array|null);
+
+                /** DamagedKey modRevision */
+                modRevision?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a DamagedKey. */
+            type $Shape = raft.v1.DamagedKey.$Properties;
+        }
+
+        /**
+         * Properties of a Scrub.
+         * @deprecated Use raft.v1.Scrub.$Properties instead.
+         */
+        interface IScrub extends raft.v1.Scrub.$Properties {
+        }
+
+        /** Represents a Scrub. */
+        class Scrub {
+
+            /**
+             * Constructs a new Scrub.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.Scrub.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Scrub ids. */
+            ids: string[];
+
+            /** Scrub startedAtSeconds. */
+            startedAtSeconds: number;
+
+            /** Scrub finishedAtSeconds. */
+            finishedAtSeconds: number;
+
+            /** Scrub bytesRead. */
+            bytesRead: number;
+
+            /** Scrub bytesExpected. */
+            bytesExpected: number;
+
+            /** Scrub damagedValues. */
+            damagedValues: number;
+
+            /** Scrub passed. */
+            passed: boolean;
+
+            /**
+             * Creates a new Scrub instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Scrub instance
+             */
+            static create(properties: raft.v1.Scrub.$Shape): raft.v1.Scrub & raft.v1.Scrub.$Shape;
+            static create(properties?: raft.v1.Scrub.$Properties): raft.v1.Scrub;
+
+            /**
+             * Encodes the specified Scrub message. Does not implicitly {@link raft.v1.Scrub.verify|verify} messages.
+             * @param message Scrub message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.Scrub.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Scrub message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.Scrub & raft.v1.Scrub.$Shape} Scrub
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.Scrub & raft.v1.Scrub.$Shape;
+
+            /**
+             * Gets the type url for Scrub
+             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns The type url
+             */
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace Scrub {
+
+            /** Properties of a Scrub. */
+            interface $Properties {
+
+                /** Scrub ids */
+                ids?: (string[]|null);
+
+                /** Scrub startedAtSeconds */
+                startedAtSeconds?: (number|null);
+
+                /** Scrub finishedAtSeconds */
+                finishedAtSeconds?: (number|null);
+
+                /** Scrub bytesRead */
+                bytesRead?: (number|null);
+
+                /** Scrub bytesExpected */
+                bytesExpected?: (number|null);
+
+                /** Scrub damagedValues */
+                damagedValues?: (number|null);
+
+                /** Scrub passed */
+                passed?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Scrub. */
+            type $Shape = raft.v1.Scrub.$Properties;
+        }
+
+        /**
+         * Properties of a RunningComparison.
+         * @deprecated Use raft.v1.RunningComparison.$Properties instead.
+         */
+        interface IRunningComparison extends raft.v1.RunningComparison.$Properties {
+        }
+
+        /** Represents a RunningComparison. */
+        class RunningComparison {
+
+            /**
+             * Constructs a new RunningComparison.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.RunningComparison.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** RunningComparison ids. */
+            ids: string[];
+
+            /** RunningComparison round. */
+            round: number;
+
+            /** RunningComparison bytesHashed. */
+            bytesHashed: number;
+
+            /**
+             * Creates a new RunningComparison instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns RunningComparison instance
+             */
+            static create(properties: raft.v1.RunningComparison.$Shape): raft.v1.RunningComparison & raft.v1.RunningComparison.$Shape;
+            static create(properties?: raft.v1.RunningComparison.$Properties): raft.v1.RunningComparison;
+
+            /**
+             * Encodes the specified RunningComparison message. Does not implicitly {@link raft.v1.RunningComparison.verify|verify} messages.
+             * @param message RunningComparison message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.RunningComparison.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RunningComparison message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.RunningComparison & raft.v1.RunningComparison.$Shape} RunningComparison
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.RunningComparison & raft.v1.RunningComparison.$Shape;
+
+            /**
+             * Gets the type url for RunningComparison
+             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns The type url
+             */
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace RunningComparison {
+
+            /** Properties of a RunningComparison. */
+            interface $Properties {
+
+                /** RunningComparison ids */
+                ids?: (string[]|null);
+
+                /** RunningComparison round */
+                round?: (number|null);
+
+                /** RunningComparison bytesHashed */
+                bytesHashed?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a RunningComparison. */
+            type $Shape = raft.v1.RunningComparison.$Properties;
+        }
+
+        /**
+         * Properties of a Comparison.
+         * @deprecated Use raft.v1.Comparison.$Properties instead.
+         */
+        interface IComparison extends raft.v1.Comparison.$Properties {
+        }
+
+        /** Represents a Comparison. */
+        class Comparison {
+
+            /**
+             * Constructs a new Comparison.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.Comparison.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** Comparison ids. */
+            ids: string[];
+
+            /** Comparison finishedAtSeconds. */
+            finishedAtSeconds: number;
+
+            /** Comparison outcome. */
+            outcome: raft.v1.Comparison.Outcome;
+
+            /** Comparison index. */
+            index: number;
+
+            /** Comparison members. */
+            members: raft.v1.MemberHash.$Properties[];
+
+            /**
+             * Creates a new Comparison instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns Comparison instance
+             */
+            static create(properties: raft.v1.Comparison.$Shape): raft.v1.Comparison & raft.v1.Comparison.$Shape;
+            static create(properties?: raft.v1.Comparison.$Properties): raft.v1.Comparison;
+
+            /**
+             * Encodes the specified Comparison message. Does not implicitly {@link raft.v1.Comparison.verify|verify} messages.
+             * @param message Comparison message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.Comparison.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Comparison message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.Comparison & raft.v1.Comparison.$Shape} Comparison
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.Comparison & raft.v1.Comparison.$Shape;
+
+            /**
+             * Gets the type url for Comparison
+             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns The type url
+             */
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace Comparison {
+
+            /** Properties of a Comparison. */
+            interface $Properties {
+
+                /** Comparison ids */
+                ids?: (string[]|null);
+
+                /** Comparison finishedAtSeconds */
+                finishedAtSeconds?: (number|null);
+
+                /** Comparison outcome */
+                outcome?: (raft.v1.Comparison.Outcome|null);
+
+                /** Comparison index */
+                index?: (number|null);
+
+                /** Comparison members */
+                members?: (raft.v1.MemberHash.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a Comparison. */
+            type $Shape = raft.v1.Comparison.$Properties;
+
+            /** Outcome enum. */
+            enum Outcome {
+
+                /** OUTCOME_UNSPECIFIED value */
+                OUTCOME_UNSPECIFIED = 0,
+
+                /** EQUAL value */
+                EQUAL = 1,
+
+                /** DIFFERENT value */
+                DIFFERENT = 2,
+
+                /** INCOMPLETE value */
+                INCOMPLETE = 3
+            }
+        }
+
+        /**
+         * Properties of a MemberHash.
+         * @deprecated Use raft.v1.MemberHash.$Properties instead.
+         */
+        interface IMemberHash extends raft.v1.MemberHash.$Properties {
+        }
+
+        /** Represents a MemberHash. */
+        class MemberHash {
+
+            /**
+             * Constructs a new MemberHash.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.MemberHash.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** MemberHash nodeId. */
+            nodeId: number;
+
+            /** MemberHash hash. */
+            hash: Uint8Array;
+
+            /** MemberHash problem. */
+            problem: string;
+
+            /**
+             * Creates a new MemberHash instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns MemberHash instance
+             */
+            static create(properties: raft.v1.MemberHash.$Shape): raft.v1.MemberHash & raft.v1.MemberHash.$Shape;
+            static create(properties?: raft.v1.MemberHash.$Properties): raft.v1.MemberHash;
+
+            /**
+             * Encodes the specified MemberHash message. Does not implicitly {@link raft.v1.MemberHash.verify|verify} messages.
+             * @param message MemberHash message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.MemberHash.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a MemberHash message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.MemberHash & raft.v1.MemberHash.$Shape} MemberHash
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.MemberHash & raft.v1.MemberHash.$Shape;
+
+            /**
+             * Gets the type url for MemberHash
+             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns The type url
+             */
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace MemberHash {
+
+            /** Properties of a MemberHash. */
+            interface $Properties {
+
+                /** MemberHash nodeId */
+                nodeId?: (number|null);
+
+                /** MemberHash hash */
+                hash?: (Uint8Array|null);
+
+                /** MemberHash problem */
+                problem?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a MemberHash. */
+            type $Shape = raft.v1.MemberHash.$Properties;
         }
 
         /** Represents a ManagedUsers */

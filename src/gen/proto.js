@@ -29105,6 +29105,7 @@ export const raft = $root.raft = (() => {
              * @property {raft.v1.TlsPolicy.$Properties|null} [tlsPolicy] StatusRequest tlsPolicy
              * @property {raft.v1.AbandonedClusters.$Properties|null} [abandonedClusters] StatusRequest abandonedClusters
              * @property {boolean|null} [historyBoundsAreDefault] StatusRequest historyBoundsAreDefault
+             * @property {raft.v1.CheckSchedule.$Properties|null} [checkSchedule] StatusRequest checkSchedule
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -29194,6 +29195,14 @@ export const raft = $root.raft = (() => {
             StatusRequest.prototype.historyBoundsAreDefault = false;
 
             /**
+             * StatusRequest checkSchedule.
+             * @member {raft.v1.CheckSchedule.$Properties|null|undefined} checkSchedule
+             * @memberof raft.v1.StatusRequest
+             * @instance
+             */
+            StatusRequest.prototype.checkSchedule = null;
+
+            /**
              * Creates a new StatusRequest instance using the specified properties.
              * @function create
              * @memberof raft.v1.StatusRequest
@@ -29240,6 +29249,8 @@ export const raft = $root.raft = (() => {
                     $root.raft.v1.AbandonedClusters.encode(message.abandonedClusters, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
                 if (message.historyBoundsAreDefault != null && $Object.hasOwnProperty.call(message, "historyBoundsAreDefault") && message.historyBoundsAreDefault !== false)
                     writer.uint32(/* id 7, wireType 0 =*/56).bool(message.historyBoundsAreDefault);
+                if (message.checkSchedule != null && $Object.hasOwnProperty.call(message, "checkSchedule"))
+                    $root.raft.v1.CheckSchedule.encode(message.checkSchedule, writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -29335,6 +29346,12 @@ export const raft = $root.raft = (() => {
                                 message.historyBoundsAreDefault = value;
                             else
                                 delete message.historyBoundsAreDefault;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            message.checkSchedule = $root.raft.v1.CheckSchedule.decode(reader, reader.size(), $undefined, _depth + 1, message.checkSchedule);
                             continue;
                         }
                     }
@@ -30859,6 +30876,7 @@ export const raft = $root.raft = (() => {
              * @property {number|null} [revision] StatusResponse revision
              * @property {raft.v1.AuthStatus.$Properties|null} [auth] StatusResponse auth
              * @property {Array.<string>|null} [givenUpClusterIds] StatusResponse givenUpClusterIds
+             * @property {raft.v1.IntegrityStatus.$Properties|null} [integrity] StatusResponse integrity
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -31173,6 +31191,14 @@ export const raft = $root.raft = (() => {
             StatusResponse.prototype.givenUpClusterIds = $util.emptyArray;
 
             /**
+             * StatusResponse integrity.
+             * @member {raft.v1.IntegrityStatus.$Properties|null|undefined} integrity
+             * @memberof raft.v1.StatusResponse
+             * @instance
+             */
+            StatusResponse.prototype.integrity = null;
+
+            /**
              * Creates a new StatusResponse instance using the specified properties.
              * @function create
              * @memberof raft.v1.StatusResponse
@@ -31276,6 +31302,8 @@ export const raft = $root.raft = (() => {
                 if (message.givenUpClusterIds != null && message.givenUpClusterIds.length)
                     for (let i = 0; i < message.givenUpClusterIds.length; ++i)
                         writer.uint32(/* id 35, wireType 2 =*/282).string(message.givenUpClusterIds[i]);
+                if (message.integrity != null && $Object.hasOwnProperty.call(message, "integrity"))
+                    $root.raft.v1.IntegrityStatus.encode(message.integrity, writer.uint32(/* id 36, wireType 2 =*/290).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -31616,6 +31644,12 @@ export const raft = $root.raft = (() => {
                             if (!(message.givenUpClusterIds && message.givenUpClusterIds.length))
                                 message.givenUpClusterIds = [];
                             message.givenUpClusterIds.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 36: {
+                            if (wireType !== 2)
+                                break;
+                            message.integrity = $root.raft.v1.IntegrityStatus.decode(reader, reader.size(), $undefined, _depth + 1, message.integrity);
                             continue;
                         }
                     }
@@ -32103,6 +32137,7 @@ export const raft = $root.raft = (() => {
              * @typedef {Object} raft.v1.Divergence.$Properties
              * @property {number|null} [index] Divergence index
              * @property {number|null} [committedIndex] Divergence committedIndex
+             * @property {boolean|null} [stateDiffers] Divergence stateDiffers
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -32151,6 +32186,14 @@ export const raft = $root.raft = (() => {
             Divergence.prototype.committedIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
+             * Divergence stateDiffers.
+             * @member {boolean} stateDiffers
+             * @memberof raft.v1.Divergence
+             * @instance
+             */
+            Divergence.prototype.stateDiffers = false;
+
+            /**
              * Creates a new Divergence instance using the specified properties.
              * @function create
              * @memberof raft.v1.Divergence
@@ -32186,6 +32229,8 @@ export const raft = $root.raft = (() => {
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.index);
                 if (message.committedIndex != null && $Object.hasOwnProperty.call(message, "committedIndex") && (typeof message.committedIndex === "object" ? message.committedIndex.low || message.committedIndex.high : message.committedIndex !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.committedIndex);
+                if (message.stateDiffers != null && $Object.hasOwnProperty.call(message, "stateDiffers") && message.stateDiffers !== false)
+                    writer.uint32(/* id 3, wireType 0 =*/24).bool(message.stateDiffers);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -32246,6 +32291,15 @@ export const raft = $root.raft = (() => {
                                 message.committedIndex = value;
                             else
                                 delete message.committedIndex;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.stateDiffers = value;
+                            else
+                                delete message.stateDiffers;
                             continue;
                         }
                     }
@@ -35985,6 +36039,2306 @@ export const raft = $root.raft = (() => {
             };
 
             return HashStateResponse;
+        })();
+
+        v1.Checks = (function() {
+
+            /**
+             * Constructs a new Checks service.
+             * @memberof raft.v1
+             * @classdesc Represents a Checks
+             * @extends $protobuf.rpc.Service
+             * @constructor
+             * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
+             * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
+             * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
+             */
+            const Checks = function(rpcImpl, requestDelimited, responseDelimited) {
+                $protobuf.rpc.Service.call(this, rpcImpl, requestDelimited, responseDelimited);
+            };
+
+            $Object.defineProperty(Checks.prototype = $Object.create($protobuf.rpc.Service.prototype), "constructor", { value: Checks, writable: true, enumerable: false, configurable: true });
+
+            /**
+             * Creates new Checks service using the specified rpc implementation.
+             * @function create
+             * @memberof raft.v1.Checks
+             * @static
+             * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
+             * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
+             * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
+             * @returns {Checks} RPC service. Useful where requests and/or responses are streamed.
+             */
+            Checks.create = function(rpcImpl, requestDelimited, responseDelimited) {
+                return new this(rpcImpl, requestDelimited, responseDelimited);
+            };
+
+            /**
+             * Callback as used by {@link raft.v1.Checks#startScrub}.
+             * @memberof raft.v1.Checks
+             * @typedef StartScrubCallback
+             * @type {function}
+             * @param {Error|null} error Error, if any
+             * @param {raft.v1.StartCheckResponse} [response] StartCheckResponse
+             */
+
+            /**
+             * Calls StartScrub.
+             * @memberof raft.v1.Checks
+             * @typedef StartScrub
+             * @type {{
+             *   (request: raft.v1.IStartCheckRequest, callback: raft.v1.Checks.StartScrubCallback): void;
+             *   (request: raft.v1.IStartCheckRequest): Promise<raft.v1.StartCheckResponse>;
+             *   readonly name: "StartScrub";
+             *   readonly path: "/raft.v1.Checks/StartScrub";
+             *   readonly requestType: "StartCheckRequest";
+             *   readonly responseType: "StartCheckResponse";
+             *   readonly requestStream: undefined;
+             *   readonly responseStream: undefined;
+             * }}
+             */
+
+            /**
+             * Calls StartScrub.
+             * @name raft.v1.Checks#startScrub
+             * @type {raft.v1.Checks.StartScrub}
+             */
+            $Object.defineProperties(Checks.prototype.startScrub = function(request, callback) {
+                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Checks.prototype.startScrub, $root.raft.v1.StartCheckRequest, $root.raft.v1.StartCheckResponse, request, callback);
+            }, {
+                name: { value: "StartScrub" },
+                path: { value: "/raft.v1.Checks/StartScrub" },
+                requestType: { value: "StartCheckRequest" },
+                responseType: { value: "StartCheckResponse" },
+                requestStream: { value: $undefined },
+                responseStream: { value: $undefined }
+            });
+
+            /**
+             * Callback as used by {@link raft.v1.Checks#startComparison}.
+             * @memberof raft.v1.Checks
+             * @typedef StartComparisonCallback
+             * @type {function}
+             * @param {Error|null} error Error, if any
+             * @param {raft.v1.StartCheckResponse} [response] StartCheckResponse
+             */
+
+            /**
+             * Calls StartComparison.
+             * @memberof raft.v1.Checks
+             * @typedef StartComparison
+             * @type {{
+             *   (request: raft.v1.IStartCheckRequest, callback: raft.v1.Checks.StartComparisonCallback): void;
+             *   (request: raft.v1.IStartCheckRequest): Promise<raft.v1.StartCheckResponse>;
+             *   readonly name: "StartComparison";
+             *   readonly path: "/raft.v1.Checks/StartComparison";
+             *   readonly requestType: "StartCheckRequest";
+             *   readonly responseType: "StartCheckResponse";
+             *   readonly requestStream: undefined;
+             *   readonly responseStream: undefined;
+             * }}
+             */
+
+            /**
+             * Calls StartComparison.
+             * @name raft.v1.Checks#startComparison
+             * @type {raft.v1.Checks.StartComparison}
+             */
+            $Object.defineProperties(Checks.prototype.startComparison = function(request, callback) {
+                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Checks.prototype.startComparison, $root.raft.v1.StartCheckRequest, $root.raft.v1.StartCheckResponse, request, callback);
+            }, {
+                name: { value: "StartComparison" },
+                path: { value: "/raft.v1.Checks/StartComparison" },
+                requestType: { value: "StartCheckRequest" },
+                responseType: { value: "StartCheckResponse" },
+                requestStream: { value: $undefined },
+                responseStream: { value: $undefined }
+            });
+
+            return Checks;
+        })();
+
+        v1.StartCheckRequest = (function() {
+
+            /**
+             * Properties of a StartCheckRequest.
+             * @typedef {Object} raft.v1.StartCheckRequest.$Properties
+             * @property {string|null} [id] StartCheckRequest id
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a StartCheckRequest.
+             * @memberof raft.v1
+             * @interface IStartCheckRequest
+             * @augments raft.v1.StartCheckRequest.$Properties
+             * @deprecated Use raft.v1.StartCheckRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a StartCheckRequest.
+             * @typedef {raft.v1.StartCheckRequest.$Properties} raft.v1.StartCheckRequest.$Shape
+             */
+
+            /**
+             * Constructs a new StartCheckRequest.
+             * @memberof raft.v1
+             * @classdesc Represents a StartCheckRequest.
+             * @constructor
+             * @param {raft.v1.StartCheckRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const StartCheckRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * StartCheckRequest id.
+             * @member {string} id
+             * @memberof raft.v1.StartCheckRequest
+             * @instance
+             */
+            StartCheckRequest.prototype.id = "";
+
+            /**
+             * Creates a new StartCheckRequest instance using the specified properties.
+             * @function create
+             * @memberof raft.v1.StartCheckRequest
+             * @static
+             * @param {raft.v1.StartCheckRequest.$Properties=} [properties] Properties to set
+             * @returns {raft.v1.StartCheckRequest} StartCheckRequest instance
+             * @type {{
+             *   (properties: raft.v1.StartCheckRequest.$Shape): raft.v1.StartCheckRequest & raft.v1.StartCheckRequest.$Shape;
+             *   (properties?: raft.v1.StartCheckRequest.$Properties): raft.v1.StartCheckRequest;
+             * }}
+             */
+            StartCheckRequest.create = function(properties) {
+                return new StartCheckRequest(properties);
+            };
+
+            /**
+             * Encodes the specified StartCheckRequest message. Does not implicitly {@link raft.v1.StartCheckRequest.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.StartCheckRequest
+             * @static
+             * @param {raft.v1.StartCheckRequest.$Properties} message StartCheckRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            StartCheckRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a StartCheckRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.StartCheckRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.StartCheckRequest & raft.v1.StartCheckRequest.$Shape} StartCheckRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            StartCheckRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.StartCheckRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Gets the type url for StartCheckRequest
+             * @function getTypeUrl
+             * @memberof raft.v1.StartCheckRequest
+             * @static
+             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns {string} The type url
+             */
+            StartCheckRequest.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/raft.v1.StartCheckRequest";
+            };
+
+            return StartCheckRequest;
+        })();
+
+        v1.StartCheckResponse = (function() {
+
+            /**
+             * Properties of a StartCheckResponse.
+             * @typedef {Object} raft.v1.StartCheckResponse.$Properties
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a StartCheckResponse.
+             * @memberof raft.v1
+             * @interface IStartCheckResponse
+             * @augments raft.v1.StartCheckResponse.$Properties
+             * @deprecated Use raft.v1.StartCheckResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of a StartCheckResponse.
+             * @typedef {raft.v1.StartCheckResponse.$Properties} raft.v1.StartCheckResponse.$Shape
+             */
+
+            /**
+             * Constructs a new StartCheckResponse.
+             * @memberof raft.v1
+             * @classdesc Represents a StartCheckResponse.
+             * @constructor
+             * @param {raft.v1.StartCheckResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const StartCheckResponse = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Creates a new StartCheckResponse instance using the specified properties.
+             * @function create
+             * @memberof raft.v1.StartCheckResponse
+             * @static
+             * @param {raft.v1.StartCheckResponse.$Properties=} [properties] Properties to set
+             * @returns {raft.v1.StartCheckResponse} StartCheckResponse instance
+             * @type {{
+             *   (properties: raft.v1.StartCheckResponse.$Shape): raft.v1.StartCheckResponse & raft.v1.StartCheckResponse.$Shape;
+             *   (properties?: raft.v1.StartCheckResponse.$Properties): raft.v1.StartCheckResponse;
+             * }}
+             */
+            StartCheckResponse.create = function(properties) {
+                return new StartCheckResponse(properties);
+            };
+
+            /**
+             * Encodes the specified StartCheckResponse message. Does not implicitly {@link raft.v1.StartCheckResponse.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.StartCheckResponse
+             * @static
+             * @param {raft.v1.StartCheckResponse.$Properties} message StartCheckResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            StartCheckResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a StartCheckResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.StartCheckResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.StartCheckResponse & raft.v1.StartCheckResponse.$Shape} StartCheckResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            StartCheckResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.StartCheckResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    reader.skipType(tag & 7, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Gets the type url for StartCheckResponse
+             * @function getTypeUrl
+             * @memberof raft.v1.StartCheckResponse
+             * @static
+             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns {string} The type url
+             */
+            StartCheckResponse.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/raft.v1.StartCheckResponse";
+            };
+
+            return StartCheckResponse;
+        })();
+
+        v1.CheckSchedule = (function() {
+
+            /**
+             * Properties of a CheckSchedule.
+             * @typedef {Object} raft.v1.CheckSchedule.$Properties
+             * @property {number|null} [intervalSeconds] CheckSchedule intervalSeconds
+             * @property {number|null} [bytesPerSecond] CheckSchedule bytesPerSecond
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a CheckSchedule.
+             * @memberof raft.v1
+             * @interface ICheckSchedule
+             * @augments raft.v1.CheckSchedule.$Properties
+             * @deprecated Use raft.v1.CheckSchedule.$Properties instead.
+             */
+
+            /**
+             * Shape of a CheckSchedule.
+             * @typedef {raft.v1.CheckSchedule.$Properties} raft.v1.CheckSchedule.$Shape
+             */
+
+            /**
+             * Constructs a new CheckSchedule.
+             * @memberof raft.v1
+             * @classdesc Represents a CheckSchedule.
+             * @constructor
+             * @param {raft.v1.CheckSchedule.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const CheckSchedule = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * CheckSchedule intervalSeconds.
+             * @member {number} intervalSeconds
+             * @memberof raft.v1.CheckSchedule
+             * @instance
+             */
+            CheckSchedule.prototype.intervalSeconds = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * CheckSchedule bytesPerSecond.
+             * @member {number} bytesPerSecond
+             * @memberof raft.v1.CheckSchedule
+             * @instance
+             */
+            CheckSchedule.prototype.bytesPerSecond = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Creates a new CheckSchedule instance using the specified properties.
+             * @function create
+             * @memberof raft.v1.CheckSchedule
+             * @static
+             * @param {raft.v1.CheckSchedule.$Properties=} [properties] Properties to set
+             * @returns {raft.v1.CheckSchedule} CheckSchedule instance
+             * @type {{
+             *   (properties: raft.v1.CheckSchedule.$Shape): raft.v1.CheckSchedule & raft.v1.CheckSchedule.$Shape;
+             *   (properties?: raft.v1.CheckSchedule.$Properties): raft.v1.CheckSchedule;
+             * }}
+             */
+            CheckSchedule.create = function(properties) {
+                return new CheckSchedule(properties);
+            };
+
+            /**
+             * Encodes the specified CheckSchedule message. Does not implicitly {@link raft.v1.CheckSchedule.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.CheckSchedule
+             * @static
+             * @param {raft.v1.CheckSchedule.$Properties} message CheckSchedule message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            CheckSchedule.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.intervalSeconds != null && $Object.hasOwnProperty.call(message, "intervalSeconds") && (typeof message.intervalSeconds === "object" ? message.intervalSeconds.low || message.intervalSeconds.high : message.intervalSeconds !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.intervalSeconds);
+                if (message.bytesPerSecond != null && $Object.hasOwnProperty.call(message, "bytesPerSecond") && (typeof message.bytesPerSecond === "object" ? message.bytesPerSecond.low || message.bytesPerSecond.high : message.bytesPerSecond !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.bytesPerSecond);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a CheckSchedule message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.CheckSchedule
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.CheckSchedule & raft.v1.CheckSchedule.$Shape} CheckSchedule
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            CheckSchedule.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.CheckSchedule();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.intervalSeconds = value;
+                            else
+                                delete message.intervalSeconds;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.bytesPerSecond = value;
+                            else
+                                delete message.bytesPerSecond;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Gets the type url for CheckSchedule
+             * @function getTypeUrl
+             * @memberof raft.v1.CheckSchedule
+             * @static
+             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns {string} The type url
+             */
+            CheckSchedule.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/raft.v1.CheckSchedule";
+            };
+
+            return CheckSchedule;
+        })();
+
+        v1.IntegrityStatus = (function() {
+
+            /**
+             * Properties of an IntegrityStatus.
+             * @typedef {Object} raft.v1.IntegrityStatus.$Properties
+             * @property {raft.v1.Damage.$Properties|null} [damage] IntegrityStatus damage
+             * @property {number|null} [repairedValues] IntegrityStatus repairedValues
+             * @property {raft.v1.Scrub.$Properties|null} [runningScrub] IntegrityStatus runningScrub
+             * @property {raft.v1.Scrub.$Properties|null} [lastScrub] IntegrityStatus lastScrub
+             * @property {raft.v1.RunningComparison.$Properties|null} [runningComparison] IntegrityStatus runningComparison
+             * @property {raft.v1.Comparison.$Properties|null} [lastComparison] IntegrityStatus lastComparison
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of an IntegrityStatus.
+             * @memberof raft.v1
+             * @interface IIntegrityStatus
+             * @augments raft.v1.IntegrityStatus.$Properties
+             * @deprecated Use raft.v1.IntegrityStatus.$Properties instead.
+             */
+
+            /**
+             * Shape of an IntegrityStatus.
+             * @typedef {raft.v1.IntegrityStatus.$Properties} raft.v1.IntegrityStatus.$Shape
+             */
+
+            /**
+             * Constructs a new IntegrityStatus.
+             * @memberof raft.v1
+             * @classdesc Represents an IntegrityStatus.
+             * @constructor
+             * @param {raft.v1.IntegrityStatus.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const IntegrityStatus = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * IntegrityStatus damage.
+             * @member {raft.v1.Damage.$Properties|null|undefined} damage
+             * @memberof raft.v1.IntegrityStatus
+             * @instance
+             */
+            IntegrityStatus.prototype.damage = null;
+
+            /**
+             * IntegrityStatus repairedValues.
+             * @member {number} repairedValues
+             * @memberof raft.v1.IntegrityStatus
+             * @instance
+             */
+            IntegrityStatus.prototype.repairedValues = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * IntegrityStatus runningScrub.
+             * @member {raft.v1.Scrub.$Properties|null|undefined} runningScrub
+             * @memberof raft.v1.IntegrityStatus
+             * @instance
+             */
+            IntegrityStatus.prototype.runningScrub = null;
+
+            /**
+             * IntegrityStatus lastScrub.
+             * @member {raft.v1.Scrub.$Properties|null|undefined} lastScrub
+             * @memberof raft.v1.IntegrityStatus
+             * @instance
+             */
+            IntegrityStatus.prototype.lastScrub = null;
+
+            /**
+             * IntegrityStatus runningComparison.
+             * @member {raft.v1.RunningComparison.$Properties|null|undefined} runningComparison
+             * @memberof raft.v1.IntegrityStatus
+             * @instance
+             */
+            IntegrityStatus.prototype.runningComparison = null;
+
+            /**
+             * IntegrityStatus lastComparison.
+             * @member {raft.v1.Comparison.$Properties|null|undefined} lastComparison
+             * @memberof raft.v1.IntegrityStatus
+             * @instance
+             */
+            IntegrityStatus.prototype.lastComparison = null;
+
+            /**
+             * Creates a new IntegrityStatus instance using the specified properties.
+             * @function create
+             * @memberof raft.v1.IntegrityStatus
+             * @static
+             * @param {raft.v1.IntegrityStatus.$Properties=} [properties] Properties to set
+             * @returns {raft.v1.IntegrityStatus} IntegrityStatus instance
+             * @type {{
+             *   (properties: raft.v1.IntegrityStatus.$Shape): raft.v1.IntegrityStatus & raft.v1.IntegrityStatus.$Shape;
+             *   (properties?: raft.v1.IntegrityStatus.$Properties): raft.v1.IntegrityStatus;
+             * }}
+             */
+            IntegrityStatus.create = function(properties) {
+                return new IntegrityStatus(properties);
+            };
+
+            /**
+             * Encodes the specified IntegrityStatus message. Does not implicitly {@link raft.v1.IntegrityStatus.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.IntegrityStatus
+             * @static
+             * @param {raft.v1.IntegrityStatus.$Properties} message IntegrityStatus message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            IntegrityStatus.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.damage != null && $Object.hasOwnProperty.call(message, "damage"))
+                    $root.raft.v1.Damage.encode(message.damage, writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.repairedValues != null && $Object.hasOwnProperty.call(message, "repairedValues") && (typeof message.repairedValues === "object" ? message.repairedValues.low || message.repairedValues.high : message.repairedValues !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.repairedValues);
+                if (message.runningScrub != null && $Object.hasOwnProperty.call(message, "runningScrub"))
+                    $root.raft.v1.Scrub.encode(message.runningScrub, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+                if (message.lastScrub != null && $Object.hasOwnProperty.call(message, "lastScrub"))
+                    $root.raft.v1.Scrub.encode(message.lastScrub, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
+                if (message.runningComparison != null && $Object.hasOwnProperty.call(message, "runningComparison"))
+                    $root.raft.v1.RunningComparison.encode(message.runningComparison, writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
+                if (message.lastComparison != null && $Object.hasOwnProperty.call(message, "lastComparison"))
+                    $root.raft.v1.Comparison.encode(message.lastComparison, writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an IntegrityStatus message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.IntegrityStatus
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.IntegrityStatus & raft.v1.IntegrityStatus.$Shape} IntegrityStatus
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            IntegrityStatus.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.IntegrityStatus();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            message.damage = $root.raft.v1.Damage.decode(reader, reader.size(), $undefined, _depth + 1, message.damage);
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.repairedValues = value;
+                            else
+                                delete message.repairedValues;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.runningScrub = $root.raft.v1.Scrub.decode(reader, reader.size(), $undefined, _depth + 1, message.runningScrub);
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            message.lastScrub = $root.raft.v1.Scrub.decode(reader, reader.size(), $undefined, _depth + 1, message.lastScrub);
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            message.runningComparison = $root.raft.v1.RunningComparison.decode(reader, reader.size(), $undefined, _depth + 1, message.runningComparison);
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            message.lastComparison = $root.raft.v1.Comparison.decode(reader, reader.size(), $undefined, _depth + 1, message.lastComparison);
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Gets the type url for IntegrityStatus
+             * @function getTypeUrl
+             * @memberof raft.v1.IntegrityStatus
+             * @static
+             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns {string} The type url
+             */
+            IntegrityStatus.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/raft.v1.IntegrityStatus";
+            };
+
+            return IntegrityStatus;
+        })();
+
+        v1.Damage = (function() {
+
+            /**
+             * Properties of a Damage.
+             * @typedef {Object} raft.v1.Damage.$Properties
+             * @property {raft.v1.Damage.Kind|null} [kind] Damage kind
+             * @property {string|null} [description] Damage description
+             * @property {number|null} [values] Damage values
+             * @property {Array.<raft.v1.DamagedKey.$Properties>|null} [keys] Damage keys
+             * @property {number|null} [foundAtSeconds] Damage foundAtSeconds
+             * @property {boolean|null} [stopped] Damage stopped
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a Damage.
+             * @memberof raft.v1
+             * @interface IDamage
+             * @augments raft.v1.Damage.$Properties
+             * @deprecated Use raft.v1.Damage.$Properties instead.
+             */
+
+            /**
+             * Shape of a Damage.
+             * @typedef {raft.v1.Damage.$Properties} raft.v1.Damage.$Shape
+             */
+
+            /**
+             * Constructs a new Damage.
+             * @memberof raft.v1
+             * @classdesc Represents a Damage.
+             * @constructor
+             * @param {raft.v1.Damage.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const Damage = function (properties) {
+                this.keys = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Damage kind.
+             * @member {raft.v1.Damage.Kind} kind
+             * @memberof raft.v1.Damage
+             * @instance
+             */
+            Damage.prototype.kind = 0;
+
+            /**
+             * Damage description.
+             * @member {string} description
+             * @memberof raft.v1.Damage
+             * @instance
+             */
+            Damage.prototype.description = "";
+
+            /**
+             * Damage values.
+             * @member {number} values
+             * @memberof raft.v1.Damage
+             * @instance
+             */
+            Damage.prototype.values = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Damage keys.
+             * @member {Array.<raft.v1.DamagedKey.$Properties>} keys
+             * @memberof raft.v1.Damage
+             * @instance
+             */
+            Damage.prototype.keys = $util.emptyArray;
+
+            /**
+             * Damage foundAtSeconds.
+             * @member {number} foundAtSeconds
+             * @memberof raft.v1.Damage
+             * @instance
+             */
+            Damage.prototype.foundAtSeconds = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Damage stopped.
+             * @member {boolean} stopped
+             * @memberof raft.v1.Damage
+             * @instance
+             */
+            Damage.prototype.stopped = false;
+
+            /**
+             * Creates a new Damage instance using the specified properties.
+             * @function create
+             * @memberof raft.v1.Damage
+             * @static
+             * @param {raft.v1.Damage.$Properties=} [properties] Properties to set
+             * @returns {raft.v1.Damage} Damage instance
+             * @type {{
+             *   (properties: raft.v1.Damage.$Shape): raft.v1.Damage & raft.v1.Damage.$Shape;
+             *   (properties?: raft.v1.Damage.$Properties): raft.v1.Damage;
+             * }}
+             */
+            Damage.create = function(properties) {
+                return new Damage(properties);
+            };
+
+            /**
+             * Encodes the specified Damage message. Does not implicitly {@link raft.v1.Damage.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.Damage
+             * @static
+             * @param {raft.v1.Damage.$Properties} message Damage message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Damage.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.kind != null && $Object.hasOwnProperty.call(message, "kind") && message.kind !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).int32(message.kind);
+                if (message.description != null && $Object.hasOwnProperty.call(message, "description") && message.description !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.description);
+                if (message.values != null && $Object.hasOwnProperty.call(message, "values") && (typeof message.values === "object" ? message.values.low || message.values.high : message.values !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.values);
+                if (message.keys != null && message.keys.length)
+                    for (let i = 0; i < message.keys.length; ++i)
+                        $root.raft.v1.DamagedKey.encode(message.keys[i], writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
+                if (message.foundAtSeconds != null && $Object.hasOwnProperty.call(message, "foundAtSeconds") && (typeof message.foundAtSeconds === "object" ? message.foundAtSeconds.low || message.foundAtSeconds.high : message.foundAtSeconds !== 0))
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.foundAtSeconds);
+                if (message.stopped != null && $Object.hasOwnProperty.call(message, "stopped") && message.stopped !== false)
+                    writer.uint32(/* id 6, wireType 0 =*/48).bool(message.stopped);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a Damage message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.Damage
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.Damage & raft.v1.Damage.$Shape} Damage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Damage.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.Damage();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.int32())
+                                message.kind = value;
+                            else
+                                delete message.kind;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.description = value;
+                            else
+                                delete message.description;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.values = value;
+                            else
+                                delete message.values;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.keys && message.keys.length))
+                                message.keys = [];
+                            message.keys.push($root.raft.v1.DamagedKey.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.foundAtSeconds = value;
+                            else
+                                delete message.foundAtSeconds;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.stopped = value;
+                            else
+                                delete message.stopped;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Gets the type url for Damage
+             * @function getTypeUrl
+             * @memberof raft.v1.Damage
+             * @static
+             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns {string} The type url
+             */
+            Damage.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/raft.v1.Damage";
+            };
+
+            /**
+             * Kind enum.
+             * @name raft.v1.Damage.Kind
+             * @enum {number}
+             * @property {number} KIND_UNSPECIFIED=0 KIND_UNSPECIFIED value
+             * @property {number} REPAIRING=1 REPAIRING value
+             * @property {number} NO_GOOD_COPY=2 NO_GOOD_COPY value
+             * @property {number} PERMANENT=3 PERMANENT value
+             */
+            Damage.Kind = (function() {
+                const valuesById = $Object.create(null), values = $Object.create(valuesById);
+                values[valuesById[0] = "KIND_UNSPECIFIED"] = 0;
+                values[valuesById[1] = "REPAIRING"] = 1;
+                values[valuesById[2] = "NO_GOOD_COPY"] = 2;
+                values[valuesById[3] = "PERMANENT"] = 3;
+                return values;
+            })();
+
+            return Damage;
+        })();
+
+        v1.DamagedKey = (function() {
+
+            /**
+             * Properties of a DamagedKey.
+             * @typedef {Object} raft.v1.DamagedKey.$Properties
+             * @property {Uint8Array|null} [key] DamagedKey key
+             * @property {number|null} [modRevision] DamagedKey modRevision
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a DamagedKey.
+             * @memberof raft.v1
+             * @interface IDamagedKey
+             * @augments raft.v1.DamagedKey.$Properties
+             * @deprecated Use raft.v1.DamagedKey.$Properties instead.
+             */
+
+            /**
+             * Shape of a DamagedKey.
+             * @typedef {raft.v1.DamagedKey.$Properties} raft.v1.DamagedKey.$Shape
+             */
+
+            /**
+             * Constructs a new DamagedKey.
+             * @memberof raft.v1
+             * @classdesc Represents a DamagedKey.
+             * @constructor
+             * @param {raft.v1.DamagedKey.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const DamagedKey = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * DamagedKey key.
+             * @member {Uint8Array} key
+             * @memberof raft.v1.DamagedKey
+             * @instance
+             */
+            DamagedKey.prototype.key = $util.newBuffer([]);
+
+            /**
+             * DamagedKey modRevision.
+             * @member {number} modRevision
+             * @memberof raft.v1.DamagedKey
+             * @instance
+             */
+            DamagedKey.prototype.modRevision = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Creates a new DamagedKey instance using the specified properties.
+             * @function create
+             * @memberof raft.v1.DamagedKey
+             * @static
+             * @param {raft.v1.DamagedKey.$Properties=} [properties] Properties to set
+             * @returns {raft.v1.DamagedKey} DamagedKey instance
+             * @type {{
+             *   (properties: raft.v1.DamagedKey.$Shape): raft.v1.DamagedKey & raft.v1.DamagedKey.$Shape;
+             *   (properties?: raft.v1.DamagedKey.$Properties): raft.v1.DamagedKey;
+             * }}
+             */
+            DamagedKey.create = function(properties) {
+                return new DamagedKey(properties);
+            };
+
+            /**
+             * Encodes the specified DamagedKey message. Does not implicitly {@link raft.v1.DamagedKey.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.DamagedKey
+             * @static
+             * @param {raft.v1.DamagedKey.$Properties} message DamagedKey message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            DamagedKey.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key.length)
+                    writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.key);
+                if (message.modRevision != null && $Object.hasOwnProperty.call(message, "modRevision") && (typeof message.modRevision === "object" ? message.modRevision.low || message.modRevision.high : message.modRevision !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.modRevision);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a DamagedKey message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.DamagedKey
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.DamagedKey & raft.v1.DamagedKey.$Shape} DamagedKey
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            DamagedKey.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.DamagedKey();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.key = value;
+                            else
+                                delete message.key;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.modRevision = value;
+                            else
+                                delete message.modRevision;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Gets the type url for DamagedKey
+             * @function getTypeUrl
+             * @memberof raft.v1.DamagedKey
+             * @static
+             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns {string} The type url
+             */
+            DamagedKey.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/raft.v1.DamagedKey";
+            };
+
+            return DamagedKey;
+        })();
+
+        v1.Scrub = (function() {
+
+            /**
+             * Properties of a Scrub.
+             * @typedef {Object} raft.v1.Scrub.$Properties
+             * @property {Array.<string>|null} [ids] Scrub ids
+             * @property {number|null} [startedAtSeconds] Scrub startedAtSeconds
+             * @property {number|null} [finishedAtSeconds] Scrub finishedAtSeconds
+             * @property {number|null} [bytesRead] Scrub bytesRead
+             * @property {number|null} [bytesExpected] Scrub bytesExpected
+             * @property {number|null} [damagedValues] Scrub damagedValues
+             * @property {boolean|null} [passed] Scrub passed
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a Scrub.
+             * @memberof raft.v1
+             * @interface IScrub
+             * @augments raft.v1.Scrub.$Properties
+             * @deprecated Use raft.v1.Scrub.$Properties instead.
+             */
+
+            /**
+             * Shape of a Scrub.
+             * @typedef {raft.v1.Scrub.$Properties} raft.v1.Scrub.$Shape
+             */
+
+            /**
+             * Constructs a new Scrub.
+             * @memberof raft.v1
+             * @classdesc Represents a Scrub.
+             * @constructor
+             * @param {raft.v1.Scrub.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const Scrub = function (properties) {
+                this.ids = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Scrub ids.
+             * @member {Array.<string>} ids
+             * @memberof raft.v1.Scrub
+             * @instance
+             */
+            Scrub.prototype.ids = $util.emptyArray;
+
+            /**
+             * Scrub startedAtSeconds.
+             * @member {number} startedAtSeconds
+             * @memberof raft.v1.Scrub
+             * @instance
+             */
+            Scrub.prototype.startedAtSeconds = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Scrub finishedAtSeconds.
+             * @member {number} finishedAtSeconds
+             * @memberof raft.v1.Scrub
+             * @instance
+             */
+            Scrub.prototype.finishedAtSeconds = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Scrub bytesRead.
+             * @member {number} bytesRead
+             * @memberof raft.v1.Scrub
+             * @instance
+             */
+            Scrub.prototype.bytesRead = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Scrub bytesExpected.
+             * @member {number} bytesExpected
+             * @memberof raft.v1.Scrub
+             * @instance
+             */
+            Scrub.prototype.bytesExpected = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Scrub damagedValues.
+             * @member {number} damagedValues
+             * @memberof raft.v1.Scrub
+             * @instance
+             */
+            Scrub.prototype.damagedValues = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Scrub passed.
+             * @member {boolean} passed
+             * @memberof raft.v1.Scrub
+             * @instance
+             */
+            Scrub.prototype.passed = false;
+
+            /**
+             * Creates a new Scrub instance using the specified properties.
+             * @function create
+             * @memberof raft.v1.Scrub
+             * @static
+             * @param {raft.v1.Scrub.$Properties=} [properties] Properties to set
+             * @returns {raft.v1.Scrub} Scrub instance
+             * @type {{
+             *   (properties: raft.v1.Scrub.$Shape): raft.v1.Scrub & raft.v1.Scrub.$Shape;
+             *   (properties?: raft.v1.Scrub.$Properties): raft.v1.Scrub;
+             * }}
+             */
+            Scrub.create = function(properties) {
+                return new Scrub(properties);
+            };
+
+            /**
+             * Encodes the specified Scrub message. Does not implicitly {@link raft.v1.Scrub.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.Scrub
+             * @static
+             * @param {raft.v1.Scrub.$Properties} message Scrub message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Scrub.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.ids != null && message.ids.length)
+                    for (let i = 0; i < message.ids.length; ++i)
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.ids[i]);
+                if (message.startedAtSeconds != null && $Object.hasOwnProperty.call(message, "startedAtSeconds") && (typeof message.startedAtSeconds === "object" ? message.startedAtSeconds.low || message.startedAtSeconds.high : message.startedAtSeconds !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.startedAtSeconds);
+                if (message.finishedAtSeconds != null && $Object.hasOwnProperty.call(message, "finishedAtSeconds") && (typeof message.finishedAtSeconds === "object" ? message.finishedAtSeconds.low || message.finishedAtSeconds.high : message.finishedAtSeconds !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.finishedAtSeconds);
+                if (message.bytesRead != null && $Object.hasOwnProperty.call(message, "bytesRead") && (typeof message.bytesRead === "object" ? message.bytesRead.low || message.bytesRead.high : message.bytesRead !== 0))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.bytesRead);
+                if (message.bytesExpected != null && $Object.hasOwnProperty.call(message, "bytesExpected") && (typeof message.bytesExpected === "object" ? message.bytesExpected.low || message.bytesExpected.high : message.bytesExpected !== 0))
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.bytesExpected);
+                if (message.damagedValues != null && $Object.hasOwnProperty.call(message, "damagedValues") && (typeof message.damagedValues === "object" ? message.damagedValues.low || message.damagedValues.high : message.damagedValues !== 0))
+                    writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.damagedValues);
+                if (message.passed != null && $Object.hasOwnProperty.call(message, "passed") && message.passed !== false)
+                    writer.uint32(/* id 7, wireType 0 =*/56).bool(message.passed);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a Scrub message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.Scrub
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.Scrub & raft.v1.Scrub.$Shape} Scrub
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Scrub.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.Scrub();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.ids && message.ids.length))
+                                message.ids = [];
+                            message.ids.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.startedAtSeconds = value;
+                            else
+                                delete message.startedAtSeconds;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.finishedAtSeconds = value;
+                            else
+                                delete message.finishedAtSeconds;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.bytesRead = value;
+                            else
+                                delete message.bytesRead;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.bytesExpected = value;
+                            else
+                                delete message.bytesExpected;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.damagedValues = value;
+                            else
+                                delete message.damagedValues;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.passed = value;
+                            else
+                                delete message.passed;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Gets the type url for Scrub
+             * @function getTypeUrl
+             * @memberof raft.v1.Scrub
+             * @static
+             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns {string} The type url
+             */
+            Scrub.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/raft.v1.Scrub";
+            };
+
+            return Scrub;
+        })();
+
+        v1.RunningComparison = (function() {
+
+            /**
+             * Properties of a RunningComparison.
+             * @typedef {Object} raft.v1.RunningComparison.$Properties
+             * @property {Array.<string>|null} [ids] RunningComparison ids
+             * @property {number|null} [round] RunningComparison round
+             * @property {number|null} [bytesHashed] RunningComparison bytesHashed
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a RunningComparison.
+             * @memberof raft.v1
+             * @interface IRunningComparison
+             * @augments raft.v1.RunningComparison.$Properties
+             * @deprecated Use raft.v1.RunningComparison.$Properties instead.
+             */
+
+            /**
+             * Shape of a RunningComparison.
+             * @typedef {raft.v1.RunningComparison.$Properties} raft.v1.RunningComparison.$Shape
+             */
+
+            /**
+             * Constructs a new RunningComparison.
+             * @memberof raft.v1
+             * @classdesc Represents a RunningComparison.
+             * @constructor
+             * @param {raft.v1.RunningComparison.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const RunningComparison = function (properties) {
+                this.ids = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * RunningComparison ids.
+             * @member {Array.<string>} ids
+             * @memberof raft.v1.RunningComparison
+             * @instance
+             */
+            RunningComparison.prototype.ids = $util.emptyArray;
+
+            /**
+             * RunningComparison round.
+             * @member {number} round
+             * @memberof raft.v1.RunningComparison
+             * @instance
+             */
+            RunningComparison.prototype.round = 0;
+
+            /**
+             * RunningComparison bytesHashed.
+             * @member {number} bytesHashed
+             * @memberof raft.v1.RunningComparison
+             * @instance
+             */
+            RunningComparison.prototype.bytesHashed = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Creates a new RunningComparison instance using the specified properties.
+             * @function create
+             * @memberof raft.v1.RunningComparison
+             * @static
+             * @param {raft.v1.RunningComparison.$Properties=} [properties] Properties to set
+             * @returns {raft.v1.RunningComparison} RunningComparison instance
+             * @type {{
+             *   (properties: raft.v1.RunningComparison.$Shape): raft.v1.RunningComparison & raft.v1.RunningComparison.$Shape;
+             *   (properties?: raft.v1.RunningComparison.$Properties): raft.v1.RunningComparison;
+             * }}
+             */
+            RunningComparison.create = function(properties) {
+                return new RunningComparison(properties);
+            };
+
+            /**
+             * Encodes the specified RunningComparison message. Does not implicitly {@link raft.v1.RunningComparison.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.RunningComparison
+             * @static
+             * @param {raft.v1.RunningComparison.$Properties} message RunningComparison message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RunningComparison.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.ids != null && message.ids.length)
+                    for (let i = 0; i < message.ids.length; ++i)
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.ids[i]);
+                if (message.round != null && $Object.hasOwnProperty.call(message, "round") && message.round !== 0)
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.round);
+                if (message.bytesHashed != null && $Object.hasOwnProperty.call(message, "bytesHashed") && (typeof message.bytesHashed === "object" ? message.bytesHashed.low || message.bytesHashed.high : message.bytesHashed !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.bytesHashed);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a RunningComparison message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.RunningComparison
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.RunningComparison & raft.v1.RunningComparison.$Shape} RunningComparison
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RunningComparison.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.RunningComparison();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.ids && message.ids.length))
+                                message.ids = [];
+                            message.ids.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.round = value;
+                            else
+                                delete message.round;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.bytesHashed = value;
+                            else
+                                delete message.bytesHashed;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Gets the type url for RunningComparison
+             * @function getTypeUrl
+             * @memberof raft.v1.RunningComparison
+             * @static
+             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns {string} The type url
+             */
+            RunningComparison.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/raft.v1.RunningComparison";
+            };
+
+            return RunningComparison;
+        })();
+
+        v1.Comparison = (function() {
+
+            /**
+             * Properties of a Comparison.
+             * @typedef {Object} raft.v1.Comparison.$Properties
+             * @property {Array.<string>|null} [ids] Comparison ids
+             * @property {number|null} [finishedAtSeconds] Comparison finishedAtSeconds
+             * @property {raft.v1.Comparison.Outcome|null} [outcome] Comparison outcome
+             * @property {number|null} [index] Comparison index
+             * @property {Array.<raft.v1.MemberHash.$Properties>|null} [members] Comparison members
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a Comparison.
+             * @memberof raft.v1
+             * @interface IComparison
+             * @augments raft.v1.Comparison.$Properties
+             * @deprecated Use raft.v1.Comparison.$Properties instead.
+             */
+
+            /**
+             * Shape of a Comparison.
+             * @typedef {raft.v1.Comparison.$Properties} raft.v1.Comparison.$Shape
+             */
+
+            /**
+             * Constructs a new Comparison.
+             * @memberof raft.v1
+             * @classdesc Represents a Comparison.
+             * @constructor
+             * @param {raft.v1.Comparison.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const Comparison = function (properties) {
+                this.ids = [];
+                this.members = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Comparison ids.
+             * @member {Array.<string>} ids
+             * @memberof raft.v1.Comparison
+             * @instance
+             */
+            Comparison.prototype.ids = $util.emptyArray;
+
+            /**
+             * Comparison finishedAtSeconds.
+             * @member {number} finishedAtSeconds
+             * @memberof raft.v1.Comparison
+             * @instance
+             */
+            Comparison.prototype.finishedAtSeconds = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Comparison outcome.
+             * @member {raft.v1.Comparison.Outcome} outcome
+             * @memberof raft.v1.Comparison
+             * @instance
+             */
+            Comparison.prototype.outcome = 0;
+
+            /**
+             * Comparison index.
+             * @member {number} index
+             * @memberof raft.v1.Comparison
+             * @instance
+             */
+            Comparison.prototype.index = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Comparison members.
+             * @member {Array.<raft.v1.MemberHash.$Properties>} members
+             * @memberof raft.v1.Comparison
+             * @instance
+             */
+            Comparison.prototype.members = $util.emptyArray;
+
+            /**
+             * Creates a new Comparison instance using the specified properties.
+             * @function create
+             * @memberof raft.v1.Comparison
+             * @static
+             * @param {raft.v1.Comparison.$Properties=} [properties] Properties to set
+             * @returns {raft.v1.Comparison} Comparison instance
+             * @type {{
+             *   (properties: raft.v1.Comparison.$Shape): raft.v1.Comparison & raft.v1.Comparison.$Shape;
+             *   (properties?: raft.v1.Comparison.$Properties): raft.v1.Comparison;
+             * }}
+             */
+            Comparison.create = function(properties) {
+                return new Comparison(properties);
+            };
+
+            /**
+             * Encodes the specified Comparison message. Does not implicitly {@link raft.v1.Comparison.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.Comparison
+             * @static
+             * @param {raft.v1.Comparison.$Properties} message Comparison message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Comparison.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.ids != null && message.ids.length)
+                    for (let i = 0; i < message.ids.length; ++i)
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.ids[i]);
+                if (message.finishedAtSeconds != null && $Object.hasOwnProperty.call(message, "finishedAtSeconds") && (typeof message.finishedAtSeconds === "object" ? message.finishedAtSeconds.low || message.finishedAtSeconds.high : message.finishedAtSeconds !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.finishedAtSeconds);
+                if (message.outcome != null && $Object.hasOwnProperty.call(message, "outcome") && message.outcome !== 0)
+                    writer.uint32(/* id 3, wireType 0 =*/24).int32(message.outcome);
+                if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.index);
+                if (message.members != null && message.members.length)
+                    for (let i = 0; i < message.members.length; ++i)
+                        $root.raft.v1.MemberHash.encode(message.members[i], writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a Comparison message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.Comparison
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.Comparison & raft.v1.Comparison.$Shape} Comparison
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Comparison.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.Comparison();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.ids && message.ids.length))
+                                message.ids = [];
+                            message.ids.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.finishedAtSeconds = value;
+                            else
+                                delete message.finishedAtSeconds;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.int32())
+                                message.outcome = value;
+                            else
+                                delete message.outcome;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.index = value;
+                            else
+                                delete message.index;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.members && message.members.length))
+                                message.members = [];
+                            message.members.push($root.raft.v1.MemberHash.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Gets the type url for Comparison
+             * @function getTypeUrl
+             * @memberof raft.v1.Comparison
+             * @static
+             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns {string} The type url
+             */
+            Comparison.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/raft.v1.Comparison";
+            };
+
+            /**
+             * Outcome enum.
+             * @name raft.v1.Comparison.Outcome
+             * @enum {number}
+             * @property {number} OUTCOME_UNSPECIFIED=0 OUTCOME_UNSPECIFIED value
+             * @property {number} EQUAL=1 EQUAL value
+             * @property {number} DIFFERENT=2 DIFFERENT value
+             * @property {number} INCOMPLETE=3 INCOMPLETE value
+             */
+            Comparison.Outcome = (function() {
+                const valuesById = $Object.create(null), values = $Object.create(valuesById);
+                values[valuesById[0] = "OUTCOME_UNSPECIFIED"] = 0;
+                values[valuesById[1] = "EQUAL"] = 1;
+                values[valuesById[2] = "DIFFERENT"] = 2;
+                values[valuesById[3] = "INCOMPLETE"] = 3;
+                return values;
+            })();
+
+            return Comparison;
+        })();
+
+        v1.MemberHash = (function() {
+
+            /**
+             * Properties of a MemberHash.
+             * @typedef {Object} raft.v1.MemberHash.$Properties
+             * @property {number|null} [nodeId] MemberHash nodeId
+             * @property {Uint8Array|null} [hash] MemberHash hash
+             * @property {string|null} [problem] MemberHash problem
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a MemberHash.
+             * @memberof raft.v1
+             * @interface IMemberHash
+             * @augments raft.v1.MemberHash.$Properties
+             * @deprecated Use raft.v1.MemberHash.$Properties instead.
+             */
+
+            /**
+             * Shape of a MemberHash.
+             * @typedef {raft.v1.MemberHash.$Properties} raft.v1.MemberHash.$Shape
+             */
+
+            /**
+             * Constructs a new MemberHash.
+             * @memberof raft.v1
+             * @classdesc Represents a MemberHash.
+             * @constructor
+             * @param {raft.v1.MemberHash.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const MemberHash = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * MemberHash nodeId.
+             * @member {number} nodeId
+             * @memberof raft.v1.MemberHash
+             * @instance
+             */
+            MemberHash.prototype.nodeId = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * MemberHash hash.
+             * @member {Uint8Array} hash
+             * @memberof raft.v1.MemberHash
+             * @instance
+             */
+            MemberHash.prototype.hash = $util.newBuffer([]);
+
+            /**
+             * MemberHash problem.
+             * @member {string} problem
+             * @memberof raft.v1.MemberHash
+             * @instance
+             */
+            MemberHash.prototype.problem = "";
+
+            /**
+             * Creates a new MemberHash instance using the specified properties.
+             * @function create
+             * @memberof raft.v1.MemberHash
+             * @static
+             * @param {raft.v1.MemberHash.$Properties=} [properties] Properties to set
+             * @returns {raft.v1.MemberHash} MemberHash instance
+             * @type {{
+             *   (properties: raft.v1.MemberHash.$Shape): raft.v1.MemberHash & raft.v1.MemberHash.$Shape;
+             *   (properties?: raft.v1.MemberHash.$Properties): raft.v1.MemberHash;
+             * }}
+             */
+            MemberHash.create = function(properties) {
+                return new MemberHash(properties);
+            };
+
+            /**
+             * Encodes the specified MemberHash message. Does not implicitly {@link raft.v1.MemberHash.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.MemberHash
+             * @static
+             * @param {raft.v1.MemberHash.$Properties} message MemberHash message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            MemberHash.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.nodeId != null && $Object.hasOwnProperty.call(message, "nodeId") && (typeof message.nodeId === "object" ? message.nodeId.low || message.nodeId.high : message.nodeId !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.nodeId);
+                if (message.hash != null && $Object.hasOwnProperty.call(message, "hash") && message.hash.length)
+                    writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.hash);
+                if (message.problem != null && $Object.hasOwnProperty.call(message, "problem") && message.problem !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.problem);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a MemberHash message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.MemberHash
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.MemberHash & raft.v1.MemberHash.$Shape} MemberHash
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            MemberHash.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.MemberHash();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.nodeId = value;
+                            else
+                                delete message.nodeId;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.hash = value;
+                            else
+                                delete message.hash;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.problem = value;
+                            else
+                                delete message.problem;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Gets the type url for MemberHash
+             * @function getTypeUrl
+             * @memberof raft.v1.MemberHash
+             * @static
+             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns {string} The type url
+             */
+            MemberHash.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/raft.v1.MemberHash";
+            };
+
+            return MemberHash;
         })();
 
         v1.ManagedUsers = (function() {

@@ -15,6 +15,7 @@ import type { AuthMode } from "../crd/api-types.ts";
 import type { HistoryBounds } from "../crd/compaction.ts";
 import type { UserLimits } from "../crd/user-limits.ts";
 import { decodeAuth, encodeAuthMode, type NodeAuth } from "./node-auth.ts";
+import { decodeIntegrity, type NodeIntegrity } from "./node-integrity.ts";
 
 const v1 = raft.v1;
 
@@ -90,7 +91,14 @@ export type NodeStatus =
        * Set if the node has stopped for good because its committed entries differ from the
        * majority's.
        */
-      readonly divergence?: { readonly index: number; readonly committedIndex: number };
+      readonly divergence?: {
+        readonly index: number;
+        readonly committedIndex: number;
+        /** Set if the logs agree, but comparisons found that the node's state differs. */
+        readonly stateDiffers?: true;
+      };
+      /** Absent from nodes of versions that do not check their data. */
+      readonly integrity?: NodeIntegrity;
       readonly tls?: NodeTls;
       /** Absent from nodes without users: older versions, and other state machines. */
       readonly auth?: NodeAuth;
@@ -300,6 +308,8 @@ function adminMethod<Request, Response>(
   return clientMethod("raft.v1.Admin", name, codecs);
 }
 
+type CheckMethod = ClientMethod<raft.v1.StartCheckRequest.$Shape, raft.v1.StartCheckResponse>;
+
 const STATUS = adminMethod("Status", { request: v1.StatusRequest, response: v1.StatusResponse });
 const BOOTSTRAP = adminMethod("Bootstrap", {
   request: v1.BootstrapRequest,
@@ -322,6 +332,14 @@ const SET_AUTH_MODE = adminMethod("SetAuthMode", {
   request: v1.SetAuthModeRequest,
   response: v1.SetAuthModeResponse,
 });
+const CHECK_CODECS = { request: v1.StartCheckRequest, response: v1.StartCheckResponse };
+/** Pass these two methods to `call`. A release without checks refuses them. */
+export const START_SCRUB: CheckMethod = clientMethod("raft.v1.Checks", "StartScrub", CHECK_CODECS);
+export const START_COMPARISON: CheckMethod = clientMethod(
+  "raft.v1.Checks",
+  "StartComparison",
+  CHECK_CODECS,
+);
 const SET_DEFAULT_LIMITS = clientMethod("raft.v1.ManagedUsers", "SetDefaultLimits", {
   request: v1.SetDefaultLimitsRequest,
   response: v1.SetDefaultLimitsResponse,
@@ -606,12 +624,14 @@ export function statusFrom(answer: raft.v1.StatusResponse, address: string): Nod
     version: answer.version,
     ...tlsFrom(answer, address),
     ...(auth === null ? {} : { auth }),
+    ...(answer.integrity ? { integrity: decodeIntegrity(answer.integrity) } : {}),
     ...(divergence === null || divergence === undefined
       ? {}
       : {
           divergence: {
             index: number("divergence.index", divergence.index ?? 0),
             committedIndex: number("divergence.committed_index", divergence.committedIndex ?? 0),
+            ...(divergence.stateDiffers === true ? { stateDiffers: true } : {}),
           },
         }),
   };
