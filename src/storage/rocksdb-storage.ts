@@ -191,6 +191,7 @@ export class RocksDbStorage implements Storage {
           db.write(batch, { sync: false });
         }
       }
+      values.removeUnreferenced(state.log);
       const writer =
         persistIn === "thread"
           ? new ThreadBatchWriter({ db })
@@ -301,8 +302,10 @@ export class RocksDbStorage implements Storage {
     this.#checkOpen();
     await this.#latch.exclusive("fillWith", async () => {
       const next = stateFilled(this.#state, filling);
-      await this.#write(recordOperations(this.#state, next), { sync: true });
+      const marks = await this.#prepareInstall(filling);
+      await this.#write([...marks, ...recordOperations(this.#state, next)], { sync: true });
       this.#become(next);
+      await this.#values.installed(next.log);
     });
   }
 
@@ -334,8 +337,12 @@ export class RocksDbStorage implements Storage {
       const next = statePersisted(before, operations);
       // Data that a snapshot replaces is deleted together with its whole generation.
       const truncated = snapshot === null ? truncatedFrom(before.log, entries) : null;
-      const appended = this.#usesValueFiles ? this.#values.append(entries) : null;
+      const marks = snapshot === null ? [] : await this.#prepareInstall(snapshot);
+      const appended = this.#usesValueFiles(before.applied.memberBook)
+        ? this.#values.append(entries)
+        : null;
       const writes = [
+        ...marks,
         ...(truncated === null ? [] : truncateOperations(this.#db, before.log, truncated)),
         ...appendOperations(this.#log, next.log.generation, entries),
         ...(appended?.operations ?? []),
@@ -363,8 +370,8 @@ export class RocksDbStorage implements Storage {
       this.#become(next);
       if (snapshot !== null) {
         this.#generationHighest = Math.max(this.#generationHighest, snapshot.generation);
-        this.#values.collectSoon();
         this.#deleteInBackground(before.log.generation);
+        await this.#values.installed(next.log);
       }
     });
   }
@@ -392,11 +399,12 @@ export class RocksDbStorage implements Storage {
     });
   }
 
-  async stage(): Promise<StagedState> {
+  async stage(options: { readonly formatVersion?: number } = {}): Promise<StagedState> {
     this.#checkOpen();
     this.#latch.check();
     this.#generationHighest += 1;
     const generation = this.#generationHighest;
+    const values = this.#usesValueFiles(options) ? this.#values.stage(generation) : null;
     let isDiscarded = false;
     // A later stage may have been installed meanwhile; that does not matter here.
     const checkStaged = (): void => {
@@ -411,12 +419,21 @@ export class RocksDbStorage implements Storage {
       generation,
       write: async (writes: readonly KeyValueWrite[]): Promise<void> => {
         checkStaged();
-        await this.#write(rowOperations(generation, writes, this.#values.files), { sync: false });
+        if (values === null) {
+          await this.#write(rowOperations(generation, writes, null), { sync: false });
+          return;
+        }
+        await this.#latch.run(async () => {
+          const { operations, bytes, written } = values.append(writes);
+          await allWritten([this.#write(operations, { sync: false }), written]);
+          this.#spaceWatch.wrote(bytes, 1);
+        });
       },
       discard: async (): Promise<void> => {
         if (!isDiscarded) {
           checkStaged();
           isDiscarded = true;
+          await this.#values.discard(generation);
           await this.#deleteGeneration(generation);
         }
       },
@@ -584,9 +601,14 @@ export class RocksDbStorage implements Storage {
     return { db: this.#db, files: this.#values.files };
   }
 
-  get #usesValueFiles(): boolean {
-    const { formatVersion = FORMAT_VERSION_FIRST } = this.#state.applied.memberBook;
+  #usesValueFiles({
+    formatVersion = FORMAT_VERSION_FIRST,
+  }: Pick<MemberBook, "formatVersion">): boolean {
     return this.#options.hasValueFiles === true && formatVersion >= FORMAT_VERSION_VALUE_FILES;
+  }
+
+  #prepareInstall(staged: { readonly generation: number }): Promise<readonly WriteOperation[]> {
+    return this.#latch.run(() => this.#values.prepareInstall(staged.generation));
   }
 
   /** The data of large entries is written and synced at the same time as the rest. */

@@ -25,6 +25,7 @@ const INTEGRATION = "test/integration/**/*.test.ts";
 
 /** Tests that replace a module (`vi.mock`), and so cannot share those of other tests. */
 export const REPLACING_MODULES: readonly string[] = [
+  "test/integration/storage/staged-values.test.ts",
   "test/property/state-machine/kv.test.ts",
   "test/property/state-machine/leases-on-disk.test.ts",
   "test/unit/state-machine/kv/changes.test.ts",

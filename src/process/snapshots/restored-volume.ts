@@ -53,9 +53,13 @@ async function fillVolume(
   path: string,
   { snapshot, signal }: { readonly snapshot: Snapshot; readonly signal: AbortSignal },
 ): Promise<readonly string[]> {
-  const storage = await RocksDbStorage.open({ ...DEFAULT_ROCKSDB_STORAGE_OPTIONS, path });
+  const storage = await RocksDbStorage.open({
+    ...DEFAULT_ROCKSDB_STORAGE_OPTIONS,
+    path,
+    hasValueFiles: true,
+  });
   try {
-    const staged = await storage.stage();
+    const staged = await storage.stage({ formatVersion: snapshot.formatVersion });
     const lost = await snapshot.stageTo(abortable(staged, signal));
     const { generation } = staged;
     await storage.fillWith({ ...snapshot, generation });

@@ -4,7 +4,9 @@ import { LARGE_VALUE_BYTES } from "../../utils/key-value.ts";
 import { raftKey } from "../key-layout.ts";
 import { decodeValuesSynced, encodeValuesSynced, type LogPlace } from "../record-codec.ts";
 import type { RocksDb, WriteOperation } from "../rocksdb-binding.ts";
-import { type Collected, ValueCollector } from "./value-collector.ts";
+import type { LogBounds } from "../store-state.ts";
+import { StagedValues } from "./staged-values.ts";
+import { type Collected, rangeOfFile, ValueCollector } from "./value-collector.ts";
 import { ValueFiles } from "./value-files.ts";
 import { ValueStream } from "./value-stream.ts";
 
@@ -39,7 +41,11 @@ export interface AppendedValues {
  */
 export class LargeValues {
   readonly files: ValueFiles;
+  readonly #db: RocksDb;
+  readonly #fileBytesMax: number;
   readonly #log: ValueStream;
+  /** The snapshots that are being received, by their generation. */
+  readonly #stages = new Map<number, StagedValues>();
   readonly #collector: ValueCollector;
   /** The last entry of the log with data in each file. */
   readonly #lastIndexes = new Map<number, LogIndex>();
@@ -64,6 +70,8 @@ export class LargeValues {
     const files = new ValueFiles({ path, hasRows: hasValueFiles || readValuesSynced(db) !== null });
     const fileBytesMax = Math.min(FILE_BYTES_MAX, Math.max(FILE_BYTES_MIN, volumeBytes / 256));
     this.files = files;
+    this.#db = db;
+    this.#fileBytesMax = fileBytesMax;
     this.#log = new ValueStream({ fileBytesMax }, { files });
     this.#collector = new ValueCollector({ fileBytesMax }, { db, files });
   }
@@ -93,6 +101,56 @@ export class LargeValues {
     return { operations: [markOf(start)], bytes, durable };
   }
 
+  /** Begins the value files of a staged generation. They stay until `installed` or `discard`. */
+  stage(generation: number): StagedValues {
+    const stage = new StagedValues({ generation, fileBytesMax: this.#fileBytesMax }, this);
+    this.#stages.set(generation, stage);
+    return stage;
+  }
+
+  /**
+   * Makes the values of a staged generation durable, and returns the operations that belong at the
+   * start of the batch that installs it. A store must have a sync mark once it has split rows,
+   * because programs that open it without `hasValueFiles` recognize such rows by that mark.
+   */
+  async prepareInstall(generation: number): Promise<readonly WriteOperation[]> {
+    const stage = this.#stages.get(generation);
+    if (stage === undefined || stage.files.size === 0) {
+      return [];
+    }
+    await stage.sync();
+    return readValuesSynced(this.#db) === null ? [markOf({ file: 0, offset: 0 })] : [];
+  }
+
+  /** A staged generation has durably replaced all rows, so the files of the old rows can go. */
+  async installed(log: Pick<LogBounds, "generation" | "firstIndex">): Promise<void> {
+    await this.removeAll(log.firstIndex);
+    this.#stages.delete(log.generation);
+  }
+
+  /** Deletes the value files of a staged generation. */
+  async discard(generation: number): Promise<void> {
+    const stage = this.#stages.get(generation);
+    await stage?.close();
+    for (const file of stage?.files ?? []) {
+      this.remove(file);
+    }
+    this.#stages.delete(generation);
+  }
+
+  /**
+   * Deletes the files that neither the log nor any row has ever referred to, such as those of a
+   * snapshot that a crash interrupted. Must be called at the start, after the log has been read.
+   */
+  removeUnreferenced({ generation, firstIndex }: LogBounds): void {
+    for (const file of this.files.sizes.keys()) {
+      const isNamed = this.#db.query(rangeOfFile(file, generation), { limit: 1 }).length > 0;
+      if (!isNamed && !this.#isNeeded(file, firstIndex)) {
+        this.remove(file);
+      }
+    }
+  }
+
   /** Notes where the data of an entry is that was read from the log. */
   found({ data, index }: Entry): void {
     const place = data.byteLength < LARGE_VALUE_BYTES ? null : this.files.find(data);
@@ -116,7 +174,7 @@ export class LargeValues {
       this.#lookedAtMs = now;
       this.#collector.lookAtAll();
     }
-    const isNeeded = (file: number): boolean => this.#isInLog(file, firstIndex);
+    const isNeeded = (file: number): boolean => this.#isNeeded(file, firstIndex);
     // More writes in a turn need more steps, or the collector would fall behind. A turn without any
     // has time, and the next one may be a tick away.
     const count = this.#appendedCount;
@@ -143,25 +201,32 @@ export class LargeValues {
     this.files.remove(file);
   }
 
-  /** No row refers to any file. Only those that the log needs stay. */
+  /** No row refers to any file. Only those that the log or a staged snapshot needs stay. */
   async removeAll(firstIndex: LogIndex): Promise<void> {
     await this.#collector.stop();
     for (const file of this.files.sizes.keys()) {
-      if (!this.#isInLog(file, firstIndex) && !this.#collector.isWriting(file)) {
+      if (!this.#isNeeded(file, firstIndex) && !this.#collector.isWriting(file)) {
         this.remove(file);
       }
     }
   }
 
-  /** Whether the log that begins with `firstIndex` may have data in the file. */
-  #isInLog(file: number, firstIndex: LogIndex): boolean {
+  /** Whether the log that begins with `firstIndex`, or a stage, may have data in the file. */
+  #isNeeded(file: number, firstIndex: LogIndex): boolean {
     const last = this.#lastIndexes.get(file);
-    return file === this.#log.current || (last !== undefined && last >= firstIndex);
+    return (
+      file === this.#log.current ||
+      (last !== undefined && last >= firstIndex) ||
+      [...this.#stages.values()].some(({ files }) => files.has(file))
+    );
   }
 
   async close(): Promise<void> {
     await this.#collector.close();
     await this.#log.close();
+    for (const stage of this.#stages.values()) {
+      await stage.close();
+    }
     this.files.close();
   }
 }

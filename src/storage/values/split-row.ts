@@ -50,16 +50,16 @@ export function splitRowOperations(
   ];
 }
 
-/** Writes rows. A row refers to its last bytes if the log has them in a file. */
+/** Writes rows. A row refers to its last bytes if `files` finds them in a value file. */
 export function rowOperations(
   generation: number,
   writes: readonly KeyValueWrite[],
-  files: ValueFiles,
+  files: Pick<ValueFiles, "find"> | null,
 ): readonly WriteOperation[] {
   const operations: WriteOperation[] = [];
   for (const write of writes) {
     const split = write.op === "put" ? (write.split ?? null) : null;
-    const place = split === null ? null : files.find(split.tail);
+    const place = split === null ? null : (files?.find(split.tail) ?? null);
     if (split !== null && place !== null) {
       operations.push(
         ...splitRowOperations(generation, { key: write.key, head: split.head }, place),

@@ -154,14 +154,14 @@ export class ValueCollector {
     }
     return this.#hasInUse(file, generation, isShort ? USED_SHARE_MIN_SHORT : USED_SHARE_MIN)
       ? null
-      : { file, generation, next: rangeOf(file, generation).start, copy: null };
+      : { file, generation, next: rangeOfFile(file, generation).start, copy: null };
   }
 
   /** Whether rows refer to at least this share of a file's bytes, by a few places in it. */
   #hasInUse(file: number, generation: number, share: number): boolean {
     const needed = share * SAMPLES;
     const size = this.#files.sizes.get(file) ?? 0;
-    const cursor = this.#db.openCursor(rangeOf(file, generation), { reverse: true });
+    const cursor = this.#db.openCursor(rangeOfFile(file, generation), { reverse: true });
     let used = 0;
     try {
       // Until the other samples cannot change the answer.
@@ -201,7 +201,7 @@ export class ValueCollector {
   /** Begins to copy the next values; if there are none, nothing refers to the file. */
   #copyNext(rewriting: Rewriting): Collected | null {
     const { file, generation } = rewriting;
-    const range = rangeOf(file, generation);
+    const range = rangeOfFile(file, generation);
     const all = this.#db.query({ ...range, start: rewriting.next }, { limit: ROWS_PER_STEP });
     const [first] = all;
     if (first === undefined) {
@@ -247,7 +247,8 @@ export class ValueCollector {
   }
 }
 
-function rangeOf(file: number, generation: number): KeyRange {
+/** The `valueKey`s of a file. */
+export function rangeOfFile(file: number, generation: number): KeyRange {
   return {
     column: "state",
     start: valueKey(generation, { file, offset: 0 }),

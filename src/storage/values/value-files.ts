@@ -295,12 +295,25 @@ export class ValueFiles implements TailFiles {
     }
     this.#unneeded = this.#unneeded.filter(({ pin }) => pin >= oldest);
     for (const { file } of free) {
-      // Freeing a file's blocks and cached pages takes many milliseconds. While it is open, that is
-      // left to the thread that closes it. Nobody reads it: a reader holds a pin.
+      this.#delete(file);
+    }
+  }
+
+  /**
+   * Freeing a file's blocks and cached pages takes many milliseconds. Unlinking it while it is open
+   * leaves that work to the thread that closes it.
+   */
+  #delete(file: number): void {
+    try {
       const { descriptor } = this.#openFile(file);
       this.#open.delete(file);
       unlinkSync(this.pathOf(file));
       close(descriptor);
+    } catch (error) {
+      // The file is missing if it could never be created.
+      if (errorCode(error) !== "ENOENT") {
+        throw this.writeError(file, error);
+      }
     }
   }
 

@@ -5,6 +5,7 @@ import process from "node:process";
 import { promisify } from "node:util";
 import { crc32 } from "node:zlib";
 import { syncFolder } from "../../utils/durable-file.ts";
+import type { StorageError } from "../types.ts";
 import type { ValueFiles } from "./value-files.ts";
 import type { ValuePlace } from "./value-place.ts";
 
@@ -18,11 +19,7 @@ const syncValues = promisify(fdatasync);
  * macOS the flag leaves the data in the drive's cache.
  */
 const WRITES_ARE_SYNCED = process.platform === "linux";
-const CREATE_FLAGS =
-  constants.O_WRONLY |
-  constants.O_CREAT |
-  constants.O_EXCL |
-  (WRITES_ARE_SYNCED ? constants.O_DSYNC : 0);
+const CREATE_FLAGS = constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL;
 
 interface StreamFile {
   readonly number: number;
@@ -35,14 +32,22 @@ interface StreamFile {
 export class ValueStream {
   readonly #files: ValueFiles;
   readonly #fileBytesMax: number;
+  readonly #syncsEachAppend: boolean;
   #file: StreamFile | null = null;
+  /** The sync of the last full file, which runs while the next file is written. */
+  #finishing: Promise<StorageError | null> = Promise.resolve(null);
 
   constructor(
-    options: { readonly fileBytesMax: number },
+    options: {
+      readonly fileBytesMax: number;
+      /** With "each-file", values are durable only after `finish`. The default is "each-append". */
+      readonly syncs?: "each-append" | "each-file";
+    },
     dependencies: { readonly files: ValueFiles },
   ) {
     this.#files = dependencies.files;
     this.#fileBytesMax = options.fileBytesMax;
+    this.#syncsEachAppend = options.syncs !== "each-file";
   }
 
   /** The file that the next values go to; null if that is a new one. */
@@ -51,8 +56,8 @@ export class ValueStream {
   }
 
   /**
-   * Gives the values their places at once. They are durable when `durable` resolves; it rejects
-   * with a StorageError.
+   * Gives the values their places at once. When `durable` resolves they are written, and synced if
+   * the stream syncs each append. It rejects with a StorageError.
    */
   append(values: readonly Uint8Array[]): {
     readonly start: Pick<ValuePlace, "file" | "offset">;
@@ -74,13 +79,23 @@ export class ValueStream {
     this.#files.grew(file.number, file.size);
     const isLast = file.size >= this.#fileBytesMax;
     this.#file = isLast ? null : file;
-    const durable = write(file, values, { start, isLast }).catch((error: unknown) => {
-      throw this.#files.writeError(file.number, error);
-    });
+    const durable = this.#write(file, values, { start, isLast });
     return { start: { file: file.number, offset: start }, places, durable };
   }
 
+  /** Makes all values durable, and ends the current file. @throws StorageError */
+  async finish(): Promise<void> {
+    const file = this.#file;
+    this.#file = null;
+    if (file !== null) {
+      await this.#finishInBackground(file);
+    }
+    await this.#finished();
+  }
+
+  /** Closes the current file without syncing it. */
   async close(): Promise<void> {
+    await this.#finishing;
     const file = this.#file;
     this.#file = null;
     // If the file could not be created, its writer has the error.
@@ -90,10 +105,51 @@ export class ValueStream {
     }
   }
 
+  async #write(
+    file: StreamFile,
+    values: readonly Uint8Array[],
+    { start, isLast }: { readonly start: number; readonly isLast: boolean },
+  ): Promise<void> {
+    try {
+      const descriptor = await file.descriptor;
+      await writeAll(descriptor, values, start);
+      if (this.#syncsEachAppend && !WRITES_ARE_SYNCED) {
+        await syncValues(descriptor);
+      }
+      if (this.#syncsEachAppend && isLast) {
+        await closeFile(descriptor);
+      }
+    } catch (error) {
+      throw this.#files.writeError(file.number, error);
+    }
+    if (!this.#syncsEachAppend && isLast) {
+      await this.#finishInBackground(file);
+    }
+  }
+
+  /** Waits for the previous file's sync, so that at most two files are waiting for the disk. */
+  async #finishInBackground(file: StreamFile): Promise<void> {
+    const previous = this.#finishing;
+    const synced = syncAndClose(file).then(
+      () => null,
+      (error: unknown) => this.#files.writeError(file.number, error),
+    );
+    this.#finishing = Promise.all([previous, synced]).then(([first, second]) => first ?? second);
+    await this.#finished(previous);
+  }
+
+  async #finished(finishing = this.#finishing): Promise<void> {
+    const error = await finishing;
+    if (error !== null) {
+      throw error;
+    }
+  }
+
   #begin(): StreamFile {
     const number = this.#files.create();
     const path = this.#files.pathOf(number);
-    const descriptor = openFile(path, CREATE_FLAGS, 0o600).then(async (opened) => {
+    const syncFlag = this.#syncsEachAppend && WRITES_ARE_SYNCED ? constants.O_DSYNC : 0;
+    const descriptor = openFile(path, CREATE_FLAGS | syncFlag, 0o600).then(async (opened) => {
       await syncFolder(dirname(path));
       return opened;
     });
@@ -101,12 +157,20 @@ export class ValueStream {
   }
 }
 
-async function write(
-  file: StreamFile,
-  values: readonly Uint8Array[],
-  { start, isLast }: { readonly start: number; readonly isLast: boolean },
-): Promise<void> {
+async function syncAndClose(file: StreamFile): Promise<void> {
   const descriptor = await file.descriptor;
+  try {
+    await syncValues(descriptor);
+  } finally {
+    await closeFile(descriptor);
+  }
+}
+
+async function writeAll(
+  descriptor: number,
+  values: readonly Uint8Array[],
+  start: number,
+): Promise<void> {
   let rest = values;
   let at = start;
   const end = start + values.reduce((bytes, { byteLength }) => bytes + byteLength, 0);
@@ -115,12 +179,6 @@ async function write(
     at += written;
     // A full volume takes a part, and refuses the rest.
     rest = at < end ? [Buffer.concat(rest).subarray(written)] : [];
-  }
-  if (!WRITES_ARE_SYNCED) {
-    await syncValues(descriptor);
-  }
-  if (isLast) {
-    await closeFile(descriptor);
   }
 }
 

@@ -1,24 +1,31 @@
 import { randomBytes } from "node:crypto";
 import { readdirSync, statSync } from "node:fs";
-import { cp, mkdtemp, open as openFile, readdir, rm, stat, truncate } from "node:fs/promises";
+import { cp, mkdtemp, open as openFile, rm, stat, truncate } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import type { Entry } from "../../../src/raft/types.ts";
-import { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
+import type { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
 import { ValueFiles } from "../../../src/storage/values/value-files.ts";
-import { FORMAT_VERSION_VALUE_FILES } from "../../../src/utils/format-versions.ts";
-import { postponeTails, splitPut } from "../../../src/utils/key-value.ts";
-import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
-import { CONF_STATE, MEMBER_BOOK, NOTHING } from "../../compliance/storage.ts";
+import { postponeTails } from "../../../src/utils/key-value.ts";
+import { NOTHING } from "../../compliance/storage.ts";
 import { eventually } from "../../support/eventually.ts";
 import { slowDownDisk } from "../../support/slow-disk.ts";
+import {
+  applyPut,
+  entryWith,
+  filesIn,
+  get,
+  HEAD,
+  MEBIBYTE,
+  NO_WRITES,
+  open,
+  openMember,
+  put,
+  rowOf,
+  VALUE_BYTES,
+} from "../../support/value-store.ts";
 
-const MEBIBYTE = 1024 * 1024;
-const VALUE_BYTES = 16_000;
-const HEAD = Buffer.from("head of ");
 const FIRST_FILE = "000001.values";
-const NO_WRITES = { appliedTerm: 1, stateWrites: [], confState: null, memberBook: null };
 
 let scratch: string;
 let folder: string;
@@ -32,69 +39,6 @@ afterEach(async () => {
   vi.restoreAllMocks();
   await rm(scratch, { recursive: true, force: true });
 });
-
-function open(
-  path: string,
-  { warnings = [], hasValueFiles = true }: { warnings?: string[]; hasValueFiles?: boolean } = {},
-): Promise<RocksDbStorage> {
-  return RocksDbStorage.open(
-    {
-      path,
-      persistIn: "worker",
-      memoryBudgetBytes: 16 * MEBIBYTE,
-      windowBytesMax: MEBIBYTE,
-      // Small files, so that there are many of them.
-      diskBytesMax: 256 * MEBIBYTE,
-      hasValueFiles,
-    },
-    { logger: { ...SILENT_LOGGER, warn: (message) => void warnings.push(message) } },
-  );
-}
-
-async function openMember(path: string, hasValueFiles = true): Promise<RocksDbStorage> {
-  const storage = await open(path, { hasValueFiles });
-  const memberBook = { ...MEMBER_BOOK, formatVersion: FORMAT_VERSION_VALUE_FILES };
-  const metadata = { index: 0, term: 0, confState: CONF_STATE };
-  await storage.assign({ clusterId: "test", nodeId: 1, initial: { metadata, memberBook } });
-  return storage;
-}
-
-function entryWith(index: number, value: Uint8Array): Entry {
-  const data = Buffer.concat([Buffer.from("command "), value]);
-  return { type: "normal", term: 1, index, context: new Uint8Array(0), data };
-}
-
-/** Writes a value as the key-value machine does: the row has the last bytes of the entry. */
-async function put(
-  storage: RocksDbStorage,
-  { key, value }: { readonly key: string; readonly value: Uint8Array },
-): Promise<void> {
-  const entry = entryWith(storage.lastIndex() + 1, value);
-  await storage.writeBatch({ ...NOTHING, entries: [entry], commitIndex: entry.index });
-  await applyPut(storage, entry, key);
-}
-
-async function applyPut(storage: RocksDbStorage, entry: Entry, key: string): Promise<void> {
-  const tail = entry.data.subarray(entry.data.length - VALUE_BYTES);
-  await storage.apply({
-    ...NO_WRITES,
-    appliedIndex: entry.index,
-    stateWrites: [splitPut(Buffer.from(key), { head: HEAD, tail })],
-  });
-}
-
-function get(storage: RocksDbStorage, key: string): Buffer {
-  const view = storage.stateView();
-  try {
-    return Buffer.from(view.get(Buffer.from(key)) ?? []);
-  } finally {
-    view.close();
-  }
-}
-
-async function filesIn(path: string): Promise<readonly string[]> {
-  return (await readdir(path)).filter((name) => name.endsWith(".values")).toSorted();
-}
 
 /** They would keep their space. Only Linux tells. */
 function deletedButOpen(): readonly string[] {
@@ -118,8 +62,6 @@ async function collectFirstFile(storage: RocksDbStorage): Promise<void> {
     await storage.reclaim();
   }
 }
-
-const rowOf = (value: Uint8Array): Buffer => Buffer.concat([HEAD, value]);
 
 describe("large values", () => {
   it("are written once, and read by log, rows and scans, also after a restart", async () => {

@@ -1,0 +1,69 @@
+import type { KeyValueWrite } from "../../utils/key-value.ts";
+import type { WriteOperation } from "../rocksdb-binding.ts";
+import { rowOperations } from "./split-row.ts";
+import type { ValueFiles } from "./value-files.ts";
+import { ValueStream } from "./value-stream.ts";
+
+/** The rows of one staged write, and the write of their large values. */
+export interface StagedRows {
+  readonly operations: readonly WriteOperation[];
+  /** The bytes that go to value files. */
+  readonly bytes: number;
+  /** Resolves when the values are written, but not yet synced. Rejects with a StorageError. */
+  readonly written: Promise<void>;
+}
+
+/**
+ * The value files of a snapshot that is being received. No other writer uses these files, so they
+ * can all be deleted if the snapshot is discarded.
+ */
+export class StagedValues {
+  readonly #generation: number;
+  readonly #stream: ValueStream;
+  readonly #files = new Set<number>();
+
+  constructor(
+    options: { readonly generation: number; readonly fileBytesMax: number },
+    dependencies: { readonly files: ValueFiles },
+  ) {
+    this.#generation = options.generation;
+    this.#stream = new ValueStream({ ...options, syncs: "each-file" }, dependencies);
+  }
+
+  get files(): ReadonlySet<number> {
+    return this.#files;
+  }
+
+  /**
+   * Appends the tails of all split writes, even those that another value file already contains,
+   * because the collector does not know about references from a staged generation.
+   */
+  append(writes: readonly KeyValueWrite[]): StagedRows {
+    const tails = writes.flatMap((write) =>
+      write.op === "put" && write.split !== undefined ? [write.split.tail] : [],
+    );
+    if (tails.length === 0) {
+      const operations = rowOperations(this.#generation, writes, null);
+      return { operations, bytes: 0, written: Promise.resolve() };
+    }
+    const { start, places, durable } = this.#stream.append(tails);
+    this.#files.add(start.file);
+    const placeOf = new Map(tails.map((tail, at) => [tail, places[at]]));
+    return {
+      operations: rowOperations(this.#generation, writes, {
+        find: (tail) => placeOf.get(tail) ?? null,
+      }),
+      bytes: places.reduce((bytes, { length }) => bytes + length, 0),
+      written: durable,
+    };
+  }
+
+  /** Makes all values durable. @throws StorageError DISK_FULL or WRITE_FAILED. */
+  sync(): Promise<void> {
+    return this.#stream.finish();
+  }
+
+  close(): Promise<void> {
+    return this.#stream.close();
+  }
+}
