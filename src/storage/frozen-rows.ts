@@ -1,30 +1,51 @@
 import { Buffer } from "node:buffer";
 import type { LogIndex } from "../raft/types.ts";
 import type { KeyValue, RowRead, RowsRequest, ScanRange } from "../utils/key-value.ts";
-import {
-  fromRowKey,
-  generationEnd,
-  generationKey,
-  rowKey,
-  rowsEnd,
-  stateRecordKey,
-} from "./key-layout.ts";
+import type { Gaps } from "./gaps.ts";
+import { fromRowKey, generationKey, rowKey, rowsEnd, stateRecordKey } from "./key-layout.ts";
 import { createRecordCorruption, decodeApplied } from "./record-codec.ts";
-import type { RocksDb, RocksDbCursor } from "./rocksdb-binding.ts";
+import type { KeyRange, RocksDb, RocksDbCursor, StoredRow } from "./rocksdb-binding.ts";
+import { createClosedError } from "./storage-errors.ts";
 
 /**
- * A scan reads few rows at first, because those beyond the end of its range are wasted. Each
- * further read takes twice as many, up to the maximum.
+ * A scan reads few rows at first, because those beyond its limit of bytes are wasted. Each further
+ * read takes twice as many, up to the maximum.
  */
 const ROWS_PER_READ_FIRST = 16;
 const ROWS_PER_READ_MAX = 256;
 
 /**
- * The stored rows of one generation, frozen when this object is created. The binding has no
- * snapshots, but an iterator acts as one: it never sees later writes. An iterator has only one
- * direction, so two are needed.
+ * RocksDB does not tell how many tombstones a read has crossed, so the time has to. A read counts
+ * as slow if it takes about as long as crossing 1,000 of them, beyond the time for its rows. Time
+ * decides only which gaps are worth remembering, never what a read returns.
+ */
+const SLOW_READ_MS = 0.25;
+const ROW_MS = 0.004;
+const BYTE_MS = 0.000_002;
+/** After a read that took this long, its gap is not crossed again only to confirm the time. */
+const VERY_SLOW_READ_MS = 100;
+
+/** Receives the rows of a scan. */
+interface RowSink {
+  /** How many more rows are needed at most. */
+  wanted: number;
+  take(row: StoredRow): void;
+}
+
+/**
+ * The stored rows of one generation, frozen when this object is created.
  *
- * The applied index is read through the same iterators, from the record that every apply batch
+ * The binding has no snapshots, but an iterator acts as one: it never sees later writes. However,
+ * its bounds are fixed, and it steps over every tombstone up to the next row, however far beyond
+ * the wanted range that is. There are two remedies:
+ *
+ * 1. If the journal shows that nothing in the wanted range was written since, the database itself
+ *    can be read instead. A get is then a point lookup. A scan opens an iterator with exactly its
+ *    bounds, unless there is no sign of tombstones and the frozen iterator is therefore faster.
+ * 2. A long run of tombstones is remembered as a gap once a read has crossed it. Later reads leave
+ *    it out, also those of later views.
+ *
+ * The applied index is read through the frozen iterator, from the record that every apply batch
  * writes, so it always matches the rows. Until it is closed, this object keeps the memtables and
  * files of that moment.
  */
@@ -32,47 +53,58 @@ export class FrozenRows {
   readonly appliedIndex: LogIndex;
   readonly #db: RocksDb;
   readonly #generation: number;
-  readonly #forward: RocksDbCursor;
-  readonly #backward: RocksDbCursor;
+  /** The frozen iterator has all writes up to this position of the journal, and perhaps more. */
+  readonly #position: number;
+  /** It goes forward. Opening one in reverse would cross all tombstones after the last row. */
+  readonly #frozen: RocksDbCursor;
+  readonly #end: Uint8Array;
+  #gaps: Gaps;
+  #isClosed = false;
 
   constructor({ generation }: { readonly generation: number }, { db }: { readonly db: RocksDb }) {
     this.#db = db;
     this.#generation = generation;
-    const range = {
-      column: "state",
-      start: generationKey(generation),
-      end: generationEnd(generation),
-    } as const;
-    // The writer thread may write between the creation of the two iterators. In that case they are
-    // created again.
-    for (;;) {
-      const forward = db.openCursor(range, { reverse: false });
-      const backward = db.openCursor(range, { reverse: true });
-      const appliedIndex = readAppliedIndex(forward, generation);
-      if (appliedIndex === readAppliedIndex(backward, generation)) {
-        this.appliedIndex = appliedIndex;
-        this.#forward = forward;
-        this.#backward = backward;
-        return;
-      }
-      forward.close();
-      backward.close();
-    }
+    this.#end = rowsEnd(generation);
+    this.#position = db.journal.settled;
+    this.#frozen = db.openCursor(stateRange(generationKey(generation), this.#end), {
+      reverse: false,
+    });
+    this.#gaps = db.gaps.current();
+    this.appliedIndex = readAppliedIndex(this.#frozen, generation);
   }
 
   close(): void {
-    this.#forward.close();
-    this.#backward.close();
+    this.#isClosed = true;
+    this.#frozen.close();
   }
 
   get(key: Uint8Array): Uint8Array | null {
+    this.#checkOpen();
     const target = rowKey(this.#generation, key);
-    this.#forward.seek(target);
-    const [row] = this.#forward.next(1);
-    return row !== undefined && Buffer.compare(row.key, target) === 0 ? row.value : null;
+    const { journal } = this.#db;
+    if (!journal.mayHaveWritten(target, this.#position)) {
+      const value = this.#db.get("state", target);
+      // The writer thread may have written the key during the read.
+      if (!journal.mayHaveWritten(target, this.#position)) {
+        return value;
+      }
+    }
+    let found: Uint8Array | null = null;
+    const sink = {
+      wanted: 1,
+      take: ({ value }: StoredRow): void => {
+        found = value;
+        sink.wanted = 0;
+      },
+    };
+    for (const part of this.#partsOf(stateRange(target, keyAfter(target)))) {
+      this.#readForward(this.#frozen, part, sink);
+    }
+    return found;
   }
 
   getWrittenOnce({ keys, bytesMax }: RowsRequest): readonly RowRead[] {
+    this.#checkOpen();
     return this.#db.getMany("state", {
       keys: keys.map((key) => rowKey(this.#generation, key)),
       bytesMax,
@@ -81,66 +113,272 @@ export class FrozenRows {
 
   /** `valueOf` converts each stored row to the value that is returned and counted. */
   scan(range: ScanRange, valueOf: (stored: Uint8Array) => Uint8Array): readonly KeyValue[] {
+    this.#checkOpen();
     const { limit, bytesMax = Number.POSITIVE_INFINITY, reverse = false } = range;
-    const bounds = {
-      start: rowKey(this.#generation, range.start),
-      end: range.end === null ? rowsEnd(this.#generation) : rowKey(this.#generation, range.end),
-      reverse,
-    };
-    const cursor = reverse ? this.#backward : this.#forward;
-    cursor.seek(reverse ? bounds.end : bounds.start);
     const rows: KeyValue[] = [];
     let bytes = 0;
-    let rowsPerRead = ROWS_PER_READ_FIRST;
-    while (rows.length < limit) {
-      const read = cursor.next(Math.min(limit - rows.length, rowsPerRead));
-      if (read.length === 0) {
-        return rows;
-      }
-      for (const { key, value } of read) {
-        const side = sideOf(key, bounds);
-        if (side === "before") {
-          continue;
-        }
-        if (side === "after") {
-          return rows;
-        }
+    const sink = {
+      wanted: limit,
+      take: ({ key, value }: StoredRow): void => {
         const row = { key: fromRowKey(key), value: valueOf(value) };
         rows.push(row);
         bytes += row.key.length + row.value.length;
-        if (bytes >= bytesMax) {
-          return rows;
-        }
+        sink.wanted = bytes >= bytesMax ? 0 : sink.wanted - 1;
+      },
+    };
+    const end = range.end === null ? this.#end : rowKey(this.#generation, range.end);
+    const parts = this.#partsOf(stateRange(rowKey(this.#generation, range.start), end));
+    for (const part of reverse ? parts.toReversed() : parts) {
+      if (sink.wanted > 0) {
+        this.#readPart(part, { reverse }, sink);
       }
-      rowsPerRead = Math.min(rowsPerRead * 2, ROWS_PER_READ_MAX);
     }
     return rows;
   }
+
+  /** The parts of the range that are outside the known gaps. */
+  #partsOf(range: KeyRange): readonly KeyRange[] {
+    if (this.#gaps.all.length === 0) {
+      return Buffer.compare(range.start, range.end) < 0 ? [range] : [];
+    }
+    return this.#gaps
+      .partsOf({ start: toText(range.start), end: toText(range.end) })
+      .map(({ start, end }) => stateRange(fromText(start), fromText(end)));
+  }
+
+  #readPart(part: KeyRange, { reverse }: { readonly reverse: boolean }, sink: RowSink): void {
+    const needsBounds =
+      reverse ||
+      this.#db.gaps.takeBoundedScan() ||
+      (sink.wanted > 1 && this.#hasLongGapAfter(part));
+    const startedAtMs = performance.now();
+    const bounded = needsBounds ? this.#openIfUnchanged(part, { reverse }) : null;
+    try {
+      if (!reverse) {
+        this.#readForward(bounded ?? this.#frozen, part, sink, startedAtMs);
+      } else if (bounded === null) {
+        this.#readFrozenInReverse(part, sink);
+      } else {
+        this.#readInReverse(bounded, part, sink, startedAtMs);
+      }
+    } finally {
+      bounded?.close();
+    }
+  }
+
+  #hasLongGapAfter({ start }: KeyRange): boolean {
+    return this.#gaps.all.length > 0 && this.#gaps.hasLongOneAfter(toText(start));
+  }
+
+  /** A new cursor over just this range, or null if the range may differ from the frozen rows. */
+  #openIfUnchanged(range: KeyRange, options: { readonly reverse: boolean }): RocksDbCursor | null {
+    const { journal } = this.#db;
+    if (journal.mayHaveWrittenWithin(range, this.#position)) {
+      return null;
+    }
+    const cursor = this.#db.openCursor(range, options);
+    // The writer thread may have written just before the cursor was created.
+    if (journal.mayHaveWrittenWithin(range, this.#position)) {
+      cursor.close();
+      return null;
+    }
+    return cursor;
+  }
+
+  /** `cursor` is either the frozen one, or a new one that was opened at `openedAtMs`. */
+  #readForward(
+    cursor: RocksDbCursor,
+    part: KeyRange,
+    sink: RowSink,
+    openedAtMs: number = performance.now(),
+  ): void {
+    const isFrozen = cursor === this.#frozen;
+    // The frozen cursor can only be stopped before a gap if it is moved one row at a time.
+    const countMax = isFrozen && this.#hasLongGapAfter(part) ? 1 : ROWS_PER_READ_MAX;
+    if (isFrozen) {
+      cursor.seek(part.start);
+    }
+    let startedAtMs = openedAtMs;
+    let previous: Uint8Array | null = null;
+    for (let count = ROWS_PER_READ_FIRST; sink.wanted > 0; count *= 2) {
+      const asked = Math.min(sink.wanted, count, countMax);
+      const rows = cursor.next(asked);
+      const elapsedMs = performance.now() - startedAtMs;
+      const last = rows.at(-1)?.key;
+      const { isFinished } = cursor;
+      if (isSlow(elapsedMs, rows)) {
+        const start = previous === null ? part.start : keyAfter(previous);
+        const end = isFinished || last === undefined ? (isFrozen ? this.#end : part.end) : last;
+        const isOneStep = asked === 1 || rows.length === 0;
+        this.#examine(stateRange(start, end), { elapsedMs, isOneStep, cursor });
+        if (last !== undefined && !isFinished) {
+          cursor.seek(last);
+          cursor.next(1);
+        }
+      }
+      const reachesEnd = isFrozen && last !== undefined && Buffer.compare(last, part.end) >= 0;
+      for (const row of rows) {
+        if (sink.wanted === 0 || (reachesEnd && Buffer.compare(row.key, part.end) >= 0)) {
+          return;
+        }
+        sink.take(row);
+      }
+      if (sink.wanted === 0 || isFinished || last === undefined || isLastBefore(last, part.end)) {
+        return;
+      }
+      previous = last;
+      startedAtMs = performance.now();
+    }
+  }
+
+  #readInReverse(cursor: RocksDbCursor, part: KeyRange, sink: RowSink, openedAtMs: number): void {
+    let startedAtMs = openedAtMs;
+    let { end } = part;
+    for (let count = ROWS_PER_READ_FIRST; sink.wanted > 0 && !cursor.isFinished; count *= 2) {
+      const rows = cursor.next(Math.min(sink.wanted, count, ROWS_PER_READ_MAX));
+      const elapsedMs = performance.now() - startedAtMs;
+      const start = cursor.isFinished ? part.start : (rows.at(-1)?.key ?? part.start);
+      const crossed = stateRange(start, end);
+      const forward = isSlow(elapsedMs, rows)
+        ? this.#openIfUnchanged(crossed, { reverse: false })
+        : null;
+      if (forward !== null) {
+        try {
+          this.#examine(crossed, { elapsedMs, isOneStep: rows.length === 0, cursor: forward });
+        } finally {
+          forward.close();
+        }
+      }
+      giveTo(sink, rows);
+      end = start;
+      startedAtMs = performance.now();
+    }
+  }
+
+  /**
+   * Reads backwards with the frozen cursor, which only goes forward. The latest rows tell it where
+   * to begin for each page, so it reads only that page and the rows that were deleted since.
+   */
+  #readFrozenInReverse(part: KeyRange, sink: RowSink): void {
+    let { end } = part;
+    while (sink.wanted > 0 && Buffer.compare(part.start, end) < 0) {
+      const count = Math.min(sink.wanted, ROWS_PER_READ_FIRST);
+      const latest = this.#db.query(stateRange(part.start, end), { limit: count, reverse: true });
+      const start = latest[count - 1]?.key ?? part.start;
+      const page: StoredRow[] = [];
+      const lastRows = {
+        wanted: Number.POSITIVE_INFINITY,
+        take: (row: StoredRow): void => {
+          if (page.push(row) > ROWS_PER_READ_MAX) {
+            page.shift();
+          }
+        },
+      };
+      for (const stretch of this.#partsOf(stateRange(start, end))) {
+        this.#readForward(this.#frozen, stretch, lastRows);
+      }
+      end = page.length === ROWS_PER_READ_MAX ? (page[0]?.key ?? start) : start;
+      giveTo(sink, page.reverse());
+    }
+  }
+
+  /**
+   * Finds the gaps in a range that a slow read has crossed, by reading it again row by row. If the
+   * cause was a cold disk or a busy processor, no step is slow this time. It moves the cursor.
+   */
+  #examine(
+    range: KeyRange,
+    read: {
+      readonly elapsedMs: number;
+      readonly isOneStep: boolean;
+      readonly cursor: RocksDbCursor;
+    },
+  ): void {
+    const { cursor } = read;
+    if (read.isOneStep && read.elapsedMs >= VERY_SLOW_READ_MS) {
+      this.#remember(range, read.elapsedMs);
+      return;
+    }
+    let startedAtMs = performance.now();
+    let { start } = range;
+    cursor.seek(start);
+    while (Buffer.compare(start, range.end) < 0) {
+      const rows = cursor.next(1);
+      const elapsedMs = performance.now() - startedAtMs;
+      const end = rows[0]?.key ?? range.end;
+      const isCertain = Math.min(elapsedMs, read.elapsedMs) >= VERY_SLOW_READ_MS;
+      if (isSlow(elapsedMs, rows) && (isCertain || isSlowAgain(cursor, start))) {
+        this.#remember(stateRange(start, end), elapsedMs);
+      }
+      start = keyAfter(end);
+      startedAtMs = performance.now();
+    }
+  }
+
+  #remember({ start, end }: KeyRange, crossingMs: number): void {
+    const span = { start: toText(start), end: toText(end) };
+    const gap = { ...span, crossingMs, foundAtMs: performance.now(), keeps: "both" } as const;
+    this.#gaps = this.#gaps.with(gap);
+    this.#db.gaps.add(gap, this.#position);
+  }
+
+  #checkOpen(): void {
+    if (this.#isClosed) {
+      throw createClosedError();
+    }
+  }
 }
 
-/**
- * Where a row is relative to the range of a scan, in the scan's direction. Only a scan in reverse
- * finds a row before its range: it begins at the exclusive end, and a row may have that very key.
- */
-function sideOf(
-  key: Uint8Array,
-  bounds: { readonly start: Uint8Array; readonly end: Uint8Array; readonly reverse: boolean },
-): "before" | "within" | "after" {
-  const isBelowEnd = Buffer.compare(key, bounds.end) < 0;
-  if (!bounds.reverse) {
-    return isBelowEnd ? "within" : "after";
+function giveTo(sink: RowSink, rows: readonly StoredRow[]): void {
+  for (const row of rows) {
+    if (sink.wanted > 0) {
+      sink.take(row);
+    }
   }
-  if (!isBelowEnd) {
-    return "before";
-  }
-  return Buffer.compare(key, bounds.start) < 0 ? "after" : "within";
+}
+
+function isSlow(elapsedMs: number, rows: readonly StoredRow[]): boolean {
+  const leftMs = elapsedMs - SLOW_READ_MS - rows.length * ROW_MS;
+  return leftMs > 0 && leftMs > BYTE_MS * rows.reduce((sum, { value }) => sum + value.length, 0);
+}
+
+/** Repeats a step, in case the thread was only interrupted. The cursor ends at the same row. */
+function isSlowAgain(cursor: RocksDbCursor, start: Uint8Array): boolean {
+  const startedAtMs = performance.now();
+  cursor.seek(start);
+  const rows = cursor.next(1);
+  return isSlow(performance.now() - startedAtMs, rows);
+}
+
+function stateRange(start: Uint8Array, end: Uint8Array): KeyRange {
+  return { column: "state", start, end };
+}
+
+/** The first possible key above `key`. */
+function keyAfter(key: Uint8Array): Uint8Array {
+  const after = Buffer.allocUnsafe(key.length + 1);
+  after.set(key);
+  after[key.length] = 0;
+  return after;
+}
+
+/** True if no other key is possible between the two. */
+function isLastBefore(key: Uint8Array, end: Uint8Array): boolean {
+  return end.length === key.length + 1 && Buffer.compare(keyAfter(key), end) === 0;
+}
+
+function toText(key: Uint8Array): string {
+  return (Buffer.isBuffer(key) ? key : Buffer.from(key)).toString("latin1");
+}
+
+function fromText(text: string): Uint8Array {
+  return Buffer.from(text, "latin1");
 }
 
 function readAppliedIndex(cursor: RocksDbCursor, generation: number): LogIndex {
-  const key = stateRecordKey(generation, "applied");
-  cursor.seek(key);
+  // This record is the first key of its generation, where a new cursor begins.
   const [row] = cursor.next(1);
-  if (row === undefined || Buffer.compare(row.key, key) !== 0) {
+  if (row === undefined || Buffer.compare(row.key, stateRecordKey(generation, "applied")) !== 0) {
     throw createRecordCorruption("applied record", "it is missing");
   }
   return decodeApplied(row.value).index;

@@ -2,6 +2,7 @@ import type { RowRead } from "../utils/key-value.ts";
 import { assert } from "../utils/assert.ts";
 import { errorCode, errorText } from "../utils/thrown.ts";
 import { DISK_FULL } from "./full-volume.ts";
+import { LatestGaps } from "./gaps.ts";
 import { type ColumnName, SYNC_MARK_KEY } from "./key-layout.ts";
 import {
   type ImportBinding,
@@ -14,6 +15,7 @@ import {
 import { createClosedError } from "./storage-errors.ts";
 import { SyncedSequence } from "./sync-mark.ts";
 import { StorageError, type StorageErrorDetail } from "./types.ts";
+import { WriteJournal } from "./write-journal.ts";
 
 const NO_SPACE = /No space left on device|Disk quota exceeded/;
 const DATA_FILE = /\S*(?:\d+\.(?:sst|log)|MANIFEST-\d+|CURRENT)/;
@@ -122,6 +124,9 @@ const INT32_MAX = 2 ** 31 - 1;
 /** About how many bytes one `next` of a cursor copies; the last row may exceed it. */
 const CURSOR_BYTES_MAX = 1024 * 1024;
 
+/** The memory that threads share has the synced sequence number, and after it the journal. */
+const JOURNAL_OFFSET: number = Float64Array.BYTES_PER_ELEMENT;
+
 /** The column of a write that names none. */
 const DEFAULT_COLUMN = {};
 
@@ -131,6 +136,10 @@ const DEFAULT_COLUMN = {};
  * method throws StorageError.
  */
 export class RocksDb {
+  /** The recent writes to the state column, by either thread. */
+  readonly journal: WriteJournal;
+  /** The long runs of tombstones that readers have found in the state column. */
+  readonly gaps: LatestGaps;
   readonly #binding: NativeBinding;
   readonly #db: Native;
   /** Options for the binding. They are created once, because each written row needs one. */
@@ -139,6 +148,7 @@ export class RocksDb {
   readonly #synced: SyncedSequence;
   #batch: Native | null = null;
   #isOpen = true;
+  readonly #cursorHost: CursorHost;
 
   private constructor(
     binding: NativeBinding,
@@ -156,6 +166,13 @@ export class RocksDb {
     );
     this.#path = parts.path;
     this.#synced = parts.synced;
+    this.journal = new WriteJournal(parts.synced.shared, JOURNAL_OFFSET);
+    this.#cursorHost = {
+      binding,
+      isOpen: () => this.#isOpen,
+      read: (body) => this.#run("read", { code: "READ_FAILED" }, body),
+    };
+    this.gaps = new LatestGaps({ journal: this.journal });
   }
 
   /**
@@ -230,7 +247,7 @@ export class RocksDb {
         },
       );
     });
-    const synced = new SyncedSequence();
+    const synced = new SyncedSequence(new SharedArrayBuffer(JOURNAL_OFFSET + WriteJournal.BYTES));
     // Before the database is open, RocksDB writes everything that it recovers from its write-ahead
     // log to tables.
     synced.raise(binding.db_get_latest_sequence(db));
@@ -262,7 +279,7 @@ export class RocksDb {
     return this.#binding.db_get_handle(this.#db);
   }
 
-  /** For `attach`. */
+  /** The memory that both threads share, to be passed to `attach`. */
   get synced(): SharedArrayBuffer {
     return this.#synced.shared;
   }
@@ -301,7 +318,15 @@ export class RocksDb {
           this.#binding.batch_put(batch, key, value, this.#columnOf(column));
         }
       }
+      const stateWrites = operations.filter(({ column }) => column === "state");
+      if (stateWrites.length > 0) {
+        this.gaps.keepUp();
+        this.journal.record(stateWrites);
+      }
       this.#binding.batch_write(this.#db, batch, { sync: options.sync });
+      if (stateWrites.length > 0) {
+        this.journal.settle();
+      }
       if (options.sync) {
         this.#synced.raise(this.lastSequence);
       }
@@ -328,7 +353,11 @@ export class RocksDb {
   deleteRange({ column, start, end }: KeyRange): void {
     this.write([], { sync: false });
     this.#run("write to", { code: "WRITE_FAILED" }, () => {
+      if (column === "state") {
+        this.journal.recordDeletion({ start, end });
+      }
       this.#binding.db_clear(this.#db, { ...this.#columnOf(column), gte: start, lt: end });
+      this.journal.settle();
     });
   }
 
@@ -383,6 +412,9 @@ export class RocksDb {
         gte: start,
         lt: end,
         limit,
+        // At its limit the binding steps to one more row, across any tombstones. It does not when
+        // it stops because of the bytes.
+        highWaterMarkBytes: limit === 1 ? 0 : INT32_MAX,
         reverse,
         keyEncoding: "buffer",
         valueEncoding: "buffer",
@@ -415,7 +447,7 @@ export class RocksDb {
   ): RocksDbCursor {
     const iterator = this.#run("read", { code: "READ_FAILED" }, () =>
       this.#binding.iterator_init(this.#db, {
-        ...this.#columnOf(column),
+        column: this.#columnOf(column).column,
         gte: start,
         lt: end,
         reverse,
@@ -425,37 +457,7 @@ export class RocksDb {
         highWaterMarkBytes: CURSOR_BYTES_MAX,
       }),
     );
-    let isOpen = true;
-    // The binding aborts the process if an iterator is moved past its end or after an error.
-    let isFinished = false;
-    const read = <T>(body: () => T): T => {
-      if (!isOpen) {
-        throw createClosedError();
-      }
-      return this.#run("read", { code: "READ_FAILED" }, body);
-    };
-    return {
-      seek: (target): void => {
-        isFinished = true;
-        read(() => this.#binding.iterator_seek(iterator, target));
-        isFinished = false;
-      },
-      next: (count) => {
-        if (isFinished || count <= 0) {
-          return [];
-        }
-        isFinished = true;
-        const { rows, finished } = read(() => this.#binding.iterator_nextv_sync(iterator, count));
-        isFinished = finished;
-        return toRows(rows);
-      },
-      close: (): void => {
-        if (isOpen && this.#isOpen) {
-          this.#binding.iterator_close(iterator);
-        }
-        isOpen = false;
-      },
-    };
+    return new RocksDbCursor(iterator, this.#cursorHost);
   }
 
   /** Syncs the write-ahead log and closes. Idempotent. */
@@ -481,7 +483,7 @@ export class RocksDb {
     });
   }
 
-  #columnOf(name: ColumnName): object {
+  #columnOf(name: ColumnName): { readonly column: Native } {
     const column = this.#columns[name];
     assert(column !== undefined, "the database must have the column {}", name);
     return column;
@@ -503,16 +505,67 @@ export class RocksDb {
   }
 }
 
-export interface RocksDbCursor {
+/** What a cursor needs from its database. */
+interface CursorHost {
+  readonly binding: NativeBinding;
+  isOpen(): boolean;
+  read<T>(body: () => T): T;
+}
+
+export class RocksDbCursor {
+  readonly #iterator: Native;
+  readonly #host: CursorHost;
+  #isOpen = true;
+  /** The binding aborts the process if an iterator is moved past its end or after an error. */
+  #isFinished = false;
+
+  constructor(iterator: Native, host: CursorHost) {
+    this.#iterator = iterator;
+    this.#host = host;
+  }
+
+  /** True once `next` has reached the end of the range. */
+  get isFinished(): boolean {
+    return this.#isFinished;
+  }
+
   /**
    * Moves to the first key at or above `target`, or in reverse to the last one at or below it. A
    * target outside the range finds nothing.
    */
-  seek(target: Uint8Array): void;
+  seek(target: Uint8Array): void {
+    this.#isFinished = true;
+    this.#read(() => this.#host.binding.iterator_seek(this.#iterator, target));
+    this.#isFinished = false;
+  }
+
   /** The next rows, at most `count` and not much more than a mebibyte; empty at the end. */
-  next(count: number): readonly StoredRow[];
+  next(count: number): readonly StoredRow[] {
+    if (this.#isFinished || count <= 0) {
+      return [];
+    }
+    this.#isFinished = true;
+    const { rows, finished } = this.#read(() =>
+      this.#host.binding.iterator_nextv_sync(this.#iterator, count),
+    );
+    this.#isFinished = finished;
+    return toRows(rows);
+  }
+
   /** Idempotent. */
-  close(): void;
+  close(): void {
+    if (this.#isOpen && this.#host.isOpen()) {
+      this.#host.binding.iterator_close(this.#iterator);
+    }
+    this.#isOpen = false;
+  }
+
+  #read<T>(body: () => T): T {
+    if (!this.#isOpen) {
+      throw createClosedError();
+    }
+    return this.#host.read(body);
+  }
 }
 
 function toRows(flat: readonly NativeRow[]): readonly StoredRow[] {

@@ -1,0 +1,210 @@
+import { Buffer } from "node:buffer";
+import { readUint32 } from "../utils/bytes.ts";
+import { generationKey, rowsEnd } from "./key-layout.ts";
+
+/** The ring has the keys of roughly the last 10,000 puts. Both sizes are powers of two. */
+const RING_BYTES: number = 512 * 1024;
+const MARKS: number = 64 * 1024;
+/** Keys that share this many bytes also share their marks, which limits the cost of long keys. */
+const MARKED_BYTES_MAX = 128;
+const LENGTH_BYTES = 4;
+
+/** The ring may be overwritten up to this position. */
+const RESERVED = 0;
+/** The ring has the keys of all batches that have begun, up to this position. */
+const RECORDED = 1;
+/** The batches up to this position are in the database. */
+const SETTLED = 2;
+const POSITIONS = 3;
+
+const HASH_START = 0x811c9dc5 | 0;
+const NO_KEY = new Uint8Array(0);
+
+interface Bounds {
+  readonly start: Uint8Array;
+  /** Exclusive. */
+  readonly end: Uint8Array;
+}
+
+/**
+ * Records which keys of the state were written, in memory of a fixed size that the reading and the
+ * writing thread share. A position counts the bytes that were recorded since the database was
+ * opened. Only one thread may write at a time.
+ *
+ * Each batch is recorded before RocksDB gets it. A reader that asks after it has read from the
+ * database therefore learns about every write that it may have seen.
+ */
+export class WriteJournal {
+  static readonly BYTES: number = 8 * (POSITIONS + 2 + MARKS) + RING_BYTES;
+
+  readonly #positions: BigInt64Array;
+  /** The position of the last deletion of a range of rows, which counts as a write of every key. */
+  readonly #rangeDeletedAt: Float64Array;
+  readonly #deletions: Float64Array;
+  /** For the hash of each prefix of a key, the position of the last batch that wrote such a key. */
+  readonly #marks: Float64Array;
+  /** The keys of the latest puts, each after its length. */
+  readonly #ring: Uint8Array;
+
+  constructor(shared: SharedArrayBuffer, offset: number) {
+    this.#positions = new BigInt64Array(shared, offset, POSITIONS);
+    this.#rangeDeletedAt = new Float64Array(shared, offset + 8 * POSITIONS, 1);
+    this.#deletions = new Float64Array(shared, offset + 8 * (POSITIONS + 1), 1);
+    this.#marks = new Float64Array(shared, offset + 8 * (POSITIONS + 2), MARKS);
+    this.#ring = new Uint8Array(shared, offset + WriteJournal.BYTES - RING_BYTES, RING_BYTES);
+  }
+
+  /** An iterator that is created from now on sees at least the writes up to this position. */
+  get settled(): number {
+    return this.#load(SETTLED);
+  }
+
+  /** An iterator that exists already sees at most the writes up to this position. */
+  get recorded(): number {
+    return this.#load(RECORDED);
+  }
+
+  /** The number of tombstones that were written since the database was opened. */
+  get deletions(): number {
+    return this.#deletions[0] ?? 0;
+  }
+
+  /** Records a batch that is about to be written. Call `settle` afterwards. */
+  record(writes: readonly { readonly key: Uint8Array; readonly value: unknown }[]): void {
+    let at = this.recorded;
+    // An empty key ends each batch, so that a batch of deletions also gets a position of its own.
+    let end = at + LENGTH_BYTES;
+    let { deletions } = this;
+    for (const { key, value } of writes) {
+      end += value === null ? 0 : LENGTH_BYTES + key.length;
+      deletions += value === null ? 1 : 0;
+    }
+    this.#deletions[0] = deletions;
+    this.#store(RESERVED, end);
+    for (const { key, value } of writes) {
+      this.#mark(key, end);
+      at = value === null ? at : this.#append(key, at);
+    }
+    this.#store(RECORDED, this.#append(NO_KEY, at));
+  }
+
+  /** Records that a range is about to be deleted. Call `settle` afterwards. */
+  recordDeletion({ start, end }: Bounds): void {
+    this.record([]);
+    // The collector often deletes the keys that follow the rows, which no view reads.
+    const generation = readUint32(start, 0);
+    if (
+      Buffer.compare(start, rowsEnd(generation)) < 0 ||
+      Buffer.compare(end, generationKey(generation + 1)) > 0
+    ) {
+      this.#rangeDeletedAt[0] = this.recorded;
+    }
+  }
+
+  settle(): void {
+    this.#store(SETTLED, this.recorded);
+  }
+
+  /** Returns false only if the key was certainly not written after `position`. */
+  mayHaveWritten(key: Uint8Array, position: number): boolean {
+    return this.#isMarked(key, key.length, position);
+  }
+
+  /** Returns false only if certainly no key within the bounds was written after `position`. */
+  mayHaveWrittenWithin(bounds: Bounds, position: number): boolean {
+    return this.#isMarked(bounds.start, sharedLength(bounds), position);
+  }
+
+  /** True if the keys that were put after `position` will soon be overwritten in the ring. */
+  isFarBehind(position: number): boolean {
+    return this.recorded - position > RING_BYTES / 4;
+  }
+
+  /**
+   * Returns the keys that were put between two positions, with one character for each byte, or
+   * null if the ring no longer has all of them.
+   */
+  putsBetween(from: number, to: number): readonly string[] | null {
+    if (to - from > RING_BYTES) {
+      return null;
+    }
+    const start = from % RING_BYTES;
+    const end = start + to - from;
+    const bytes = Buffer.concat([
+      this.#ring.subarray(start, end),
+      this.#ring.subarray(0, Math.max(0, end - RING_BYTES)),
+    ]);
+    // This is checked after the copy, because the other thread may have written during it.
+    if (Number(Atomics.add(this.#positions, RESERVED, 0n)) - from > RING_BYTES) {
+      return null;
+    }
+    const keys: string[] = [];
+    for (let at = 0; at < bytes.length; ) {
+      const keyStart = at + LENGTH_BYTES;
+      at = keyStart + bytes.readUInt32LE(at);
+      if (at > keyStart) {
+        keys.push(bytes.toString("latin1", keyStart, at));
+      }
+    }
+    return keys;
+  }
+
+  #append(key: Uint8Array, position: number): number {
+    const ring = this.#ring;
+    const start = position % RING_BYTES;
+    for (let at = 0; at < LENGTH_BYTES; at += 1) {
+      ring[(start + at) & (RING_BYTES - 1)] = key.length >>> (8 * at);
+    }
+    for (let at = 0; at < key.length; at += 1) {
+      ring[(start + LENGTH_BYTES + at) & (RING_BYTES - 1)] = key[at] ?? 0;
+    }
+    return position + LENGTH_BYTES + key.length;
+  }
+
+  #mark(key: Uint8Array, position: number): void {
+    const marks = this.#marks;
+    const length = Math.min(key.length, MARKED_BYTES_MAX);
+    let hash = HASH_START;
+    marks[slotOf(hash)] = position;
+    for (let at = 0; at < length; at += 1) {
+      hash = hashWith(hash, key[at] ?? 0);
+      marks[slotOf(hash)] = position;
+    }
+  }
+
+  #isMarked(key: Uint8Array, prefixBytes: number, position: number): boolean {
+    const length = Math.min(prefixBytes, MARKED_BYTES_MAX);
+    let hash = HASH_START;
+    for (let at = 0; at < length; at += 1) {
+      hash = hashWith(hash, key[at] ?? 0);
+    }
+    return (this.#marks[slotOf(hash)] ?? 0) > position || (this.#rangeDeletedAt[0] ?? 0) > position;
+  }
+
+  #load(index: number): number {
+    return Number(Atomics.load(this.#positions, index));
+  }
+
+  #store(index: number, position: number): void {
+    Atomics.exchange(this.#positions, index, BigInt(position));
+  }
+}
+
+/** One step of the FNV-1a hash. */
+function hashWith(hash: number, byte: number): number {
+  return Math.imul(hash ^ byte, 0x0100_0193);
+}
+
+function slotOf(hash: number): number {
+  return (hash ^ (hash >>> 16)) & (MARKS - 1);
+}
+
+/** The length of a prefix that all keys within the bounds have: 2 for the range from a/ to a0. */
+function sharedLength({ start, end }: Bounds): number {
+  let length = 0;
+  while (length < start.length && start[length] === end[length]) {
+    length += 1;
+  }
+  const endsAfterPrefix = end.length === length + 1 && start[length] === (end[length] ?? 0) - 1;
+  return endsAfterPrefix ? length + 1 : length;
+}
