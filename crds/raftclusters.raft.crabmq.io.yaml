@@ -677,6 +677,9 @@ spec:
                       minimum: 60
                       maximum: 86400
                       default: 600
+                    runAbandonedMembers:
+                      description: If true, each volume in status.abandoned.volumes gets a pod, so that you can read its data with `kubectl raft member read`. These pods serve no clients and never become ready. A change restarts nothing.
+                      type: boolean
                 podDisruptionBudget:
                   description: The PodDisruptionBudget, which limits evictions of pods.
                   type: object
@@ -1595,7 +1598,7 @@ spec:
                       items:
                         type: string
                     volumes:
-                      description: Their volumes, which nothing uses again. To release one, delete its claim and then its pod.
+                      description: Their volumes, which nothing uses again. To release one, delete its claim, and then its pod if it has one.
                       type: array
                       maxItems: 1000
                       items:

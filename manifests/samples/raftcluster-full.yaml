@@ -89,6 +89,8 @@ spec:
     # If the pod of a new member is not heard from for this long, the addition is undone. ScaleBlocked then has the reason JoinTimeout, and the addition is
     # tried again later or when the spec changes.
     joinTimeoutSeconds: 600
+    # After a recovery from a lost quorum: if true, the abandoned volumes get pods, so that you can read their data.
+    # runAbandonedMembers: true
 
   # Prevents drains from costing the cluster its quorum. With one or two members it blocks every drain of their Kubernetes nodes.
   podDisruptionBudget:

@@ -395,6 +395,8 @@ export interface SpecFields {
     readonly promotionMaxLagEntries: number;
     /** If the pod of a new member is not heard from for this long, the addition is undone. ScaleBlocked then has the reason JoinTimeout, and the addition is tried again later or when the spec changes. */
     readonly joinTimeoutSeconds: number;
+    /** If true, each volume in status.abandoned.volumes gets a pod, so that you can read its data with `kubectl raft member read`. These pods serve no clients and never become ready. A change restarts nothing. */
+    readonly runAbandonedMembers?: boolean;
   };
   /** The PodDisruptionBudget, which limits evictions of pods. */
   readonly podDisruptionBudget: {

@@ -1532,6 +1532,9 @@ export const RESOURCE_SCHEMA = {
        "minimum": 60,
        "maximum": 86400,
        "default": 600
+      },
+      "runAbandonedMembers": {
+       "type": "boolean"
       }
      }
     },

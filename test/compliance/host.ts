@@ -102,7 +102,7 @@ export function describeHost(
       const { workload, pods, volumes, cluster } = await observe();
 
       expect([workload, pods, volumes]).toEqual([null, [], []]);
-      expect(await subject.host.adminToken(cluster, signal)).toBeNull();
+      expect((await subject.host.sharedFiles(cluster, signal)).adminToken).toBeNull();
     });
 
     it("makes a pod and a volume of each ordinal below the size", async () => {
@@ -120,12 +120,12 @@ export function describeHost(
     it("changes nothing when it ensures what is there", async () => {
       await subject.createResource();
       const before = await ensure(1);
-      const token = await subject.host.adminToken(before.cluster, signal);
+      const token = (await subject.host.sharedFiles(before.cluster, signal)).adminToken;
 
       const after = await ensure(1);
 
       expect(token).toMatch(/.{32}/);
-      expect(await subject.host.adminToken(after.cluster, signal)).toBe(token);
+      expect((await subject.host.sharedFiles(after.cluster, signal)).adminToken).toBe(token);
       expect(after.pods[0]?.uid).toBe(before.pods[0]?.uid);
       expect(after.volumes).toEqual(before.volumes);
       expect(after.pods[0]?.peerAddress).toBe(before.pods[0]?.peerAddress);

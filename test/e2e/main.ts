@@ -44,6 +44,7 @@ import { OWN_STATE_MACHINE } from "./scenarios/own-state-machine.ts";
 import { POD_FIELDS } from "./scenarios/pod-fields.ts";
 import { OTHER_ARCHITECTURE } from "./scenarios/other-architecture.ts";
 import { INSTALL_PAGE, README } from "./scenarios/readme.ts";
+import { RECOVERY_TO_THE_END } from "./scenarios/recovery-to-the-end.ts";
 import { REFUSALS } from "./scenarios/refusals.ts";
 import { REFUSED_FIELDS } from "./scenarios/refused-fields.ts";
 import { RELEASE_UPGRADES } from "./scenarios/release-upgrade.ts";
@@ -93,6 +94,7 @@ const SCENARIOS: readonly Scenario[] = [
   INSTALL_BY_HELM,
   ...RELEASE_UPGRADES,
   RETURNING_MEMBERS,
+  RECOVERY_TO_THE_END,
   SAMPLE,
   SCALE_AND_BACK,
   FULL_SAMPLE,

@@ -51,7 +51,7 @@ export const BY_HAND: Readonly<Record<string, string>> = {
   '"suspend":true,"storage":{"size"': "the same",
   "member read demo-2": "needs a member that has diverged; a scenario has one, and reads it",
   "member read demo-0":
-    "needs a machine that returns; test/integration/server/lost-quorum reads one",
+    "needs a machine that returns; the scenario of the manual's recovery runs these commands",
   "npm install --global": "would install it for the whole machine; `npm run package-test` tries it",
   "docker run": "the tests have no Docker; the same program runs in the pods of a backup",
   "raftctl ui": "runs until Ctrl-C; npm run page-test opens the page",

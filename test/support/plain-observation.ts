@@ -16,6 +16,7 @@ export const PLAIN_HOST: Omit<HostObservation, "cluster" | "workload" | "pods" |
 };
 
 export const PLAIN_WORKLOAD: Omit<WorkloadObservation, "size" | "image" | "upToDate"> = {
+  firstOrdinal: null,
   version: null,
   hasCertificates: false,
   nodeImages: null,

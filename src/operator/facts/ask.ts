@@ -31,6 +31,8 @@ export interface ClusterObservation
   readonly pods: readonly ObservedPod[];
   /** The token with which the nodes were asked; null if none was asked. */
   readonly adminToken: string | null;
+  /** The list of abandoned clusters that the host gives to the nodes. Default: empty. */
+  readonly abandonedClusterIds?: readonly string[];
   /** What the nodes load; null if they have no certificates, or none that can be used. */
   readonly certificates?: Credentials | null;
   /** Why the nodes do not adopt the mode of users that the spec asks for; absent if they do. */

@@ -103,8 +103,13 @@ export interface PodObservation {
 }
 
 export interface WorkloadObservation {
-  /** The requested number of pods (StatefulSet.spec.replicas). */
+  /** The highest ordinal that gets a pod, plus one. It is 0 if there are to be no pods. */
   readonly size: number;
+  /**
+   * The lowest ordinal that gets a pod. Null if the pods begin at 0 because the host was not asked
+   * for a first ordinal, or does not support one.
+   */
+  readonly firstOrdinal: number | null;
   /**
    * Changes with every change of the size, so that a size which was changed and restored is
    * noticed. Null if only one operator can use the host at a time.
@@ -155,6 +160,8 @@ export interface HostObservation {
 
 export interface WorkloadRequest {
   readonly size: number;
+  /** Ordinals below this one get no pod. Ask for more than 0 only after 0 was observed. */
+  readonly firstOrdinal?: number | undefined;
   readonly image: string;
   /** How many pods must stay available while Kubernetes nodes are drained. */
   readonly minAvailable: number;
@@ -162,6 +169,14 @@ export interface WorkloadRequest {
   readonly observedSize: number | null;
   /** The observed version. */
   readonly observedVersion: number | null;
+}
+
+/** The files that every node of a cluster is given. In Kubernetes, they are in one Secret. */
+export interface SharedFiles {
+  /** The token for the cluster's admin ports; null before the first `ensure`. */
+  readonly adminToken: string | null;
+  /** The members of these clusters serve nobody. */
+  readonly abandonedClusterIds: readonly string[];
 }
 
 export interface PodRemoval {
@@ -183,9 +198,9 @@ export interface Host {
   /** Null if the resource does not exist. */
   observe(key: ClusterKey, signal: AbortSignal): Promise<HostObservation | null>;
   /**
-   * Creates or updates everything that the cluster runs on, with `size` pods of `image`. Never
-   * deletes a volume, nor a pod with an ordinal below `size`. Where a workload exists, one refused
-   * part does not stop the others.
+   * Creates or updates everything that the cluster runs on, with a pod of `image` for each ordinal
+   * from `firstOrdinal` to `size` - 1. Never deletes a volume, nor one of these pods. Where a
+   * workload exists, one refused part does not stop the others.
    * @throws HostError CONFLICT if the workload has neither the observed nor the requested size:
    * somebody else is scaling it, so its size is left alone. Also if it would shrink, and its
    * version is not the observed one.
@@ -237,9 +252,19 @@ export interface Host {
     abandoned: { readonly clusterId: string; readonly isOver: boolean },
     signal: AbortSignal,
   ): Promise<void>;
+  /**
+   * Takes the cluster with this id off the list of abandoned clusters, if `isWronglyAbandoned` holds
+   * for a resource that is read after the list. Returns whether it was taken off.
+   * @throws HostError CONFLICT if the list was written after it was read.
+   */
+  clearWrongAbandonment(
+    cluster: RaftCluster,
+    clusterId: string,
+    signal: AbortSignal,
+  ): Promise<boolean>;
   /** Removes the annotation `RECOVER_FROM`. */
   forgetRecoveryRequest(cluster: RaftCluster, signal: AbortSignal): Promise<void>;
-  /** The token for the cluster's admin ports; null before the first `ensure`. */
-  adminToken(cluster: RaftCluster, signal: AbortSignal): Promise<string | null>;
+  /** Reads the files that every node of the cluster is given. */
+  sharedFiles(cluster: RaftCluster, signal: AbortSignal): Promise<SharedFiles>;
   readonly certificates: CertificateStore;
 }

@@ -6,6 +6,8 @@ import type { Host, HostObservation, PodObservation } from "./host.ts";
 export interface Look extends HostObservation {
   /** Null if there is no node to ask, or before the first `ensure`. */
   readonly adminToken: string | null;
+  /** The clusters that the nodes are told are abandoned. Empty if there is no node to ask. */
+  readonly abandonedClusterIds: readonly string[];
   /** What the nodes load; null if there is no node to ask, or if they have no certificates. */
   readonly certificates: StoredCertificates | null;
 }
@@ -22,13 +24,15 @@ export async function look(host: Host, key: ClusterKey, signal: AbortSignal): Pr
   }
   const { cluster } = seen;
   const hasNodes = podsToAsk(seen).length > 0;
-  const adminToken = hasNodes ? await host.adminToken(cluster, signal) : null;
+  const shared = hasNodes
+    ? await host.sharedFiles(cluster, signal)
+    : { adminToken: null, abandonedClusterIds: [] };
   const certificates =
     hasNodes && cluster.status?.tls !== undefined
       ? await host.certificates.read(cluster, signal)
       : null;
   const pods = seen.pods.toSorted((one, other) => one.ordinal - other.ordinal);
-  return { ...seen, pods, adminToken, certificates };
+  return { ...seen, ...shared, pods, certificates };
 }
 
 /** During a deletion no node is asked. */

@@ -2,6 +2,7 @@ import { CLAIM_RETENTION, UPDATE_STRATEGY } from "./manifests/stateful-set.ts";
 import { integerAt, isRecord, listAt, textAt, valueAt } from "../../utils/json.ts";
 import type { KubeObject } from "../kube/kube-object.ts";
 import { RESTARTED_AT } from "./observation.ts";
+import { requestedFirstOrdinal } from "./pod-range.ts";
 
 /** A longer list would not help the user. */
 const FIELDS_MAX = 5;
@@ -31,19 +32,21 @@ export function fieldsSetByHand(statefulSet: KubeObject, owner: string): readonl
  * pods below another first ordinal, or volumes. Applying ours is not enough: it leaves fields that
  * it lacks, and is refused while there are rules for a rolling update.
  */
-export function undoingPatch({ spec }: KubeObject): Readonly<Record<string, unknown>> | null {
+export function undoingPatch(statefulSet: KubeObject): Readonly<Record<string, unknown>> | null {
+  const { spec } = statefulSet;
+  const start = requestedFirstOrdinal(statefulSet);
+  const startsElsewhere = (integerAt(spec, "ordinals", "start") ?? 0) !== (start ?? 0);
   const isRolling =
     textAt(spec, "updateStrategy", "type") === "RollingUpdate" ||
     isRecord(valueAt(spec, "updateStrategy", "rollingUpdate"));
   const deletesVolumes = Object.keys(CLAIM_RETENTION).some(
     (when) => textAt(spec, "persistentVolumeClaimRetentionPolicy", when) === "Delete",
   );
-  const isSet = (...path: readonly string[]): boolean => (integerAt(spec, ...path) ?? 0) !== 0;
   const patch = {
     ...(isRolling ? { updateStrategy: { ...UPDATE_STRATEGY, rollingUpdate: null } } : {}),
     ...(deletesVolumes ? { persistentVolumeClaimRetentionPolicy: CLAIM_RETENTION } : {}),
-    ...(isSet("ordinals", "start") ? { ordinals: null } : {}),
-    ...(isSet("minReadySeconds") ? { minReadySeconds: null } : {}),
+    ...(startsElsewhere ? { ordinals: start === null ? null : { start } } : {}),
+    ...((integerAt(spec, "minReadySeconds") ?? 0) === 0 ? {} : { minReadySeconds: null }),
   };
   return Object.keys(patch).length === 0 ? null : patch;
 }

@@ -5,6 +5,7 @@ import type {
   Host,
   HostObservation,
   PodRemoval,
+  SharedFiles,
   VolumeObservation,
   WorkloadObservation,
   WorkloadRequest,
@@ -21,14 +22,10 @@ import {
   podOrdinal,
   selectorText,
   statefulSetName,
-  ABANDONED_KEY,
-  TOKEN_KEY,
-  tokenSecretName,
 } from "../crd/names.ts";
 import { networkPolicyName } from "./manifests/network-policy.ts";
 import type { PodDisruptionBudgetManifest } from "./manifests/pod-disruption-budget.ts";
 import { buildTokenSecret } from "./manifests/token-secret.ts";
-import { changeAbandoned } from "../facts/abandoned-clusters.ts";
 import type { EventRecorder } from "../kube/event-recorder.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { integerAt, textAt } from "../../utils/json.ts";
@@ -67,6 +64,7 @@ import { assertOurs, assertUsable, isOurs, isOwned, OwnedObjects } from "./owned
 import { toRaftCluster } from "./raft-cluster.ts";
 import { whyPodIsMissing } from "./refused-pods.ts";
 import { writeAll } from "./refused-writes.ts";
+import { SharedSecret, tokenRef } from "./shared-secret.ts";
 import { StatefulSetWriter } from "./stateful-set-writer.ts";
 
 /** Kubernetes adds it for `--cascade=orphan`. */
@@ -120,6 +118,7 @@ export class KubernetesHost implements Host {
   readonly certificates: CertificateStore;
   readonly #statefulSets: StatefulSetWriter;
   readonly #kubernetesNodes: KubernetesNodes;
+  readonly #sharedSecret: SharedSecret;
 
   constructor(options: KubernetesHostOptions, dependencies: KubernetesHostDependencies) {
     this.#options = options;
@@ -132,6 +131,7 @@ export class KubernetesHost implements Host {
     this.#objects = new OwnedObjects({ client: this.#client });
     this.certificates = new CertificateSecrets({ client: this.#client, objects: this.#objects });
     this.#statefulSets = new StatefulSetWriter({ client: this.#client, objects: this.#objects });
+    this.#sharedSecret = new SharedSecret({ client: this.#client });
     this.#kubernetesNodes = new KubernetesNodes({
       client: this.#client,
       nowMs: () => dependencies.clock.now(),
@@ -218,7 +218,7 @@ export class KubernetesHost implements Host {
     const isAsked = spec.podTemplate?.spec?.affinity !== undefined || spec.paused;
     return isAsked || metadata.deletionTimestamp !== undefined
       ? null
-      : this.#kubernetesNodes.podsWithBetterNode({ pods, claims, move: status?.move }, signal);
+      : this.#kubernetesNodes.podsWithBetterNode({ pods, claims, status }, signal);
   }
 
   async #workloadOf(
@@ -311,28 +311,12 @@ export class KubernetesHost implements Host {
     }
   }
 
-  /** In the Secret that every pod mounts, because no pod starts without its latest version. */
-  async setAbandoned(
-    cluster: RaftCluster,
-    abandoned: Parameters<Host["setAbandoned"]>[1],
-    signal: AbortSignal,
-  ): Promise<void> {
-    const ref = tokenRef(cluster);
-    const found = await this.#client.get(ref, signal);
-    if (found === null) {
-      throw new HostError(`${describeRef(ref)} does not exist`, {
-        code: "NOT_FOUND",
-        what: ref.name,
-      });
-    }
-    assertUsable(cluster, ref, found);
-    const before = Buffer.from(textAt(found, "data", ABANDONED_KEY) ?? "", "base64").toString();
-    const next = changeAbandoned(before, abandoned);
-    if (next !== before) {
-      const { resourceVersion, uid } = found.metadata;
-      const data = { [ABANDONED_KEY]: Buffer.from(next).toString("base64") };
-      await this.#client.mergePatch(ref, { metadata: { resourceVersion, uid }, data }, signal);
-    }
+  setAbandoned(...request: Parameters<Host["setAbandoned"]>): Promise<void> {
+    return this.#sharedSecret.setAbandoned(...request);
+  }
+
+  clearWrongAbandonment(...request: Parameters<Host["clearWrongAbandonment"]>): Promise<boolean> {
+    return this.#sharedSecret.clearWrongAbandonment(...request);
   }
 
   async forgetRecoveryRequest(cluster: RaftCluster, signal: AbortSignal): Promise<void> {
@@ -431,20 +415,8 @@ export class KubernetesHost implements Host {
     this.#events.record(cluster, event);
   }
 
-  async adminToken(cluster: RaftCluster, signal: AbortSignal): Promise<string | null> {
-    const ref = tokenRef(cluster);
-    const secret = await this.#client.get(ref, signal);
-    if (secret === null) {
-      return null;
-    }
-    const token = Buffer.from(textAt(secret, "data", TOKEN_KEY) ?? "", "base64").toString("utf8");
-    if (token.trim() === "") {
-      throw new HostError(
-        `${describeRef(ref)} has no "${TOKEN_KEY}": set it, or delete the Secret and restart the pods so that a new one is created`,
-        { code: "INVALID", what: ref.name },
-      );
-    }
-    return token.trim();
+  sharedFiles(cluster: RaftCluster, signal: AbortSignal): Promise<SharedFiles> {
+    return this.#sharedSecret.read(cluster, signal);
   }
 
   /**
@@ -544,9 +516,4 @@ export class KubernetesHost implements Host {
 function refOf(cluster: RaftCluster): ObjectRef {
   const { namespace, name } = cluster.metadata;
   return { kind: RAFT_CLUSTERS, namespace, name };
-}
-
-function tokenRef(cluster: RaftCluster): ObjectRef {
-  const { namespace, name } = cluster.metadata;
-  return { kind: SECRETS, namespace, name: tokenSecretName(name) };
 }

@@ -1,4 +1,4 @@
-import type { MoveStatus } from "../crd/api-types.ts";
+import type { RaftClusterStatus } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
 import { countByMachine, machineFaultTolerance } from "../facts/placement.ts";
 import { isRecord, isTextMap, listAt, textAt, valueAt } from "../../utils/json.ts";
@@ -64,18 +64,22 @@ export class KubernetesNodes {
    * Names of the pods for which there is a Kubernetes node with fewer pods of this cluster, which
    * they and their volumes can go to. Only a try shows whether it has enough memory and CPU left.
    *
-   * Asked while every pod is ready, and as soon as a pod that was moved has a Kubernetes node
-   * again, which shows whether there still was a better one.
+   * Asked while the pod of every member is ready, and as soon as a pod that was moved has a
+   * Kubernetes node again, which shows whether there still was a better one. Pods without a member
+   * never become ready, so they are left out.
    */
   async podsWithBetterNode(
     facts: {
       readonly pods: readonly KubeObject[];
       readonly claims: readonly KubeObject[];
-      readonly move: MoveStatus | undefined;
+      readonly status: Pick<RaftClusterStatus, "members" | "move" | "abandoned"> | undefined;
     },
     signal: AbortSignal,
   ): Promise<BetterNodes> {
-    const { pods, claims, move } = facts;
+    const { claims, status: { members, move, abandoned } = {} } = facts;
+    const pods = facts.pods.filter(
+      ({ metadata }) => members?.some(({ podName }) => podName === metadata.name) ?? true,
+    );
     const places = pods.map((pod) => textAt(pod, "spec", "nodeName") ?? undefined);
     const isCalm = pods.every(
       (pod) =>
@@ -83,10 +87,13 @@ export class KubernetesNodes {
         (isReady(pod) || (pod.metadata.name === move?.podName && this.#isJustPlaced(pod))),
     );
     const majority = Math.floor(pods.length / 2) + 1;
-    if (!isCalm || pods.length < 3 || machineFaultTolerance(places, majority) !== 0) {
+    const counts = countByMachine(places);
+    const isCrowded =
+      machineFaultTolerance(places, majority) === 0 ||
+      (abandoned !== undefined && counts.size < pods.length);
+    if (!isCalm || pods.length < 3 || !isCrowded) {
       return { podNames: null };
     }
-    const counts = countByMachine(places);
     const found = new Set<string>();
     const isSteady = move === undefined && !pods.some((pod) => this.#isJustPlaced(pod));
     const ageMsMax = isSteady ? NODES_MS : NODES_OF_MOVE_MS;

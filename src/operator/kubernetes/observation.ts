@@ -23,9 +23,10 @@ import { buildPodTemplate } from "./manifests/pod-template.ts";
 import { hasCertificates } from "../crd/api-types.ts";
 import { quantityValue } from "../crd/schema.ts";
 import { isHashOfInput, templateInput } from "./manifests/template-input.ts";
-import { integerAt, listAt, textAt } from "../../utils/json.ts";
+import { listAt, textAt } from "../../utils/json.ts";
 import type { KubeObject } from "../kube/kube-object.ts";
 import { isFileSystemPending } from "./claim-size.ts";
+import { podRangeOf } from "./pod-range.ts";
 import { isReady, isRunning, podProblem, restartsOf, runsSince } from "./pod-problem.ts";
 import { type KubernetesNodeState, whatKeeps, whatKeepsClaim } from "./stuck-pod.ts";
 
@@ -47,7 +48,7 @@ export function observeWorkload(
   const image = imageOf(statefulSet);
   const built = buildPodTemplate(cluster, image).metadata.annotations;
   return {
-    size: integerAt(statefulSet, "spec", "replicas") ?? 1,
+    ...podRangeOf(statefulSet),
     version: statefulSet.metadata.generation ?? null,
     terminating: statefulSet.metadata.deletionTimestamp !== undefined,
     image,

@@ -1,8 +1,8 @@
 import { podName, podOrdinal } from "../crd/names.ts";
-import { integerAt } from "../../utils/json.ts";
 import type { KubeClient } from "../kube/kube-client.ts";
 import type { KubeObject } from "../kube/kube-object.ts";
 import { eventsOf, type SeenEvent } from "./object-events.ts";
+import { podRangeOf } from "./pod-range.ts";
 
 /** The reasons of a controller's events for a pod that was created, and one that was not. */
 const MADE = "SuccessfulCreate";
@@ -24,9 +24,9 @@ export async function whyPodIsMissing(
 ): Promise<string | null> {
   const { clusterName, statefulSet, pods } = facts;
   const made = new Set(pods.map(({ metadata }) => podOrdinal(clusterName, metadata.name)));
-  const size = integerAt(statefulSet, "spec", "replicas") ?? 1;
+  const { size, firstOrdinal } = podRangeOf(statefulSet);
   const missing = Array.from({ length: size }, (_, ordinal) => ordinal).find(
-    (ordinal) => !made.has(ordinal),
+    (ordinal) => ordinal >= (firstOrdinal ?? 0) && !made.has(ordinal),
   );
   if (missing === undefined) {
     return null;

@@ -4,12 +4,13 @@ import type { WorkloadRequest } from "../facts/host.ts";
 import { STATEFUL_SETS, VOLUME_CLAIMS } from "../kube/kube-kinds.ts";
 import { claimOrdinal, selectorText, statefulSetName } from "../crd/names.ts";
 import { type StatefulSetManifest, withClaimSize } from "./manifests/stateful-set.ts";
-import { integerAt, isRecord, listAt, textAt } from "../../utils/json.ts";
+import { isRecord, listAt, textAt } from "../../utils/json.ts";
 import type { KubeClient } from "../kube/kube-client.ts";
 import { describeRef, type KubeObject, type ObjectRef } from "../kube/kube-object.ts";
 import { checkPolicy } from "../crd/spec.ts";
 import { undoingPatch } from "./hand-changes.ts";
 import { assertUsable, type OwnedObjects } from "./owned-objects.ts";
+import { podRangeOf } from "./pod-range.ts";
 import { templateRefusal } from "./template-refusal.ts";
 
 /** Retry interval while waiting for deletions. */
@@ -113,11 +114,12 @@ export class StatefulSetWriter {
         assertUsable(cluster, ref, found);
       }
       checkSize(ref, found, workload);
-      if (found !== null && sizeOf(found) !== workload.size) {
+      if (found !== null && podRangeOf(found).size !== workload.size) {
         const { resourceVersion, uid } = found.metadata;
+        const replicas = Math.max(0, workload.size - (podRangeOf(found).firstOrdinal ?? 0));
         await this.#client.mergePatch(
           ref,
-          { metadata: { resourceVersion, uid }, spec: { replicas: workload.size } },
+          { metadata: { resourceVersion, uid }, spec: { replicas } },
           signal,
         );
       }
@@ -206,15 +208,14 @@ function hasOtherClass({ spec }: RaftCluster, statefulSet: KubeObject): boolean 
   return (textAt(claim, "spec", "storageClassName") ?? undefined) !== spec.storage.storageClassName;
 }
 
-function sizeOf(statefulSet: KubeObject): number {
-  return integerAt(statefulSet, "spec", "replicas") ?? 1;
-}
-
 function checkSize(ref: ObjectRef, found: KubeObject | null, workload: WorkloadRequest): void {
-  const size = found === null ? null : sizeOf(found);
+  const range = found === null ? null : podRangeOf(found);
+  const size = range?.size ?? null;
   const { observedVersion: version } = workload;
   const isOld = version !== null && found?.metadata.generation !== version;
-  if (isOld && (size ?? 0) > workload.size) {
+  const shrinks =
+    (size ?? 0) > workload.size || (range?.firstOrdinal ?? 0) < (workload.firstOrdinal ?? 0);
+  if (isOld && shrinks) {
     throw new HostError(`${describeRef(ref)} was changed meanwhile: its pods may be members now`, {
       code: "CONFLICT",
     });

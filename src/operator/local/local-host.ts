@@ -10,12 +10,17 @@ import type {
   Host,
   HostObservation,
   PodObservation,
+  SharedFiles,
   WorkloadObservation,
   WorkloadRequest,
 } from "../facts/host.ts";
 import type { ClusterKey } from "../crd/names.ts";
 import { ABANDONED_KEY } from "../crd/names.ts";
-import { changeAbandoned } from "../facts/abandoned-clusters.ts";
+import {
+  changeAbandoned,
+  isWronglyAbandoned,
+  parseAbandoned,
+} from "../facts/abandoned-clusters.ts";
 import { writeDurably } from "../../utils/durable-file.ts";
 import { FileLock } from "./file-lock.ts";
 import { certificateFolder, LocalCertificates } from "./local-certificates.ts";
@@ -236,6 +241,17 @@ export class LocalHost implements Host {
     await writeDurably(path, changeAbandoned(before, abandoned), 0o600);
   }
 
+  /** Only the holder of the run lock writes the list, so it cannot change meanwhile. */
+  async clearWrongAbandonment(cluster: RaftCluster, clusterId: string): Promise<boolean> {
+    const { abandonedClusterIds } = await this.sharedFiles();
+    const fresh = requireSame(await this.#store.read(), cluster);
+    const isWrong = abandonedClusterIds.includes(clusterId) && isWronglyAbandoned(fresh, clusterId);
+    if (isWrong) {
+      await this.setAbandoned(cluster, { clusterId, isOver: true });
+    }
+    return isWrong;
+  }
+
   async forgetRecoveryRequest(cluster: RaftCluster, signal: AbortSignal): Promise<void> {
     await this.#changeResource(cluster, signal, (resource) => {
       const { [RECOVER_FROM]: _done, ...annotations } = resource.metadata.annotations ?? {};
@@ -316,8 +332,12 @@ export class LocalHost implements Host {
     this.#dependencies.event(event);
   }
 
-  adminToken(): Promise<string | null> {
-    return readToken(this.#folder);
+  async sharedFiles(): Promise<SharedFiles> {
+    const list = await readIfThere(join(this.#folder, ABANDONED_KEY));
+    return {
+      adminToken: await readToken(this.#folder),
+      abandonedClusterIds: parseAbandoned(list ?? ""),
+    };
   }
 
   #portsElsewhere(): Promise<ReadonlyMap<number, string>> {
@@ -391,6 +411,8 @@ export class LocalHost implements Host {
       ? null
       : {
           size: workload.size,
+          // Client ports follow from the ordinals, so the survivor of a recovery keeps its own.
+          firstOrdinal: null,
           image: workload.image,
           upToDate: workload.template.hash === buildTemplate(resource).hash,
           // Volumes of a deleted cluster may belong to nodes that still require TLS.

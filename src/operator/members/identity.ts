@@ -4,6 +4,13 @@ import type { AssignedNodeStatus } from "../facts/admin-client.ts";
 import type { PodObservation } from "../facts/host.ts";
 import type { ClusterObservation, ObservedPod } from "../facts/ask.ts";
 
+/**
+ * Members have lower ordinals than this, even after the largest cluster has moved past the volumes
+ * of three recoveries. A volume beyond it is a copy that somebody keeps, such as
+ * `data-demo-20260131`.
+ */
+const DISCOVERED_ORDINALS_MAX = 4 * MEMBERS_MAX;
+
 export interface AssignedPod {
   readonly pod: PodObservation;
   readonly node: AssignedNodeStatus;
@@ -44,11 +51,12 @@ export function identify(observation: ClusterObservation): Identity {
 
 /**
  * How many pods must exist so that every volume's state is known before a cluster is created or
- * adopted. No member ever had a higher ordinal than the largest cluster has: a volume beyond is a
- * copy that somebody keeps, such as `data-demo-20260131`.
+ * adopted.
  */
 export function discoverySize({ workload, volumes }: ClusterObservation): number {
-  const sizes = volumes.map(({ ordinal }) => ordinal + 1).filter((size) => size <= MEMBERS_MAX);
+  const sizes = volumes
+    .map(({ ordinal }) => ordinal + 1)
+    .filter((size) => size <= DISCOVERED_ORDINALS_MAX);
   return Math.max(1, workload?.size ?? 0, ...sizes);
 }
 
@@ -85,6 +93,15 @@ function identifyNew(observation: ClusterObservation): Identity {
       return {
         kind: "mismatch",
         message: `the volumes belong to different clusters (${whose}): remove the volumes that do not belong here, nothing is written to any node meanwhile`,
+      };
+    }
+    // Old members can still have a leader if the list has not reached them. Once their id was in
+    // the status, it would be taken off the list.
+    if (observation.abandonedClusterIds?.includes(clusterId) === true) {
+      const whose = assigned.map(({ pod }) => pod.name).join(", ");
+      return {
+        kind: "mismatch",
+        message: `the volumes of ${whose} belong to cluster ${clusterId}, which is listed as abandoned and is therefore not adopted: bring back the members of the cluster that replaced it, or begin a new one with kubectl raft recover`,
       };
     }
     const leader = leaderOf(assigned);

@@ -1,9 +1,9 @@
 import type { PlanFacts } from "./membership-view.ts";
 
 /**
- * Whether the pod of this ordinal has no member, and gets none now. A lost quorum leaves such pods
- * (on the volumes of the old cluster, and on new ones once these are released), and so does a
- * member that was never added or has left. They cannot become ready, and nothing waits for them.
+ * Whether the pod of this ordinal has no member, and gets none now. A recovery leaves such pods
+ * until the members have ordinals in a row again, and so does a member that was never added or has
+ * left. They cannot become ready, and nothing waits for them.
  */
 export function isMemberless(
   ordinal: number,

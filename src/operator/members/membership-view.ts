@@ -6,6 +6,7 @@ import type {
   RaftClusterSpec,
   ClusterEvent,
 } from "../crd/api-types.ts";
+import { MEMBERS_MAX } from "../crd/api-types.ts";
 import type { AssignedNodeStatus, NodeMember, NodeStatus } from "../facts/admin-client.ts";
 import { assess, isHealthy } from "./assess.ts";
 import type { Assessment } from "./assess.ts";
@@ -17,6 +18,7 @@ import { overduePodSentence } from "../facts/overdue-pod.ts";
 import { podName } from "../crd/names.ts";
 import { blockedBy, waitIn } from "./decision.ts";
 import type { MembershipDecision } from "./decision.ts";
+import { lowestNeededOrdinal, ordinalsToRead, wantedOrdinals } from "./ordinals.ts";
 import type { NodeTarget } from "./intent.ts";
 
 export interface ViewMember extends MemberStatus {
@@ -61,11 +63,15 @@ export class MembershipView {
   readonly voters: readonly ViewMember[];
   readonly learners: readonly ViewMember[];
   readonly volumes: readonly VolumeObservation[];
+  /** The ordinals that the members should have, in ascending order. */
+  readonly wantedOrdinals: readonly number[];
+  readonly #lowestNeededOrdinal: number;
+  readonly #ordinalsToRead: readonly number[];
+  readonly #isRecovered: boolean;
   readonly #clusterName: string;
   readonly #pods: readonly ObservedPod[];
   readonly #assigned: readonly AssignedPod[];
   readonly #reservedNodeId: number;
-  readonly #setAside: ReadonlySet<string>;
   readonly #whereToAsk: string | null;
   readonly #whyPodIsMissing: string | null;
 
@@ -86,7 +92,10 @@ export class MembershipView {
     this.leader = leader.node;
     this.leaderTarget = { podName: leader.pod.name, adminAddress: leader.pod.adminAddress };
     this.volumes = volumes;
-    this.#setAside = new Set(status.abandoned?.volumes.map(({ uid }) => uid));
+    this.wantedOrdinals = wantedOrdinals(facts);
+    this.#lowestNeededOrdinal = lowestNeededOrdinal(facts);
+    this.#ordinalsToRead = ordinalsToRead(facts.observation);
+    this.#isRecovered = status.abandoned !== undefined;
     this.#clusterName = cluster.metadata.name;
     this.#whereToAsk = facts.observation.workload?.whereToAsk ?? null;
     this.#whyPodIsMissing = facts.observation.workload?.whyPodIsMissing ?? null;
@@ -124,8 +133,27 @@ export class MembershipView {
       : new MembershipView(facts, { ...leader, node: { ...leader.node, configurationIndex } });
   }
 
+  /**
+   * The number of voters to reach next. To give a member another ordinal, the cluster first grows
+   * by one member and then shrinks again. The largest cluster does it the other way round.
+   */
   get target(): number {
-    return this.spec.replicas;
+    const { replicas } = this.spec;
+    if (!this.#changesOrdinal) {
+      return replicas;
+    }
+    return replicas < MEMBERS_MAX ? replicas + 1 : replicas - 1;
+  }
+
+  /** Only a recovered cluster changes ordinals, and it only begins while all voters are healthy. */
+  get #changesOrdinal(): boolean {
+    return (
+      this.#isRecovered &&
+      this.voters.length === this.spec.replicas &&
+      this.voters.every(({ ordinal }) => ordinal >= 0) &&
+      this.voters.some(({ ordinal }) => !this.wantedOrdinals.includes(ordinal)) &&
+      (this.unhealthyVoters.length === 0 || this.operation?.type === "AddMember")
+    );
   }
 
   get unhealthyVoters(): readonly ViewMember[] {
@@ -138,8 +166,15 @@ export class MembershipView {
     return Math.max(this.#reservedNodeId, this.leader.highestNodeId, ...reported);
   }
 
-  get highestOrdinal(): number {
-    return Math.max(-1, ...this.members.map(({ ordinal }) => ordinal));
+  /**
+   * Whether the workload can do without the pod of this ordinal. A StatefulSet can only remove pods
+   * at the ends of its range.
+   */
+  canRemovePodAt(ordinal: number): boolean {
+    const needed = [...this.members.map((member) => member.ordinal), ...this.#ordinalsToRead];
+    return (
+      ordinal > Math.max(-1, ...needed) || (ordinal >= 0 && ordinal < this.#lowestNeededOrdinal)
+    );
   }
 
   memberOf(nodeID: string): ViewMember | null {
@@ -157,11 +192,6 @@ export class MembershipView {
   /** The pod that answers as this member; null if there is none. */
   podOf(member: ViewMember): PodObservation | null {
     return this.#assigned.find(({ node }) => isSelf(node, member))?.pod ?? null;
-  }
-
-  /** True if the ordinal has a volume that an abandoned cluster has left. */
-  isSetAside(ordinal: number): boolean {
-    return this.#setAside.has(this.volumeAt(ordinal)?.uid ?? "");
   }
 
   podNameAt(ordinal: number): string {

@@ -15,7 +15,8 @@ export interface Move {
 
 /**
  * Moves one member off a Kubernetes node whose loss would cost the quorum, which happens after
- * drains. The scheduler chooses the new Kubernetes node.
+ * drains. A recovered cluster has grown on the few Kubernetes nodes that were left, so its members
+ * are also moved if they merely share one. The scheduler chooses the new Kubernetes node.
  *
  * A member is only moved while all members are healthy, and if its volume can follow it. A move
  * that did not help stays recorded, and no other one follows until the members are spread by other
@@ -30,21 +31,24 @@ export function planMove(facts: PlanFacts): Move | null {
     members.every(({ ready }) => ready) &&
     pods.every(({ pod }) => !pod.terminating || isMemberless(pod.ordinal, facts)) &&
     cluster.status?.operation === undefined;
-  if (!isCalm || !canSpareOne || quorum.machineFaultTolerance !== 0) {
+  const isRecovered = cluster.status?.abandoned !== undefined;
+  const tolerance = quorum.machineFaultTolerance;
+  if (!isCalm || !canSpareOne || tolerance === undefined || (tolerance > 0 && !isRecovered)) {
     return null;
   }
   const voters = members.filter(({ role }) => role === "Voter");
   const counts = countByMachine(voters.map(({ machine = null }) => machine));
-  const isNeeded = ({ machine }: PodObservation): boolean =>
-    quorum.voters - (counts.get(machine) ?? 0) < quorum.required;
+  const votersMax = tolerance === 0 ? quorum.voters - quorum.required : 1;
+  const isCrowded = ({ machine }: PodObservation): boolean =>
+    (counts.get(machine) ?? 0) > votersMax;
   const moveFrom = (machine: string, pod: PodObservation): Omit<Move, "kind"> => ({
     pod,
     machine,
-    because: `${machine} has ${counts.get(machine) ?? 0} of ${quorum.voters} voters, and its loss would stop all writes`,
+    because: `${machine} has ${counts.get(machine) ?? 0} of ${quorum.voters} voters${tolerance === 0 ? ", and its loss would stop all writes" : ""}`,
   });
   const last = cluster.status?.move;
   const moved = pods.find(({ pod }) => pod.name === last?.podName)?.pod;
-  if (last !== undefined && moved !== undefined && isNeeded(moved)) {
+  if (last !== undefined && moved !== undefined && isCrowded(moved)) {
     // The better Kubernetes node may be gone since the move was recorded.
     const isDue = moved.uid === last.podUID && moved.hasBetterMachine === true;
     return isDue ? { kind: "due", ...moveFrom(last.machine, moved) } : null;
@@ -56,7 +60,7 @@ export function planMove(facts: PlanFacts): Move | null {
         pod.hasBetterMachine === true &&
         pod.uid !== leader?.pod.uid &&
         voters.some(({ podName }) => podName === pod.name) &&
-        isNeeded(pod),
+        isCrowded(pod),
     );
   const machine = next?.machine ?? null;
   return next === undefined || machine === null
@@ -78,9 +82,14 @@ export function openMove({
   const moved = observation.pods.find(({ pod }) => pod.name === move?.podName)?.pod;
   // Kubernetes nodes that are lost later say nothing about this move.
   const isJustBack = moved !== undefined && moved.uid !== move?.podUID && !moved.ready;
+  const couldSpreadFurther = observation.pods.some(
+    ({ pod }) =>
+      pod.hasBetterMachine === true && members.some(({ podName }) => podName === pod.name),
+  );
   const isSpread =
     members.length > 0 &&
     members.every(({ ready }) => ready) &&
-    (quorum.machineFaultTolerance ?? 0) > 0;
+    (quorum.machineFaultTolerance ?? 0) > 0 &&
+    (observation.cluster.status?.abandoned === undefined || !couldSpreadFurther);
   return isSpread || (isJustBack && moved.hasBetterMachine === false) ? null : (move ?? null);
 }

@@ -15,18 +15,14 @@ import type { LeaderStep } from "./intent.ts";
 const TRANSFER_PATIENCE_MS = 60_000;
 
 /**
- * The member to remove: one that has no ordinal, or else the one with the highest, the only one
- * that a StatefulSet can remove.
+ * The member to remove. A StatefulSet can only remove pods at the ends of its range, so this is the
+ * lowest member if it is below the wanted ordinals or has none, and otherwise the highest.
  */
 export function victimOf(view: MembershipView): ViewMember | null {
-  const placeless = view.voters.find(({ ordinal }) => ordinal < 0);
-  return (
-    placeless ??
-    view.voters.reduce<ViewMember | null>(
-      (highest, voter) => (highest === null || voter.ordinal > highest.ordinal ? voter : highest),
-      null,
-    )
-  );
+  const voters = view.voters.toSorted((one, other) => one.ordinal - other.ordinal);
+  const [lowest] = voters;
+  const [firstWanted = 0] = view.wantedOrdinals;
+  return lowest !== undefined && lowest.ordinal < firstWanted ? lowest : (voters.at(-1) ?? null);
 }
 
 export function startRemoval(view: MembershipView, victim: ViewMember): MembershipDecision {
@@ -193,7 +189,7 @@ function cleanUpAfterRemoval(
 ): MembershipDecision {
   const { nodeID, ordinal, volumeUID } = operation;
   const name = view.podNameAt(ordinal);
-  if (ordinal > view.highestOrdinal) {
+  if (view.canRemovePodAt(ordinal)) {
     if (view.podAt(ordinal) !== null) {
       return view.waitUntilGone(ordinal, {
         phase: "StoppingPod",

@@ -1,3 +1,4 @@
+import { assert } from "../../utils/assert.ts";
 import type { AssignedNodeStatus } from "../facts/admin-client.ts";
 import type { AddMemberOperation } from "../crd/api-types.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
@@ -138,11 +139,9 @@ export function leavesOrdinal(view: MembershipView, operation: AddMemberOperatio
 
 function lowestFreeOrdinal(view: MembershipView): number {
   const taken = new Set(view.members.map(({ ordinal }) => ordinal));
-  let ordinal = 0;
-  while (taken.has(ordinal) || view.isSetAside(ordinal)) {
-    ordinal += 1;
-  }
-  return ordinal;
+  const free = view.wantedOrdinals.find((ordinal) => !taken.has(ordinal));
+  assert(free !== undefined, "a member is only added while a wanted ordinal has none");
+  return free;
 }
 
 function reserve(view: MembershipView, operation: AddMemberOperation): MembershipDecision {

@@ -17,7 +17,7 @@ export function staleVolumeOf(
 
 /**
  * Records that the volume of the new member's pod belongs to a removed node. Then the pod goes,
- * which only the highest one can: any other volume has to be deleted by hand.
+ * which only one at an end of the range can: any other volume has to be deleted by hand.
  */
 export function recordStaleVolume(
   view: MembershipView,
@@ -26,7 +26,7 @@ export function recordStaleVolume(
 ): MembershipDecision {
   const { ordinal } = operation;
   const volume = view.volumeAt(ordinal);
-  if (volume === null || ordinal < view.highestOrdinal) {
+  if (volume === null || !view.canRemovePodAt(ordinal)) {
     return blockedBy(
       "StaleVolume",
       `the volume of ${view.podNameAt(ordinal)} belongs to node ${removedNodeId}, which was removed from the cluster: delete the volume and then the pod`,

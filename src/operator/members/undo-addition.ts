@@ -81,7 +81,7 @@ function whyUndone(view: MembershipView, operation: AddMemberOperation): WhyUndo
 
 /**
  * The workload has shrunk already, so the pod only has to go. Null if nothing is left to delete. A
- * StatefulSet can only remove pods above the highest member, so any other pod stays.
+ * StatefulSet can only remove pods at the ends of its range, so any other pod stays.
  */
 function deletePodAndVolume(
   view: MembershipView,
@@ -89,7 +89,7 @@ function deletePodAndVolume(
   why: string,
 ): MembershipDecision | null {
   const { nodeID, ordinal, storeID, volumeUID } = operation;
-  if (ordinal <= view.highestOrdinal) {
+  if (!view.canRemovePodAt(ordinal)) {
     return null;
   }
   if (view.podAt(ordinal) !== null) {
@@ -135,9 +135,11 @@ function isUnwanted(view: MembershipView, operation: AddMemberOperation): boolea
     return view.hasLostVolume(learner);
   }
   const wasRemoved = Number(operation.nodeID) <= view.leader.highestNodeId;
-  // Replacing a lost member comes before growing the cluster: the addition may wait for a pod that
-  // fits on no Kubernetes node.
-  return wasRemoved || lostMembers(view).length > 0;
+  // The addition may be waiting for a pod that fits on no Kubernetes node. So it gives way to the
+  // replacement of a lost member, and to a lower ordinal that an abandoned volume has freed.
+  const isMisplaced =
+    operation.storeID === undefined && !view.wantedOrdinals.includes(operation.ordinal);
+  return wasRemoved || isMisplaced || lostMembers(view).length > 0;
 }
 
 function isRecordedTimeout(view: MembershipView, operation: AddMemberOperation): boolean {

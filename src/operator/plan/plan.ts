@@ -19,12 +19,13 @@ import {
   callOfSurvivor,
   decideRecovery,
   stalePods,
+  wronglyAbandonedId,
 } from "./recovery.ts";
 import { planRoll } from "./roll.ts";
 import { transferFrom } from "../members/scale-in.ts";
 import type { MembershipIntent } from "../members/intent.ts";
 import type { Step, StepKind, WaitReason, WorkloadTarget } from "./step.ts";
-import { minAvailable, workloadSize } from "./workload.ts";
+import { minAvailable, workloadFirstOrdinal, workloadSize } from "./workload.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import { computeStatus, differsMaterially } from "../verdicts/status.ts";
 import { planResize } from "./volume-growth.ts";
@@ -169,6 +170,10 @@ function decide(facts: Facts): Step {
     const decisions = { tls, ...imageRecord(facts) };
     return { kind: "recordTls", ...decided(withOutdatedPods(facts), decisions, []) };
   }
+  const wrongEntry = isSkipped("clearWrongAbandonment") ? null : wronglyAbandonedId(facts);
+  if (wrongEntry !== null) {
+    return { kind: "clearWrongAbandonment", clusterId: wrongEntry };
+  }
   if (isSuspended(spec)) {
     return ensureStep(facts) ?? wait(facts, "Suspended");
   }
@@ -299,9 +304,11 @@ function ensureStep(facts: Facts): Step | null {
   const { ensured } = facts.context;
   const { workload } = facts.observation;
   const size = workloadSize(facts);
-  const target = { size, image, minAvailable: minAvailable(facts, size) };
+  const firstOrdinal = workloadFirstOrdinal(facts);
+  const target = { size, firstOrdinal, image, minAvailable: minAvailable(facts, size) };
   const made =
     ensured?.size === size &&
+    ensured.firstOrdinal === firstOrdinal &&
     ensured.image === image &&
     ensured.minAvailable === target.minAvailable;
   const asMade =
@@ -309,6 +316,7 @@ function ensureStep(facts: Facts): Step | null {
     workload.upToDate &&
     !workload.needsRepair &&
     workload.size === size &&
+    (workload.firstOrdinal ?? 0) === (firstOrdinal ?? 0) &&
     workload.image === image;
   return made && (asMade || ensured.inThisPass)
     ? null

@@ -1,9 +1,10 @@
 import type { AbandonedStatus, RaftClusterStatus, RecoveryStatus } from "../crd/api-types.ts";
 import { RECOVER_FROM } from "../crd/api-types.ts";
+import { isWronglyAbandoned } from "../facts/abandoned-clusters.ts";
 import type { PodRemoval } from "../facts/host.ts";
 import { type AssignedPod, assignedPods, leaderOf } from "../members/identity.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
-import { majorityOf } from "../members/membership-view.ts";
+import { majorityOf, type PlanFacts } from "../members/membership-view.ts";
 import type { SurvivorCall } from "./step.ts";
 
 /**
@@ -110,6 +111,17 @@ function continueRecovery(
   const isForAnother = request !== undefined && !request.endsWith(`/${recovery.storeID}`);
   const goesOnAnyway = survivor === undefined ? () => null : whyNotLost;
   return isForAnother ? startRecovery(observation, request, goesOnAnyway) : { kind: "wait" };
+}
+
+/**
+ * The id of the running cluster if it is listed as abandoned by mistake, and otherwise null. A
+ * member of another cluster shows that the status may be an old copy, so the entry then stays.
+ */
+export function wronglyAbandonedId({ observation, assessment }: PlanFacts): string | null {
+  const { cluster, abandonedClusterIds = [] } = observation;
+  return assessment.identity.kind === "mismatch"
+    ? null
+    : (abandonedClusterIds.find((clusterId) => isWronglyAbandoned(cluster, clusterId)) ?? null);
 }
 
 /** Where to ask for a recovery or to give it up, and with which request. */

@@ -21,6 +21,8 @@ export type WaitReason =
 /** The values that the workload is built from. */
 export interface WorkloadTarget {
   readonly size: number;
+  /** The lowest ordinal that gets a pod. Only a recovered cluster has one. */
+  readonly firstOrdinal?: number | undefined;
   readonly image: string;
   /** How many pods must stay available during a drain; see `minAvailable`. */
   readonly minAvailable: number;
@@ -80,6 +82,8 @@ export type Step =
     } & StatusStep)
   /** The old cluster goes on, so its members may serve again. */
   | ({ readonly kind: "giveUpRecovery" } & SurvivorCall & StatusStep)
+  /** The cluster was listed as abandoned by mistake, so its members may serve again. */
+  | { readonly kind: "clearWrongAbandonment"; readonly clusterId: string }
   | JoinStep
   | LeaderStep
   | {

@@ -3,12 +3,13 @@ import { isSuspended } from "../crd/api-types.ts";
 import { discoverySize } from "../members/identity.ts";
 import { majorityOf, type MembershipView, type PlanFacts } from "../members/membership-view.ts";
 import { isMemberless } from "../members/memberless.ts";
+import { lowestNeededOrdinal, ordinalsToRead, rangeOf } from "../members/ordinals.ts";
 import { leavesOrdinal } from "../members/scale-out.ts";
 
 /**
- * How many pods must exist: one for each member, and one for a member that is being added. It
- * shrinks only if a leader with a quorum agrees, and never below a member's ordinal. This also
- * corrects a workload that somebody has scaled by hand.
+ * The highest ordinal that needs a pod, plus one. Each member needs a pod, and so does a member that
+ * is being added. The size shrinks only if a leader with a quorum agrees, and never below a member's
+ * ordinal. This also corrects a workload that somebody has scaled by hand.
  */
 export function workloadSize(facts: PlanFacts): number {
   const { observation, assessment, view } = facts;
@@ -26,14 +27,38 @@ export function workloadSize(facts: PlanFacts): number {
   const ordinals = [
     ...assessment.members.map(({ ordinal }) => ordinal),
     ...(operation === undefined ? [] : ordinalsOf(operation, view)),
+    ...(assessment.members.length === 0 ? [] : ordinalsToRead(observation)),
   ];
   const size =
     ordinals.length === 0
       ? discoverySize({ ...observation, workload: null })
       : Math.max(1, ...ordinals.map((ordinal) => ordinal + 1));
+  return mayShrink(facts) ? size : Math.max(size, workload?.size ?? 0);
+}
+
+/**
+ * The lowest ordinal that needs a pod; undefined unless the cluster was recovered. Raising it stops
+ * pods, so that needs the same agreement as a smaller size, unless the cluster has no pods.
+ */
+export function workloadFirstOrdinal(facts: PlanFacts): number | undefined {
+  const { cluster, workload } = facts.observation;
+  const { abandoned, operation } = cluster.status ?? {};
+  if (abandoned === undefined) {
+    return undefined;
+  }
+  if (isSuspended(cluster.spec)) {
+    return 0;
+  }
+  const incoming = operation === undefined ? [] : ordinalsOf(operation, facts.view);
+  const first = Math.min(lowestNeededOrdinal(facts), ...incoming.filter((ordinal) => ordinal >= 0));
+  return mayShrink(facts) || workload?.size === 0
+    ? first
+    : Math.min(first, workload?.firstOrdinal ?? 0);
+}
+
+function mayShrink({ view, assessment }: PlanFacts): boolean {
   const { healthyVoters, required } = assessment.quorum;
-  const mayShrink = view !== null && view.isSettled && healthyVoters >= required;
-  return mayShrink ? size : Math.max(size, workload?.size ?? 0);
+  return view !== null && view.isSettled && healthyVoters >= required;
 }
 
 function ordinalsOf(operation: OperationStatus, view: MembershipView | null): readonly number[] {
@@ -56,7 +81,7 @@ function ordinalsOf(operation: OperationStatus, view: MembershipView | null): re
 export function minAvailable(facts: PlanFacts, size: number): number {
   const { observation, assessment } = facts;
   const { operation } = observation.cluster.status ?? {};
-  const pods = observation.pods.filter(({ pod }) => !pod.terminating).length;
+  const pods = observation.pods.filter(({ pod }) => !pod.terminating);
   const staying = assessment.members.filter(
     ({ role, nodeID }) =>
       role === "Voter" && !(operation?.type === "RemoveMember" && operation.nodeID === nodeID),
@@ -67,7 +92,7 @@ export function minAvailable(facts: PlanFacts, size: number): number {
   const spare = Math.max(0, staying.length - majorityOf(staying.length) - lost);
   // These pods never count as available, so the budget must not demand them, unless Kubernetes
   // still calls one ready that has lost its member.
-  const all = Array.from({ length: Math.max(size, pods) }, (_, ordinal) => ordinal);
+  const all = [...new Set([...rangeOf(0, size), ...pods.map(({ pod }) => pod.ordinal)])];
   const isReady = (ordinal: number): boolean =>
     observation.pods.some(({ pod }) => pod.ordinal === ordinal && pod.ready && !pod.terminating);
   const idle = all.filter((ordinal) => isMemberless(ordinal, facts) && !isReady(ordinal)).length;

@@ -114,6 +114,16 @@ async function execute(
       await writeStatus(step, host, request);
       return;
     }
+    case "clearWrongAbandonment":
+      if (await host.clearWrongAbandonment(cluster, step.clusterId, signal)) {
+        host.recordEvent(cluster, {
+          type: "Warning",
+          reason: "AbandonmentCleared",
+          action: "Recover",
+          message: `cluster ${step.clusterId} was listed as abandoned although no recovery is in progress: the entry was removed, and the members serve again`,
+        });
+      }
+      return;
     case "join":
       return admin.join(await targetOf(step.node, host, request), step.call, {
         deadlineMs,
@@ -172,9 +182,13 @@ async function execute(
 async function ensure(
   { workload, observedSize, observedVersion }: Extract<Step, { kind: "ensure" }>,
   host: Host,
-  { observation: { cluster }, signal }: ActRequest,
+  { observation, signal }: ActRequest,
 ): Promise<void> {
-  if (cluster.status !== undefined && workload.size < (observedSize ?? 0)) {
+  const { cluster } = observation;
+  const shrinks =
+    workload.size < (observedSize ?? 0) ||
+    (workload.firstOrdinal ?? 0) > (observation.workload?.firstOrdinal ?? 0);
+  if (cluster.status !== undefined && shrinks) {
     await host.writeStatus(cluster, cluster.status, signal);
   }
   return host.ensure(cluster, { ...workload, observedSize, observedVersion }, signal);
@@ -191,7 +205,7 @@ async function targetOf(
   host: Host,
   request: ActRequest,
 ): Promise<AdminTarget> {
-  const token = await host.adminToken(request.observation.cluster, request.signal);
+  const { adminToken: token } = await host.sharedFiles(request.observation.cluster, request.signal);
   if (token === null) {
     throw new AdminError(`cannot call ${podName}: the cluster's admin token does not exist`, {
       code: "UNREACHABLE",

@@ -95,8 +95,9 @@ export class ClusterMemory {
     ) {
       return null;
     }
-    const { size, image, minAvailable } = last;
-    return { size, image, minAvailable, inThisPass: now.inThisPass || wasRefusedByHost };
+    const { size, firstOrdinal, image, minAvailable } = last;
+    const inThisPass = now.inThisPass || wasRefusedByHost;
+    return { size, firstOrdinal, image, minAvailable, inThisPass };
   }
 
   /** Whether an `ensure` that the host refused may be retried. */

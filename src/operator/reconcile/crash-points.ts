@@ -24,6 +24,7 @@ const ACTING_KINDS = [
   "forgetRecoveryRequest",
   "endRecovery",
   "giveUpRecovery",
+  "clearWrongAbandonment",
   "deletePod",
   "restartNode",
   "resizeVolume",

@@ -86,6 +86,7 @@ function isInPlace(step: ActingStep, workload: WorkloadObservation | null): bool
     step.kind === "ensure" &&
     workload?.upToDate === true &&
     workload.size === step.workload.size &&
+    (workload.firstOrdinal ?? 0) === (step.workload.firstOrdinal ?? 0) &&
     workload.image === step.workload.image
   );
 }

@@ -3,6 +3,7 @@ import { H2Connection } from "../../support/h2-client.ts";
 import { putKey } from "../../support/raft-node-process.ts";
 import { type ClusterRef, etcdctl, raftCluster, waitReady } from "../clients.ts";
 import { waitFor } from "../kubernetes.ts";
+import { moveOperatorOff } from "../machines.ts";
 import { inManualFolder, runManual } from "../manual-shell.ts";
 import { podsOf } from "../membership-watch.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
@@ -48,22 +49,14 @@ export const RETURNING_MEMBERS: Scenario = {
   unable: ({ testCluster }) =>
     testCluster === null ? "no machine is cut: this is not the test cluster" : null,
   run: async (context) => {
-    const { kubernetes, operator, testCluster, step } = context;
+    const { kubernetes, testCluster, step } = context;
     check(testCluster !== null, "there is no test cluster to cut machines of");
     const cluster = { namespace: await context.createNamespace("returning"), name: "back" };
     const { namespace, name } = cluster;
     const machines = (await kubernetes.list("nodes", {})).map(({ metadata }) => metadata.name);
     const away = CUT.map((at) => machines[at] ?? "");
 
-    await step("the operator on the machine that stays", async () => {
-      await kubernetes.kubectl(["cordon", ...away]);
-      try {
-        await operator.scale(0);
-        await operator.scale(1);
-      } finally {
-        await kubernetes.kubectl(["uncordon", ...away]);
-      }
-    });
+    await step("the operator on the machine that stays", () => moveOperatorOff(context, away));
     const old = await step("three members on three machines", async () => {
       await kubernetes.apply(raftCluster(cluster, { replicas: 3 }));
       await waitReady(context, cluster);

@@ -1355,9 +1355,9 @@ mutants:
     edits:
       - file: src/operator/members/scale-in.ts
         before: |-
-          (highest === null || voter.ordinal > highest.ordinal ? voter : highest),
+          ? lowest : (voters.at(-1) ?? null);
         after: |-
-          (highest === null || voter.ordinal < highest.ordinal ? voter : highest),
+          ? lowest : (voters.at(0) ?? null);
   - name: any-claim-deleted
     group: operator
     rule: "only the claim of the removed member is deleted, and only by policy"
@@ -1479,11 +1479,11 @@ mutants:
     killedBy: sim
     profile: operator
     edits:
-      - file: src/operator/members/membership-view.ts
+      - file: src/operator/members/ordinals.ts
         before: |-
-          return this.#setAside.has(this.volumeAt(ordinal)?.uid ?? "");
+          volumes.filter(({ uid }) => uids.has(uid))
         after: |-
-          return this.#setAside.has(String(ordinal));
+          volumes.filter(({ name }) => uids.has(name))
   - name: diverged-member-serves
     group: core
     rule: "a read is served only where the entry at the read point is the leader's"

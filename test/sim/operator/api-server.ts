@@ -12,10 +12,16 @@ import { type ApiState, EMPTY_STATE, KEY, type StoredClaim, type StoredPod } fro
  * network waits before and after.
  */
 export class ApiServer {
+  /** False for a server that drops `spec.ordinals` of a StatefulSet. */
+  readonly hasStartOrdinals: boolean;
   readonly #watchers: (() => void)[] = [];
   #state: ApiState = EMPTY_STATE;
   #versions = 0;
   #uids = 0;
+
+  constructor(options: { readonly hasStartOrdinals: boolean }) {
+    this.hasStartOrdinals = options.hasStartOrdinals;
+  }
 
   get state(): ApiState {
     return this.#state;

@@ -1,4 +1,5 @@
 import type { RaftCluster, RaftClusterSpec } from "../../../src/operator/crd/api-types.ts";
+import { integerAt } from "../../../src/utils/json.ts";
 import type { Json } from "../../support/fake-api-objects.ts";
 import type { ClusterKey } from "../../../src/operator/crd/names.ts";
 
@@ -12,6 +13,7 @@ export interface StoredSet {
   readonly uid: string;
   readonly ownerUid: string;
   readonly version: number;
+  /** Its replicas. */
   readonly size: number;
   readonly image: string;
   /** What its pods are made from: see `templateText`. */
@@ -72,6 +74,11 @@ export const EMPTY_STATE: ApiState = {
   claims: new Map(),
   abandoned: "",
 };
+
+/** The lowest ordinal that the StatefulSet runs a pod for. */
+export function firstOrdinalOf(set: StoredSet | null): number {
+  return integerAt(set?.manifest, "spec", "ordinals", "start") ?? 0;
+}
 
 /** Two pods with the same one were made alike. */
 export function templateText(image: string, logLevel: string): string {

@@ -67,12 +67,17 @@ function apply({ request, caller }: KubeCall, parts: KubeParts): StoredSet {
   const { set } = parts.api.state;
   const asked = request.body ?? {};
   checkVersion(asked, set);
-  const wanted = toStored(asked);
+  const wanted = toStored(parts.api.hasStartOrdinals ? asked : withoutOrdinals(asked));
   if (set !== null && set.claimBytes !== wanted.claimBytes) {
     const message = "updates to statefulset spec for volumeClaimTemplates are forbidden";
     throw new FakeRefusal(422, "Invalid", message, KEY.name);
   }
   return store(wanted, caller, parts);
+}
+
+function withoutOrdinals(asked: Json): Json {
+  const { ordinals: _dropped, ...spec } = asked["spec"] as Json;
+  return { ...asked, spec };
 }
 
 function store(

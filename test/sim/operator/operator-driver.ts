@@ -1,8 +1,9 @@
 import type { FakeObject } from "../../support/fake-api-objects.ts";
 import type { MembershipDriver } from "../membership.ts";
+import { PLACES_MAX } from "../options.ts";
 import { CLUSTER_ID, type Simulation } from "../simulation.ts";
 import { ApiServer } from "./api-server.ts";
-import { KEY } from "./api-state.ts";
+import { firstOrdinalOf, KEY } from "./api-state.ts";
 import { Backups } from "./backups.ts";
 import { Calendar } from "./calendar.ts";
 import { Jobs } from "./jobs.ts";
@@ -51,7 +52,9 @@ export class OperatorDriver implements MembershipDriver {
     const random = simulation.world.random("operator-options");
     this.options = { ...drawOperatorOptions(random, simulation.options.voters), ...overrides };
     this.#simulation = simulation;
-    this.api = new ApiServer();
+    // The members of a larger cluster would find no places in a row beside its abandoned volumes.
+    const membersMax = Math.max(this.options.replicas, this.options.replicasMax);
+    this.api = new ApiServer({ hasStartOrdinals: 2 * membersMax <= PLACES_MAX });
     this.#checks = new OperatorChecks({ simulation, api: this.api });
     this.pods = new Pods({ api: this.api, simulation, checks: this.#checks });
     const calendar = new Calendar({ simulation });
@@ -176,14 +179,15 @@ export class OperatorDriver implements MembershipDriver {
       .map((voter) => this.#simulation.processOf(voter)?.place ?? -1)
       .sort((left, right) => left - right);
     const replicas = cluster?.spec.replicas ?? 0;
-    // A recovered cluster has grown beside the volumes of the old one.
-    const isBeside = this.#simulation.losses > 0;
-    const wanted = isBeside ? places : Array.from({ length: replicas }, (_, at) => at);
+    const first = firstOrdinalOf(set);
+    const hasGaps =
+      !this.api.hasStartOrdinals && (cluster?.status?.abandoned?.volumes.length ?? 0) > 0;
+    const wanted = hasGaps ? places : Array.from({ length: replicas }, (_, at) => first + at);
     const isRight = places.length === replicas && places.join(" ") === wanted.join(" ");
     if (!isRight || learners.length > 0) {
       return `the voters are at places ${places.join(", ")} with ${learners.length} learners, asked for are ${replicas} of ${KEY.name}`;
     }
-    const size = isBeside ? Math.max(...places) + 1 : replicas;
+    const size = hasGaps ? Math.max(...places) + 1 : replicas;
     return set?.size === size && pods.size === size
       ? null
       : `the StatefulSet has ${set?.size} and there are ${pods.size} pods, needed are ${size}`;

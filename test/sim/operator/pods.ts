@@ -5,7 +5,13 @@ import type { Life, SimProcess } from "../node.ts";
 import { PLACES_MAX } from "../options.ts";
 import type { Simulation } from "../simulation.ts";
 import type { ApiServer } from "./api-server.ts";
-import { FIRST_CLAIM_BYTES, KEY, type StoredPod, type StoredSet } from "./api-state.ts";
+import {
+  FIRST_CLAIM_BYTES,
+  firstOrdinalOf,
+  KEY,
+  type StoredPod,
+  type StoredSet,
+} from "./api-state.ts";
 import { NodeControl } from "./node-control.ts";
 import type { OperatorChecks } from "./operator-checks.ts";
 
@@ -154,15 +160,16 @@ export class Pods {
       this.#api.change({ set: null });
       return;
     }
-    const size = Math.min(PLACES_MAX, set?.size ?? 0);
-    for (let ordinal = 0; ordinal < size; ordinal++) {
+    const first = firstOrdinalOf(set);
+    const size = Math.min(PLACES_MAX, first + (set?.size ?? 0));
+    for (let ordinal = first; ordinal < size; ordinal++) {
       this.#ensureClaim(ordinal, set?.claimBytes ?? FIRST_CLAIM_BYTES);
       if (set !== null) {
         this.#ensurePod(ordinal, set);
       }
     }
     for (const pod of this.#api.state.pods.values()) {
-      if (pod.ordinal >= size && pod.terminationDueUs === null) {
+      if ((pod.ordinal >= size || pod.ordinal < first) && pod.terminationDueUs === null) {
         this.#checks.scaledAway(pod);
         this.terminate(pod);
       }

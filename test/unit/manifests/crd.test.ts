@@ -109,7 +109,7 @@ const SPEC: DeepRequired<RaftClusterSpec> = {
     },
   },
   raft: { tickMs: 1, electionTicks: 1, heartbeatTicks: 1 },
-  membership: { promotionMaxLagEntries: 1, joinTimeoutSeconds: 60 },
+  membership: { promotionMaxLagEntries: 1, joinTimeoutSeconds: 60, runAbandonedMembers: true },
   podDisruptionBudget: { enabled: true },
   terminationGracePeriodSeconds: 1,
   logLevel: "info",

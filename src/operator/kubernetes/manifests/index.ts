@@ -1,4 +1,5 @@
 import type { RaftCluster } from "../../crd/api-types.ts";
+import type { WorkloadRequest } from "../../facts/host.ts";
 import { buildNetworkPolicy, type NetworkPolicyManifest } from "./network-policy.ts";
 import {
   buildPodDisruptionBudget,
@@ -26,7 +27,7 @@ export interface ClusterResources {
  */
 export function buildResources(
   cluster: RaftCluster,
-  workload: { readonly size: number; readonly image: string; readonly minAvailable: number },
+  workload: Pick<WorkloadRequest, "size" | "firstOrdinal" | "image" | "minAvailable">,
   /** Null if the operator runs outside of Kubernetes. */
   operatorNamespace: string | null = null,
 ): ClusterResources {

@@ -1,8 +1,10 @@
 import type { RaftCluster } from "../../crd/api-types.ts";
 import { imageRecordText } from "../../crd/node-images.ts";
+import type { WorkloadRequest } from "../../facts/host.ts";
 import { ownedMeta, type Manifest } from "./manifest.ts";
 import {
   DATA_VOLUME_NAME,
+  FIRST_ORDINAL_ANNOTATION,
   NODE_IMAGES_ANNOTATION,
   peerServiceName,
   selectorLabels,
@@ -34,26 +36,32 @@ export const UPDATE_STRATEGY = { type: "OnDelete" } as const;
 export const CLAIM_RETENTION = { whenDeleted: "Retain", whenScaled: "Retain" } as const;
 
 /**
- * The pods and volumes of the cluster. The StatefulSet only keeps `size` pods running. It is
+ * The pods and volumes of the cluster. The StatefulSet only keeps its pods running. It is
  * Parallel, because a member that waits for a lower ordinal could wait for a quorum for ever;
  * OnDelete, because only the operator knows when a member may restart; and it never deletes a
  * volume, because that is safe only after the member's removal is committed.
  */
 export function buildStatefulSet(
   cluster: RaftCluster,
-  workload: { readonly size: number; readonly image: string },
+  workload: Pick<WorkloadRequest, "size" | "firstOrdinal" | "image">,
 ): StatefulSetManifest {
   const { name } = cluster.metadata;
   const images = cluster.status?.nodeImages;
+  const { size, firstOrdinal: start } = workload;
+  const annotations = {
+    ...(images && { [NODE_IMAGES_ANNOTATION]: imageRecordText(images) }),
+    ...(start === undefined ? {} : { [FIRST_ORDINAL_ANNOTATION]: String(start) }),
+  };
   return {
     apiVersion: "apps/v1",
     kind: "StatefulSet",
     metadata: {
       ...ownedMeta(cluster, statefulSetName(name)),
-      ...(images && { annotations: { [NODE_IMAGES_ANNOTATION]: imageRecordText(images) } }),
+      ...(Object.keys(annotations).length === 0 ? {} : { annotations }),
     },
     spec: {
-      replicas: workload.size,
+      replicas: size - (start ?? 0),
+      ...(start === undefined ? {} : { ordinals: { start } }),
       serviceName: peerServiceName(name),
       podManagementPolicy: "Parallel",
       updateStrategy: UPDATE_STRATEGY,

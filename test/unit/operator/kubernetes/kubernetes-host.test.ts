@@ -304,12 +304,12 @@ describe("kubernetes host: ensure", () => {
   it("makes the token once and never another", async () => {
     await using world = await startWorld();
     const { cluster } = await world.observe();
-    expect(await world.host.adminToken(cluster, SIGNAL)).toBeNull();
+    expect((await world.host.sharedFiles(cluster, SIGNAL)).adminToken).toBeNull();
 
     await world.host.ensure(cluster, workload(1, "node:1"), SIGNAL);
     await world.host.ensure(cluster, workload(1, "node:2"), SIGNAL);
 
-    expect(await world.host.adminToken(cluster, SIGNAL)).toBe("token-1");
+    expect((await world.host.sharedFiles(cluster, SIGNAL)).adminToken).toBe("token-1");
   });
 
   it("lists abandoned clusters beside the token, which stays", async () => {
@@ -331,7 +331,7 @@ describe("kubernetes host: ensure", () => {
     await change("old", true);
 
     expect(listed()).toBe("older\n");
-    expect(await world.host.adminToken(cluster, SIGNAL)).toBe("token-1");
+    expect((await world.host.sharedFiles(cluster, SIGNAL)).adminToken).toBe("token-1");
   });
 
   it("removes the request to recover from exactly the version that it has seen", async () => {
@@ -372,7 +372,7 @@ describe("kubernetes host: ensure", () => {
       data: {},
     });
 
-    const error = await errorOf(world.host.adminToken(cluster, SIGNAL));
+    const error = await errorOf(world.host.sharedFiles(cluster, SIGNAL));
 
     expect(error.detail).toEqual({ code: "INVALID", what: "demo-admin-token" });
   });
@@ -644,7 +644,7 @@ describe("kubernetes host: ensure", () => {
 
       world.server.heal();
       await world.host.ensure(cluster, workload(1, "i"), SIGNAL);
-      expect(await world.host.adminToken(cluster, SIGNAL)).toBe("token-1");
+      expect((await world.host.sharedFiles(cluster, SIGNAL)).adminToken).toBe("token-1");
     },
   );
 });

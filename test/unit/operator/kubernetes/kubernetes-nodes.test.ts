@@ -118,6 +118,35 @@ describe("whether a pod could run on another machine", () => {
     expect(await withRoom(world)).toEqual(["demo-0", "demo-2"]);
   });
 
+  it("is so although pods without a member are not ready", async () => {
+    await using world = await startCrowded();
+    makeMachine(world, "c1");
+    place(world, 3, { machine: "c1" });
+    world.server.change("pods", "demo-3", { status: { conditions: [] } }, "status");
+    const members = [0, 1, 2].map((ordinal) => ({ podName: `demo-${ordinal}` }));
+    world.server.change("raftclusters", "demo", { status: { members } }, "status");
+
+    expect(await withRoom(world)).toEqual(["demo-0", "demo-2"]);
+  });
+
+  it("is so for two of five members on one machine, but only after a recovery", async () => {
+    await using world = await startCrowded();
+    for (const [ordinal, machine] of [
+      [3, "c1"],
+      [4, "d1"],
+    ] as const) {
+      makeMachine(world, machine);
+      place(world, ordinal, { machine });
+    }
+    makeMachine(world, "e1");
+    expect(await withRoom(world)).toEqual([]);
+
+    const abandoned = { clusterIDs: ["old"], volumes: [] };
+    world.server.change("raftclusters", "demo", { status: { abandoned } }, "status");
+
+    expect(await withRoom(world)).toEqual(["demo-0", "demo-2"]);
+  });
+
   it("is not asked for members that are spread", async () => {
     await using world = await startWorld();
     for (const [ordinal, machine] of ["a1", "b1", "c1"].entries()) {
@@ -159,7 +188,7 @@ describe("whether a pod could run on another machine", () => {
     const facts = {
       pods: await list("pods"),
       claims: await list("persistentvolumeclaims"),
-      move: undefined,
+      status: undefined,
     };
 
     for (const atMs of [0, 1000, 59_000, 61_000]) {

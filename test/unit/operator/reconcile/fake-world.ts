@@ -23,12 +23,14 @@ import type {
   RaftClusterStatus,
   ClusterEvent,
 } from "../../../../src/operator/crd/api-types.ts";
+import { isWronglyAbandoned } from "../../../../src/operator/facts/abandoned-clusters.ts";
 import { HostError } from "../../../../src/operator/crd/host-error.ts";
 import type {
   Host,
   HostObservation,
   PodObservation,
   PodRemoval,
+  SharedFiles,
   VolumeObservation,
   WorkloadRequest,
 } from "../../../../src/operator/facts/host.ts";
@@ -90,6 +92,10 @@ export class FakeWorld implements Host, AdminApi {
   readonly certificates: MemoryCertificates = new MemoryCertificates();
   cluster: RaftCluster | null;
   workload: { size: number; image: string; upToDate: boolean; minAvailable: number } | null = null;
+  /** The lowest ordinal that gets a pod; null unless the operator has asked for one. */
+  firstOrdinal: number | null = null;
+  /** False for a host whose pods always begin at ordinal 0, such as the local one. */
+  supportsFirstOrdinal = true;
   readonly rafts: Map<string, FakeRaft> = new Map();
   readonly volumes: Map<number, FakeVolume> = new Map();
   readonly pods: Map<number, { uid: string; terminating: boolean; upToDate: boolean }> = new Map();
@@ -155,6 +161,8 @@ export class FakeWorld implements Host, AdminApi {
   readonly #joined = new Map<string, string>();
   /** Clusters whose members serve nobody. */
   readonly abandoned: Set<string> = new Set();
+  /** False while the members have not read the list of abandoned clusters. */
+  hasListArrived = true;
   readonly events: ClusterEvent[] = [];
   readonly writes: string[] = [];
   /** Pods vanish at once; false: they stay terminating until `finishTermination`. */
@@ -231,7 +239,9 @@ export class FakeWorld implements Host, AdminApi {
     const raft =
       existing ??
       new FakeRaft(clusterId, {
-        isUp: (member) => !this.abandoned.has(clusterId) && this.#upOrdinal(member) !== null,
+        isUp: (member) =>
+          !(this.hasListArrived && this.abandoned.has(clusterId)) &&
+          this.#upOrdinal(member) !== null,
       });
     this.rafts.set(clusterId, raft);
     return raft;
@@ -382,6 +392,7 @@ export class FakeWorld implements Host, AdminApi {
           : {
               ...PLAIN_WORKLOAD,
               ...this.workload,
+              firstOrdinal: this.firstOrdinal,
               version: this.#resizes,
               whereToAsk: this.whereToAsk,
               changedByHand: this.changedByHand,
@@ -401,7 +412,7 @@ export class FakeWorld implements Host, AdminApi {
 
   ensure(
     _cluster: RaftCluster,
-    { size, image, minAvailable, observedSize, observedVersion }: WorkloadRequest,
+    { size, firstOrdinal, image, minAvailable, observedSize, observedVersion }: WorkloadRequest,
   ): Promise<void> {
     if (this.failEnsure !== null) {
       return Promise.reject(this.failEnsure);
@@ -416,9 +427,11 @@ export class FakeWorld implements Host, AdminApi {
     this.#resizes += size === before ? 0 : 1;
     this.writes.push("ensure");
     this.workload = { size, image, minAvailable, upToDate: true };
+    this.firstOrdinal = this.supportsFirstOrdinal ? (firstOrdinal ?? null) : null;
     this.budgetWritten();
+    const first = this.firstOrdinal ?? 0;
     const change = (): void => {
-      this.#stop([...this.pods.keys()].filter((ordinal) => ordinal >= size));
+      this.#stop([...this.pods.keys()].filter((ordinal) => ordinal >= size || ordinal < first));
       this.#startMissing();
     };
     if (isSuspended(this.current().spec)) {
@@ -505,8 +518,16 @@ export class FakeWorld implements Host, AdminApi {
     this.events.push(event);
   }
 
-  adminToken(): Promise<string | null> {
-    return Promise.resolve(this.workload === null ? null : "token");
+  sharedFiles(): Promise<SharedFiles> {
+    const adminToken = this.workload === null ? null : "token";
+    return Promise.resolve({ adminToken, abandonedClusterIds: [...this.abandoned] });
+  }
+
+  clearWrongAbandonment(_cluster: RaftCluster, clusterId: string): Promise<boolean> {
+    this.writes.push("clearWrongAbandonment");
+    return Promise.resolve(
+      isWronglyAbandoned(this.current(), clusterId) && this.abandoned.delete(clusterId),
+    );
   }
 
   status(target: AdminTarget, told?: Partial<StatusCallOptions>): Promise<NodeStatus> {
@@ -840,7 +861,7 @@ export class FakeWorld implements Host, AdminApi {
   }
 
   #startMissing(): void {
-    for (let ordinal = 0; ordinal < (this.workload?.size ?? 0); ordinal += 1) {
+    for (let ordinal = this.firstOrdinal ?? 0; ordinal < (this.workload?.size ?? 0); ordinal += 1) {
       if (!this.volumes.has(ordinal)) {
         this.addVolume(ordinal);
       }

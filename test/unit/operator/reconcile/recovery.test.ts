@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
 import { AdminError } from "../../../../src/operator/facts/admin-client.ts";
-import type { FakeWorld } from "./fake-world.ts";
+import { rangeOf } from "../../../../src/operator/members/ordinals.ts";
+import { FakeWorld, makeSpec } from "./fake-world.ts";
 import {
   everyViolation,
   expectReady,
@@ -35,8 +36,22 @@ function uidsOf(world: FakeWorld, ordinals: readonly number[]): readonly (string
   return ordinals.map((ordinal) => world.volumes.get(ordinal)?.uid);
 }
 
+/** The cluster is ready with members at these ordinals, and has no other pods. */
+function expectOnly(world: FakeWorld, ordinals: readonly number[]): void {
+  expectReady(world, ordinals);
+  expect([...world.pods.keys()].toSorted((one, other) => one - other)).toEqual(ordinals);
+}
+
+async function recovered(): Promise<FakeWorld> {
+  const world = await loseQuorum();
+  ask(world);
+  await settle(world);
+  world.starting.clear();
+  return world;
+}
+
 function expectRecovered(world: FakeWorld, old: string | undefined): void {
-  expectReady(world, [1, 3, 4]);
+  expectOnly(world, [3, 4, 5]);
   const { status, metadata } = world.current();
   expect(status?.clusterID).not.toBe(old);
   expect(status?.recovery).toBeUndefined();
@@ -95,11 +110,16 @@ describe("a cluster without a quorum", () => {
     expectRecovered(world, old);
     expect(uidsOf(world, LOST)).toEqual(kept);
 
-    // Two claims are deleted by hand: their ordinals are free again.
-    world.loseVolume(0);
-    await scale(world, 4);
-    expectReady(world, [0, 1, 3, 4]);
-    expect(world.current().status?.abandoned?.volumes.map(({ ordinal }) => ordinal)).toEqual([2]);
+    // A claim is deleted by hand, so its ordinal is free again.
+    world.loseVolume(2);
+    await settle(world);
+    expectOnly(world, [3, 4, 5]);
+    await scale(world, 6);
+    expectOnly(world, [1, 2, 3, 4, 5, 6]);
+    await scale(world, 2);
+    expectOnly(world, [1, 2]);
+    expect(world.current().status?.abandoned?.volumes.map(({ ordinal }) => ordinal)).toEqual([0]);
+    expect(uidsOf(world, [0])).toEqual(kept.slice(0, 1));
   });
 
   it("deletes the pods of the old members, which would be ready again on their return", async () => {
@@ -112,19 +132,16 @@ describe("a cluster without a quorum", () => {
   });
 
   it("lets a drain and a roll take one pod, before and after the old volumes are released", async () => {
-    const world = await loseQuorum();
-    ask(world);
-    await settle(world);
-    expect(world.workload).toMatchObject({ size: 5, minAvailable: 2 });
+    const world = await recovered();
+    expect(world.workload).toMatchObject({ size: 6, minAvailable: 2 });
 
-    world.starting.clear();
     for (const ordinal of LOST) {
       world.loseVolume(ordinal);
     }
     await settle(world);
 
-    expectReady(world, [1, 3, 4]);
-    expect(world.workload).toMatchObject({ size: 5, minAvailable: 2 });
+    expectOnly(world, [3, 4, 5]);
+    expect(world.workload).toMatchObject({ size: 6, minAvailable: 2 });
   });
 
   it("grows on the pods of members whose volumes came back empty", async () => {
@@ -212,7 +229,7 @@ describe("a cluster without a quorum", () => {
     expect([old, first]).not.toContain(status?.clusterID);
     expect(world.abandoned).toEqual(new Set([old, first]));
     expect(status?.abandoned?.volumes.map(({ ordinal }) => ordinal)).toEqual([0, 1, 2, 4]);
-    expectReady(world, [3, 5, 6, 7, 8]);
+    expectOnly(world, [5, 6, 7, 8, 9]);
   });
 
   it("does not go on with a quorum that returns after the survivor may have left", async () => {
@@ -240,7 +257,7 @@ describe("a cluster without a quorum", () => {
     ask(world, 0);
     await settle(world);
 
-    expectReady(world, [0, 3, 4]);
+    expectOnly(world, [3, 4, 5]);
     expect(world.abandoned).toEqual(new Set([old, first]));
   });
 
@@ -265,6 +282,138 @@ describe("a cluster without a quorum", () => {
     expect(world.abandoned.size).toBe(0);
     expect(world.current().metadata.annotations).toEqual({});
     expect(reasons(world)).toContain("RecoveryGivenUp");
+  });
+});
+
+describe("a recovered cluster", () => {
+  it.each([
+    { replicas: 3, survivor: 0, first: 3 },
+    { replicas: 3, survivor: 2, first: 2 },
+    { replicas: 5, survivor: 2, first: 5 },
+    { replicas: 9, survivor: 0, first: 9 },
+  ])(
+    "has $replicas pods on different machines again after demo-$survivor survived",
+    async ({ replicas, survivor, first }) => {
+      const world = await startCluster(replicas);
+      const lost = rangeOf(0, replicas).filter((ordinal) => ordinal !== survivor);
+      const kept = uidsOf(world, lost);
+      world.machines = ["machine-0"];
+      world.places.set(survivor, "machine-0");
+      for (const ordinal of lost) {
+        world.starting.add(ordinal);
+      }
+      await look(world);
+      ask(world, survivor);
+      await settle(world);
+
+      world.starting.clear();
+      world.machines = rangeOf(0, replicas).map((number) => `machine-${number}`);
+      await settle(world);
+
+      const ordinals = rangeOf(first, replicas);
+      expectOnly(world, ordinals);
+      expect(new Set(ordinals.map((ordinal) => world.places.get(ordinal))).size).toBe(replicas);
+      expect(uidsOf(world, lost)).toEqual(kept);
+    },
+  );
+
+  it("runs pods on the abandoned volumes while their owner asks for that", async () => {
+    const world = await recovered();
+    const kept = uidsOf(world, LOST);
+    const { membership } = world.current().spec;
+
+    world.setField({ membership: { ...membership, runAbandonedMembers: true } });
+    await settle(world);
+    expect([...world.pods.keys()]).toEqual(expect.arrayContaining(LOST));
+    expectReady(world, [3, 4, 5]);
+
+    world.setField({ membership });
+    await settle(world);
+    expectOnly(world, [3, 4, 5]);
+    expect(uidsOf(world, LOST)).toEqual(kept);
+  });
+
+  it("resumes after a suspension with the pods of its members alone", async () => {
+    const world = await recovered();
+    world.loseVolume(0);
+
+    await scale(world, 0);
+    expect(world.pods.size).toBe(0);
+    await scale(world, 3);
+
+    expectOnly(world, [3, 4, 5]);
+    expect(world.volumes.has(0)).toBe(false);
+  });
+
+  it("is adopted again with members beyond ordinal 8", async () => {
+    const world = new FakeWorld(makeSpec({ replicas: 3 }));
+    for (const ordinal of [9, 10, 11]) {
+      world.addVolume(ordinal, { clusterId: "recovered", nodeId: ordinal });
+    }
+
+    await settle(world);
+
+    expect(world.bootstraps).toEqual([]);
+    expect(world.current().status?.clusterID).toBe("recovered");
+  });
+
+  it("takes the released ordinals back on a host whose pods must begin at 0", async () => {
+    const world = await loseQuorum();
+    world.supportsFirstOrdinal = false;
+    ask(world);
+    await settle(world);
+    expectReady(world, [1, 3, 4]);
+
+    world.starting.clear();
+    for (const ordinal of LOST) {
+      world.loseVolume(ordinal);
+    }
+    await settle(world);
+
+    expectOnly(world, [0, 1, 2]);
+  });
+});
+
+describe("an entry in the list of abandoned clusters", () => {
+  async function listRunningCluster(): Promise<{ readonly world: FakeWorld; readonly id: string }> {
+    const world = await startCluster(3);
+    const id = world.current().status?.clusterID ?? "";
+    world.abandoned.add("earlier").add(id);
+    return { world, id };
+  }
+
+  it("is removed if it names the running cluster, whose members then serve again", async () => {
+    const { world } = await listRunningCluster();
+
+    await settle(world);
+
+    expect([...world.abandoned]).toEqual(["earlier"]);
+    expectReady(world, [0, 1, 2]);
+    expect(reasons(world)).toContain("AbandonmentCleared");
+  });
+
+  it("stays if the status is lost, even if the old members still have a leader", async () => {
+    const { world, id } = await listRunningCluster();
+    world.hasListArrived = false;
+    world.wipeStatus();
+
+    await settle(world);
+
+    expect(world.abandoned.has(id)).toBe(true);
+    expect(world.current().status?.clusterID).toBeUndefined();
+    expect(world.message("Ready")).toContain("listed as abandoned");
+  });
+
+  it("stays if the status is set back to a copy from before the recovery", async () => {
+    const world = await loseQuorum();
+    const { status = {} } = world.current();
+    ask(world);
+    await settle(world);
+
+    world.setStatus(status);
+    await look(world);
+
+    expect([...world.abandoned]).toEqual([status.clusterID]);
   });
 });
 

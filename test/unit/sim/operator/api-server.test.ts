@@ -9,7 +9,7 @@ const SIGNAL = new AbortController().signal;
 
 describe("the simulated API server", () => {
   it("takes a status for exactly the version that was seen", () => {
-    const api = new ApiServer();
+    const api = new ApiServer({ hasStartOrdinals: true });
     api.createCluster(makeSpec({ replicas: 3 }));
     const seen = api.state.cluster!;
     const stored = api.writeStatus(seen, { nextNodeID: "2" });
@@ -20,7 +20,7 @@ describe("the simulated API server", () => {
   });
 
   it("keeps a deleted resource until its finalizers are gone", () => {
-    const api = new ApiServer();
+    const api = new ApiServer({ hasStartOrdinals: true });
     api.createCluster(makeSpec({ replicas: 3 }));
     api.writeFinalizers(api.state.cluster!, ["ours"]);
     api.deleteCluster();

@@ -20,7 +20,7 @@ describe("what an operator must never do", () => {
     world = new World({ seed: 1 });
     const options = { ...drawOptions(1), operator: true, operatorAdopts: true, voters: 2 };
     simulation = new Simulation(options, { world });
-    api = new ApiServer();
+    api = new ApiServer({ hasStartOrdinals: true });
     checks = new OperatorChecks({ simulation, api });
     const members = [0, 1].map((place) => simulation.process(place).peerAddress(place + 1));
     await runOutsidePromises(() => {

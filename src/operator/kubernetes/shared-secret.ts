@@ -1,0 +1,123 @@
+import { textAt } from "../../utils/json.ts";
+import type { RaftCluster } from "../crd/api-types.ts";
+import { HostError } from "../crd/host-error.ts";
+import {
+  ABANDONED_AT_ANNOTATION,
+  ABANDONED_KEY,
+  TOKEN_KEY,
+  tokenSecretName,
+} from "../crd/names.ts";
+import {
+  changeAbandoned,
+  isWronglyAbandoned,
+  parseAbandoned,
+} from "../facts/abandoned-clusters.ts";
+import type { SharedFiles } from "../facts/host.ts";
+import type { KubeClient } from "../kube/kube-client.ts";
+import { RAFT_CLUSTERS, SECRETS } from "../kube/kube-kinds.ts";
+import { describeRef, type KubeObject, type ObjectRef } from "../kube/kube-object.ts";
+import { assertUsable } from "./owned-objects.ts";
+import { toRaftCluster } from "./raft-cluster.ts";
+
+interface ListChange {
+  readonly clusterId: string;
+  readonly isOver: boolean;
+}
+
+/**
+ * The Secret that every pod of a cluster mounts. It has the admin token and the list of abandoned
+ * clusters. The list is kept here because no pod starts without the Secret's latest version.
+ */
+export class SharedSecret {
+  readonly #client: KubeClient;
+
+  constructor(dependencies: { readonly client: KubeClient }) {
+    this.#client = dependencies.client;
+  }
+
+  async read(cluster: RaftCluster, signal: AbortSignal): Promise<SharedFiles> {
+    const ref = tokenRef(cluster);
+    const secret = await this.#client.get(ref, signal);
+    if (secret === null) {
+      return { adminToken: null, abandonedClusterIds: [] };
+    }
+    const adminToken = textOf(secret, TOKEN_KEY).trim();
+    if (adminToken === "") {
+      throw new HostError(
+        `${describeRef(ref)} has no "${TOKEN_KEY}": set it, or delete the Secret and restart the pods so that a new one is created`,
+        { code: "INVALID", what: ref.name },
+      );
+    }
+    return { adminToken, abandonedClusterIds: parseAbandoned(textOf(secret, ABANDONED_KEY)) };
+  }
+
+  async setAbandoned(cluster: RaftCluster, change: ListChange, signal: AbortSignal): Promise<void> {
+    await this.#changeList(cluster, { secret: await this.#get(cluster, signal), change }, signal);
+  }
+
+  /**
+   * A recovery is recorded in the status before its entry is written to the Secret. So a recovery
+   * that is missing from a status read after the Secret has not written the Secret yet, and if it
+   * does so before this write, this write fails.
+   */
+  async clearWrongAbandonment(
+    cluster: RaftCluster,
+    clusterId: string,
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const secret = await this.#get(cluster, signal);
+    const { namespace, name, uid } = cluster.metadata;
+    const fresh = await this.#client.get({ kind: RAFT_CLUSTERS, namespace, name }, signal);
+    return (
+      fresh?.metadata.uid === uid &&
+      isWronglyAbandoned(toRaftCluster(fresh), clusterId) &&
+      this.#changeList(cluster, { secret, change: { clusterId, isOver: true } }, signal)
+    );
+  }
+
+  async #get(cluster: RaftCluster, signal: AbortSignal): Promise<KubeObject> {
+    const ref = tokenRef(cluster);
+    const found = await this.#client.get(ref, signal);
+    if (found === null) {
+      throw new HostError(`${describeRef(ref)} does not exist`, {
+        code: "NOT_FOUND",
+        what: ref.name,
+      });
+    }
+    assertUsable(cluster, ref, found);
+    return found;
+  }
+
+  /** Changes exactly this version of the Secret. Returns whether anything had to be written. */
+  async #changeList(
+    cluster: RaftCluster,
+    { secret, change }: { readonly secret: KubeObject; readonly change: ListChange },
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const before = textOf(secret, ABANDONED_KEY);
+    if (change.isOver && !parseAbandoned(before).includes(change.clusterId)) {
+      return false;
+    }
+    const { resourceVersion, uid } = secret.metadata;
+    // The annotation gives the Secret a new version even if the id is listed already. Otherwise an
+    // operator that is removing a wrong entry would not notice that the entry has become right.
+    const mark = change.isOver
+      ? {}
+      : { annotations: { [ABANDONED_AT_ANNOTATION]: resourceVersion } };
+    const data = {
+      [ABANDONED_KEY]: Buffer.from(changeAbandoned(before, change)).toString("base64"),
+    };
+    const patch = { metadata: { resourceVersion, uid, ...mark }, data };
+    await this.#client.mergePatch(tokenRef(cluster), patch, signal);
+    return true;
+  }
+}
+
+export function tokenRef(cluster: RaftCluster): ObjectRef {
+  const { namespace, name } = cluster.metadata;
+  return { kind: SECRETS, namespace, name: tokenSecretName(name) };
+}
+
+function textOf(secret: KubeObject, key: string): string {
+  return Buffer.from(textAt(secret, "data", key) ?? "", "base64").toString("utf8");
+}

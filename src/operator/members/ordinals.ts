@@ -1,0 +1,68 @@
+import type { ClusterObservation } from "../facts/ask.ts";
+import type { Assessment } from "./assess.ts";
+
+interface OrdinalFacts {
+  readonly observation: ClusterObservation;
+  readonly assessment: Assessment;
+}
+
+/** The ordinals of the volumes that abandoned clusters have left, and that still exist. */
+export function abandonedOrdinals({ cluster, volumes }: ClusterObservation): readonly number[] {
+  const uids = new Set(cluster.status?.abandoned?.volumes.map(({ uid }) => uid));
+  return volumes.filter(({ uid }) => uids.has(uid)).map(({ ordinal }) => ordinal);
+}
+
+/**
+ * The ordinals that the members should have, in ascending order. They are 0 to `spec.replicas` - 1,
+ * unless a recovery has left volumes there that must not be used.
+ *
+ * A StatefulSet runs a pod for every ordinal of one range. To have no pods without a member, the
+ * members therefore need a range without abandoned volumes. Among these ranges, the one with the
+ * most members is chosen, so that the fewest have to be replaced. For example, if demo-1 survives
+ * and the volumes of demo-0 and demo-2 are kept, three members get the ordinals 3, 4 and 5.
+ *
+ * Where the pods must begin at ordinal 0, the members get the lowest ordinals that are free.
+ */
+export function wantedOrdinals({ observation, assessment }: OrdinalFacts): readonly number[] {
+  const { replicas } = observation.cluster.spec;
+  const abandoned = abandonedOrdinals(observation);
+  const isFree = (ordinal: number): boolean => !abandoned.includes(ordinal);
+  if (!maySkipOrdinals(observation)) {
+    return rangeOf(0, replicas + abandoned.length)
+      .filter(isFree)
+      .slice(0, replicas);
+  }
+  const taken = assessment.members.map(({ ordinal }) => ordinal);
+  const membersIn = (range: readonly number[]): number =>
+    range.filter((ordinal) => taken.includes(ordinal)).length;
+  return rangeOf(0, Math.max(-1, ...taken, ...abandoned) + 2)
+    .map((first) => rangeOf(first, replicas))
+    .filter((range) => range.every(isFree))
+    .reduce((best, range) => (membersIn(range) > membersIn(best) ? range : best));
+}
+
+/** The lowest ordinal that needs a pod, apart from that of a member which is being added. */
+export function lowestNeededOrdinal(facts: OrdinalFacts): number {
+  const { observation, assessment } = facts;
+  const taken = assessment.members.map(({ ordinal }) => ordinal).filter((ordinal) => ordinal >= 0);
+  return maySkipOrdinals(observation) && taken.length > 0
+    ? Math.min(...taken, ...wantedOrdinals(facts), ...ordinalsToRead(observation))
+    : 0;
+}
+
+/** The ordinals of abandoned volumes that get a pod, because their owner wants to read them. */
+export function ordinalsToRead(observation: ClusterObservation): readonly number[] {
+  return observation.cluster.spec.membership.runAbandonedMembers === true
+    ? abandonedOrdinals(observation)
+    : [];
+}
+
+/** Only a recovered cluster skips ordinals, and only once its host has shown that it can. */
+function maySkipOrdinals({ cluster, workload }: ClusterObservation): boolean {
+  return cluster.status?.abandoned !== undefined && (workload?.firstOrdinal ?? null) !== null;
+}
+
+/** Returns `length` ordinals in a row. */
+export function rangeOf(first: number, length: number): readonly number[] {
+  return Array.from({ length }, (_, offset) => first + offset);
+}
