@@ -34,7 +34,9 @@ export const TEMPLATE_INPUT_HASH_ANNOTATION = "raft.crabmq.io/template-input-has
 export const NODE_IMAGES_ANNOTATION = "raft.crabmq.io/node-images";
 /** On the StatefulSet of a recovered cluster: the lowest ordinal that gets a pod. */
 export const FIRST_ORDINAL_ANNOTATION = "raft.crabmq.io/first-ordinal";
-/** On the token's Secret: the version of the Secret at which a cluster was last listed as abandoned. */
+/**
+ * On the token's Secret: the version of the Secret at which a cluster was last listed as abandoned.
+ */
 export const ABANDONED_AT_ANNOTATION = "raft.crabmq.io/abandoned-at-version";
 
 /** On the Job of a RaftBackup and its pods: the backup's name. */

@@ -253,8 +253,8 @@ export interface Host {
     signal: AbortSignal,
   ): Promise<void>;
   /**
-   * Takes the cluster with this id off the list of abandoned clusters, if `isWronglyAbandoned` holds
-   * for a resource that is read after the list. Returns whether it was taken off.
+   * Takes the cluster with this id off the list of abandoned clusters, if `isWronglyAbandoned`
+   * holds for a resource that is read after the list. Returns whether it was taken off.
    * @throws HostError CONFLICT if the list was written after it was read.
    */
   clearWrongAbandonment(

@@ -7,9 +7,9 @@ import { lowestNeededOrdinal, ordinalsToRead, rangeOf } from "../members/ordinal
 import { leavesOrdinal } from "../members/scale-out.ts";
 
 /**
- * The highest ordinal that needs a pod, plus one. Each member needs a pod, and so does a member that
- * is being added. The size shrinks only if a leader with a quorum agrees, and never below a member's
- * ordinal. This also corrects a workload that somebody has scaled by hand.
+ * The highest ordinal that needs a pod, plus one. Each member needs a pod, and so does a member
+ * that is being added. The size shrinks only if a leader with a quorum agrees, and never below a
+ * member's ordinal. This also corrects a workload that somebody has scaled by hand.
  */
 export function workloadSize(facts: PlanFacts): number {
   const { observation, assessment, view } = facts;
