@@ -84,6 +84,7 @@ export async function tryReleasedPrograms(project: Project): Promise<void> {
   const folder = "test/package/programs/released";
   await compile(project, folder);
   await project.shell.run(`node ${folder}/exports.js`);
+  await project.shell.run(`node ${folder}/later-exports.js`);
   assert.match(
     await project.shell.run(`node ${folder}/three-nodes.js`),
     /^(entry \d+: applied\n){3}(node \d, (leader|follower): hits = 3\n){3}$/,

@@ -1,13 +1,14 @@
 /**
- * `npm run roll -- [--seed N] [--release COMMIT]`: members of a released version and of this one in
- * one cluster, under writes, for each release or the given one. Of all releases, only the last one
- * goes through the whole scenario.
+ * `npm run roll -- [--seed N] [--release COMMIT]...`: members of a released version and of this one
+ * in one cluster, under writes, for each release or the given ones. Only the newest of these
+ * releases goes through the whole scenario.
  *
  * Exit codes: 0 passed, 1 a member did not work beside the others, 64 wrong option.
  */
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { Random } from "../support/random.ts";
+import { restoreOldBackups } from "./old-backups.ts";
 import { keepPastRevisions } from "./past-revisions.ts";
 import { RELEASES, type Release, releasedBuild } from "./released-build.ts";
 import { RollingCluster } from "./rolling-cluster.ts";
@@ -28,18 +29,24 @@ function readOptions(): Options | string {
     const { values } = parseArgs({
       options: {
         seed: { type: "string", default: String(1 + (Date.now() % 1_000_000)) },
-        release: { type: "string", default: "" },
+        release: { type: "string", multiple: true, default: [""] },
       },
     });
     const seed = Number(values.seed);
     if (!Number.isSafeInteger(seed) || seed < 1) {
       return `--seed is ${JSON.stringify(values.seed)}: it must be an integer from 1`;
     }
-    const releases = RELEASES.filter(({ commit }) => commit.startsWith(values.release));
-    const known = RELEASES.map(({ commit }) => commit.slice(0, 7)).join(" or ");
-    return releases.length === 0
-      ? `--release is ${JSON.stringify(values.release)}: it must be ${known}`
-      : { seed, releases };
+    const unknown = values.release.find((start) =>
+      RELEASES.every(({ commit }) => !commit.startsWith(start)),
+    );
+    if (unknown !== undefined) {
+      const known = RELEASES.map(({ commit }) => commit.slice(0, 7)).join(" or ");
+      return `--release is ${JSON.stringify(unknown)}: it must be ${known}`;
+    }
+    const releases = RELEASES.filter(({ commit }) =>
+      values.release.some((start) => commit.startsWith(start)),
+    );
+    return { seed, releases };
   } catch (error) {
     // parseArgs says which option it does not know.
     return error instanceof Error ? error.message : String(error);
@@ -59,6 +66,7 @@ async function rollFrom(
   report(`both versions apply the same log of ${commands} commands alike`);
   const released = `${releasedFolder}/${PROGRAM}`;
   await keepPastRevisions({ released, present: PRESENT }, report);
+  await restoreOldBackups({ release, programs: { released, present: PRESENT } }, report);
   const random = new Random(seed);
   const cluster = await RollingCluster.start(
     { programs: { released, present: PRESENT } },

@@ -3,25 +3,35 @@ import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
+import { FORMAT_VERSIONS } from "../../src/utils/format-versions.ts";
 import { cachedFolder } from "../support/user-cache.ts";
 
 export interface Release {
   readonly commit: string;
   /** The newest format version that it supports. */
   readonly formatVersionMax: number;
+  /** What its `raftctl` can save: nothing, snapshots, or also an archive of all changes. */
+  readonly backups: "none" | "snapshot" | "archive";
 }
 
 export const FIRST_RELEASE: Release = {
   commit: "38dc959723a8cbcf4b6ec82415f879c3c70e5f7b",
   formatVersionMax: 1,
+  backups: "none",
 };
 
 /** What users run: every later version must work beside them, and open what they stored. */
 export const RELEASES: readonly Release[] = [
   FIRST_RELEASE,
-  { commit: "df0e41b843a3c75b0814f3addd2811f7ef4eb42b", formatVersionMax: 6 },
-  { commit: "69a77b2320b4101a3214d0d641d9e55bed663e0c", formatVersionMax: 7 },
+  { commit: "df0e41b843a3c75b0814f3addd2811f7ef4eb42b", formatVersionMax: 6, backups: "snapshot" },
+  { commit: "69a77b2320b4101a3214d0d641d9e55bed663e0c", formatVersionMax: 7, backups: "snapshot" },
+  { commit: "c12098344e395c20e6688057d8ea4ddf7c050057", formatVersionMax: 13, backups: "archive" },
 ];
+
+/** Whether the release supports every format of this version, so that a downgrade always works. */
+export function canAlwaysGoBackTo({ formatVersionMax }: Release): boolean {
+  return formatVersionMax >= FORMAT_VERSIONS.max;
+}
 
 const REPOSITORY = fileURLToPath(new URL("../../", import.meta.url));
 const run = promisify(execFile);

@@ -1,6 +1,8 @@
+import { randomBytes } from "node:crypto";
 import { etcdserverpb, raft } from "../../src/gen/proto.js";
 import { FORMAT_VERSION_VALUE_FILES } from "../../src/utils/format-versions.ts";
 import { type GrpcAnswer, GrpcChannel } from "../support/grpc-channel.ts";
+import { LargeValueClient } from "../support/large-value-client.ts";
 import { RaftCluster } from "../support/raft-cluster.ts";
 import type { Random } from "../support/random.ts";
 import { range } from "../support/raft-node-process.ts";
@@ -9,6 +11,8 @@ export type Version = "released" | "present";
 
 const WAIT_MS = 120_000;
 const APPLY_LAG_ENTRIES_MAX = 200;
+/** Together they fill several chunks of a snapshot. */
+const LARGE_VALUES = { count: 60, bytesMin: 4000, bytesMax: 200_000 };
 const MANY = { key: Buffer.from("many/"), rangeEnd: Buffer.from("many0") };
 
 export interface RollingClusterOptions {
@@ -91,6 +95,39 @@ export class RollingCluster {
     this.#dependencies.report(`node ${nodeId}, ${version}, was added: ${this.#listed()}`);
   }
 
+  /** Cuts the logs first, so that the new member can only get the state from a snapshot. */
+  async addBySnapshot(nodeId: number, version: Version): Promise<void> {
+    for (const member of this.members) {
+      await this.untilCaughtUp(member);
+      await this.until(`the log of node ${member} is cut`, async () => {
+        const node = this.#cluster.node(member);
+        return (await node.admin("Snapshot", new Uint8Array(0), Boolean)) !== null;
+      });
+    }
+    await this.add(nodeId, version);
+    await this.#untilSnapshotArrived(nodeId);
+  }
+
+  /** Writes random values of many sizes below the prefix, and returns them by their keys. */
+  async putLargeValues(prefix: string): Promise<ReadonlyMap<string, Buffer>> {
+    const { count, bytesMin, bytesMax } = LARGE_VALUES;
+    const values = new Map<string, Buffer>();
+    const client = new LargeValueClient({
+      address: this.#cluster.node(await this.#cluster.leader()).addresses.client,
+    });
+    try {
+      for (let number = 0; number < count; number += 1) {
+        const key = `${prefix}${number}`;
+        const value = randomBytes(this.#dependencies.random.between(bytesMin, bytesMax));
+        await this.until(`${key} is acknowledged`, async () => await client.put(key, value));
+        values.set(key, value);
+      }
+    } finally {
+      client.close();
+    }
+    return values;
+  }
+
   async remove(nodeId: number): Promise<void> {
     await this.#cluster.change("RemoveNode", (configurationIndex) =>
       raft.v1.RemoveNodeRequest.encode({ configurationIndex, nodeId }).finish(),
@@ -104,8 +141,11 @@ export class RollingCluster {
    * Stops the member as Kubernetes does, or kills it, and starts the other program on its volume.
    * Resolves when it takes part again.
    */
-  async restart(nodeId: number, version: Version): Promise<void> {
-    const signal = this.#dependencies.random.chance(50) ? "SIGTERM" : "SIGKILL";
+  async restart(
+    nodeId: number,
+    version: Version,
+    signal: NodeJS.Signals = this.#dependencies.random.chance(50) ? "SIGTERM" : "SIGKILL",
+  ): Promise<void> {
     await this.#cluster.kill(nodeId, signal);
     await this.#startAs(nodeId, version);
     await this.untilCaughtUp(nodeId);
@@ -132,9 +172,7 @@ export class RollingCluster {
       return (await leader.status()).firstIndex > lastIndex + 1;
     });
     await this.#startAs(nodeId, version);
-    await this.until("the member was sent the state", async () =>
-      this.#cluster.node(nodeId).logLines.some((line) => line.includes("a snapshot has arrived")),
-    );
+    await this.#untilSnapshotArrived(nodeId);
     await this.untilCaughtUp(nodeId);
     this.#dependencies.report(
       `node ${nodeId} got the state by snapshot from node ${sender}: ${this.#listed()}`,
@@ -384,6 +422,12 @@ export class RollingCluster {
 
   async close(): Promise<void> {
     await this.#cluster.close();
+  }
+
+  async #untilSnapshotArrived(nodeId: number): Promise<void> {
+    await this.until("the member was sent the state", async () =>
+      this.#cluster.node(nodeId).logLines.some((line) => line.includes("a snapshot has arrived")),
+    );
   }
 
   async #startAs(nodeId: number, version: Version): Promise<void> {

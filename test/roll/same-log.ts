@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { toDeleteRangeCommand, toPutCommand, toTxnCommand } from "../../src/api/kv-requests.ts";
@@ -52,10 +53,12 @@ export async function applySameLog(options: {
 async function loadReleased(folder: string): Promise<ReleasedModules> {
   const load = async (file: string): Promise<object> =>
     (await import(pathToFileURL(join(folder, "src/state-machine", file)).href)) as object;
+  // The file has been in a folder of its own since release 0.3.0.
+  const hasFolder = existsSync(join(folder, "src/state-machine/kv/commands"));
   return {
     ...(await load("kv/kv-state-machine.ts")),
     ...(await load("memory-state-store.ts")),
-    ...(await load("kv/command.ts")),
+    ...(await load(hasFolder ? "kv/commands/command.ts" : "kv/command.ts")),
   } as ReleasedModules;
 }
 

@@ -1,7 +1,7 @@
 import type { GrpcAnswer } from "../support/grpc-channel.ts";
 import { FORMAT_VERSION_VALUE_FILES } from "../../src/utils/format-versions.ts";
 import type { Random } from "../support/random.ts";
-import type { Release } from "./released-build.ts";
+import { canAlwaysGoBackTo, type Release } from "./released-build.ts";
 import type { RollingCluster, Version } from "./rolling-cluster.ts";
 import type { Writers } from "./writers.ts";
 
@@ -22,7 +22,8 @@ const WRITES_PER_STEP = 50;
  * Three members of the released version become ones of this version, released ones again, and a
  * mixture; leaders move, states go from one version to the other, members come and go meanwhile. In
  * the end all formats are used, one of them because all members support it. Until then, the
- * released version can be put back if it knows the others; afterwards it is refused.
+ * released version can be put back if it knows the others; afterwards it is refused. A release that
+ * knows all formats can be put back even then.
  *
  * With `isShort`, the members are upgraded only once, and none comes or goes.
  *
@@ -44,6 +45,11 @@ export async function rollUnderWrites(parts: RollParts): Promise<void> {
     await cluster.restart(nodeId, "present");
   }
   await useNewerFormats(parts);
+  if (canAlwaysGoBackTo(parts.release)) {
+    await goBackAtLast(parts);
+  } else {
+    await refuseRelease(parts);
+  }
   await untilWritten(parts);
   await writers.stop();
   await compareAll(parts);
@@ -158,6 +164,52 @@ async function useNewerFormats(parts: RollParts): Promise<void> {
   }
   await cluster.useNewestLayout();
   await sendNewerRequests(parts, (format) => format > FORMAT_VERSION_VALUE_FILES);
+}
+
+/**
+ * Puts the release back on volumes that only this version has written. A new member receives large
+ * values in a snapshot, and is killed as soon as it has joined. Then the other members go back, and
+ * a compaction makes the release collect the value files of this version.
+ */
+async function goBackAtLast(parts: RollParts): Promise<void> {
+  const { cluster, random, report } = parts;
+  const others = shuffled(cluster.members, random);
+  const nodeId = Math.max(...others) + 1;
+  const cold = await cluster.putLargeValues("cold/");
+  await cluster.addBySnapshot(nodeId, "present");
+  await cluster.restart(nodeId, "released", "SIGKILL");
+  await expectRows(parts, { nodeId, cold });
+  for (const other of others) {
+    await cluster.restart(other, "released");
+  }
+  await cluster.lead(nodeId);
+  await untilWritten(parts);
+  await cluster.until("the history is compacted", async () => {
+    return wordsOf(await cluster.compact(nodeId)) === "answered";
+  });
+  await cluster.remove(random.pick(others));
+  await cluster.restart(nodeId, "released");
+  await expectRows(parts, { nodeId, cold });
+  await cluster.restart(nodeId, "present");
+  await expectRows(parts, { nodeId, cold });
+  report("the released version runs on all volumes, also on one that a snapshot has filled");
+}
+
+async function expectRows(
+  { cluster }: RollParts,
+  { nodeId, cold }: { readonly nodeId: number; readonly cold: ReadonlyMap<string, Buffer> },
+): Promise<void> {
+  const rows = await cluster.read(nodeId, "cold/");
+  const intact = rows.filter(({ key, value }) =>
+    cold.get(Buffer.from(key ?? []).toString())?.equals(value ?? Buffer.alloc(0)),
+  );
+  if (intact.length !== cold.size) {
+    throw new Error(`node ${nodeId} has ${intact.length} of ${cold.size} large values`);
+  }
+}
+
+async function refuseRelease({ cluster, random, report, release }: RollParts): Promise<void> {
+  const known = release.formatVersionMax;
   const back = await cluster.refusedBack(random.pick(cluster.members));
   if (!new RegExp(`format version \\d+ and this program \\w+ up to ${known}:`).test(back)) {
     throw new Error(`the released version was not refused by a volume of this one: ${back}`);

@@ -1,12 +1,15 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { etcdserverpb, raft } from "../../src/gen/proto.js";
 import { encodeKvCommand } from "../../src/state-machine/kv/commands/command.ts";
+import { LARGE_VALUE_BYTES } from "../../src/utils/key-value.ts";
 import { type GrpcAnswer, GrpcChannel } from "../support/grpc-channel.ts";
 import type { Random } from "../support/random.ts";
 
 const REQUEST_TIMEOUT_MS = 5000;
 const KEYS_PER_WRITER = 40;
 const CALLERS = 3;
+/** The share of the values that are large enough for a value file. */
+const LARGE_PERCENT = 15;
 /** Codes with which a member says that a write certainly did not happen. */
 const CERTAINLY_NOT: ReadonlySet<number> = new Set([3, 8, 9, 14]);
 
@@ -80,7 +83,7 @@ export class Writers {
       const value = row === undefined ? null : Buffer.from(row.value ?? []).toString();
       if (value !== acknowledged && value !== unknown) {
         problems.push(
-          `${key} holds ${value}, acknowledged is ${acknowledged}${unknown === undefined ? "" : `, of unknown outcome ${unknown}`}`,
+          `${key} holds ${shown(value)}, acknowledged is ${shown(acknowledged)}${unknown === undefined ? "" : `, of unknown outcome ${shown(unknown)}`}`,
         );
       }
     }
@@ -109,7 +112,10 @@ export class Writers {
       const at = random.below(keys.length);
       const key = keys[at] ?? "";
       writes += 1;
-      const value = random.chance(10) ? null : `${writes}-${"x".repeat(random.below(200))}`;
+      const bytes = random.chance(LARGE_PERCENT)
+        ? random.between(LARGE_VALUE_BYTES, 4 * LARGE_VALUE_BYTES)
+        : random.below(200);
+      const value = random.chance(10) ? null : `${writes}-`.padEnd(bytes, `${writes}.`);
       channel ??= this.#connect(random);
       const answer = await channel.unary(...toRequest(key, value, random.chance(30)), {
         timeoutMs: REQUEST_TIMEOUT_MS,
@@ -193,6 +199,10 @@ export class Writers {
   #connect(random: Random): GrpcChannel {
     return GrpcChannel.open(random.pick(this.#dependencies.addresses()));
   }
+}
+
+function shown(value: string | null): string {
+  return value === null ? "nothing" : `${value.slice(0, 20)} (${value.length} bytes)`;
 }
 
 function isCertainlyNot(answer: Exclude<GrpcAnswer, { readonly kind: "answered" }>): boolean {

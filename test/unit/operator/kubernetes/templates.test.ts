@@ -33,6 +33,8 @@ const RELEASED = {
   first: readStored("released-stateful-sets.json"),
   df0e41b: readStored("released-stateful-sets-df0e41b.json"),
   "69a77b2": readStored("released-stateful-sets-69a77b2.json"),
+  // Release 0.3.0 wrote exactly the same StatefulSets for these specs.
+  c120983: readStored("released-stateful-sets-69a77b2.json"),
 };
 
 function readStored(file: string): Stored {
@@ -129,7 +131,7 @@ class ReleasedCluster implements AsyncDisposable {
 
 const names: readonly Name[] = ["smallest", "full", "emptied"];
 
-describe.each(["df0e41b", "69a77b2"] as const)("a cluster that %s made", (release) => {
+describe.each(["df0e41b", "69a77b2", "c120983"] as const)("a cluster that %s made", (release) => {
   it.each(names)("keeps its pods, and the machines for new ones: %s", async (name) => {
     await using released = await ReleasedCluster.start(name, release);
     const { nodeSelector, affinity } = RELEASED[release][name].statefulSet.spec.template.spec;

@@ -1,0 +1,71 @@
+import { type ChildProcess, spawn } from "node:child_process";
+import { join } from "node:path";
+import { commandOf } from "./programs.ts";
+
+/** Only the end of a long output is kept, so that an archiver can run for hours. */
+const OUTPUT_CHARACTERS_MAX = 256 * 1024;
+
+export interface RaftctlOptions {
+  /** Stands in for the home folder and the temporary folder. */
+  readonly folder: string;
+  /** The file with the token of the cluster at `--endpoints`. */
+  readonly tokenFile?: string;
+  /** Another build of `raftctl`. The default is this package's. */
+  readonly program?: string;
+}
+
+export interface RaftctlEnd {
+  /** Null if a signal ended the program. */
+  readonly code: number | null;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+export interface RaftctlChild {
+  readonly child: ChildProcess;
+  readonly ended: Promise<RaftctlEnd>;
+}
+
+/** Starts `raftctl` for a suite that does not run in vitest. It sees no cluster of the user. */
+export function startRaftctl(args: readonly string[], options: RaftctlOptions): RaftctlChild {
+  const { folder, tokenFile = "", program } = options;
+  const [file, ...first] =
+    program === undefined ? commandOf("raftctl") : [process.execPath, program];
+  const child = spawn(file, [...first, ...args], {
+    stdio: ["ignore", "pipe", "pipe"],
+    env: {
+      PATH: process.env["PATH"],
+      HOME: folder,
+      TMPDIR: folder,
+      RAFTCTL_DIR: join(folder, "local-clusters"),
+      RAFT_ADMIN_TOKEN_FILE: tokenFile,
+    },
+  });
+  const output = { stdout: "", stderr: "" };
+  for (const name of ["stdout", "stderr"] as const) {
+    child[name].setEncoding("utf8").on("data", (text: string) => {
+      output[name] = (output[name] + text).slice(-OUTPUT_CHARACTERS_MAX);
+    });
+  }
+  const ended = new Promise<RaftctlEnd>((resolve, reject) => {
+    child.once("error", reject);
+    child.once("close", (code) => resolve({ code, ...output }));
+  });
+  return { child, ended };
+}
+
+/**
+ * Returns what the command printed.
+ *
+ * @throws Error with its message if it fails.
+ */
+export async function runRaftctl(
+  args: readonly string[],
+  options: RaftctlOptions,
+): Promise<string> {
+  const { code, stdout, stderr } = await startRaftctl(args, options).ended;
+  if (code !== 0) {
+    throw new Error(`raftctl ${args.join(" ")} exited with ${code}: ${stderr.trim()}`);
+  }
+  return stdout;
+}

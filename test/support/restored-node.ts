@@ -1,0 +1,68 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { TimelineText } from "../../src/backup/archive/timeline.ts";
+import { WAIT_MAX_MS } from "./patience.ts";
+import { RaftNodeProcess } from "./raft-node-process.ts";
+import { type RaftctlOptions, runRaftctl } from "./raftctl-child.ts";
+
+export interface Restore {
+  /** A snapshot file, or a folder with a slash at its end. */
+  readonly source: string;
+  /** The default is the newest state. */
+  readonly revision?: number;
+  /** The folder in which the new volume is made. */
+  readonly folder: string;
+  /** Other builds than this package's. */
+  readonly programs?: { readonly raftctl: string; readonly node: string };
+}
+
+/**
+ * Restores a backup as a user does, and gives `read` the only member of the new cluster. The member
+ * and its volume are removed afterwards.
+ *
+ * @throws Error if the restore fails, or if the member does not become ready.
+ */
+export async function withRestoredNode<T>(
+  { source, revision, folder: parent, programs }: Restore,
+  read: (node: RaftNodeProcess) => Promise<T>,
+): Promise<T> {
+  const folder = await mkdtemp(join(parent, "restored-"));
+  let node: RaftNodeProcess | null = null;
+  try {
+    const until = revision === undefined ? [] : [`--to-revision=${revision}`];
+    await runRaftctl(
+      ["snapshot", "restore", source, `--data-dir=${join(folder, "data")}`, ...until],
+      { folder, ...(programs && { program: programs.raftctl }) },
+    );
+    node = await RaftNodeProcess.spawn({ folder, ...(programs && { program: programs.node }) });
+    await beginCluster(node, source);
+    return await read(node);
+  } finally {
+    node?.kill();
+    await node?.exited;
+    await rm(folder, { recursive: true, force: true });
+  }
+}
+
+async function beginCluster(node: RaftNodeProcess, source: string): Promise<void> {
+  const untilMs = performance.now() + WAIT_MAX_MS;
+  if ((await node.listening()) && (await node.bootstrap({ clusterId: "restored" }))) {
+    while (performance.now() < untilMs) {
+      if ((await node.status()).ready) {
+        return;
+      }
+      await sleep(50);
+    }
+  }
+  throw new Error(`the restore of ${source} does not start:\n${node.logLines.join("\n")}`);
+}
+
+/** The ranges of revisions that `raftctl backups` shows as restorable from a folder. */
+export async function restorablePeriods(
+  source: string,
+  options: RaftctlOptions,
+): Promise<TimelineText["periods"]> {
+  const printed = await runRaftctl(["backups", source, "--json"], options);
+  return (JSON.parse(printed) as TimelineText).periods;
+}
