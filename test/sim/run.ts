@@ -114,7 +114,11 @@ class Run {
     } catch (error) {
       // The checks read the members' rows themselves. Any other error is the simulator's own.
       if (!(error instanceof StateMachineError)) {
-        throw error;
+        const what = error instanceof Error ? error.stack : String(error);
+        throw new Error(
+          `the simulation of seed ${this.#description.seed} failed at step ${this.#world.steps} (--trace adds the stack): ${what}`,
+          { cause: error },
+        );
       }
       this.#world.violate("replicas-equal", `a member could not be read: ${error.message}`);
     } finally {

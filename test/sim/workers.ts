@@ -30,8 +30,9 @@ class ProcessWorker implements SeedWorker {
 
   async run(description: RunDescription): Promise<TimedResult> {
     const ended = new AbortController();
-    const exited = once(this.#child, "exit", { signal: ended.signal }).then(([code]) => {
-      throw new Error(`the worker of seed ${description.seed} ended with code ${String(code)}`);
+    const exited = once(this.#child, "exit", { signal: ended.signal }).then(([code, signal]) => {
+      const how = code === null ? `by ${String(signal)}` : `with code ${String(code)}`;
+      throw new Error(`the worker of seed ${description.seed} ended ${how}`);
     });
     const answered = once(this.#child, "message", { signal: ended.signal });
     this.#child.send(description);

@@ -3,6 +3,8 @@ import { spawn } from "node:child_process";
 export interface ChildOutcome {
   /** Null where it was killed: for being late, or because nobody waits for it any more. */
   readonly code: number | null;
+  /** The signal that ended it, if any. */
+  readonly signal: NodeJS.Signals | null;
   readonly isLate: boolean;
   readonly stdout: string;
   readonly stderr: string;
@@ -45,11 +47,32 @@ export async function runChild(
       release();
       reject(error);
     });
-    child.on("close", (code) => {
+    child.on("close", (code, signal) => {
       release();
-      resolve({ code, isLate, stdout, stderr });
+      resolve({ code, signal, isLate, stdout, stderr });
     });
   });
+}
+
+/**
+ * Node.js ends the output of an uncaught error with its own version, which explains nothing. It
+ * puts an error without a stack in brackets, and the simulator's errors have no stack.
+ */
+const ERROR_LINE = /^\[?(?:\w*Error|FATAL ERROR)\b.*$/m;
+const UNSETTLED_AWAIT_EXIT_CODE = 13;
+
+/** Says how a program ended that should have given a result, and why, as far as that is known. */
+export function describeEnd({ code, signal, stderr }: ChildOutcome): string {
+  const how = signal === null ? `exited with code ${code}` : `was killed by ${signal}`;
+  if (code === UNSETTLED_AWAIT_EXIT_CODE) {
+    return `${how}: it waited for a promise that nothing could settle`;
+  }
+  const why = ERROR_LINE.exec(stderr)?.[0] ?? lastLine(stderr);
+  return why === "" ? `${how} and printed no error` : `${how}: ${why}`;
+}
+
+export function lastLine(text: string): string {
+  return text.trimEnd().split("\n").at(-1) ?? "";
 }
 
 function killGroup(pid: number | undefined): void {

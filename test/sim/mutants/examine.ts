@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { runChild } from "./child.ts";
+import { type ChildOutcome, describeEnd, lastLine, runChild } from "./child.ts";
 import type { PrivateCopy } from "./private-copy.ts";
 import type { JudgeReport, SeedBudget, Verdict } from "./verdict.ts";
 
@@ -50,25 +50,21 @@ export class Examiner {
 
   async #simulate(copy: PrivateCopy, budget: SeedBudget): Promise<Verdict> {
     const args = [
+      "--import=tsx",
       join("test", "sim", "mutants", "judge.ts"),
       `--seeds=${budget.first}..${budget.last}`,
       `--steps=${budget.steps}`,
       ...(budget.profile === null ? [] : [`--profile=${budget.profile}`]),
       ...budget.hints.map((seed) => `--hint=${seed}`),
     ];
-    const { stdout, stderr, isLate } = await runChild(
-      { file: join(copy.path, "node_modules", ".bin", "tsx"), args, folder: copy.path },
+    // The program tsx would stand between the simulation and us, and hide a signal that ends it.
+    const outcome = await runChild(
+      { file: process.execPath, args, folder: copy.path },
       { timeoutMs: this.#options.seedsTimeoutMs, signal: this.#signal },
     );
-    const report = parseReport(stdout);
+    const report = parseReport(outcome.stdout);
     if (report === null) {
-      return {
-        kind: "invalid",
-        reason: isLate
-          ? `the simulation did not end within ${this.#options.seedsTimeoutMs / 1000} s`
-          : `the simulation ended without a report: ${lastLine(stderr)}`,
-        seconds: 0,
-      };
+      return { kind: "invalid", reason: explainMissingReport(outcome), seconds: 0 };
     }
     switch (report.kind) {
       case "smokeFailed":
@@ -142,7 +138,7 @@ async function runVitest(
 ): Promise<SuiteOutcome> {
   const output = join(copy.path, "vitest.json");
   rmSync(output, { force: true });
-  const { isLate, stderr } = await runChild(
+  const outcome = await runChild(
     {
       file: join(copy.path, "node_modules", ".bin", "vitest"),
       args: [
@@ -158,11 +154,11 @@ async function runVitest(
     },
     { timeoutMs: SUITE_TIMEOUT_MS, signal },
   );
-  if (isLate) {
+  if (outcome.isLate) {
     return { kind: "broken", first: `${args[0]} did not end within ${SUITE_TIMEOUT_MS / 1000} s` };
   }
   if (!existsSync(output)) {
-    return { kind: "broken", first: `${args[0]} gave no result: ${lastLine(stderr)}` };
+    return { kind: "broken", first: `${args[0]} gave no result, and ${describeEnd(outcome)}` };
   }
   return readVitestResult(readFileSync(output, "utf8"));
 }
@@ -200,6 +196,9 @@ function parseReport(stdout: string): JudgeReport | null {
   return line.startsWith("{") ? (JSON.parse(line) as JudgeReport) : null;
 }
 
-function lastLine(text: string): string {
-  return text.trimEnd().split("\n").at(-1) ?? "";
+/** The last line that the judge printed says what it was doing. Exported for its test. */
+export function explainMissingReport(outcome: ChildOutcome): string {
+  const stage = lastLine(outcome.stdout) || "its start";
+  const end = outcome.isLate ? "ran out of time" : describeEnd(outcome);
+  return `during ${stage}, the simulation ${end}`;
 }

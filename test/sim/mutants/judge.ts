@@ -1,3 +1,4 @@
+import { writeSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { isProfile } from "../profiles.ts";
 import { simulate } from "../run.ts";
@@ -6,7 +7,7 @@ import type { JudgeReport } from "./verdict.ts";
 
 /**
  * Simulates the program that it stands in: a smoke run, then seeds until a check is violated.
- * Prints one line of JSON.
+ * Prints the name of each stage as it begins, in case the process dies, and then one line of JSON.
  */
 
 async function judge(args: readonly string[]): Promise<JudgeReport> {
@@ -23,6 +24,7 @@ async function judge(args: readonly string[]): Promise<JudgeReport> {
   const steps = Number(values.steps);
   const profile =
     values.profile !== undefined && isProfile(values.profile) ? { profile: values.profile } : {};
+  print("the smoke run");
   const reason = await smoke();
   if (reason !== null) {
     return { kind: "smokeFailed", reason };
@@ -30,6 +32,7 @@ async function judge(args: readonly string[]): Promise<JudgeReport> {
   const inOrder = Array.from({ length: last - first + 1 }, (_, at) => first + at);
   const seeds = new Set([...values.hint.map(Number), ...inOrder]);
   for (const seed of seeds) {
+    print(`seed ${seed}`);
     const { violation } = await simulate({ seed, steps, ...profile });
     if (violation !== null) {
       return { kind: "violated", check: violation.check, sentence: violation.sentence, seed };
@@ -38,4 +41,9 @@ async function judge(args: readonly string[]): Promise<JudgeReport> {
   return { kind: "clean", seeds: seeds.size };
 }
 
-process.stdout.write(`${JSON.stringify(await judge(process.argv.slice(2)))}\n`);
+/** Writes at once, because a process that dies loses what its streams have buffered. */
+function print(line: string): void {
+  writeSync(process.stdout.fd, `${line}\n`);
+}
+
+print(JSON.stringify(await judge(process.argv.slice(2))));

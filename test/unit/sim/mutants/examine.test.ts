@@ -1,5 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { readVitestResult } from "../../../sim/mutants/examine.ts";
+import { runChild } from "../../../sim/mutants/child.ts";
+import { explainMissingReport, readVitestResult } from "../../../sim/mutants/examine.ts";
+import { WAIT_MAX_MS } from "../../../support/patience.ts";
 
 function report(
   files: readonly { readonly status: string; readonly tests: readonly string[] }[],
@@ -46,5 +48,27 @@ describe("what a suite says of a mutant", () => {
     const json = report([{ status: "passed", tests: ["passed", "skipped"] }]);
 
     expect(readVitestResult(json)).toEqual({ kind: "passed", first: "" });
+  });
+});
+
+describe("a simulation that dies without a report", () => {
+  it.each([
+    ["throw new TypeError('no row')", "exited with code 1: TypeError: no row"],
+    ["Error.stackTraceLimit = 0; throw new Error('no row')", "exited with code 1: [Error: no row]"],
+    [
+      "await new Promise(() => {})",
+      "exited with code 13: it waited for a promise that nothing could settle",
+    ],
+    ["process.kill(process.pid, 'SIGKILL')", "was killed by SIGKILL and printed no error"],
+    ["process.exit(0)", "exited with code 0 and printed no error"],
+  ])("is explained after %s", async (statement, explanation) => {
+    const program = `import { writeSync } from "node:fs"; writeSync(1, "seed 6\\nseed 7\\n"); ${statement}`;
+
+    const outcome = await runChild(
+      { file: process.execPath, args: ["--input-type=module", "-e", program], folder: "." },
+      { timeoutMs: WAIT_MAX_MS, signal: new AbortController().signal },
+    );
+
+    expect(explainMissingReport(outcome)).toBe(`during seed 7, the simulation ${explanation}`);
   });
 });
