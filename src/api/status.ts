@@ -217,6 +217,8 @@ function fromStorageError(error: StorageError, dialect: ErrorDialect): RpcError 
         dialect === "etcd" ? "etcdserver: server stopped" : error.message,
         { cause: error },
       );
+    case "READER_ENDED":
+      return new RpcError(RPC_CODE.UNAVAILABLE, error.message, { cause: error });
     case "IDENTITY_CONFLICT":
       return new RpcError(RPC_CODE.ALREADY_EXISTS, error.message, { cause: error });
     case "CORRUPTION":

@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import type { StateMachine } from "../state-machine/types.ts";
+import { StorageError } from "../storage/types.ts";
 import { RaftError } from "./errors.ts";
 
 /** All members must hash chunks of the same size to get the same result. */
@@ -28,7 +29,8 @@ export function openState(
 /**
  * SHA-256 of all chunks in order.
  *
- * @throws the reason of the signal's abort; RaftError STATE_MACHINE if a chunk cannot be read.
+ * @throws the reason of the signal's abort; StorageError READER_ENDED; RaftError STATE_MACHINE if a
+ * chunk cannot be read for another reason.
  */
 export async function hashState(
   chunks: AsyncIterable<Uint8Array>,
@@ -40,7 +42,8 @@ export async function hashState(
       hash.update(chunk);
     }
   } catch (cause) {
-    throw signal.aborted ? cause : createUnreadable(cause);
+    const isEnded = cause instanceof StorageError && cause.code === "READER_ENDED";
+    throw signal.aborted || isEnded ? cause : createUnreadable(cause);
   }
   return new Uint8Array(hash.digest());
 }

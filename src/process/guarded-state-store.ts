@@ -3,9 +3,12 @@ import type { StateStore } from "../state-machine/types.ts";
 import { StorageError, type Storage } from "../storage/types.ts";
 import { type KeyValueView, postponeTails } from "../utils/key-value.ts";
 
-/** `CLOSED` is no damage: the reader was still at work when the store closed during a stop. */
+/**
+ * Two errors are no sign of damage: `CLOSED` means that the store closed while the reader was at
+ * work, and `READER_ENDED` that the store ended the reader to free space.
+ */
 function isFatal(error: unknown): boolean {
-  return error instanceof StorageError && error.code !== "CLOSED";
+  return error instanceof StorageError && error.code !== "CLOSED" && error.code !== "READER_ENDED";
 }
 
 /**

@@ -26,6 +26,10 @@ export function noSpaceForSnapshot(space: FreeSpace, advice: string): string {
   return `the volume has no space for the snapshot, ${freeOf(space)}: ${advice}`;
 }
 
+export function readerEnded(space: FreeSpace, heldBytes: number): string {
+  return `this read was ended because the volume is nearly full (${freeOf(space)}) and the read kept ${Math.max(1, toMib(heldBytes))} MiB of outdated data from being deleted; try again and receive the response faster, or enlarge the volume`;
+}
+
 export const STATE_DELETED =
   "the volume has no space for two copies of the state: the outdated one was deleted, and the new one has not arrived yet";
 
@@ -36,6 +40,10 @@ export const FULL_VOLUME_EVENTS = {
   writesRefused: "the volume is nearly full: writes are refused, except those that free space",
   writesAccepted: "the volume has space again: writes are accepted",
   reserveUsed: "the volume is full: its reserved space is used now",
+  readerEnded: "the volume is nearly full: a read that kept outdated data on it was ended",
+  unusedFilesDeleted: "the volume is nearly full: unused value files were deleted before the start",
+  unusedFilesUnknown:
+    "the volume is nearly full, and its unused value files cannot be found before the start: set TMPDIR to a writable folder with free space on another volume",
   stateGivenUp:
     "the volume has no space for a second copy of the state: the outdated one is given up, and this member serves nothing until it has received the new one",
 } as const;

@@ -11,6 +11,7 @@ import {
 import { fromLogKey, generationKey, logKey } from "./key-layout.ts";
 import { createRecordCorruption, type LogPlace } from "./record-codec.ts";
 import type { KeyRange, RocksDb, StoredRow, WriteOperation } from "./rocksdb-binding.ts";
+import type { ValuePlace } from "./values/value-place.ts";
 import type { ValueFiles } from "./values/value-files.ts";
 import type { LogBounds, StoreState } from "./store-state.ts";
 
@@ -162,6 +163,20 @@ export function* readEntries(
   }
 }
 
+/** Where the data of the entries of a range is. Entries without a value file are left out. */
+export function* readPlaces(
+  db: RocksDb,
+  generation: number,
+  range: IndexRange,
+): Generator<{ readonly place: ValuePlace; readonly index: LogIndex }, void, undefined> {
+  for (const { record, index } of readRecords(db, generation, range)) {
+    const place = placeOfRecord(record);
+    if (place !== null) {
+      yield { place, index };
+    }
+  }
+}
+
 function* readRecords(
   db: RocksDb,
   generation: number,
@@ -209,9 +224,8 @@ export function findTornEntry(
   synced: LogPlace,
 ): LogIndex | null {
   const range = { low: Math.max(applied.index + 1, log.firstIndex), high: log.lastIndex + 1 };
-  for (const { record, index } of readRecords(db, log.generation, range)) {
-    const place = placeOfRecord(record);
-    if (place?.file === synced.file && place.offset >= synced.offset && !files.isWhole(place)) {
+  for (const { place, index } of readPlaces(db, log.generation, range)) {
+    if (place.file === synced.file && place.offset >= synced.offset && !files.isWhole(place)) {
       return index;
     }
   }

@@ -29,7 +29,7 @@ export function createStore(db: RocksDb): StoreState {
 /**
  * Cuts the log where a power failure has torn the data of its last entries, which were never
  * acknowledged. If only the process has ended, their data may be whole without being on disk, so it
- * is synced before they can be acknowledged.
+ * is written and synced again before they can be acknowledged.
  */
 export async function cutTornEntries(
   store: LogStore,
@@ -40,7 +40,7 @@ export async function cutTornEntries(
   if (synced === null) {
     return state;
   }
-  await store.files.sync(synced.file);
+  await store.files.syncAgain(synced);
   const torn = findTornEntry(store, state, synced);
   if (torn === null) {
     return state;

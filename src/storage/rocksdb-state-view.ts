@@ -9,27 +9,56 @@ import type {
   ScanRange,
 } from "../utils/key-value.ts";
 import { FrozenRows } from "./frozen-rows.ts";
+import type { OpenReaders, Reader } from "./readers/open-readers.ts";
 import type { LogStore } from "./rocksdb-log.ts";
-import { rowHead, wholeRow, wholeRows } from "./values/split-row.ts";
+import type { StorageError } from "./types.ts";
+import type { FilePin } from "./values/file-pins.ts";
+import { placeOfRow, rowHead, wholeRow, wholeRows } from "./values/split-row.ts";
 import type { Tail } from "./values/tail-reader.ts";
 import type { ValueFiles } from "./values/value-files.ts";
 
-/** Frozen rows together with the value files that they refer to. Several readers share one. */
-export class FrozenState {
+/** Frozen rows together with the value files that they refer to. Several views share one. */
+export class FrozenState implements Reader {
   readonly appliedIndex: LogIndex;
-  readonly #rows: FrozenRows;
+  readonly openedAtMs: number = performance.now();
+  readonly #freeze: () => FrozenRows;
   readonly #files: ValueFiles;
-  readonly #pin: Disposable;
+  readonly #readers: OpenReaders;
+  readonly #pin: FilePin;
+  #rows: FrozenRows;
+  /** The rows cannot refer to a file that was created after they were frozen. */
+  #existed: (file: number) => boolean;
+  #unneededFiles: Set<number> | null = null;
+  /**
+   * The number of postponed tails in each file. Such a file may be newer than the frozen rows,
+   * because `getWrittenOnce` finds values where the collector has copied them.
+   */
+  readonly #tailCounts = new Map<number, number>();
+  #readingCount = 0;
+  #readBytes = 0;
+  #ended: StorageError | null = null;
   #users = 1;
 
   constructor(
     options: { readonly generation: number },
-    dependencies: Pick<LogStore, "db" | "files">,
+    dependencies: LogStore & { readonly readers: OpenReaders },
   ) {
     this.#files = dependencies.files;
-    this.#rows = new FrozenRows(options, dependencies);
-    this.#pin = this.#files.pin();
+    this.#readers = dependencies.readers;
+    this.#freeze = (): FrozenRows => new FrozenRows(options, dependencies);
+    this.#rows = this.#freeze();
+    this.#existed = this.#files.existingNow();
+    this.#pin = this.#files.pin((file) => this.mayNeed(file));
     this.appliedIndex = this.#rows.appliedIndex;
+    this.#readers.add(this);
+  }
+
+  get readBytes(): number {
+    return this.#readBytes;
+  }
+
+  get heldFiles(): ReadonlyMap<number, number> {
+    return this.#pin.held;
   }
 
   /** Adds a user, who must call `release`. */
@@ -42,41 +71,129 @@ export class FrozenState {
   release(): void {
     this.#users -= 1;
     if (this.#users === 0) {
-      this.#rows.close();
-      this.#pin[Symbol.dispose]();
+      this.#free();
+    }
+  }
+
+  mayNeed(file: number): boolean {
+    return (
+      this.#tailCounts.has(file) || (this.#existed(file) && this.#unneededFiles?.has(file) !== true)
+    );
+  }
+
+  refersTo(file: number, keys: readonly Uint8Array[]): boolean {
+    return keys.some((key) => {
+      const row = this.#open().get(key);
+      return row !== null && placeOfRow(row)?.file === file;
+    });
+  }
+
+  doWithout(file: number): void {
+    (this.#unneededFiles ??= new Set()).add(file);
+  }
+
+  renew(): void {
+    const rows = this.#freeze();
+    assert(rows.appliedIndex === this.appliedIndex, "only the current state can be renewed");
+    this.#rows.close();
+    this.#rows = rows;
+    this.#existed = this.#files.existingNow();
+    this.#unneededFiles = new Set(this.heldFiles.keys());
+    for (const file of this.#unneededFiles) {
+      this.#pin.recheck(file);
+    }
+  }
+
+  end(error: StorageError): void {
+    this.#ended = error;
+    this.#free();
+  }
+
+  /** Keeps the files of postponed tails until `readTails` has read them. */
+  expectTails(tails: readonly Tail[]): void {
+    for (const { place } of tails) {
+      this.#tailCounts.set(place.file, (this.#tailCounts.get(place.file) ?? 0) + 1);
     }
   }
 
   /** The files stay until the tails are read, even if every view is closed meanwhile. */
   readTails(tails: readonly Tail[]): Promise<void> | null {
+    this.#open();
     const reading = this.#files.tails.read(tails);
     if (reading === null) {
+      this.#forgetTails(tails);
       return null;
     }
     this.retain();
-    return reading.finally(() => this.release());
+    this.#readingCount += 1;
+    return reading.finally(() => {
+      this.#readingCount -= 1;
+      this.#forgetTails(tails);
+      if (this.#ended !== null) {
+        this.#free();
+      }
+      this.release();
+    });
   }
 
   /** `postponed`, here and below, is as in `TailSource`. */
   get(key: Uint8Array, postponed: Tail[] | null): Uint8Array | null {
-    const row = this.#rows.get(key);
-    return row === null ? null : wholeRow(row, { files: this.#files, postponed });
+    const row = this.#open().get(key);
+    const whole = row === null ? null : wholeRow(row, { files: this.#files, postponed });
+    this.#readBytes += whole?.byteLength ?? 0;
+    return whole;
   }
 
   getWrittenOnce(request: RowsRequest, postponed: Tail[] | null): readonly RowRead[] {
     const { bytesMax } = request;
-    return wholeRows(this.#rows.getWrittenOnce(request), {
+    const rows = wholeRows(this.#open().getWrittenOnce(request), {
       files: this.#files,
       postponed,
       bytesMax,
     });
+    for (const row of rows) {
+      this.#readBytes += row?.byteLength ?? 0;
+    }
+    return rows;
   }
 
   scan(range: ScanRange, postponed: Tail[] | null): readonly KeyValue[] {
     const files = this.#files;
-    return this.#rows.scan(range, (row) =>
+    const rows = this.#open().scan(range, (row) =>
       range.areHeadsEnough === true ? rowHead(row, files) : wholeRow(row, { files, postponed }),
     );
+    for (const { key, value } of rows) {
+      this.#readBytes += key.byteLength + value.byteLength;
+    }
+    return rows;
+  }
+
+  #forgetTails(tails: readonly Tail[]): void {
+    for (const { place } of tails) {
+      const count = (this.#tailCounts.get(place.file) ?? 0) - 1;
+      if (count > 0) {
+        this.#tailCounts.set(place.file, count);
+      } else {
+        this.#tailCounts.delete(place.file);
+        this.#pin.recheck(place.file);
+      }
+    }
+  }
+
+  /** Idempotent. The value files stay while other threads read them. */
+  #free(): void {
+    this.#readers.delete(this);
+    this.#rows.close();
+    if (this.#readingCount === 0) {
+      this.#pin[Symbol.dispose]();
+    }
+  }
+
+  #open(): FrozenRows {
+    if (this.#ended !== null) {
+      throw this.#ended;
+    }
+    return this.#rows;
   }
 }
 
@@ -109,7 +226,9 @@ export class RocksDbStateView implements KeyValueView {
     const tails: Tail[] = [];
     this.#postponed = tails;
     try {
-      return { result: read(), readTails: () => this.#open().readTails(tails) };
+      const result = read();
+      this.#state?.expectTails(tails);
+      return { result, readTails: () => this.#open().readTails(tails) };
     } finally {
       this.#postponed = null;
     }

@@ -9,6 +9,7 @@ import { type BatchWriter, ThreadBatchWriter } from "./batch-writer.ts";
 import type { StorageCrashPoint } from "./crash-points.ts";
 import { EntryWindow } from "./entry-window.ts";
 import { COLUMN_NAMES, type ColumnName, rowKey, rowRange } from "./key-layout.ts";
+import { makeRoomToOpen } from "./full-start.ts";
 import { HeldLogs } from "./held-logs.ts";
 import { findReadFailure, limitEntries } from "./log-bounds.ts";
 import { LogSizes } from "./log-sizes.ts";
@@ -28,6 +29,7 @@ import type {
   RocksDbStorageOptions,
   StorageMetrics,
 } from "./rocksdb-options.ts";
+import { ReaderWatch } from "./readers/reader-watch.ts";
 import { isReclaimWorthIt, RECLAIM_PAUSE_MS } from "./reclaim-rule.ts";
 import { readStoreState, recordOperations } from "./rocksdb-records.ts";
 import {
@@ -70,6 +72,7 @@ import type {
   StoreIdentity,
 } from "./types.ts";
 import { allWritten, type AppendedValues, LargeValues } from "./values/large-values.ts";
+import { rangeOfFile } from "./values/referring-rows.ts";
 import { rowOperations, wholeRows } from "./values/split-row.ts";
 import { readClaim } from "./volume-claim.ts";
 import { WorkerBatchWriter } from "./worker-batch-writer.ts";
@@ -111,6 +114,7 @@ export class RocksDbStorage implements Storage {
   readonly #heldLogs: HeldLogs;
   readonly #spaceWatch: SpaceWatch;
   readonly #values: LargeValues;
+  readonly #readerWatch: ReaderWatch;
   readonly #latch = new WriteLatch();
   #state: StoreState;
   #generationHighest: number;
@@ -145,6 +149,11 @@ export class RocksDbStorage implements Storage {
     this.#heldLogs = open.heldLogs;
     this.#spaceWatch = open.spaceWatch;
     this.#values = open.values;
+    this.#readerWatch = new ReaderWatch(options, {
+      readers: open.values.readers,
+      postponed: () => open.values.permits.heldSpace(),
+      logger: this.#logger,
+    });
     this.#generationHighest = open.state.log.generation;
   }
 
@@ -175,6 +184,10 @@ export class RocksDbStorage implements Storage {
     );
     const columns = shareMemory(memoryBudgetBytes, spaceWatch.space);
     const parallelism = findParallelism(columns, spaceWatch.space);
+    const deletedFiles = await makeRoomToOpen(
+      { path, columns },
+      { ...dependencies, logger: dependencies.logger ?? SILENT_LOGGER, spaceWatch },
+    );
     const db = await RocksDb.open({ path, columns, parallelism }, dependencies);
     try {
       const values = new LargeValues({ ...options, volumeBytes }, { db });
@@ -182,6 +195,9 @@ export class RocksDbStorage implements Storage {
       const state = await cutTornEntries({ db, files }, readStoreState(db) ?? createStore(db), {
         logger: dependencies.logger ?? SILENT_LOGGER,
       });
+      for (const file of deletedFiles) {
+        db.deleteRange(rangeOfFile(file, state.log.generation));
+      }
       const window = new EntryWindow({ bytesMax: options.windowBytesMax });
       const sizes = new LogSizes();
       const termRuns = readLog({ db, files }, state, { window, sizes, values });
@@ -370,7 +386,12 @@ export class RocksDbStorage implements Storage {
       this.#become(next);
       if (snapshot !== null) {
         this.#generationHighest = Math.max(this.#generationHighest, snapshot.generation);
-        this.#deleteInBackground(before.log.generation);
+        this.#values.readers.rowsReplaced();
+        // Open views still look up some old rows, so these go before the files that they refer to.
+        await this.#deleteRanges(
+          generationRanges(before.log.generation, before.log.generation + 1),
+        );
+        this.#flushInBackground();
         await this.#values.installed(next.log);
       }
     });
@@ -451,6 +472,7 @@ export class RocksDbStorage implements Storage {
       this.#crashPoint("after-give-up");
       this.#become(next);
       await this.#deleteRanges([{ column: "state", ...rowRange(next.log.generation) }]);
+      this.#values.readers.rowsReplaced();
       await this.#values.removeAll(next.log.firstIndex);
       await this.#flushAll();
     });
@@ -479,6 +501,7 @@ export class RocksDbStorage implements Storage {
   }
 
   async reclaim(options: { readonly isAsked: boolean } = { isAsked: false }): Promise<void> {
+    this.#values.readers.applied(this.#state.applied.index);
     if (this.#values.files.sizes.size > 0) {
       await this.#collectValues();
     }
@@ -487,6 +510,7 @@ export class RocksDbStorage implements Storage {
     if (now - this.#frozenAtMs >= FROZEN_KEPT_MS) {
       this.#thaw();
     }
+    this.#readerWatch.look(space);
     if (!space.isShort && !options.isAsked) {
       return;
     }
@@ -515,7 +539,10 @@ export class RocksDbStorage implements Storage {
     this.#checkOpen();
     if (this.#frozen === null) {
       const { generation } = this.#state.log;
-      this.#frozen = new FrozenState({ generation }, this.#log);
+      this.#frozen = new FrozenState(
+        { generation },
+        { ...this.#log, readers: this.#values.readers },
+      );
       this.#frozenAtMs = performance.now();
     }
     return new RocksDbStateView(this.#frozen.retain());
@@ -563,6 +590,7 @@ export class RocksDbStorage implements Storage {
   async #close(): Promise<void> {
     await this.#latch.settled();
     await this.#spaceWatch.close();
+    await this.#readerWatch.close();
     await this.#writer.close();
     this.#thaw();
     await this.#values.close();
@@ -624,16 +652,16 @@ export class RocksDbStorage implements Storage {
 
   /** Frees the space of large values that are no longer needed, a little with each call. */
   async #collectValues(): Promise<void> {
-    for (const { operations, unused } of this.#values.collect(
-      this.#state.log,
-      this.#spaceWatch.space,
-    )) {
+    for (const collected of this.#values.collect(this.#state.log, this.#spaceWatch)) {
+      const { operations, copiedBytes, unused } = collected;
+      this.#spaceWatch.wrote(copiedBytes, 1);
       await this.#write(operations, { sync: false });
       if (unused !== null) {
         await this.#deleteRanges([unused.range]);
         // The rows must refer to the copies, also after a power failure, before the file goes.
         await this.#write([], { sync: true });
         this.#values.remove(unused.file);
+        this.#values.readers.renewCurrent();
       }
     }
   }
@@ -694,13 +722,10 @@ export class RocksDbStorage implements Storage {
     }
   }
 
-  /** A failure is kept and reported by the next write. The next open deletes the remaining rows. */
-  #deleteInBackground(generation: number): void {
-    void this.#deleteGeneration(generation).catch((error: unknown) => {
-      this.#logger.error("cannot delete the state that a snapshot replaced", {
-        generation,
-        error,
-      });
+  /** A failure is kept and reported by the next write. */
+  #flushInBackground(): void {
+    void this.#flushAll().catch((error: unknown) => {
+      this.#logger.error("cannot free the space of the state that a snapshot replaced", { error });
     });
   }
 

@@ -184,6 +184,13 @@ export class SpaceWatch {
     });
   }
 
+  /** Measures the space again after much was freed, and waits for the result. */
+  async refresh(): Promise<void> {
+    await this.#measuring;
+    this.#remeasure();
+    await this.#measuring;
+  }
+
   /** Waits for the current disk operation, but not for a reserve to be completed. */
   async close(): Promise<void> {
     this.#closing.abort();
@@ -231,7 +238,8 @@ export class SpaceWatch {
   }
 
   #judge(): void {
-    const wantedBytes = this.#marginBytes * (this.#isShort ? 1 + RESUME_SHARE : 1);
+    const marginBytes = this.#marginBytes;
+    const wantedBytes = this.#isShort ? resumeBytesOf({ marginBytes }) : marginBytes;
     const isShort = this.#freeBytes < wantedBytes;
     if (isShort === this.#isShort) {
       return;
@@ -255,6 +263,11 @@ export class SpaceWatch {
     });
     return true;
   }
+}
+
+/** The free space at which a volume that was short accepts writes again. */
+export function resumeBytesOf({ marginBytes }: Pick<StorageSpace, "marginBytes">): number {
+  return marginBytes * (1 + RESUME_SHARE);
 }
 
 /** The space that is kept free of new data on a volume of this size. */

@@ -239,7 +239,8 @@ export interface Storage extends RaftStorage {
   logSizes(): LogSizesView;
   /**
    * The state machine's rows in the current generation, frozen at the time of the call, with their
-   * applied index.
+   * applied index. Once later entries are applied, `reclaim` may end a view that holds back space on
+   * a nearly full volume; its reads then throw the StorageError READER_ENDED.
    */
   stateView(): KeyValueView & { readonly appliedIndex: LogIndex };
   /**
@@ -274,11 +275,13 @@ export type StorageErrorDetail =
   | { readonly code: "OPEN_FAILED"; readonly path: string }
   /** There is no RocksDB binary for this platform: exit code 78. */
   | { readonly code: "UNSUPPORTED_PLATFORM"; readonly platform: string }
+  /** A view held back space on a nearly full volume, and was ended. A new view can be read. */
+  | { readonly code: "READER_ENDED" }
   | { readonly code: "CLOSED" };
 
 export type StorageErrorCode = StorageErrorDetail["code"];
 
-/** All of them are fatal to the node, except CLOSED and a refused `assign`. */
+/** All of them are fatal to the node, except CLOSED, READER_ENDED and a refused `assign`. */
 export class StorageError extends Error {
   override readonly name = "StorageError";
   readonly detail: StorageErrorDetail;

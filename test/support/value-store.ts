@@ -82,3 +82,25 @@ export function get(storage: RocksDbStorage, key: string): Buffer {
 export async function filesIn(path: string): Promise<readonly string[]> {
   return (await readdir(path)).filter((name) => name.endsWith(".values")).toSorted();
 }
+
+/** So many values fill one file of the store that `open` returns. */
+export const VALUES_PER_FILE = 68;
+
+/** Writes the same value under each key, with one batch for each value file. */
+export async function putAll(
+  storage: RocksDbStorage,
+  { keys, value }: { readonly keys: readonly string[]; readonly value: Uint8Array },
+): Promise<void> {
+  for (let first = 0; first < keys.length; first += VALUES_PER_FILE) {
+    const puts = keys
+      .slice(first, first + VALUES_PER_FILE)
+      .map((key, at) => ({ key, entry: entryWith(storage.lastIndex() + 1 + at, value) }));
+    const appliedIndex = storage.lastIndex() + puts.length;
+    const entries = puts.map(({ entry }) => entry);
+    await storage.writeBatch({ ...NOTHING, entries, commitIndex: appliedIndex });
+    const stateWrites = puts.map(({ key, entry }) =>
+      splitPut(Buffer.from(key), { head: HEAD, tail: entry.data.subarray(-value.length) }),
+    );
+    await storage.apply({ ...NO_WRITES, appliedIndex, stateWrites });
+  }
+}

@@ -2,11 +2,15 @@ import type { Entry, LogIndex } from "../../raft/types.ts";
 import { assert } from "../../utils/assert.ts";
 import { LARGE_VALUE_BYTES } from "../../utils/key-value.ts";
 import { raftKey } from "../key-layout.ts";
+import { OpenReaders } from "../readers/open-readers.ts";
 import { decodeValuesSynced, encodeValuesSynced, type LogPlace } from "../record-codec.ts";
 import type { RocksDb, WriteOperation } from "../rocksdb-binding.ts";
 import type { LogBounds } from "../store-state.ts";
+import type { StorageSpace } from "../types.ts";
+import { CopyPermits } from "./copy-permits.ts";
+import { rangeOfFile } from "./referring-rows.ts";
 import { StagedValues } from "./staged-values.ts";
-import { type Collected, rangeOfFile, ValueCollector } from "./value-collector.ts";
+import { type Collected, ValueCollector } from "./value-collector.ts";
 import { ValueFiles } from "./value-files.ts";
 import { ValueStream } from "./value-stream.ts";
 
@@ -41,6 +45,8 @@ export interface AppendedValues {
  */
 export class LargeValues {
   readonly files: ValueFiles;
+  readonly readers: OpenReaders = new OpenReaders();
+  readonly permits: CopyPermits = new CopyPermits(this);
   readonly #db: RocksDb;
   readonly #fileBytesMax: number;
   readonly #log: ValueStream;
@@ -73,7 +79,10 @@ export class LargeValues {
     this.#db = db;
     this.#fileBytesMax = fileBytesMax;
     this.#log = new ValueStream({ fileBytesMax }, { files });
-    this.#collector = new ValueCollector({ fileBytesMax }, { db, files });
+    this.#collector = new ValueCollector(
+      { fileBytesMax },
+      { db, files, readers: this.readers, permits: this.permits },
+    );
   }
 
   /** Null if the batch has nothing to write but its entries. */
@@ -133,7 +142,7 @@ export class LargeValues {
     const stage = this.#stages.get(generation);
     await stage?.close();
     for (const file of stage?.files ?? []) {
-      this.remove(file);
+      this.files.discard(file);
     }
     this.#stages.delete(generation);
   }
@@ -165,11 +174,13 @@ export class LargeValues {
    */
   *collect(
     { generation, firstIndex }: { readonly generation: number; readonly firstIndex: LogIndex },
-    { isShort }: { readonly isShort: boolean },
+    watch: { readonly space: StorageSpace },
   ): Generator<Collected, void, undefined> {
     const now = performance.now();
+    const { isShort } = watch.space;
+    const isWanted = this.#isDue || isShort || this.permits.hasPostponed;
     const pauseMs = isShort ? PAUSE_SHORT_MS : PAUSE_MS;
-    if ((this.#isDue || isShort) && now - this.#lookedAtMs >= pauseMs) {
+    if (isWanted && now - this.#lookedAtMs >= pauseMs) {
       this.#isDue = false;
       this.#lookedAtMs = now;
       this.#collector.lookAtAll();
@@ -183,7 +194,7 @@ export class LargeValues {
     this.#collectedAtMs = now;
     let steps = isIdle ? STEPS_IDLE : 1 + Math.floor(count / VALUES_PER_STEP);
     for (; steps > 0 && this.#collector.hasStep; steps -= 1) {
-      const collected = this.#collector.step({ generation, isShort, isNeeded });
+      const collected = this.#collector.step({ generation, space: watch.space, isNeeded });
       if (collected !== null) {
         yield collected;
       }
@@ -198,6 +209,7 @@ export class LargeValues {
   /** No row refers to the file any more, also after a power failure. */
   remove(file: number): void {
     this.#lastIndexes.delete(file);
+    this.permits.forget(file);
     this.files.remove(file);
   }
 

@@ -1,8 +1,12 @@
 import { Buffer } from "node:buffer";
 import { toError } from "../../utils/thrown.ts";
 import { fromValueKey, rowKey, valueKey } from "../key-layout.ts";
+import type { OpenReaders, Reader } from "../readers/open-readers.ts";
 import type { KeyRange, RocksDb, WriteOperation } from "../rocksdb-binding.ts";
-import { headOfRow, placeOfRow, splitRowOperations } from "./split-row.ts";
+import type { StorageSpace } from "../types.ts";
+import type { CopyPermits } from "./copy-permits.ts";
+import { rangeOfFile, rowsInUse, type UsedRow } from "./referring-rows.ts";
+import { headOfRow, splitRowOperations } from "./split-row.ts";
 import type { ValueFiles } from "./value-files.ts";
 import type { ValuePlace } from "./value-place.ts";
 import { ValueStream } from "./value-stream.ts";
@@ -17,15 +21,10 @@ const USED_SHARE_MIN = 0.5;
 const USED_SHARE_MIN_SHORT = 0.9;
 /** Rows that one step looks at. */
 const ROWS_PER_STEP = 256;
+/** The most readers whose rows are checked for a file. Any others keep it until they finish. */
+const READERS_CHECKED_MAX = 8;
 /** The part of a file whose values are read and copied together. */
 const COPIED_BYTES_MAX: number = 4 * 1024 * 1024;
-
-/** A row of the state machine, and where its last bytes are. */
-interface UsedRow {
-  readonly key: Uint8Array;
-  readonly row: Uint8Array;
-  readonly place: ValuePlace;
-}
 
 type Copy =
   | { readonly kind: "running"; readonly settled: Promise<void> }
@@ -43,18 +42,24 @@ interface Rewriting {
   /** The `valueKey`s of the file that have not been looked at begin here. */
   next: Uint8Array;
   copy: Copy | null;
+  /** An estimate of the bytes that rows refer to, and that have not been copied yet. */
+  usedBytes: number;
+  /** The readers in whose rows no reference to the file has been found so far. */
+  unconcerned: readonly Reader[];
 }
 
 /** What the single writer has to write. */
 export interface Collected {
   readonly operations: readonly WriteOperation[];
+  /** The bytes that were written to value files for these operations. */
+  readonly copiedBytes: number;
   /** A file that may be deleted once everything written so far is durable, and what to delete. */
   readonly unused: { readonly file: number; readonly range: KeyRange } | null;
 }
 
 export interface CollectorFacts {
   readonly generation: number;
-  readonly isShort: boolean;
+  readonly space: StorageSpace;
   /** Whether the log may need the file. */
   readonly isNeeded: (file: number) => boolean;
 }
@@ -67,19 +72,28 @@ export interface CollectorFacts {
 export class ValueCollector {
   readonly #db: RocksDb;
   readonly #files: ValueFiles;
+  readonly #readers: OpenReaders;
+  readonly #permits: CopyPermits;
   readonly #copies: ValueStream;
   /** How many files are still to be looked at. */
   #due = 0;
-  /** The file that was looked at last. */
-  #last = 0;
+  /** The files that have not had their turn in this round, with the next one last. */
+  #round: number[] = [];
   #rewriting: Rewriting | null = null;
 
   constructor(
     options: { readonly fileBytesMax: number },
-    dependencies: { readonly db: RocksDb; readonly files: ValueFiles },
+    dependencies: {
+      readonly db: RocksDb;
+      readonly files: ValueFiles;
+      readonly readers: OpenReaders;
+      readonly permits: CopyPermits;
+    },
   ) {
     this.#db = dependencies.db;
     this.#files = dependencies.files;
+    this.#readers = dependencies.readers;
+    this.#permits = dependencies.permits;
     this.#copies = new ValueStream(options, dependencies);
   }
 
@@ -90,12 +104,16 @@ export class ValueCollector {
 
   /** Looks at all files soon, because much may have been deleted. */
   lookAtAll(): void {
-    this.#due = this.#files.sizes.size;
+    // The current round continues, so that every file has its turn however often this is called.
+    this.#due = this.#round.length + this.#files.sizes.size;
   }
 
   /** The log has begun a new file. */
   lookAtMore(): void {
-    this.#due = Math.min(this.#due + LOOKED_AT_PER_FILE, this.#files.sizes.size);
+    this.#due = Math.min(
+      this.#due + LOOKED_AT_PER_FILE,
+      this.#round.length + this.#files.sizes.size,
+    );
   }
 
   /**
@@ -121,9 +139,10 @@ export class ValueCollector {
     }
     if (copy?.kind === "done") {
       rewriting.copy = null;
-      return { operations: this.#referTo(copy, facts.generation), unused: null };
+      const operations = this.#referTo(copy, facts.generation);
+      return { operations, copiedBytes: bytesOf(copy.rows), unused: null };
     }
-    return this.#copyNext(rewriting);
+    return this.#copyNext(rewriting, facts.space);
   }
 
   isWriting(file: number): boolean {
@@ -144,50 +163,55 @@ export class ValueCollector {
     await this.#copies.close();
   }
 
-  #lookAtNext({ generation, isShort, isNeeded }: CollectorFacts): Rewriting | null {
+  #lookAtNext({ generation, space, isNeeded }: CollectorFacts): Rewriting | null {
     this.#due -= 1;
-    const files = [...this.#files.sizes.keys()];
-    const file = files.find((one) => one > this.#last) ?? files[0];
-    this.#last = file ?? 0;
-    if (file === undefined || this.isWriting(file) || isNeeded(file)) {
+    if (this.#round.length === 0) {
+      this.#round = [...this.#files.sizes.keys()].toReversed();
+    }
+    const file = this.#round.pop();
+    if (
+      file === undefined ||
+      !this.#files.sizes.has(file) ||
+      this.isWriting(file) ||
+      isNeeded(file)
+    ) {
       return null;
     }
-    return this.#hasInUse(file, generation, isShort ? USED_SHARE_MIN_SHORT : USED_SHARE_MIN)
-      ? null
-      : { file, generation, next: rangeOfFile(file, generation).start, copy: null };
+    const share = space.isShort ? USED_SHARE_MIN_SHORT : USED_SHARE_MIN;
+    const usedBytes = this.#usedBytesBelow(file, generation, share);
+    if (usedBytes === null) {
+      this.#permits.forget(file);
+      return null;
+    }
+    // The keys of the file name all rows that have ever referred to it, unless rows were replaced.
+    const unconcerned = this.#readers
+      .lasting()
+      .filter((reader) => reader.mayNeed(file) && !this.#readers.wereRowsReplaced(reader))
+      .slice(0, READERS_CHECKED_MAX);
+    const next = rangeOfFile(file, generation).start;
+    return { file, generation, next, copy: null, usedBytes, unconcerned };
   }
 
-  /** Whether rows refer to at least this share of a file's bytes, by a few places in it. */
-  #hasInUse(file: number, generation: number, share: number): boolean {
+  /**
+   * Estimates the bytes of a file that rows refer to, from a few places in it. Returns null as soon
+   * as they reach this share of the file.
+   */
+  #usedBytesBelow(file: number, generation: number, share: number): number | null {
     const needed = share * SAMPLES;
     const size = this.#files.sizes.get(file) ?? 0;
     const cursor = this.#db.openCursor(rangeOfFile(file, generation), { reverse: true });
     let used = 0;
     try {
-      // Until the other samples cannot change the answer.
-      for (let sample = 0; used < needed && used + SAMPLES - sample >= needed; sample += 1) {
+      for (let sample = 0; used < needed && sample < SAMPLES; sample += 1) {
         const offset = Math.floor(((sample + 0.5) * size) / SAMPLES);
         cursor.seek(valueKey(generation, { file, offset: offset + 1 }));
-        const [row] = this.#inUse(cursor.next(1), generation);
+        const [row] = rowsInUse(this.#db, generation, cursor.next(1));
         used += row !== undefined && offset < row.place.offset + row.place.length ? 1 : 0;
       }
     } finally {
       cursor.close();
     }
-    return used >= needed;
-  }
-
-  /** The rows that still have the places that these `valueKey`s name. */
-  #inUse(found: readonly { readonly key: Uint8Array }[], generation: number): readonly UsedRow[] {
-    const named = found.map(({ key }) => fromValueKey(key));
-    const rows = this.#read(named, generation);
-    return named.flatMap(({ file, offset, key }, at) => {
-      const row = rows[at] ?? null;
-      const place = row === null ? null : placeOfRow(row);
-      return row !== null && place?.file === file && place.offset === offset
-        ? [{ key, row, place }]
-        : [];
-    });
+    return used >= needed ? null : (used / SAMPLES) * size;
   }
 
   #read(
@@ -199,26 +223,47 @@ export class ValueCollector {
   }
 
   /** Begins to copy the next values; if there are none, nothing refers to the file. */
-  #copyNext(rewriting: Rewriting): Collected | null {
+  #copyNext(rewriting: Rewriting, space: StorageSpace): Collected | null {
     const { file, generation } = rewriting;
     const range = rangeOfFile(file, generation);
     const all = this.#db.query({ ...range, start: rewriting.next }, { limit: ROWS_PER_STEP });
     const [first] = all;
     if (first === undefined) {
       this.#rewriting = null;
-      return { operations: [], unused: { file, range } };
+      for (const reader of rewriting.unconcerned) {
+        reader.doWithout(file);
+      }
+      return { operations: [], copiedBytes: 0, unused: { file, range } };
     }
     const end = fromValueKey(first.key).offset + COPIED_BYTES_MAX;
     const found = all.filter(({ key }) => fromValueKey(key).offset < end);
     rewriting.next = Buffer.concat([(found.at(-1) ?? first).key, Buffer.of(0)]);
-    const rows = this.#inUse(found, generation);
+    const rows = rowsInUse(this.#db, generation, found);
+    if (rows.length > 0 && !this.#mayCopy(rewriting, { rows, space })) {
+      this.#rewriting = null;
+      return null;
+    }
+    const keys = found.map(({ key }) => fromValueKey(key).key);
+    rewriting.unconcerned = rewriting.unconcerned.filter(
+      (reader) => this.#readers.has(reader) && !reader.refersTo(file, keys),
+    );
     if (rows.length > 0) {
+      rewriting.usedBytes = Math.max(0, rewriting.usedBytes - bytesOf(rows));
       const settled = this.#copy(rows).then((copy) => {
         rewriting.copy = copy;
       });
       rewriting.copy = { kind: "running", settled };
     }
     return null;
+  }
+
+  #mayCopy(
+    { file, usedBytes }: Rewriting,
+    { rows, space }: { readonly rows: readonly UsedRow[]; readonly space: StorageSpace },
+  ): boolean {
+    const copyBytes = Math.max(usedBytes, bytesOf(rows));
+    const unusedBytes = Math.max(0, (this.#files.sizes.get(file) ?? 0) - copyBytes);
+    return this.#permits.mayCopy(file, { space, copyBytes, unusedBytes });
   }
 
   async #copy(rows: readonly UsedRow[]): Promise<Copy> {
@@ -247,11 +292,6 @@ export class ValueCollector {
   }
 }
 
-/** The `valueKey`s of a file. */
-export function rangeOfFile(file: number, generation: number): KeyRange {
-  return {
-    column: "state",
-    start: valueKey(generation, { file, offset: 0 }),
-    end: valueKey(generation, { file: file + 1, offset: 0 }),
-  };
+function bytesOf(rows: readonly UsedRow[]): number {
+  return rows.reduce((bytes, { place }) => bytes + place.length, 0);
 }

@@ -4,17 +4,21 @@ import { open } from "node:fs/promises";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import { readOpenFilesMax } from "../../utils/connection-limit.ts";
-import { syncFile, syncFolder } from "../../utils/durable-file.ts";
+import { syncFolder } from "../../utils/durable-file.ts";
 import { errorCode, errorText, isDiskFull } from "../../utils/thrown.ts";
 import { DISK_FULL } from "../full-volume.ts";
+import { rewriteDurably } from "../rewrite-durably.ts";
 import { SharedDescriptor } from "../shared-descriptor.ts";
 import { createClosedError } from "../storage-errors.ts";
 import { StorageError } from "../types.ts";
+import { type FilePin, FilePins } from "./file-pins.ts";
 import { readsMaxFor, type TailFiles, TailReader } from "./tail-reader.ts";
 import type { ValuePlace } from "./value-place.ts";
 
 /** RocksDB ignores files with unknown names. */
 const NAME = /^(\d+)\.values$/;
+/** Keys have 32 bits for the number, and the next number ends the range of a file's keys. */
+const FILE_NUMBER_MAX = 0xffff_fffe;
 /** Enough for 32 GiB. Reads go to any file, and opening one takes as long as the read. */
 const OPEN_FILES_MAX = 1024;
 /** Of the files that the process may have open; connections and RocksDB need the others. */
@@ -50,24 +54,24 @@ export class ValueFiles implements TailFiles {
   readonly #known = new WeakMap<ArrayBufferLike, KnownBytes[]>();
   #isClosed = false;
   #highest: number;
-  #pinHighest = 0;
-  readonly #pins = new Set<number>();
-  /** Deleted once all pins up to `pin` are gone. */
-  #unneeded: { readonly file: number; readonly pin: number }[] = [];
+  /** The number of the last new file, once the numbers have wrapped around. */
+  #wrapped = 0;
+  #createdCount = 0;
+  /** For each file that this process has created, how many it had created including that one. */
+  readonly #ordinals = new Map<number, number>();
+  readonly #pins = new FilePins({ deleteFile: (file) => this.#delete(file) });
 
   constructor({ path, hasRows }: { readonly path: string; readonly hasRows: boolean }) {
     this.hasRows = hasRows;
     this.#path = path;
-    this.#sizes = new Map(
-      readdirSync(path).flatMap((name) => {
-        const number = NAME.exec(name)?.[1];
-        return number === undefined ? [] : [[Number(number), statSync(join(path, name)).size]];
-      }),
-    );
-    this.#highest = Math.max(0, ...this.#sizes.keys());
+    const files = readdirSync(path)
+      .flatMap((name) => NAME.exec(name)?.slice(1).map(Number) ?? [])
+      .toSorted((left, right) => left - right);
+    this.#sizes = new Map(files.map((file) => [file, statSync(this.pathOf(file)).size]));
+    this.#highest = files.at(-1) ?? 0;
   }
 
-  /** Of every file that is not to be deleted, by number. */
+  /** The size of every file that is not to be deleted, by its number. */
   get sizes(): ReadonlyMap<number, number> {
     return this.#sizes;
   }
@@ -76,11 +80,34 @@ export class ValueFiles implements TailFiles {
     return join(this.#path, `${String(file).padStart(6, "0")}.values`);
   }
 
-  /** The number of a new file, above all that the store has had since it was opened. */
+  /**
+   * The number of a new file, above all that the store has had since it was opened. After the
+   * highest possible number, the numbers of deleted files are used again.
+   */
   create(): number {
+    const file = this.#highest < FILE_NUMBER_MAX ? this.#nextNumber() : this.#nextFreeNumber();
+    this.#createdCount += 1;
+    this.#ordinals.set(file, this.#createdCount);
+    this.#sizes.set(file, 0);
+    return file;
+  }
+
+  #nextNumber(): number {
     this.#highest += 1;
-    this.#sizes.set(this.#highest, 0);
     return this.#highest;
+  }
+
+  #nextFreeNumber(): number {
+    do {
+      this.#wrapped = (this.#wrapped % FILE_NUMBER_MAX) + 1;
+    } while (this.#sizes.has(this.#wrapped) || this.#pins.isHeld(this.#wrapped));
+    return this.#wrapped;
+  }
+
+  /** Returns a function that tells whether a file already existed at the time of this call. */
+  existingNow(): (file: number) => boolean {
+    const count = this.#createdCount;
+    return (file) => (this.#ordinals.get(file) ?? 0) <= count;
   }
 
   grew(file: number, size: number): void {
@@ -201,13 +228,16 @@ export class ValueFiles implements TailFiles {
     );
   }
 
-  /** Makes durable what an earlier process has written to the file, if that exists. */
-  async sync(file: number): Promise<void> {
+  /**
+   * Makes durable what an earlier process has written to a file from this place on, if the file
+   * exists.
+   */
+  async syncAgain({ file, offset }: Pick<ValuePlace, "file" | "offset">): Promise<void> {
     if (!this.#sizes.has(file)) {
       return;
     }
     try {
-      await syncFile(this.pathOf(file));
+      await rewriteDurably(this.pathOf(file), offset);
       await syncFolder(this.#path);
     } catch (error) {
       throw this.writeError(file, error);
@@ -257,25 +287,25 @@ export class ValueFiles implements TailFiles {
     );
   }
 
-  /** Until it is disposed of, no file is deleted that could be read before. */
-  pin(): Disposable {
-    this.#pinHighest += 1;
-    const pin = this.#pinHighest;
-    this.#pins.add(pin);
-    return {
-      [Symbol.dispose]: (): void => {
-        if (this.#pins.delete(pin)) {
-          this.#deleteUnneeded();
-        }
-      },
-    };
+  /**
+   * Until the pin is disposed of, no file is deleted that `needs` accepts. By default these are the
+   * files that exist now.
+   */
+  pin(needs: (file: number) => boolean = this.existingNow()): FilePin {
+    return this.#pins.add(needs);
   }
 
   /** Nothing durable refers to the file any more; views that are open may. */
   remove(file: number): void {
+    const bytes = this.#sizes.get(file) ?? 0;
     this.#sizes.delete(file);
-    this.#unneeded.push({ file, pin: this.#pinHighest });
-    this.#deleteUnneeded();
+    this.#pins.remove(file, bytes);
+  }
+
+  /** Deletes a file that no view can refer to. */
+  discard(file: number): void {
+    this.#sizes.delete(file);
+    this.#delete(file);
   }
 
   close(): void {
@@ -286,24 +316,12 @@ export class ValueFiles implements TailFiles {
     this.#open.clear();
   }
 
-  #deleteUnneeded(): void {
-    // Pins are in ascending order.
-    const [oldest = Number.POSITIVE_INFINITY] = this.#pins;
-    const free = this.#unneeded.filter(({ pin }) => pin < oldest);
-    if (free.length === 0) {
-      return;
-    }
-    this.#unneeded = this.#unneeded.filter(({ pin }) => pin >= oldest);
-    for (const { file } of free) {
-      this.#delete(file);
-    }
-  }
-
   /**
    * Freeing a file's blocks and cached pages takes many milliseconds. Unlinking it while it is open
    * leaves that work to the thread that closes it.
    */
   #delete(file: number): void {
+    this.#ordinals.delete(file);
     try {
       const { descriptor } = this.#openFile(file);
       this.#open.delete(file);

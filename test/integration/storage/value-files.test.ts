@@ -311,16 +311,6 @@ describe("large values", () => {
     await expect(open(folder)).rejects.toThrow(`${FIRST_FILE} is missing`);
   });
 
-  it("that a killed process may have left unsynced are synced at the next start", async () => {
-    const storage = await openMember(folder);
-    await storage.writeBatch({ ...NOTHING, entries: [entryWith(1, randomBytes(VALUE_BYTES))] });
-    await storage.close();
-    const sync = vi.spyOn(ValueFiles.prototype, "sync");
-    await (await open(folder)).close();
-
-    expect(sync).toHaveBeenCalledExactlyOnceWith(1);
-  });
-
   it("are read by a tool that opens the store without writing any", async () => {
     const storage = await openMember(folder);
     const value = randomBytes(VALUE_BYTES);

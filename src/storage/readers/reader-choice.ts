@@ -1,0 +1,61 @@
+import type { StorageSpace } from "../types.ts";
+import { resumeBytesOf } from "../space-watch.ts";
+
+/** Deletions are refused with less than this share of the margin free. */
+const CRITICAL_SHARE = 9 / 16;
+/** On such a volume, it is worth ending readers to free this share of the margin. */
+const CRITICAL_GAIN_SHARE = 1 / 16;
+
+/** Space that becomes free once all of its holders have finished. */
+export interface HeldSpace<Holder> {
+  readonly bytes: number;
+  readonly holders: readonly Holder[];
+}
+
+/** Whether the volume is so full that no reader is spared. */
+export function isCritical({
+  freeBytes,
+  marginBytes,
+}: Pick<StorageSpace, "freeBytes" | "marginBytes">): boolean {
+  return freeBytes < marginBytes * CRITICAL_SHARE;
+}
+
+/**
+ * Chooses the readers to end on a volume that is short of space, with the bytes that each holds.
+ * It takes the one that holds back the most first, and only as many as writes need to resume. It
+ * chooses none if that would not help.
+ */
+export function chooseReaders<Holder>(
+  held: readonly HeldSpace<Holder>[],
+  facts: {
+    readonly space: Pick<StorageSpace, "freeBytes" | "marginBytes">;
+    readonly isSpared: (holder: Holder) => boolean;
+  },
+): ReadonlyMap<Holder, number> {
+  const { space, isSpared } = facts;
+  const freeable = held.filter(({ holders }) => holders.length > 0 && !holders.some(isSpared));
+  const freedBy = (isEnded: (holder: Holder) => boolean): number =>
+    freeable.reduce((sum, { bytes, holders }) => sum + (holders.every(isEnded) ? bytes : 0), 0);
+  const missingBytes = resumeBytesOf(space) - space.freeBytes;
+  const allBytes = freedBy(() => true);
+  const helps =
+    allBytes >= missingBytes ||
+    (isCritical(space) && allBytes >= space.marginBytes * CRITICAL_GAIN_SHARE);
+  const chosen = new Map<Holder, number>();
+  if (!helps) {
+    return chosen;
+  }
+  const totals = new Map<Holder, number>();
+  for (const { bytes, holders } of freeable) {
+    for (const holder of holders) {
+      totals.set(holder, (totals.get(holder) ?? 0) + bytes);
+    }
+  }
+  for (const [holder, bytes] of [...totals].toSorted((left, right) => right[1] - left[1])) {
+    if (freedBy((one) => chosen.has(one)) >= missingBytes) {
+      break;
+    }
+    chosen.set(holder, bytes);
+  }
+  return chosen;
+}

@@ -1,0 +1,169 @@
+import type { Logger } from "../../utils/logger.ts";
+import { FULL_VOLUME_EVENTS, readerEnded } from "../full-volume.ts";
+import { StorageError, type StorageSpace } from "../types.ts";
+import type { OpenReaders, Reader } from "./open-readers.ts";
+import { chooseReaders, type HeldSpace, isCritical } from "./reader-choice.ts";
+import { TableFiles, type Tables } from "./table-files.ts";
+
+const LOOK_EVERY_MS = 1000;
+/** The collector has this long to free space by itself, also after readers were ended. */
+const PATIENCE_MS = 2000;
+/** Writes wait this long for a reader that is about to finish, such as a backup. */
+const SPARED_MS_MAX = 120_000;
+/** A reader's speed is measured over this many looks. */
+const SPEED_LOOKS = 10;
+
+interface Progress {
+  readonly atMs: number;
+  readonly readBytes: number;
+}
+
+interface Watched {
+  /** The size of the store when the reader began, which is about the most that it has to read. */
+  readonly storeBytes: number;
+  /** The most recent looks, oldest first. */
+  readonly progress: Progress[];
+  /** The table files that its iterator may keep; null until they are known. */
+  tables: ReadonlySet<number> | null;
+}
+
+export interface ReaderWatchDependencies {
+  readonly readers: OpenReaders;
+  /** The unused parts of value files that are not rewritten because readers need those files. */
+  readonly postponed: () => readonly HeldSpace<Reader>[];
+  readonly logger: Logger;
+}
+
+/** Ends the readers that hold back the space which a nearly full volume needs to accept writes. */
+export class ReaderWatch {
+  readonly #dependencies: ReaderWatchDependencies;
+  readonly #tableFiles: TableFiles;
+  #watched = new Map<Reader, Watched>();
+  #obsolete: Tables["obsolete"] = new Map();
+  #readingTables: Promise<void> | null = null;
+  #hasWarned = false;
+  #lookedAtMs = -Infinity;
+  #shortSinceMs: number | null = null;
+  #endedAtMs = -Infinity;
+
+  constructor({ path }: { readonly path: string }, dependencies: ReaderWatchDependencies) {
+    this.#dependencies = dependencies;
+    this.#tableFiles = new TableFiles(path);
+  }
+
+  /** The single writer calls this between its writes. It never waits for the disk. */
+  look(space: StorageSpace): void {
+    const now = performance.now();
+    this.#shortSinceMs = space.isShort ? (this.#shortSinceMs ?? now) : null;
+    if (now - this.#lookedAtMs < LOOK_EVERY_MS) {
+      return;
+    }
+    this.#lookedAtMs = now;
+    this.#follow(space, now);
+    if (this.#shortSinceMs === null) {
+      return;
+    }
+    this.#dependencies.readers.renewCurrent();
+    if (now - Math.max(this.#shortSinceMs, this.#endedAtMs) >= PATIENCE_MS) {
+      this.#endReaders(space, isCritical(space) ? 0 : this.#shortSinceMs + SPARED_MS_MAX - now);
+    }
+  }
+
+  async close(): Promise<void> {
+    await this.#readingTables;
+  }
+
+  #follow(space: StorageSpace, now: number): void {
+    const watched = new Map<Reader, Watched>();
+    for (const reader of this.#dependencies.readers.lasting()) {
+      const one = this.#watched.get(reader) ?? {
+        storeBytes: space.usedBytes,
+        progress: [{ atMs: reader.openedAtMs, readBytes: 0 }],
+        tables: null,
+      };
+      one.progress.push({ atMs: now, readBytes: reader.readBytes });
+      one.progress.splice(0, one.progress.length - SPEED_LOOKS - 1);
+      watched.set(reader, one);
+    }
+    this.#watched = watched;
+    if (watched.size > 0) {
+      this.#readingTables ??= this.#readTables().finally(() => {
+        this.#readingTables = null;
+      });
+    }
+  }
+
+  async #readTables(): Promise<void> {
+    try {
+      const { live, obsolete } = await this.#tableFiles.read();
+      const all = [...this.#watched.values()];
+      // A file that no older reader explains was merged before a new reader was first seen.
+      const unexplained = [...obsolete.keys()].filter(
+        (table) => !all.some(({ tables }) => tables?.has(table) === true),
+      );
+      const tables = new Set([...live, ...unexplained]);
+      for (const one of all) {
+        one.tables ??= tables;
+      }
+      this.#obsolete = obsolete;
+    } catch (error) {
+      // The store works without these figures, and a broken disk fails its own writes.
+      if (!this.#hasWarned) {
+        this.#hasWarned = true;
+        this.#dependencies.logger.warn("the table files that readers keep cannot be found", {
+          error,
+        });
+      }
+    }
+  }
+
+  /** Spares the readers that will probably finish within `waitMs`. */
+  #endReaders(space: StorageSpace, waitMs: number): void {
+    const chosen = chooseReaders(this.#heldSpace(), {
+      space,
+      isSpared: (reader) => {
+        const watched = this.#watched.get(reader);
+        return watched === undefined || willFinish(watched, waitMs);
+      },
+    });
+    for (const [reader, heldBytes] of chosen) {
+      this.#endedAtMs = performance.now();
+      this.#dependencies.logger.warn(FULL_VOLUME_EVENTS.readerEnded, {
+        heldBytes,
+        readBytes: reader.readBytes,
+        openSeconds: Math.round((this.#endedAtMs - reader.openedAtMs) / 1000),
+        freeBytes: space.freeBytes,
+      });
+      reader.end(new StorageError(readerEnded(space, heldBytes), { code: "READER_ENDED" }));
+    }
+  }
+
+  #heldSpace(): readonly HeldSpace<Reader>[] {
+    const files = new Map<number, { readonly bytes: number; readonly holders: Reader[] }>();
+    for (const reader of this.#watched.keys()) {
+      for (const [file, bytes] of reader.heldFiles) {
+        const held = files.get(file) ?? { bytes, holders: [] };
+        held.holders.push(reader);
+        files.set(file, held);
+      }
+    }
+    const watched = [...this.#watched];
+    const tables = [...this.#obsolete].map(([table, bytes]) => ({
+      bytes,
+      holders: watched.flatMap(([reader, one]) =>
+        one.tables?.has(table) === true ? [reader] : [],
+      ),
+    }));
+    return [...files.values(), ...tables, ...this.#dependencies.postponed()];
+  }
+}
+
+/** Whether a reader could read the rest of the store within `waitMs` at its recent speed. */
+function willFinish({ storeBytes, progress }: Watched, waitMs: number): boolean {
+  const [first, last] = [progress[0], progress.at(-1)];
+  if (first === undefined || last === undefined) {
+    return false;
+  }
+  const bytesPerMs = (last.readBytes - first.readBytes) / (last.atMs - first.atMs);
+  return bytesPerMs * waitMs > Math.max(0, storeBytes - last.readBytes);
+}

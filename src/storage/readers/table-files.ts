@@ -1,0 +1,144 @@
+import { Buffer } from "node:buffer";
+import { open, readdir, readFile, stat } from "node:fs/promises";
+import { join } from "node:path";
+import { ByteReader } from "../../utils/bytes.ts";
+import { BLOCK_BYTES, PARTS, readRecord } from "../wal-records.ts";
+
+const TABLE_FILE = /^(\d+)\.sst$/;
+
+// The tags of RocksDB's version edits (db/version_edit.h).
+const TAG_DELETED_FILE = 6;
+const TAG_NEW_FILE = 103;
+const TAG_COMPACT_CURSOR = 5;
+const TAG_DROPPED_COLUMN = 202;
+const TAGS_OF_NUMBERS: ReadonlySet<number> = new Set([2, 3, 4, 9, 10, 200, 203, 300]);
+const TAGS_OF_BYTES: ReadonlySet<number> = new Set([1, 201]);
+/** Tags with this bit are followed by a length and bytes, so that older programs can skip them. */
+const TAG_IGNORABLE_BIT = 1 << 13;
+/** Ends the optional fields of a new file. */
+const FIELD_END = 1;
+
+/** RocksDB's table files at one moment, by number. */
+export interface Tables {
+  readonly live: ReadonlySet<number>;
+  /** The files that were merged into others but are still on disk, with their sizes. */
+  readonly obsolete: ReadonlyMap<number, number>;
+}
+
+/**
+ * Finds the table files that only open iterators keep on disk. The binding cannot list the live
+ * files of a column, so this follows RocksDB's manifest, which records each new and deleted file.
+ */
+export class TableFiles {
+  readonly #path: string;
+  #manifest = "";
+  /** The offset after the last complete edit that was read. */
+  #offset = 0;
+  readonly #live = new Map<number, number>();
+  readonly #obsolete = new Map<number, number>();
+
+  constructor(path: string) {
+    this.#path = path;
+  }
+
+  /** @throws the error of a failed read, or RangeError for an edit that is not understood. */
+  async read(): Promise<Tables> {
+    const manifest = (await readFile(join(this.#path, "CURRENT"), "utf8")).trim();
+    if (manifest !== this.#manifest) {
+      // A new manifest begins with all live files, so any others among these are obsolete.
+      for (const [number, bytes] of this.#live) {
+        this.#obsolete.set(number, bytes);
+      }
+      this.#live.clear();
+      this.#manifest = manifest;
+      this.#offset = 0;
+    }
+    // The folder is listed after this, so that it has every file that the edits up to here name.
+    const { size } = await stat(join(this.#path, manifest));
+    const names = await readdir(this.#path);
+    const onDisk = new Set(names.map((name) => Number(TABLE_FILE.exec(name)?.[1])));
+    await this.#readEdits({ size, onDisk });
+    for (const number of this.#obsolete.keys()) {
+      if (!onDisk.has(number)) {
+        this.#obsolete.delete(number);
+      }
+    }
+    return { live: new Set(this.#live.keys()), obsolete: new Map(this.#obsolete) };
+  }
+
+  /** The manifest has the same blocks and records as the write-ahead log. */
+  async #readEdits(facts: {
+    readonly size: number;
+    readonly onDisk: ReadonlySet<number>;
+  }): Promise<void> {
+    await using handle = await open(join(this.#path, this.#manifest), "r");
+    let parts: Uint8Array[] = [];
+    let at = this.#offset % BLOCK_BYTES;
+    for (let start = this.#offset - at; start < facts.size; start += BLOCK_BYTES) {
+      const block = Buffer.alloc(Math.min(BLOCK_BYTES, facts.size - start));
+      await handle.read(block, { position: start });
+      for (
+        let record = readRecord(block, at);
+        record !== null;
+        record = readRecord(block, record.end)
+      ) {
+        parts.push(block.subarray(record.payloadStart, record.end));
+        if (PARTS[record.type] === "full" || PARTS[record.type] === "last") {
+          this.#apply(Buffer.concat(parts), facts.onDisk);
+          parts = [];
+          this.#offset = start + record.end;
+        }
+      }
+      at = 0;
+    }
+  }
+
+  #apply(edit: Uint8Array, onDisk: ReadonlySet<number>): void {
+    const reader = new ByteReader(edit, { fail: (reason) => new RangeError(reason) });
+    while (reader.left() > 0) {
+      const tag = reader.varint("a tag");
+      if (tag === TAG_DELETED_FILE) {
+        reader.varint("the level");
+        const number = reader.varint("the file");
+        if (onDisk.has(number)) {
+          this.#obsolete.set(number, this.#live.get(number) ?? 0);
+        }
+        this.#live.delete(number);
+      } else if (tag === TAG_NEW_FILE) {
+        // A file that moves to another level is deleted and then added by the same edit.
+        const { number, bytes } = readNewFile(reader);
+        this.#live.set(number, bytes);
+        this.#obsolete.delete(number);
+      } else {
+        skipField(reader, tag);
+      }
+    }
+  }
+}
+
+function readNewFile(reader: ByteReader): { readonly number: number; readonly bytes: number } {
+  reader.varint("the level");
+  const file = { number: reader.varint("the file"), bytes: reader.varint("the size") };
+  reader.bytes("the first key");
+  reader.bytes("the last key");
+  // A file with only range deletions may have sequence numbers above 2^53.
+  reader.int64("the first sequence number");
+  reader.int64("the last sequence number");
+  while (reader.varint("a field") !== FIELD_END) {
+    reader.bytes("the field");
+  }
+  return file;
+}
+
+function skipField(reader: ByteReader, tag: number): void {
+  if (TAGS_OF_NUMBERS.has(tag)) {
+    reader.int64("a number");
+  } else if (TAGS_OF_BYTES.has(tag) || (tag & TAG_IGNORABLE_BIT) !== 0) {
+    reader.bytes("a field");
+  } else if (tag === TAG_COMPACT_CURSOR) {
+    reader.varint("the level");
+    reader.bytes("the key");
+  } else if (tag !== TAG_DROPPED_COLUMN) {
+    throw new RangeError(`the manifest has an edit with the unknown tag ${tag}`);
+  }
+}

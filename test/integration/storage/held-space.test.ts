@@ -1,0 +1,318 @@
+import { randomBytes } from "node:crypto";
+import { readdirSync, statSync, truncateSync, writeFileSync } from "node:fs";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { toEtcdStatus } from "../../../src/api/status.ts";
+import { hashState } from "../../../src/core/state-hash.ts";
+import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
+import { guardStateStore } from "../../../src/process/guarded-state-store.ts";
+import type { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
+import { SpaceWatch } from "../../../src/storage/space-watch.ts";
+import { ValueFiles } from "../../../src/storage/values/value-files.ts";
+import type { KeyValueView, KeyValueWrite } from "../../../src/utils/key-value.ts";
+import { NOTHING } from "../../compliance/storage.ts";
+import {
+  entryWith,
+  filesIn,
+  get,
+  MEBIBYTE,
+  NO_WRITES,
+  openMember,
+  putAll,
+  rowOf,
+  VALUE_BYTES,
+  VALUES_PER_FILE,
+} from "../../support/value-store.ts";
+
+// The volume has 256 MiB. Writes are refused below 32 MiB of free space, and resume at 40 MiB.
+const VOLUME_BYTES = 256 * MEBIBYTE;
+const VALUE = randomBytes(VALUE_BYTES);
+const TURN_MS = 500;
+
+let folder: string;
+let storage: RocksDbStorage;
+let nowMs: number;
+
+beforeEach(async () => {
+  // Time passes only in turns, so that a busy machine changes no decision of the store.
+  nowMs = performance.now();
+  vi.spyOn(performance, "now").mockImplementation(() => nowMs);
+  folder = await mkdtemp(join(tmpdir(), "raft-held-space-"));
+  storage = await openMember(folder);
+});
+
+afterEach(async () => {
+  await storage.close();
+  vi.restoreAllMocks();
+  await rm(folder, { recursive: true, force: true });
+});
+
+async function turns(count: number, each: () => void = () => {}): Promise<void> {
+  for (let turn = 0; turn < count; turn += 1) {
+    nowMs += TURN_MS;
+    each();
+    await storage.reclaim();
+    await sleep(2);
+  }
+}
+
+async function turnUntil(
+  isDone: () => boolean | Promise<boolean>,
+  each?: () => void,
+): Promise<void> {
+  while (!(await isDone())) {
+    await turns(1, each);
+  }
+}
+
+function keysOf(prefix: string, files: number): readonly string[] {
+  return Array.from({ length: files * VALUES_PER_FILE }, (_, at) => `${prefix}/${at}`);
+}
+
+/** Fills whole value files, and removes their entries from the log. */
+async function write(keys: readonly string[]): Promise<void> {
+  await putAll(storage, { keys, value: VALUE });
+  await storage.compact(storage.lastIndex());
+}
+
+async function apply(stateWrites: readonly KeyValueWrite[]): Promise<void> {
+  const index = storage.lastIndex() + 1;
+  const entries = [entryWith(index, Buffer.of())];
+  await storage.writeBatch({ ...NOTHING, entries, commitIndex: index });
+  await storage.apply({ ...NO_WRITES, appliedIndex: index, stateWrites });
+}
+
+function remove(keys: readonly string[]): Promise<void> {
+  return apply(keys.map((key) => ({ op: "delete", key: Buffer.from(key) })));
+}
+
+function bytesOf(files: RegExp): number {
+  return readdirSync(folder)
+    .filter((name) => files.test(name))
+    .reduce(
+      (sum, name) => sum + (statSync(join(folder, name), { throwIfNoEntry: false })?.size ?? 0),
+      0,
+    );
+}
+
+/** Takes all but this much of the volume with a sparse file, and waits until the store knows. */
+async function leaveFree(mebibytes: number): Promise<void> {
+  const ballast = join(folder, "ballast");
+  writeFileSync(ballast, "");
+  truncateSync(ballast, VOLUME_BYTES - bytesOf(/./) - mebibytes * MEBIBYTE);
+  while (!storage.space().isShort) {
+    nowMs += TURN_MS;
+    await sleep(2);
+  }
+}
+
+function isEnded(view: KeyValueView): boolean {
+  try {
+    view.get(Buffer.from("missing"));
+    return false;
+  } catch (error) {
+    expect(error).toMatchObject({ code: "READER_ENDED" });
+    return true;
+  }
+}
+
+function hasValues(view: KeyValueView, keys: readonly string[]): boolean {
+  return keys.every((key) => rowOf(VALUE).equals(view.get(Buffer.from(key)) ?? Buffer.of()));
+}
+
+const threeQuartersOf = (keys: readonly string[]): readonly string[] =>
+  keys.filter((_, at) => at % 4 !== 0);
+const quarterOf = (keys: readonly string[]): readonly string[] =>
+  keys.filter((_, at) => at % 4 === 0);
+
+describe("a reader", () => {
+  it("keeps neither the files that were unused when it began, nor those written later", async () => {
+    const keys = keysOf("key", 2);
+    await write(keys);
+    await write(keys);
+    const view = storage.stateView();
+    await write(keys);
+    await write(keys);
+    const removals = vi.spyOn(ValueFiles.prototype, "remove");
+    await turnUntil(() => removals.mock.calls.length === 6);
+
+    expect((await filesIn(folder)).map((name) => Number.parseInt(name, 10))).toEqual([3, 4, 7, 8]);
+    expect(hasValues(view, keys)).toBe(true);
+    view.close();
+    expect(await filesIn(folder)).toHaveLength(2);
+  });
+
+  it("is ended on a nearly full volume if it holds back the most, without reading again", async () => {
+    const [few, many] = [keysOf("few", 1), keysOf("many", 14)];
+    await write(few);
+    const small = storage.stateView();
+    await remove(few);
+    await write(many);
+    const failed = vi.fn<(error: unknown) => void>();
+    const large = guardStateStore({ storage, failed }).view();
+    await remove(many);
+    await turns(30);
+    expect(hasValues(large, many)).toBe(true);
+
+    await leaveFree(30);
+    await turnUntil(() => !storage.space().isShort);
+
+    expect(await filesIn(folder)).toHaveLength(1);
+    expect(hasValues(small, few)).toBe(true);
+    const chunks = (async function* () {
+      yield large.get(Buffer.from("many/0")) ?? Buffer.of();
+    })();
+    const error: unknown = await hashState(chunks, new AbortController()).catch(
+      (thrown: unknown) => thrown,
+    );
+    expect(toEtcdStatus(error)).toMatchObject({
+      code: RPC_CODE.UNAVAILABLE,
+      message: expect.stringMatching(
+        /read was ended because the volume is nearly full.* kept 14 MiB/,
+      ),
+    });
+    expect(failed).not.toHaveBeenCalled();
+    large.close();
+    small.close();
+  });
+
+  it("is not ended if writes would be refused without it, too", async () => {
+    const keys = keysOf("key", 3);
+    await write(keys);
+    const view = storage.stateView();
+    await remove(keys);
+    await leaveFree(28);
+    await turns(60);
+
+    expect(hasValues(view, keys)).toBe(true);
+    view.close();
+  });
+
+  it("is spared while it reads fast, but for two minutes at most", async () => {
+    const keys = keysOf("key", 14);
+    await write(keys);
+    const view = storage.stateView();
+    await remove(keys);
+    await leaveFree(30);
+    const shortAtMs = nowMs;
+    const read = (): void => void (isEnded(view) || hasValues(view, keys.slice(0, 200)));
+    await turnUntil(() => isEnded(view), read);
+
+    expect(nowMs - shortAtMs).toBeGreaterThanOrEqual(120_000);
+    expect(nowMs - shortAtMs).toBeLessThan(125_000);
+    view.close();
+  });
+
+  it("is ended if it keeps the table files of small values that were deleted", async () => {
+    const keys = Array.from({ length: 16_000 }, (_, at) => `key/${at}`);
+    for (let at = 0; at < keys.length; at += 1000) {
+      await apply(
+        keys
+          .slice(at, at + 1000)
+          .map((key) => ({ op: "put", key: Buffer.from(key), value: randomBytes(1500) })),
+      );
+    }
+    while (bytesOf(/\.sst$/) < 16 * MEBIBYTE || storage.space().isSettling) {
+      await sleep(10);
+    }
+    const view = storage.stateView();
+    await remove(keys);
+    // The deletion makes the store flush and merge its tables, but the view keeps the old ones.
+    await turnUntil(() => isEnded(view), keepShort);
+
+    await turnUntil(() => bytesOf(/\.sst$/) < 12 * MEBIBYTE);
+    view.close();
+  });
+
+  it("of the current rows is never ended, and does not hold up the collector", async () => {
+    const keys = keysOf("key", 16);
+    await write(keys);
+    await remove(threeQuartersOf(keys));
+    const view = storage.stateView();
+    await leaveFree(31);
+    await turnUntil(() => !storage.space().isShort);
+
+    expect(hasValues(view, quarterOf(keys))).toBe(true);
+    view.close();
+  });
+});
+
+/** Keeps 30 MiB free, whatever the store writes or deletes. */
+function keepShort(): void {
+  const ballast = join(folder, "ballast");
+  writeFileSync(ballast, "", { flag: "a" });
+  truncateSync(ballast, VOLUME_BYTES - bytesOf(/^(?!ballast)/) - 30 * MEBIBYTE);
+}
+
+describe("the collector", () => {
+  it("copies nothing while a reader needs the file, and counts its copies afterwards", async () => {
+    const keys = keysOf("key", 4);
+    await write(keys);
+    const before = await filesIn(folder);
+    const view = storage.stateView();
+    await remove(threeQuartersOf(keys));
+    await turns(30);
+    expect(await filesIn(folder)).toEqual(before);
+
+    const wrote = vi.spyOn(SpaceWatch.prototype, "wrote");
+    view.close();
+    await turnUntil(async () => !(await filesIn(folder)).some((name) => before.includes(name)));
+
+    const counted = wrote.mock.calls.reduce(
+      (sum, [bytes, copies]) => sum + (copies === 1 ? bytes : 0),
+      0,
+    );
+    expect(counted).toBe(quarterOf(keys).length * VALUE_BYTES);
+    expect(get(storage, "key/0").equals(rowOf(VALUE))).toBe(true);
+  });
+
+  it("does not wait for ever for readers that overlap, if there is enough space", async () => {
+    const keys = keysOf("key", 1);
+    await write(keys);
+    await remove(threeQuartersOf(keys));
+    let view = storage.stateView();
+    while ((await filesIn(folder)).includes("000001.values")) {
+      const next = storage.stateView();
+      await apply([]);
+      nowMs += 60_000;
+      await turns(3);
+      view.close();
+      view = next;
+    }
+
+    expect(hasValues(view, quarterOf(keys))).toBe(true);
+    view.close();
+  });
+
+  it("makes a volume writable again that a stalled reader keeps full of partly used files", async () => {
+    const keys = keysOf("key", 16);
+    await write(keys);
+    const view = storage.stateView();
+    await remove(threeQuartersOf(keys));
+    await leaveFree(31);
+    const valueBytes = bytesOf(/\.values$/);
+    let valueBytesMax = 0;
+    await turnUntil(
+      () => !storage.space().isShort,
+      () => (valueBytesMax = Math.max(valueBytesMax, bytesOf(/\.values$/))),
+    );
+
+    expect(isEnded(view)).toBe(true);
+    expect(valueBytesMax).toBeLessThan(valueBytes + MEBIBYTE);
+    view.close();
+  });
+
+  it("copies nothing into the last free space, but still deletes unused files", async () => {
+    const [partly, unused] = [keysOf("partly", 2), keysOf("unused", 1)];
+    await write([...partly, ...unused]);
+    await remove([...threeQuartersOf(partly), ...unused]);
+    await leaveFree(2);
+    await turnUntil(async () => !(await filesIn(folder)).includes("000003.values"));
+    await turns(30);
+
+    expect(await filesIn(folder)).toEqual(["000001.values", "000002.values"]);
+  });
+});
