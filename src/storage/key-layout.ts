@@ -100,16 +100,6 @@ export function rowKey(generation: number, key: Uint8Array): Uint8Array {
   return prefixed(generation, KIND_ROW, key);
 }
 
-/**
- * The end of a range that covers a whole generation. The next generation's own key is never stored
- * but lies inside the range, so a reverse cursor can start there to find the last row.
- */
-export function generationEnd(generation: number): Uint8Array {
-  const key = Buffer.alloc(ROW_PREFIX_BYTES);
-  key.set(generationKey(generation + 1));
-  return key;
-}
-
 /** The end of a range that covers the rows of a generation. */
 export function rowsEnd(generation: number): Uint8Array {
   return prefixed(generation, KIND_ROW + 1, new Uint8Array(0));
