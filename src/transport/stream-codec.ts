@@ -1,3 +1,4 @@
+import { Buffer } from "node:buffer";
 import { raft } from "../gen/proto.js";
 import { checkSafeInteger, EMPTY_BYTES, type MessageOf } from "../raft/index.ts";
 import type { Hello } from "./hello.ts";
@@ -7,6 +8,7 @@ import type { MemberVolume, PeerMessage } from "./types.ts";
 import { PeerMessageReader } from "./peer-message-reader.ts";
 import {
   bytesFieldBytes,
+  FIXED32,
   integerFieldBytes,
   lengthFieldBytes,
   WireWriter,
@@ -157,6 +159,11 @@ export type SnapshotPart =
 
 /** Field numbers of raft.v1.SendSnapshotRequest. */
 const SNAPSHOT_MESSAGE = 2;
+const SNAPSHOT_CHUNK = 3;
+/** Field numbers of raft.v1.SnapshotChunk. */
+const CHUNK_NUMBER = 1;
+const CHUNK_DATA = 2;
+const CHUNK_CRC32C = 3;
 
 export function encodeSnapshotMessage(message: SizedMessage): Uint8Array {
   const writer = new WireWriter(lengthFieldBytes(message.sizeBytes));
@@ -170,7 +177,16 @@ export function encodeSnapshotChunk(chunk: {
   readonly data: Uint8Array;
   readonly crc32c: number;
 }): Uint8Array {
-  return raft.v1.SendSnapshotRequest.encode({ chunk }).finish();
+  // The generated encoder would copy the data several times.
+  const checksum = Buffer.of(CHUNK_CRC32C * 8 + FIXED32, 0, 0, 0, 0);
+  checksum.writeUInt32LE(chunk.crc32c, 1);
+  const bytes = integerFieldBytes(chunk.number) + bytesFieldBytes(chunk.data) + checksum.length;
+  const writer = new WireWriter(lengthFieldBytes(bytes));
+  writer.lengthPrefix(SNAPSHOT_CHUNK, bytes);
+  writer.integerField(CHUNK_NUMBER, chunk.number);
+  writer.bytesField(CHUNK_DATA, chunk.data);
+  writer.encoded(checksum);
+  return writer.finish();
 }
 
 export function encodeSnapshotEnd(end: {

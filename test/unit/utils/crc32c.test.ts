@@ -15,6 +15,20 @@ describe("crc32c", () => {
     expect(crc32c(bytes)).toBe(expected);
   });
 
+  it("gives for large inputs what it gives for their small pieces in turn", () => {
+    const bytes = Buffer.from(Array.from({ length: 70_000 }, (_, at) => (at * at * 31) >>> 7));
+    const sizes = [32_767, 32_768, 32_769, 32_775, 34_440, 34_448, 49_152, 69_990];
+
+    for (const [start, size] of sizes.entries()) {
+      const end = start + size;
+      let expected = 0xfedc_ba98;
+      for (let at = start; at < end; at += 100) {
+        expected = crc32c(bytes, { start: at, end: Math.min(end, at + 100), seed: expected });
+      }
+      expect(crc32c(bytes, { start, end, seed: 0xfedc_ba98 })).toBe(expected);
+    }
+  });
+
   it("goes on from the bytes before, at any cut, and within any range", () => {
     const bytes = Buffer.from(Array.from({ length: 300 }, (_, at) => (at * 37) & 0xff));
     const whole = crc32c(bytes);
