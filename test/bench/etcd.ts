@@ -3,6 +3,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { etcdserverpb } from "../../src/gen/proto.js";
+import { ByteReader } from "../../src/utils/bytes.ts";
 import type { EtcdProgram } from "../support/etcd-process.ts";
 import { freeAddress } from "../support/free-port.ts";
 import { connect, TLS_SCHEME } from "./endpoint.ts";
@@ -19,6 +20,8 @@ export interface EtcdOptions {
  * history, which a long run fills.
  */
 const QUOTA_BYTES = 8 * 1024 ** 3;
+
+const PROMOTION_MS_MAX: number = 30 * 60_000;
 
 interface Place {
   readonly name: string;
@@ -37,13 +40,13 @@ export class EtcdCluster implements Subject {
   readonly #program: EtcdProgram;
   readonly #tlsDir: string | null;
   readonly #folder: string;
-  readonly #places: readonly Place[];
+  readonly #places: Place[];
 
   private constructor(parts: {
     readonly program: EtcdProgram;
     readonly tlsDir: string | null;
     readonly folder: string;
-    readonly places: readonly Place[];
+    readonly places: Place[];
   }) {
     this.#program = parts.program;
     this.#tlsDir = parts.tlsDir;
@@ -54,16 +57,12 @@ export class EtcdCluster implements Subject {
   static async start(options: EtcdOptions, program: EtcdProgram): Promise<EtcdCluster> {
     const { tlsDir } = options;
     const folder = await mkdtemp(join(tmpdir(), "bench-etcd-"));
-    const scheme = tlsDir === null ? "http://" : TLS_SCHEME;
     const places: Place[] = [];
     for (let at = 0; at < options.members; at += 1) {
-      const client = `${scheme}${await freeAddress()}`;
-      const peer = `${scheme}${await freeAddress()}`;
-      const metrics = await freeAddress();
-      places.push({ name: `m${at}`, client, peer, metrics, child: null });
+      places.push(await createPlace(at, tlsDir));
     }
     const cluster = new EtcdCluster({ program, tlsDir, folder, places });
-    cluster.#startStopped();
+    cluster.#startStopped("new");
     try {
       for (const { client } of places) {
         await waitForPut(client);
@@ -103,7 +102,7 @@ export class EtcdCluster implements Subject {
   }
 
   async restartKilled(): Promise<void> {
-    this.#startStopped();
+    this.#startStopped("existing");
     await poll("all members of etcd caught up", async () => {
       const statuses = await this.#statuses();
       const applied = statuses.map(({ status }) => status.raftAppliedIndex);
@@ -113,6 +112,27 @@ export class EtcdCluster implements Subject {
         statuses.every(({ status }) => status.leader !== 0);
       return isLevel ? true : null;
     });
+  }
+
+  /** Adds a learner and promotes it as soon as etcd agrees, as our operator does. */
+  async grow(): Promise<SubjectMember> {
+    const place = await createPlace(this.#places.length, this.#tlsDir);
+    const connection = await connect((await this.leader()).endpoint);
+    const call = async (method: string, request: Uint8Array): Promise<Uint8Array | null> =>
+      (await connection.unary(`/etcdserverpb.Cluster/${method}`, request)).message;
+    try {
+      const add = etcdserverpb.MemberAddRequest.encode({ peerURLs: [place.peer], isLearner: true });
+      const request = add.finish();
+      const added = await poll("a learner of etcd's", () => call("MemberAdd", request));
+      this.#places.push(place);
+      this.#startStopped("existing");
+      const promote = promotionOf(added);
+      const waitMs = PROMOTION_MS_MAX;
+      await poll("the promotion of etcd's learner", () => call("MemberPromote", promote), waitMs);
+    } finally {
+      connection.close();
+    }
+    return memberOf(place);
   }
 
   async stop(): Promise<void> {
@@ -126,7 +146,7 @@ export class EtcdCluster implements Subject {
     await rm(this.#folder, { recursive: true, force: true });
   }
 
-  #startStopped(): void {
+  #startStopped(state: "new" | "existing"): void {
     const tlsDir = this.#tlsDir;
     const initial = this.#places.map(({ name, peer }) => `${name}=${peer}`).join(",");
     for (const place of this.#places.filter(({ child }) => child === null)) {
@@ -141,7 +161,7 @@ export class EtcdCluster implements Subject {
           `--listen-peer-urls=${place.peer}`,
           `--initial-advertise-peer-urls=${place.peer}`,
           `--initial-cluster=${initial}`,
-          "--initial-cluster-state=new",
+          `--initial-cluster-state=${state}`,
           `--listen-metrics-urls=http://${place.metrics}`,
           `--quota-backend-bytes=${QUOTA_BYTES}`,
           ...(tlsDir === null ? [] : tlsArguments(tlsDir)),
@@ -162,6 +182,27 @@ export class EtcdCluster implements Subject {
     );
     return answers.flat();
   }
+}
+
+async function createPlace(number: number, tlsDir: string | null): Promise<Place> {
+  const scheme = tlsDir === null ? "http://" : TLS_SCHEME;
+  const client = `${scheme}${await freeAddress()}`;
+  const peer = `${scheme}${await freeAddress()}`;
+  return { name: `m${number}`, client, peer, metrics: await freeAddress(), child: null };
+}
+
+/**
+ * The MemberPromoteRequest for a MemberAddResponse. Decoding would round the member's id, which has
+ * 64 bits, so its bytes are copied: it is field 1 of both the member and the request.
+ */
+function promotionOf(added: Uint8Array): Uint8Array {
+  const response = new ByteReader(added, { fail: (reason) => new Error(reason) });
+  response.byte("the tag of the header");
+  response.bytes("the header");
+  response.byte("the tag of the member");
+  const member = response.bytes("the member");
+  const idEnd = member.findIndex((byte, at) => at > 0 && byte < 0x80) + 1;
+  return member.subarray(0, idEnd);
 }
 
 /** Null where it does not answer: it does not listen yet, or no more. */

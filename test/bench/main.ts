@@ -14,7 +14,7 @@
  *                            mixed-1k         as many gets as puts of 1,000 B
  *                            watched          puts to one key with 100 watches; only by go
  *                            renew            leases renewed, each time on a new stream
- *                            failover, watches, leases, keys, objects, tenants
+ *                            failover, watches, leases, keys, objects, join, tenants
  *     --short              a few minutes, to see that it works: no figures to keep
  *     --single             one member each, and no failover
  *     --tls                clients and members connect by TLS, in both clusters
@@ -27,8 +27,9 @@
  *     --leases N           100000 keys of one lease, and then as many leases
  *     --keys N             1000000 under one prefix
  *     --objects N          200000 of 10 to 20 kB, used as by kube-apiserver; needs Go
+ *     --join N             3000 MB of values, after which a new member is added and timed
  *     --tenants N          80 control planes on three members of ours with 1 GiB, by TLS. Without
- *                          --only, those of these five that are given are measured alone
+ *                          --only, those of these six that are given are measured alone
  *     --program FILE       another build of raft-node than the one of dist/; of two, the ratio is
  *                          theirs
  *     --node ARG           an option for every raft-node, in the place of the pod's own
@@ -48,6 +49,7 @@ import { AUTHORITY_VARIABLE } from "./endpoint.ts";
 import { EtcdCluster } from "./etcd.ts";
 import { runFailovers } from "./failover.ts";
 import { buildGoGenerator, type Generator, NODE_GENERATOR } from "./generators.ts";
+import { formatJoin, type JoinFigures, measureJoin } from "./join.ts";
 import { formatKeys, measureKeys } from "./keys.ts";
 import { formatLeases, measureLeases } from "./leases.ts";
 import { formatObjects, measureObjects } from "./objects.ts";
@@ -221,6 +223,12 @@ const SCALES: Readonly<Record<ScaleName, (bench: Bench, count: number) => Promis
     const figures = await withSubjects(bench, (subjects) => measureObjects(subjects, count));
     bench.say(`\n${formatObjects(figures, count)}`);
     return figures;
+  },
+  join: (bench, count) => {
+    const limitMib = defaultPod().memoryMib;
+    const format = (figures: readonly JoinFigures[], megabytes: number): string =>
+      formatJoin(figures, { megabytes, limitMib });
+    return measureScale(bench, { measure: measureJoin, format }, count);
   },
   tenants: async ({ options, say }, count) => {
     const { programs, nodeArgs: args, runtimeFlags, seconds } = options;

@@ -4,7 +4,7 @@ import { GENERATOR_NAMES, type GeneratorName } from "./generators.ts";
 import type { Target } from "./rounds.ts";
 
 /** What is measured apart from calls a second, each on fresh members. */
-export const SCALE_NAMES = ["watches", "leases", "keys", "objects", "tenants"] as const;
+export const SCALE_NAMES = ["watches", "leases", "keys", "objects", "join", "tenants"] as const;
 export type ScaleName = (typeof SCALE_NAMES)[number];
 
 const PART_NAMES = [...OPERATION_NAMES, "failover", ...SCALE_NAMES] as const;
@@ -39,6 +39,7 @@ const FULL = {
   leases: "100000",
   keys: "1000000",
   objects: "200000",
+  join: "3000",
   tenants: "80",
 };
 /** To see that everything works: too little for figures. */
@@ -50,6 +51,7 @@ const SHORT: typeof FULL = {
   leases: "1000",
   keys: "10000",
   objects: "2000",
+  join: "30",
   tenants: "2",
 };
 
@@ -85,6 +87,7 @@ function read(args: readonly string[]): BenchOptions {
       watches: { type: "string" },
       keys: { type: "string" },
       objects: { type: "string" },
+      join: { type: "string" },
       tenants: { type: "string" },
       program: { type: "string", multiple: true, default: [] },
       node: { type: "string", multiple: true, default: [] },

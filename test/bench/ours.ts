@@ -121,14 +121,16 @@ export class OurCluster implements Subject {
     });
   }
 
-  /** Resolves when a further member has caught up and votes, however long that takes. */
-  async grow(): Promise<void> {
+  async grow(): Promise<SubjectMember> {
     const nodeId = this.#places.length + 1;
     this.#places.push(await createPlace(this.#folder, nodeId));
     await this.#startStopped();
-    for (const added of this.#running().filter((place) => place.nodeId === nodeId)) {
-      await this.#join(added, Infinity);
+    const added = this.#running().find((place) => place.nodeId === nodeId);
+    if (added === undefined) {
+      throw new Error(`node ${nodeId} does not run`);
     }
+    await this.#join(added, Infinity);
+    return memberOf(added.node);
   }
 
   async stop(): Promise<void> {

@@ -19,6 +19,8 @@ export interface Subject {
   kill(member: SubjectMember): Promise<void>;
   /** Starts what was killed on its old volume; resolves when all have caught up. */
   restartKilled(): Promise<void>;
+  /** Starts a further member. Resolves when that member has caught up and votes. */
+  grow(): Promise<SubjectMember>;
   stop(): Promise<void>;
 }
 

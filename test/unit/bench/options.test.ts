@@ -14,6 +14,7 @@ describe("the options of the bench", () => {
         { name: "leases", count: 100_000 },
         { name: "keys", count: 1_000_000 },
         { name: "objects", count: 200_000 },
+        { name: "join", count: 3000 },
         { name: "tenants", count: 80 },
       ],
       target: "leader",
