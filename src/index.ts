@@ -107,6 +107,7 @@ export type {
   CreateStateMachine,
   ProposalRefusal,
   RulesVersions,
+  SnapshotOptions,
   StateBatch,
   StateMachine,
   StateMachineCore,

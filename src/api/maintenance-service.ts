@@ -273,6 +273,7 @@ class MaintenanceService {
     const { chunks, revision, appliedIndex } = machine.openSnapshot({
       chunkBytesMax: SNAPSHOT_CHUNK_BYTES,
       signal,
+      reader: { kind: "client" },
     });
     const head = {
       header: this.#headers.create(node, { revision, term: null }),

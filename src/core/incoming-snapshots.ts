@@ -7,12 +7,13 @@ import type {
   Term,
 } from "../raft/index.ts";
 import type { StateMachine } from "../state-machine/types.ts";
-import type { StagedSnapshot, StagedState, Storage } from "../storage/types.ts";
+import type { MemberBook, StagedSnapshot, StagedState, Storage } from "../storage/types.ts";
 import { endChunks } from "../transport/chunks.ts";
 import { SNAPSHOT_CHUNK_BYTES_MAX, type SnapshotTransfer } from "../transport/types.ts";
 import { assert } from "../utils/assert.ts";
 import type { Clock } from "../utils/clock.ts";
 import type { CrashPointHook } from "../utils/crash-point.ts";
+import { FORMAT_VERSION_FIRST } from "../utils/format-versions.ts";
 import type { Logger } from "../utils/logger.ts";
 import type { NodeMetrics } from "./node-metrics.ts";
 import type { NodeCrashPoint } from "./crash-points.ts";
@@ -227,7 +228,7 @@ export class IncomingSnapshots {
         indexOf(message) <= storage.appliedIndex() && storage.isStateMissing?.() !== true;
       const state = isKnown
         ? null
-        : await this.#stage(countChunks(untilAborted(chunks, signal), progress));
+        : await this.#stage(countChunks(untilAborted(chunks, signal), progress), memberBook);
       const { metadata } = message.snapshot;
       this.#replaceArrived({
         message,
@@ -262,13 +263,16 @@ export class IncomingSnapshots {
   }
 
   /** @throws the error of the chunks. What is left then is deleted at the next open. */
-  async #stage(chunks: AsyncIterable<Uint8Array>): Promise<StagedState> {
+  async #stage(
+    chunks: AsyncIterable<Uint8Array>,
+    { formatVersion = FORMAT_VERSION_FIRST }: MemberBook,
+  ): Promise<StagedState> {
     const { storage, space, stateMachine, crashPoint } = this.#dependencies;
     return await space.use(async (guard) => {
-      const state = await storage.stage();
+      const state = await storage.stage({ formatVersion });
       crashPoint("node-before-stage");
       try {
-        await stateMachine.applySnapshot(chunks, guard(state));
+        await stateMachine.applySnapshot(chunks, { ...guard(state), formatVersion });
         crashPoint("node-after-stage");
         return state;
       } catch (error) {

@@ -9,6 +9,7 @@ import {
 import { type BackoffOptions, exponentialMs } from "../utils/backoff.ts";
 import { assert } from "../utils/assert.ts";
 import type { Clock } from "../utils/clock.ts";
+import { FORMAT_VERSION_FIRST } from "../utils/format-versions.ts";
 import type { Logger } from "../utils/logger.ts";
 import type { NodeMetrics } from "./node-metrics.ts";
 import { encodeSnapshotDescription } from "./snapshot-description.ts";
@@ -116,9 +117,11 @@ export class OutgoingSnapshots {
     }
     let chunks: AsyncIterable<Uint8Array>;
     try {
+      const { formatVersion = FORMAT_VERSION_FIRST } = storage.memberBook();
       chunks = this.#dependencies.stateMachine.createSnapshot({
         chunkBytesMax: CHUNK_BYTES,
         signal: this.#closing.signal,
+        reader: { kind: "peer", formatVersion },
       });
     } catch (err) {
       // The node and its log are intact. Only the member that needs the snapshot must wait, and the

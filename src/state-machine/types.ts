@@ -73,7 +73,24 @@ export interface StateStore {
 
 /** Receives the rows of a snapshot, in a generation that nothing reads yet. */
 export interface StateStage {
+  /** The format version that the snapshot's cluster uses; missing if it is not known. */
+  readonly formatVersion?: number | undefined;
   write(writes: readonly KeyValueWrite[]): Promise<void>;
+}
+
+export interface SnapshotOptions {
+  readonly chunkBytesMax: number;
+  readonly signal: AbortSignal;
+  /**
+   * Who waits for the chunks. A reader gives up if none arrives for long, so a machine may send it
+   * short chunks in between. A peer only passes them to `applySnapshot`, in a cluster that uses
+   * `formatVersion`, so they may also depend on how this member stores its state.
+   *
+   * Without a reader the chunks are hashed: all members must make the same ones at the same index.
+   */
+  readonly reader?:
+    | { readonly kind: "client" }
+    | { readonly kind: "peer"; readonly formatVersion: number };
 }
 
 /**
@@ -166,10 +183,7 @@ export interface StateMachine {
    * last chunk, after an error, or on `return`, even before the first read. So it must not be a
    * plain generator that opens the state before its first step.
    */
-  createSnapshot(options: {
-    readonly chunkBytesMax: number;
-    readonly signal: AbortSignal;
-  }): AsyncIterable<Uint8Array>;
+  createSnapshot(options: SnapshotOptions): AsyncIterable<Uint8Array>;
   /**
    * Verifies a received state and writes it to a stage, without touching the current state, which
    * is read and changed meanwhile. The staged state becomes current with `installed`, or is dropped

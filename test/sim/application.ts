@@ -33,7 +33,7 @@ export function createKvApplication({ cacheBytesMax, clients }: SimOptions): App
         },
         { ...dependencies, yieldToIo: () => life.sleep(1) },
       ),
-    comparableRows: (view) => [...plainRows(view)].filter((row) => row !== null),
+    comparableRows: (view) => [...plainRows(view)],
     probe: encodeKvCommand({
       type: "put",
       key: Buffer.from("probe"),

@@ -1,14 +1,17 @@
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp, readdir, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { initialClusterState } from "../../src/core/initial-cluster-state.ts";
 import { decodeKvResult, encodeKvCommand } from "../../src/state-machine/kv/commands/command.ts";
 import { KvStateMachine } from "../../src/state-machine/kv/kv-state-machine.ts";
 import type { KvCommand, KvResult } from "../../src/state-machine/kv/commands/operations.ts";
-import type { Command, CommandResult } from "../../src/state-machine/types.ts";
+import type { Command, CommandResult, SnapshotOptions } from "../../src/state-machine/types.ts";
 import { DEFAULT_ROCKSDB_STORAGE_OPTIONS } from "../../src/storage/rocksdb-options.ts";
 import { RocksDbStorage } from "../../src/storage/rocksdb-storage.ts";
-import { FORMAT_VERSION_VALUE_FILES } from "../../src/utils/format-versions.ts";
+import {
+  FORMAT_VERSION_FIRST,
+  FORMAT_VERSION_VALUE_FILES,
+} from "../../src/utils/format-versions.ts";
 import type { KeyValueWrite } from "../../src/utils/key-value.ts";
 
 /** Applies as many of the commands as the machine takes in one batch. */
@@ -110,11 +113,16 @@ export class StoredKv {
   }
 
   /** Replaces the state by that of `sender`, as a snapshot from the leader does. */
-  async install(sender: StoredKv): Promise<void> {
+  async install(sender: StoredKv, reader?: SnapshotOptions["reader"]): Promise<void> {
     const { signal } = new AbortController();
-    const stage = await this.#storage.stage();
-    const chunks = sender.machine.createSnapshot({ chunkBytesMax: 1 << 20, signal });
-    await this.machine.applySnapshot(chunks, stage);
+    const { formatVersion = FORMAT_VERSION_FIRST } = this.#storage.memberBook();
+    const stage = await this.#storage.stage({ formatVersion });
+    const chunks = sender.machine.createSnapshot({
+      chunkBytesMax: 1 << 20,
+      signal,
+      ...(reader === undefined ? {} : { reader }),
+    });
+    await this.machine.applySnapshot(chunks, { ...stage, formatVersion });
     const { confState } = this.#storage.initialState();
     this.#index = sender.#index;
     await this.#storage.writeBatch({
@@ -129,6 +137,21 @@ export class StoredKv {
       mustSync: true,
     });
     this.machine.installed(this.#index);
+  }
+
+  /** The sizes of the value files on disk, by their names. */
+  async valueFiles(): Promise<ReadonlyMap<string, number>> {
+    const path = join(this.#folder, "data");
+    const sizes = new Map<string, number>();
+    for (const name of (await readdir(path)).filter((one) => one.endsWith(".values"))) {
+      sizes.set(name, (await stat(join(path, name))).size);
+    }
+    return sizes;
+  }
+
+  /** Frees some space, as a node does in each turn. */
+  async reclaim(): Promise<void> {
+    await this.#storage.reclaim();
   }
 
   async close(): Promise<void> {

@@ -8,6 +8,7 @@ import type {
   Command,
   CommandResult,
   ProposalRefusal,
+  SnapshotOptions,
   StateBatch,
   StateMachine,
   StateStage,
@@ -572,10 +573,7 @@ export class KvStateMachine implements StateMachine {
   }
 
   /** @throws the reason of the signal's abort; StateMachineError CLOSED. */
-  createSnapshot(options: {
-    readonly chunkBytesMax: number;
-    readonly signal: AbortSignal;
-  }): AsyncIterableIterator<Uint8Array> {
+  createSnapshot(options: SnapshotOptions): AsyncIterableIterator<Uint8Array> {
     return this.openSnapshot(options).chunks;
   }
 
@@ -583,7 +581,7 @@ export class KvStateMachine implements StateMachine {
    * Like `createSnapshot`, and also returns the revision and index of the state. They can be one
    * batch ahead of what was reported as applied.
    */
-  openSnapshot(options: { readonly chunkBytesMax: number; readonly signal: AbortSignal }): {
+  openSnapshot(options: SnapshotOptions): {
     readonly chunks: AsyncIterableIterator<Uint8Array>;
     readonly revision: number;
     readonly appliedIndex: LogIndex;
@@ -617,6 +615,7 @@ export class KvStateMachine implements StateMachine {
       this.auth.load(view);
       this.#storedBytes = new StoredBytes();
       this.#storedBytes.follow(this.auth.state.tenants, this.#revision);
+      this.#storesOnce ||= storesOnce(view);
     } finally {
       view.close();
     }
@@ -631,13 +630,18 @@ export class KvStateMachine implements StateMachine {
 
   async *#snapshotInTurns(
     view: StoreView,
-    options: { readonly chunkBytesMax: number; readonly signal: AbortSignal },
+    options: SnapshotOptions,
   ): AsyncGenerator<Uint8Array, void, void> {
-    const { chunkBytesMax, signal } = options;
+    const { signal } = options;
     this.#views.assertOpen();
     const { appliedIndex } = view;
     const revision = storedRevision(view);
-    for (const chunk of snapshotChunks(view, { chunkBytesMax, revision, appliedIndex })) {
+    for (const chunk of snapshotChunks(view, { ...options, revision, appliedIndex })) {
+      if (chunk instanceof Promise) {
+        await chunk;
+        this.#views.assertOpen();
+        continue;
+      }
       signal.throwIfAborted();
       if (chunk !== null) {
         yield chunk;

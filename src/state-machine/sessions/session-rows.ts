@@ -202,6 +202,7 @@ export function guardBatch(batch: StateBatch): StateBatch {
 /** The stage for the inner machine. */
 export function guardStage(stage: StateStage): StateStage {
   return {
+    formatVersion: stage.formatVersion,
     write: async (writes) => {
       for (const write of writes) {
         checkOwnRow(write);

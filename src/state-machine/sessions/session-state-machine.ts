@@ -7,6 +7,7 @@ import type {
   Command,
   CommandResult,
   ProposalRefusal,
+  SnapshotOptions,
   StateBatch,
   StateMachine,
   StateStage,
@@ -156,10 +157,7 @@ export class SessionStateMachine implements StateMachine {
     return await this.#inner.query(request, options);
   }
 
-  createSnapshot(options: {
-    readonly chunkBytesMax: number;
-    readonly signal: AbortSignal;
-  }): AsyncIterableIterator<Uint8Array> {
+  createSnapshot(options: SnapshotOptions): AsyncIterableIterator<Uint8Array> {
     options.signal.throwIfAborted();
     const view = this.#store.view();
     const inner = this.#inner.createSnapshot(options)[Symbol.asyncIterator]();

@@ -309,7 +309,7 @@ class Subject {
 
   #plainRows(): readonly KeyValue[] {
     const view = this.#store.view();
-    const rows = [...plainRows(view)].filter((row) => row !== null);
+    const rows = [...plainRows(view)];
     view.close();
     return rows;
   }

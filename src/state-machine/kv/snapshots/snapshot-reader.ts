@@ -1,11 +1,16 @@
 import { Buffer } from "node:buffer";
 import { ByteReader } from "../../../utils/bytes.ts";
+import {
+  FORMAT_VERSION_FIRST,
+  FORMAT_VERSION_VALUE_FILES,
+} from "../../../utils/format-versions.ts";
 import type { KeyValueWrite } from "../../../utils/key-value.ts";
 import { compareBytes } from "../../bytes.ts";
 import { corruptSnapshot, type StateMachineError } from "../../errors.ts";
 import type { StateStage } from "../../types.ts";
 import { REVISION_KEY, TABLE_AUTH, TABLE_META } from "../rows/layout.ts";
 import { decodeRevision, FIRST_REVISION } from "../rows/stored-state.ts";
+import { LargeValueStage } from "./large-value-stage.ts";
 import { decodeChunk, SNAPSHOT_ROW_BYTES_MAX, type SnapshotChunk } from "./snapshot-format.ts";
 
 /** Rows that are collected before they are written to the stage. */
@@ -24,14 +29,34 @@ export async function stageSnapshot(
   chunks: AsyncIterable<Uint8Array>,
   stage: StateStage,
 ): Promise<void> {
-  const reader = new SnapshotReader();
-  for await (const chunk of chunks) {
-    reader.receive(chunk);
-    if (reader.isFull) {
-      await writeInGroups(reader.takeWrites(), stage);
-    }
+  if ((stage.formatVersion ?? FORMAT_VERSION_FIRST) < FORMAT_VERSION_VALUE_FILES) {
+    await stageRows(chunks, stage);
+    return;
   }
-  reader.finish();
+  const splitting = new LargeValueStage(stage);
+  await stageRows(chunks, splitting);
+  await splitting.finish();
+}
+
+/** The next chunks are received and verified while the rows of the previous ones are written. */
+async function stageRows(chunks: AsyncIterable<Uint8Array>, stage: StateStage): Promise<void> {
+  const reader = new SnapshotReader();
+  let writing = Promise.resolve();
+  try {
+    for await (const chunk of chunks) {
+      reader.receive(chunk);
+      if (reader.isFull) {
+        await writing;
+        writing = writeInGroups(reader.takeWrites(), stage);
+        // The failure is thrown by the next `await writing`, and is not unhandled until then.
+        writing.catch(() => undefined);
+      }
+    }
+    reader.finish();
+  } finally {
+    // The caller may discard the stage only when nothing is being written to it.
+    await writing;
+  }
   await writeInGroups(reader.takeWrites(), stage);
 }
 
@@ -119,15 +144,26 @@ class SnapshotReader {
     }
   }
 
+  /** Only a row that spans chunks is copied. All other rows are views of their chunk. */
   #takeRows(payload: Buffer): void {
-    this.#parts.push(payload);
-    this.#partsBytes += payload.length;
-    if (this.#partsBytes < this.#neededBytes) {
-      return;
+    let rest = payload;
+    while (this.#partsBytes > 0 && rest.length > 0) {
+      const part = rest.subarray(0, this.#neededBytes - this.#partsBytes);
+      rest = rest.subarray(part.length);
+      this.#parts.push(part);
+      this.#partsBytes += part.length;
+      if (this.#partsBytes === this.#neededBytes) {
+        this.#takeWholeRows(Buffer.concat(this.#parts));
+      }
     }
-    const stream = this.#parts.length === 1 ? payload : Buffer.concat(this.#parts);
+    if (rest.length > 0) {
+      this.#takeWholeRows(rest);
+    }
+  }
+
+  /** `stream` begins with a row. If its last row is incomplete, that becomes `#parts`. */
+  #takeWholeRows(stream: Buffer): void {
     let at = 0;
-    this.#neededBytes = 1;
     while (at < stream.length) {
       const row = this.#rowAt(stream, at);
       if (row === null || row.end > stream.length) {

@@ -1,8 +1,11 @@
 import { Buffer } from "node:buffer";
 import type { LogIndex } from "../../../raft/types.ts";
 import { varintBytes, writeVarint } from "../../../utils/bytes.ts";
+import { FORMAT_VERSION_VALUE_FILES } from "../../../utils/format-versions.ts";
 import type { KeyValue, KeyValueView } from "../../../utils/key-value.ts";
-import { plainRows } from "./plain-rows.ts";
+import type { SnapshotOptions } from "../../types.ts";
+import { plainRowSteps } from "./plain-rows.ts";
+import { type RowSteps, storedRowSteps } from "./row-steps.ts";
 import {
   CHUNK_BYTES_MIN,
   CHUNK_HEADER_BYTES,
@@ -11,63 +14,131 @@ import {
   sealRowsChunk,
 } from "./snapshot-format.ts";
 
+/** Other work may run after this many steps without a chunk. A step reads about a page of rows. */
+const STEPS_PER_PAUSE = 4;
+/** A reader that must not wait long gets a chunk after this many steps, even an empty one. */
+const STEPS_PER_CHUNK_MAX = 32;
+
 /**
  * All rows of `view` as chunks. The view must stay open until the last one. The memory of a chunk
- * belongs to its receiver. Null is no chunk, but a moment to let other work run.
+ * belongs to its receiver. Instead of a chunk it may yield a read that the caller must await, or
+ * null, which is a moment to let other work run.
  *
  * @throws RangeError if `chunkBytesMax` is below 64.
  */
 export function* snapshotChunks(
   view: KeyValueView,
-  options: {
-    readonly chunkBytesMax: number;
+  options: Omit<SnapshotOptions, "signal"> & {
     readonly revision: number;
     readonly appliedIndex: LogIndex;
   },
-): Generator<Uint8Array | null, void, void> {
-  const { chunkBytesMax } = options;
+): Generator<Uint8Array | Promise<void> | null, void, void> {
+  const { chunkBytesMax, reader } = options;
   if (!Number.isSafeInteger(chunkBytesMax) || chunkBytesMax < CHUNK_BYTES_MIN) {
     throw new RangeError(
       `chunkBytesMax of a snapshot must be an integer from ${CHUNK_BYTES_MIN}, found ${chunkBytesMax}`,
     );
   }
   yield encodeHeaderChunk(options);
-  let number = 1;
-  let rowCount = 0;
-  let streamBytes = 0;
-  let chunk = Buffer.allocUnsafe(chunkBytesMax);
-  let filled = CHUNK_HEADER_BYTES;
-  for (const row of plainRows(view)) {
-    if (row === null) {
-      yield null;
+  const stream = new RowStream(chunkBytesMax);
+  let silentSteps = 0;
+  for (const step of rowStepsFor(reader, view)) {
+    if (step instanceof Promise) {
+      yield step;
       continue;
     }
-    rowCount += 1;
-    for (const part of [rowHeader(row), row.key, row.value]) {
-      streamBytes += part.length;
+    silentSteps += 1;
+    for (const chunk of stream.add(step)) {
+      silentSteps = 0;
+      yield chunk;
+    }
+    if (reader !== undefined && silentSteps >= STEPS_PER_CHUNK_MAX) {
+      silentSteps = 0;
+      yield stream.takeChunk();
+    } else if (silentSteps % STEPS_PER_PAUSE === STEPS_PER_PAUSE - 1) {
+      yield null;
+    }
+  }
+  yield* stream.finish();
+}
+
+/**
+ * A peer gets the rows as they are stored, if every member of its cluster can read each layout.
+ * That takes a single scan, which reads the value files from start to end, and it gives the peer
+ * the layout of a member that applied the log. Every release stages whatever rows it is sent.
+ */
+function rowStepsFor(reader: SnapshotOptions["reader"], view: KeyValueView): RowSteps {
+  return reader?.kind === "peer" && reader.formatVersion >= FORMAT_VERSION_VALUE_FILES
+    ? storedRowSteps(view)
+    : plainRowSteps(view);
+}
+
+/** Writes rows one after another into chunks. */
+class RowStream {
+  readonly #chunkBytesMax: number;
+  #chunk: Buffer;
+  #filled = CHUNK_HEADER_BYTES;
+  #number = 1;
+  #rowCount = 0;
+  #streamBytes = 0;
+
+  constructor(chunkBytesMax: number) {
+    this.#chunkBytesMax = chunkBytesMax;
+    this.#chunk = Buffer.allocUnsafe(chunkBytesMax);
+  }
+
+  /** Yields the chunks that these rows complete. */
+  *add(rows: readonly KeyValue[]): Generator<Uint8Array, void, void> {
+    for (const { key, value } of rows) {
+      const lengthsBytes = varintBytes(key.length) + varintBytes(value.length);
+      const bytes = lengthsBytes + key.length + value.length;
+      this.#rowCount += 1;
+      this.#streamBytes += bytes;
+      if (this.#filled + bytes < this.#chunkBytesMax) {
+        const chunk = this.#chunk;
+        const at = writeVarint(chunk, writeVarint(chunk, this.#filled, key.length), value.length);
+        chunk.set(key, at);
+        chunk.set(value, at + key.length);
+        this.#filled += bytes;
+      } else {
+        const lengths = Buffer.allocUnsafe(lengthsBytes);
+        writeVarint(lengths, writeVarint(lengths, 0, key.length), value.length);
+        yield* this.#addAcrossChunks([lengths, key, value]);
+      }
+    }
+  }
+
+  /** Returns the current chunk, however little it has, and begins the next one. */
+  takeChunk(): Uint8Array {
+    const chunk = sealRowsChunk(this.#chunk.subarray(0, this.#filled), this.#number);
+    this.#number += 1;
+    this.#chunk = Buffer.allocUnsafe(this.#chunkBytesMax);
+    this.#filled = CHUNK_HEADER_BYTES;
+    return chunk;
+  }
+
+  *finish(): Generator<Uint8Array, void, void> {
+    if (this.#filled > CHUNK_HEADER_BYTES) {
+      yield this.takeChunk();
+    }
+    yield encodeEndChunk({
+      number: this.#number,
+      rowCount: this.#rowCount,
+      streamBytes: this.#streamBytes,
+    });
+  }
+
+  *#addAcrossChunks(parts: readonly Uint8Array[]): Generator<Uint8Array, void, void> {
+    for (const part of parts) {
       for (let at = 0; at < part.length; ) {
-        const taken = Math.min(part.length - at, chunkBytesMax - filled);
-        chunk.set(part.subarray(at, at + taken), filled);
+        const taken = Math.min(part.length - at, this.#chunkBytesMax - this.#filled);
+        this.#chunk.set(part.subarray(at, at + taken), this.#filled);
         at += taken;
-        filled += taken;
-        if (filled === chunkBytesMax) {
-          yield sealRowsChunk(chunk, number);
-          number += 1;
-          chunk = Buffer.allocUnsafe(chunkBytesMax);
-          filled = CHUNK_HEADER_BYTES;
+        this.#filled += taken;
+        if (this.#filled === this.#chunkBytesMax) {
+          yield this.takeChunk();
         }
       }
     }
   }
-  if (filled > CHUNK_HEADER_BYTES) {
-    yield sealRowsChunk(chunk.subarray(0, filled), number);
-    number += 1;
-  }
-  yield encodeEndChunk({ number, rowCount, streamBytes });
-}
-
-function rowHeader({ key, value }: KeyValue): Uint8Array {
-  const bytes = Buffer.allocUnsafe(varintBytes(key.length) + varintBytes(value.length));
-  writeVarint(bytes, writeVarint(bytes, 0, key.length), value.length);
-  return bytes;
 }

@@ -1,0 +1,75 @@
+import type { KeyValueView } from "../../../utils/key-value.ts";
+import { fromByteString, toByteString } from "../../bytes.ts";
+import { type ChangePosition, isAfter } from "../rows/change-rows.ts";
+import { PAGE_ROWS_MAX } from "../rows/pages.ts";
+import { latestRows, type LocatedRecord } from "../rows/records-at.ts";
+import { decodeHead } from "../rows/stored-record.ts";
+
+/** The most memory for remembered keys. Keys beyond that are found by a second scan. */
+const KEYS_BYTES_MAX: number = 4 * 1024 * 1024;
+const KEY_OVERHEAD_BYTES = 96;
+
+/** A key whose latest record has replaced another one, by a change that is not swept yet. */
+export interface OverwrittenKey {
+  readonly key: Uint8Array;
+  /** The change that wrote the latest record. */
+  readonly position: ChangePosition;
+}
+
+/**
+ * Finds the keys whose latest record leads to older records. A snapshot reads all latest records
+ * before the history, so it notes these keys on the way instead of looking each one up.
+ */
+export class OverwrittenKeys {
+  readonly #view: KeyValueView;
+  readonly #next: ChangePosition;
+  /** The keys are byte strings, which do not keep the memory of the rows alive. */
+  readonly #noted: { readonly key: string; readonly position: ChangePosition }[] = [];
+  #bytes = 0;
+  /** The first key for which there was no memory; null if all keys are noted. */
+  #rest: string | null = null;
+
+  /** `next` is the next change to sweep. */
+  constructor(view: KeyValueView, next: ChangePosition) {
+    this.#view = view;
+    this.#next = next;
+  }
+
+  /** Must be called with all LATEST rows in key order, before `pages`. */
+  note(rows: readonly LocatedRecord[]): void {
+    for (const { key, position } of this.#rest === null ? this.#among(rows) : []) {
+      this.#bytes += key.length + KEY_OVERHEAD_BYTES;
+      if (this.#bytes > KEYS_BYTES_MAX) {
+        this.#rest = toByteString(key);
+        return;
+      }
+      this.#noted.push({ key: toByteString(key), position });
+    }
+  }
+
+  /** Returns the keys in order. A page may be empty. */
+  *pages(): Generator<readonly OverwrittenKey[], void, void> {
+    for (let at = 0; at < this.#noted.length; at += PAGE_ROWS_MAX) {
+      yield this.#noted
+        .slice(at, at + PAGE_ROWS_MAX)
+        .map(({ key, position }) => ({ key: fromByteString(key), position }));
+    }
+    if (this.#rest !== null) {
+      for (const rows of latestRows(this.#view, { start: fromByteString(this.#rest), end: null })) {
+        yield this.#among(rows);
+      }
+    }
+  }
+
+  #among(rows: readonly LocatedRecord[]): readonly OverwrittenKey[] {
+    const found: OverwrittenKey[] = [];
+    for (const { key, record } of rows) {
+      const { modRevision: revision, sub, version } = decodeHead(record);
+      // The put that creates a key replaces no record.
+      if (sub !== null && version > 1 && !isAfter(this.#next, { revision, sub })) {
+        found.push({ key, position: { revision, sub } });
+      }
+    }
+    return found;
+  }
+}

@@ -1,0 +1,211 @@
+import { type KeyValue, type KeyValueView, postponeTails } from "../../../utils/key-value.ts";
+import { compareBytes } from "../../bytes.ts";
+import {
+  type ChangeHead,
+  changeKey,
+  type ChangePosition,
+  decodeChange,
+  isAfter,
+} from "../rows/change-rows.ts";
+import { decodeHistoryKey, historyKey, TABLE_CHANGES, TABLE_HISTORY } from "../rows/layout.ts";
+import { PAGE_BYTES_MAX, scanPages } from "../rows/pages.ts";
+import { changeAt, changeHeadAt, recordIn } from "../rows/record-rows.ts";
+import { changeOf, isReference, plainRecord } from "../rows/stored-record.ts";
+import type { OverwrittenKey, OverwrittenKeys } from "./overwritten-keys.ts";
+import { nextPage, type RowSteps, withTails } from "./row-steps.ts";
+
+/** How many chains are followed together. Each has at most `CHAIN_LENGTH_MAX` records. */
+const CHAINS_MAX = 64;
+/** The most records that one step reads. */
+const RECORDS_MAX = 256;
+
+/** A replaced record that has no row in HISTORY, because it is stored with its change. */
+interface Replaced {
+  readonly kind: "replaced";
+  readonly key: Uint8Array;
+  readonly until: number;
+  readonly position: ChangePosition;
+  /** The size of the change's row; a full page if it is not known. */
+  readonly bytes: number;
+}
+
+/** A row of HISTORY that has its record already. */
+interface PlainRow {
+  readonly kind: "row";
+  readonly row: KeyValue;
+}
+
+/** Records of one key, each of which leads to the record that it has replaced. */
+interface Chain {
+  readonly kind: "chain";
+  readonly key: Uint8Array;
+  /** The newest record comes first. Only positions are kept, because records may be large. */
+  readonly found: Replaced[];
+  /** The change to read next. `until` is null for the latest record, which is not history. */
+  pending: { readonly position: ChangePosition; readonly until: number | null } | null;
+}
+
+/**
+ * The rows of HISTORY in the layout of the first release: one for each replaced record, ordered by
+ * key and by the revision at which it was replaced. `next` is the next change to sweep.
+ */
+export function* plainHistorySteps(
+  view: KeyValueView,
+  { overwritten, next }: { readonly overwritten: OverwrittenKeys; readonly next: ChangePosition },
+): RowSteps {
+  const bounds = { start: Uint8Array.of(TABLE_HISTORY), end: Uint8Array.of(TABLE_CHANGES) };
+  const links = new Cursor(view, scanPages(view, bounds));
+  const latest = new Cursor(view, overwritten.pages());
+  let group: (PlainRow | Chain)[] = [];
+  let groupBytes = 0;
+  for (;;) {
+    const link = links.head ?? (yield* links.read());
+    const key = latest.head ?? (yield* latest.read());
+    if (link !== null && (key === null || isBefore(link, key))) {
+      group.push(startOfLink(link));
+      groupBytes += link.key.length + link.value.length;
+      links.advance();
+    } else if (key === null) {
+      break;
+    } else {
+      const pending = { position: key.position, until: null };
+      group.push({ kind: "chain", key: key.key, found: [], pending });
+      groupBytes += key.key.length;
+      latest.advance();
+    }
+    if (group.length >= CHAINS_MAX || groupBytes >= PAGE_BYTES_MAX) {
+      yield* groupSteps(view, group, next);
+      group = [];
+      groupBytes = 0;
+    }
+  }
+  yield* groupSteps(view, group, next);
+}
+
+/** The links of a key are older than the records that its latest record leads to. */
+function isBefore(link: KeyValue, { key }: OverwrittenKey): boolean {
+  return compareBytes(decodeHistoryKey(link.key).key, key) <= 0;
+}
+
+function startOfLink(row: KeyValue): PlainRow | Chain {
+  const position = isReference(row.value) ? changeOf(row.value) : null;
+  if (position === null) {
+    return { kind: "row", row };
+  }
+  const { key, until } = decodeHistoryKey(row.key);
+  return { kind: "chain", key, found: [], pending: { position, until } };
+}
+
+function* groupSteps(
+  view: KeyValueView,
+  group: readonly (PlainRow | Chain)[],
+  next: ChangePosition,
+): RowSteps {
+  let open = group.filter((start) => start.kind === "chain");
+  while (open.length > 0) {
+    followOnce(view, open, next);
+    open = open.filter(({ pending }) => pending !== null);
+    yield [];
+  }
+  const all = group.flatMap((start): readonly (PlainRow | Replaced)[] =>
+    start.kind === "row" ? [start] : start.found.toReversed(),
+  );
+  let part: (PlainRow | Replaced)[] = [];
+  let partBytes = 0;
+  for (const [at, one] of all.entries()) {
+    part.push(one);
+    partBytes += one.kind === "replaced" ? one.bytes : 0;
+    if (at === all.length - 1 || part.length >= RECORDS_MAX || partBytes >= PAGE_BYTES_MAX) {
+      yield* readRecords(view, part);
+      part = [];
+      partBytes = 0;
+    }
+  }
+}
+
+/** Takes each chain one record further back, with one read for all of them. */
+function followOnce(view: KeyValueView, chains: readonly Chain[], next: ChangePosition): void {
+  const steps = chains.flatMap((chain) =>
+    chain.pending === null
+      ? []
+      : [{ chain, ...chain.pending, key: changeKey(chain.pending.position) }],
+  );
+  const request = { keys: steps.map(({ key }) => key), bytesMax: PAGE_BYTES_MAX };
+  // The large values are not needed yet, so they are postponed and never read.
+  const values = postponeTails(view, () => view.getWrittenOnce?.(request)).result;
+  for (const [at, { chain, position, until, key }] of steps.entries()) {
+    const value = values?.[at] ?? null;
+    const change = value === null ? changeHeadAt(view, position) : decodeChange({ key, value });
+    if (until !== null) {
+      const bytes = value?.length ?? PAGE_BYTES_MAX;
+      chain.found.push({ kind: "replaced", key: chain.key, until, position, bytes });
+    }
+    chain.pending = replacedBy(change, next);
+  }
+}
+
+/** Null if the change has replaced no record, or the replaced one is in HISTORY or swept. */
+function replacedBy(change: ChangeHead, next: ChangePosition): Chain["pending"] {
+  const { revision: until, replaced: position } = change;
+  return position === null || change.hasHistory || isAfter(next, change)
+    ? null
+    : { position, until };
+}
+
+function* readRecords(view: KeyValueView, part: readonly (PlainRow | Replaced)[]): RowSteps {
+  const keys = part.flatMap((one) => (one.kind === "row" ? [] : [changeKey(one.position)]));
+  const rows = yield* withTails(view, () => {
+    const request = { keys, bytesMax: Number.MAX_SAFE_INTEGER };
+    const values = keys.length === 0 ? [] : view.getWrittenOnce?.(request);
+    let at = -1;
+    return part.map((one): KeyValue => {
+      if (one.kind === "row") {
+        return one.row;
+      }
+      at += 1;
+      const [key, value = null] = [keys[at], values?.[at]];
+      // A sweep may have removed the row since, and then only the view still has it.
+      const change =
+        key === undefined || value === null
+          ? changeAt(view, one.position)
+          : decodeChange({ key, value });
+      return { key: historyKey(one.key, one.until), value: recordIn(change) };
+    });
+  });
+  yield rows.map(({ key, value }) => ({ key, value: plainRecord(value) }));
+}
+
+/** Goes through pages item by item. */
+class Cursor<Item> {
+  readonly #view: KeyValueView;
+  readonly #pages: Iterator<readonly Item[], void>;
+  /** Null after the last page. */
+  #page: readonly Item[] | null = [];
+  #at = 0;
+
+  constructor(view: KeyValueView, pages: Iterator<readonly Item[], void>) {
+    this.#view = view;
+    this.#pages = pages;
+  }
+
+  /** The current item; null if `read` must find it. */
+  get head(): Item | null {
+    return this.#page?.[this.#at] ?? null;
+  }
+
+  advance(): void {
+    this.#at += 1;
+  }
+
+  /** Reads pages until one has an item, and returns that item; null if there are no more. */
+  *read(): RowSteps<Item | null> {
+    while (this.#page !== null && this.head === null) {
+      this.#page = yield* nextPage(this.#view, this.#pages);
+      this.#at = 0;
+      if (this.#page !== null) {
+        yield [];
+      }
+    }
+    return this.head;
+  }
+}

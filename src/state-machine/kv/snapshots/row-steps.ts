@@ -1,0 +1,44 @@
+import { type KeyValue, type KeyValueView, postponeTails } from "../../../utils/key-value.ts";
+import { scanPages } from "../rows/pages.ts";
+
+/**
+ * Reads the rows of a snapshot in steps that each take a limited amount of work, however large the
+ * store is. A step yields the next rows, which may be none, or a read of large values that the
+ * caller must await before the next step.
+ */
+export type RowSteps<Result = void> = Generator<readonly KeyValue[] | Promise<void>, Result, void>;
+
+/**
+ * Returns what `read` returns, once its large values are there. They are read by other threads if
+ * the disk is slow, so `read` must neither look at them nor copy them.
+ */
+export function* withTails<Result>(view: KeyValueView, read: () => Result): RowSteps<Result> {
+  const { result, readTails } = postponeTails(view, read);
+  const reading = readTails();
+  if (reading !== null) {
+    yield reading;
+  }
+  return result;
+}
+
+/** Returns the next page with its large values, or null after the last page. */
+export function* nextPage<Page>(
+  view: KeyValueView,
+  pages: Iterator<Page, void>,
+): RowSteps<Page | null> {
+  const step = yield* withTails(view, () => pages.next());
+  return step.done === true ? null : step.value;
+}
+
+/** The rows of the tables from `start` to before `end`, exactly as this member stores them. */
+export function* storedRowSteps(
+  view: KeyValueView,
+  tables: { readonly start: number; readonly end: number | null } = { start: 0, end: null },
+): RowSteps {
+  const end = tables.end === null ? null : Uint8Array.of(tables.end);
+  const pages = scanPages(view, { start: Uint8Array.of(tables.start), end });
+  for (let page = yield* nextPage(view, pages); page !== null; ) {
+    yield page;
+    page = yield* nextPage(view, pages);
+  }
+}
