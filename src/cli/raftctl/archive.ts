@@ -2,7 +2,6 @@ import { createHash, randomBytes } from "node:crypto";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { Registry } from "prom-client";
 import type { ArchiveFolder } from "../../backup/archive/archive-index.ts";
 import { ArchiveMetrics } from "../../backup/archive/archive-metrics.ts";
@@ -20,6 +19,7 @@ import { listenAddress, serveArchivePages } from "./archive-pages.ts";
 import { ClusterSource } from "./cluster-source.ts";
 import { type Command, integerOption } from "./command-line.ts";
 import type { CommandContext } from "./context.ts";
+import { pause } from "./pause.ts";
 import { findFolder } from "./snapshot-destination.ts";
 import { asCliError } from "./snapshot-status.ts";
 
@@ -30,15 +30,7 @@ const FILE_BYTES = 8 * MIB;
 /** Its timers keep the process alive, also while it has no connection. */
 const WALL_CLOCK: WallClock = {
   now: () => Date.now(),
-  sleep: async (delayMs, signal) => {
-    try {
-      await sleep(delayMs, undefined, { signal });
-    } catch (error) {
-      if (!signal.aborted) {
-        throw error;
-      }
-    }
-  },
+  sleep: pause,
 };
 
 /** Follows a cluster into a folder, until it is stopped. */

@@ -51,14 +51,19 @@ export class ClusterSource implements ChangeSource {
   }
 
   async connect(signal: AbortSignal): Promise<SourceConnection> {
-    const member = await asking(async () => (await this.#client(signal)).open());
+    const member = await asking(async () => new KvClient(await this.#nextOptions(signal)).open());
     return new ObservedMember(member, signal);
   }
 
   async saveSnapshot(signal: AbortSignal): Promise<string> {
     return await asking(async () => {
-      const client = await this.#client(signal);
-      const { key } = await saveBackup(this.#folder, { client, serializable: false, signal });
+      const { key } = await saveBackup(this.#folder, {
+        options: await this.#nextOptions(signal),
+        serializable: false,
+        note: (sentence) => this.#context.terminal.note(sentence),
+        // The archiver repeats a failed snapshot by itself, with growing pauses.
+        roundPausesMs: [],
+      });
       return this.#folder.destination.locationOf(key);
     });
   }
@@ -79,8 +84,8 @@ export class ClusterSource implements ChangeSource {
     }
   }
 
-  /** Each begins with another member, and with the certificates and members of now. */
-  async #client(signal: AbortSignal): Promise<KvClient> {
+  /** Each attempt begins with another member, and uses the current certificates and members. */
+  async #nextOptions(signal: AbortSignal): Promise<KvClientOptions> {
     // Port-forwards stay open, so they are made only once.
     if (this.#attempts > 0 && !isInKubernetes(this.#context)) {
       this.#options = (await clientTarget(this.#context)).options;
@@ -89,7 +94,7 @@ export class ClusterSource implements ChangeSource {
     const first = this.#attempts % endpoints.length;
     this.#attempts += 1;
     const rotated = [...endpoints.slice(first), ...endpoints.slice(0, first)];
-    return new KvClient({ ...this.#options, endpoints: rotated, signal });
+    return { ...this.#options, endpoints: rotated, signal };
   }
 }
 

@@ -54,7 +54,6 @@ const ORDINARY_BYTES = 1024;
 const ANSWER_BYTES_MAX = 256 * 1024 * 1024;
 /** The keepalive pings are half as far apart; etcd accepts one every 5 seconds. */
 const SILENCE_MAX_MS = 10_000;
-const SNAPSHOT_SILENCE_MAX_MS = 40_000;
 
 interface Method<Request, Response> extends ClientMethod<Request, Response> {
   readonly writes: boolean;
@@ -117,12 +116,6 @@ const AUTHENTICATE: Method<
   }),
   writes: false,
 };
-
-const SNAPSHOT: ClientMethod<etcdserverpb.SnapshotRequest.$Shape, etcdserverpb.SnapshotResponse> =
-  clientMethod("etcdserverpb.Maintenance", "Snapshot", {
-    request: etcdserverpb.SnapshotRequest,
-    response: etcdserverpb.SnapshotResponse,
-  });
 
 /**
  * A client for the parts of the etcd v3 key-value API that the commands need. A write is sent to
@@ -222,65 +215,41 @@ export class KvClient {
       .map(({ memberID }) => memberID ?? 0);
   }
 
-  /**
-   * A member's whole state in pieces, as `etcdctl snapshot save` writes them to a file. Unless
-   * `serializable`, the member first catches up with all that is committed. Afterwards there is no
-   * deadline: it is enough that the member is there.
-   *
-   * @throws CliError
-   */
-  async *snapshot({
-    serializable,
-  }: {
-    readonly serializable: boolean;
-  }): AsyncGenerator<Uint8Array, void, void> {
-    using member = await this.openForSnapshot({ serializable });
-    yield* this.snapshotOf(member);
-  }
-
-  /** The same from a connection of `openForSnapshot`. @throws CliError */
-  async *snapshotOf(member: MemberConnection): AsyncGenerator<Uint8Array, void, void> {
-    for await (const { blob } of member.stream(SNAPSHOT, {})) {
-      yield blob;
-    }
-  }
-
-  /**
-   * Unless `serializable`, the member catches up: the answer to a linearizable read comes once it
-   * has applied all before it.
-   *
-   * @throws CliError
-   */
-  async openForSnapshot(options: { readonly serializable: boolean }): Promise<MemberConnection> {
-    const deadline = Date.now() + this.#options.timeoutMs;
-    const member = await this.open(this.#options.silenceMaxMs ?? SNAPSHOT_SILENCE_MAX_MS);
-    try {
-      if (!options.serializable) {
-        const request = { key: Uint8Array.of(0), countOnly: true };
-        await member.call(RANGE, request, { timeoutMs: deadline - Date.now() });
-      }
-      return member;
-    } catch (error) {
-      member[Symbol.dispose]();
-      if (!(error instanceof CliError) || isOtherMachine(error.cause)) {
-        throw error;
-      }
-      throw new CliError(
-        `${error.message}; to save what this member has, which may be outdated, add --serializable`,
-        error.exitCode,
-        { cause: error.cause },
-      );
-    }
-  }
-
   /** Connects to the first member that is there, and logs in. @throws CliError */
-  async open(silenceMaxMs?: number): Promise<MemberConnection> {
-    const { endpoints, timeoutMs, signal } = this.#options;
+  async open(): Promise<MemberConnection> {
+    const { endpoints, timeoutMs } = this.#options;
     const deadline = Date.now() + timeoutMs;
-    const connection = await this.#connect(endpoints, deadline, { silenceMaxMs, isShared: false });
+    const connection = await this.#connect(endpoints, deadline, { isShared: false });
     if (connection === null) {
-      throw await this.#unreachable();
+      throw await this.unreachable();
     }
+    return await this.#loggedIn(connection, deadline);
+  }
+
+  /**
+   * Connects to one of the endpoints, and logs in. Returns null if the endpoint accepts no
+   * connection within its share of the time limit.
+   *
+   * @throws CliError
+   */
+  async openAt(
+    endpoint: string,
+    { deadline, silenceMaxMs }: { readonly deadline: number; readonly silenceMaxMs: number },
+  ): Promise<MemberConnection | null> {
+    const { endpoints, timeoutMs } = this.#options;
+    const connectBy = Math.min(deadline, Date.now() + timeoutMs / endpoints.length);
+    const connection = await this.#connect([endpoint], connectBy, {
+      silenceMaxMs,
+      isShared: false,
+    });
+    return connection === null ? null : await this.#loggedIn(connection, deadline);
+  }
+
+  async #loggedIn(
+    connection: { readonly client: Client; readonly endpoint: string },
+    deadline: number,
+  ): Promise<MemberConnection> {
+    const { timeoutMs, signal } = this.#options;
     const { client, endpoint } = connection;
     try {
       const metadata = (await this.#logIn(client, deadline)).clone();
@@ -304,7 +273,7 @@ export class KvClient {
     for (;;) {
       const connection = await this.#connect(rest, deadline);
       if (connection === null) {
-        throw failure ?? (await this.#unreachable());
+        throw failure ?? (await this.unreachable());
       }
       const { client, endpoint } = connection;
       let step: { readonly name: string; readonly writes: boolean } = AUTHENTICATE;
@@ -354,7 +323,7 @@ export class KvClient {
   async #connect(
     endpoints: readonly string[],
     deadline: number,
-    channel: { readonly silenceMaxMs?: number | undefined; readonly isShared?: boolean } = {},
+    channel: { readonly silenceMaxMs?: number; readonly isShared?: boolean } = {},
   ): Promise<{ readonly client: Client; readonly endpoint: string } | null> {
     const { silenceMaxMs = this.#options.silenceMaxMs ?? SILENCE_MAX_MS, isShared = true } =
       channel;
@@ -374,8 +343,11 @@ export class KvClient {
     return null;
   }
 
-  /** A server that refuses the connection says more about the cause than all that are away. */
-  async #unreachable(): Promise<CliError> {
+  /**
+   * The error for a cluster of which no endpoint accepts a connection. A server that refuses the
+   * connection says more about the cause than all that are away.
+   */
+  async unreachable(): Promise<CliError> {
     const { endpoints, hint = "is the cluster running?", security = null } = this.#options;
     const problems = await Promise.all(
       endpoints.map(async (endpoint) => connectionProblem(endpoint, security)),

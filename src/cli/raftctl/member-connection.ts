@@ -45,8 +45,9 @@ export class MemberConnection implements Disposable {
   async trailersOf<Request>(
     method: ClientMethod<Request, unknown>,
     request: Request,
+    { timeoutMs = this.#parts.timeoutMs }: { readonly timeoutMs?: number } = {},
   ): Promise<Metadata> {
-    const { client, metadata, signal, timeoutMs } = this.#parts;
+    const { client, metadata, signal } = this.#parts;
     signal.throwIfAborted();
     return await new Promise((resolve, reject) => {
       const running = client.makeUnaryRequest(

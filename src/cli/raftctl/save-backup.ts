@@ -10,7 +10,8 @@ import {
   type SnapshotStream,
 } from "../../process/snapshots/snapshot-stream.ts";
 import { errorText } from "../../utils/thrown.ts";
-import type { KvClient } from "./kv-client.ts";
+import type { MemberConnection } from "./member-connection.ts";
+import { saveFromAnyMember, type SnapshotRequest } from "./member-snapshot.ts";
 import type { SnapshotObject } from "./snapshot-destination.ts";
 import { readObject } from "./snapshot-status.ts";
 
@@ -27,21 +28,31 @@ export interface SavedObject {
   readonly saved: Snapshot;
 }
 
+interface SavedBackup extends SavedObject {
+  /** Why no hash was saved beside a snapshot in a folder. Null if one was, or none is needed. */
+  readonly noHash: string | null;
+}
+
 /**
- * Saves a member's snapshot. In a folder, the cluster's hash is saved beside it, for trial
- * restores; `noHash` says why it is not.
+ * Saves the snapshot of the first member that delivers a complete one. In a folder, the cluster's
+ * hash is saved beside it, for trial restores.
  */
 export async function saveBackup(
   target: SnapshotObject,
-  request: {
-    readonly client: KvClient;
-    readonly serializable: boolean;
-    readonly signal: AbortSignal;
-  },
-): Promise<SavedObject & { readonly noHash: string | null }> {
-  const { client, serializable, signal } = request;
-  using member = await client.openForSnapshot({ serializable });
-  const source = await readSnapshotStream("the member's snapshot", client.snapshotOf(member));
+  request: SnapshotRequest,
+): Promise<SavedBackup> {
+  return await saveFromAnyMember(request, (pieces, member) =>
+    saveWithHash(target, { pieces, member }, request.options.signal),
+  );
+}
+
+async function saveWithHash(
+  target: SnapshotObject,
+  from: { readonly pieces: AsyncIterable<Uint8Array>; readonly member: MemberConnection },
+  signal: AbortSignal,
+): Promise<SavedBackup> {
+  const { pieces, member } = from;
+  const source = await readSnapshotStream("the member's snapshot", pieces);
   if (!isFolder(target.key)) {
     return { ...(await saveObject(target, source, signal)), noHash: null };
   }

@@ -6,7 +6,9 @@ import type { TenantKey } from "../../process/snapshots/tenant-keys.ts";
 import type { TenantState } from "../../process/snapshots/tenant-snapshot.ts";
 import type { Int64 } from "../../utils/bytes.ts";
 import { EXIT_CODE } from "../exit-codes.ts";
+import { readFromAnyMember } from "./any-member.ts";
 import { CliError } from "./cli-error.ts";
+import { clientTarget } from "./client-target.ts";
 import { usage } from "./command-line.ts";
 import type { CommandContext } from "./context.ts";
 import { kvClient } from "./kv.ts";
@@ -69,28 +71,51 @@ export class TenantClient implements Disposable {
 
   /** `name`: that of its user, or its prefix. @throws CliError */
   static async open(context: CommandContext, name: string): Promise<TenantClient> {
-    if (!/^[!-~]{1,512}$/.test(name)) {
-      throw usage(
-        `TENANT must be the status.userName or status.keyPrefix of a RaftUser, found ${JSON.stringify(name)}`,
-      );
-    }
+    requireTenantName(name);
     const member = await (await kvClient(context)).open();
     try {
-      member.metadata.set(TENANT_HEADER, name);
-      const trailers = await member.trailersOf(RANGE, { key: ALL.key, countOnly: true });
-      const [prefix] = trailers.get(TENANT_HEADER);
-      if (typeof prefix !== "string") {
-        // It has ignored the header, and would give the keys of everybody.
-        throw new CliError(
-          `${member.endpoint} has no tenants: it is an etcd, or runs an older release`,
-          EXIT_CODE.failure,
-        );
-      }
-      return new TenantClient(member, { name, prefix });
+      return await TenantClient.#on(member, name);
     } catch (error) {
       member[Symbol.dispose]();
       throw error;
     }
+  }
+
+  /**
+   * Runs `read` as the tenant on one member. If that member fails, `read` starts over on another.
+   *
+   * @throws CliError, and the errors of `read`.
+   */
+  static async readAnywhere<Result>(
+    context: CommandContext,
+    name: string,
+    read: (tenant: TenantClient) => Promise<Result>,
+  ): Promise<Result> {
+    requireTenantName(name);
+    return await readFromAnyMember({
+      options: (await clientTarget(context)).options,
+      note: (sentence) => context.terminal.note(sentence),
+      prepare: (member, limit) => TenantClient.#on(member, name, limit),
+      read,
+    });
+  }
+
+  static async #on(
+    member: MemberConnection,
+    name: string,
+    limit: { readonly timeoutMs?: number } = {},
+  ): Promise<TenantClient> {
+    member.metadata.set(TENANT_HEADER, name);
+    const trailers = await member.trailersOf(RANGE, { key: ALL.key, countOnly: true }, limit);
+    const [prefix] = trailers.get(TENANT_HEADER);
+    if (typeof prefix !== "string") {
+      // It has ignored the header, and would give the keys of everybody.
+      throw new CliError(
+        `${member.endpoint} has no tenants: it is an etcd, or runs an older release`,
+        EXIT_CODE.failure,
+      );
+    }
+    return new TenantClient(member, { name, prefix });
   }
 
   /** The number of its keys, and the cluster's revision. */
@@ -158,6 +183,14 @@ export class TenantClient implements Disposable {
 
   async #leaseIds(): Promise<readonly Int64[]> {
     return (await this.#member.call(LEASES, {})).leases.map(({ ID }) => ID ?? 0);
+  }
+}
+
+function requireTenantName(name: string): void {
+  if (!/^[!-~]{1,512}$/.test(name)) {
+    throw usage(
+      `TENANT must be the status.userName or status.keyPrefix of a RaftUser, found ${JSON.stringify(name)}`,
+    );
   }
 }
 

@@ -25,15 +25,13 @@ export async function tenantSave(context: CommandContext): Promise<ExitCode> {
   }
   const object = await findDestination(context, path);
   const parent = command.values.get("data-dir") ?? (object === null ? dirname(path) : tmpdir());
-  using tenant = await TenantClient.open(context, name);
   try {
-    const request = { snapshot: await snapshotOf(context, tenant), parent, signal };
-    const saved = await saveTenantFile(
-      { ...request, tenant: name.slice(0, 200) },
-      async (pieces) =>
+    const saved = await withSnapshotOf(context, name, (snapshot) =>
+      saveTenantFile({ snapshot, parent, signal, tenant: name.slice(0, 200) }, async (pieces) =>
         object === null
           ? await saveFile(path, pieces)
           : (await saveObject(object, await readSnapshotStream(path, pieces), signal)).saved,
+      ),
     );
     describeSnapshot(context, { path, saved });
     return EXIT_CODE.ok;
@@ -46,11 +44,11 @@ export async function tenantExport(context: CommandContext): Promise<ExitCode> {
   const { command, terminal, signal } = context;
   const [name = "", path = ""] = command.arguments;
   await requireNew(path);
-  using tenant = await TenantClient.open(context, name);
   try {
-    const snapshot = await snapshotOf(context, tenant);
-    await exportToEtcd(path, { snapshot, signal });
-    const { revision } = snapshot;
+    const revision = await withSnapshotOf(context, name, async (snapshot) => {
+      await exportToEtcd(path, { snapshot, signal });
+      return snapshot.revision;
+    });
     terminal.out(
       command.flags.has("json")
         ? JSON.stringify({ path, revision })
@@ -62,7 +60,14 @@ export async function tenantExport(context: CommandContext): Promise<ExitCode> {
   }
 }
 
-async function snapshotOf(context: CommandContext, tenant: TenantClient): Promise<Snapshot> {
+/** If the member fails while `save` reads the snapshot, `save` gets one of another member. */
+async function withSnapshotOf<Result>(
+  context: CommandContext,
+  name: string,
+  save: (snapshot: Snapshot) => Promise<Result>,
+): Promise<Result> {
   const progress = progressNotes(context);
-  return tenantSnapshot(await tenant.state((keys) => progress(`read ${keys} keys`)));
+  return await TenantClient.readAnywhere(context, name, async (tenant) =>
+    save(tenantSnapshot(await tenant.state((keys) => progress(`read ${keys} keys`)))),
+  );
 }

@@ -2,7 +2,7 @@ import type { RaftCluster } from "../crd/api-types.ts";
 import { BACKUP_LABEL, backupJobName, CLIENT_OF_LABEL } from "../crd/names.ts";
 import { apiVersionOf, type WritableObject } from "../kube/kube-object.ts";
 import { JOBS, RAFT_BACKUPS } from "../kube/kube-kinds.ts";
-import { clusterAccess } from "./cluster-access.ts";
+import { clusterAccess, voterEndpoints } from "./cluster-access.ts";
 import { ATTEMPTS, buildDestinationPod, jobLabels, locationIn } from "./destination-pod.ts";
 import { folderOf, type RaftBackup } from "./raft-backup.ts";
 
@@ -67,7 +67,8 @@ function podSpec(
       "snapshot",
       "save",
       locationIn(destination, folder),
-      `--endpoint=${endpoint}`,
+      // The Service may lead to a damaged member every time, so raftctl can also try each voter.
+      `--endpoint=${[endpoint, ...voterEndpoints(cluster)].join(",")}`,
       "--json",
       `--timeout=${ANSWER_MAX_SECONDS}`,
       ...(keep === undefined ? [] : [`--keep=${keep}`]),

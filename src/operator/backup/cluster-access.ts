@@ -2,6 +2,7 @@ import type { RaftCluster } from "../crd/api-types.ts";
 import {
   CLIENT_PORT,
   clientServiceName,
+  podHost,
   TOKEN_KEY,
   TOKEN_PATH,
   tlsSecretName,
@@ -10,6 +11,7 @@ import {
 import { TLS_PATH } from "../kubernetes/manifests/pod-template.ts";
 
 export interface ClusterAccess {
+  /** The client Service, which leads to any ready member. */
   readonly endpoint: string;
   readonly env: readonly unknown[];
   readonly mounts: readonly unknown[];
@@ -18,14 +20,14 @@ export interface ClusterAccess {
 
 /** What raftctl needs in a pod to read all of a cluster. */
 export function clusterAccess(cluster: RaftCluster): ClusterAccess {
-  const { name } = cluster.metadata;
+  const { name, namespace } = cluster.metadata;
   const secretOf = (secretName: string): Readonly<Record<string, unknown>> => ({
     secretName,
     defaultMode: 0o400,
     optional: true,
   });
   return {
-    endpoint: endpointOf(cluster),
+    endpoint: endpointOf(cluster, `${clientServiceName(name)}.${namespace}.svc`),
     env: [
       { name: "RAFT_TLS_DIR", value: TLS_PATH },
       // With it, other readers of snapshots cannot keep a backup out.
@@ -42,9 +44,15 @@ export function clusterAccess(cluster: RaftCluster): ClusterAccess {
   };
 }
 
+/** The voters' own client addresses, for a program that must be able to avoid one of them. */
+export function voterEndpoints(cluster: RaftCluster): readonly string[] {
+  return (cluster.status?.members ?? [])
+    .filter(({ role }) => role === "Voter")
+    .map(({ ordinal }) => endpointOf(cluster, podHost(cluster.metadata, ordinal)));
+}
+
 /** With the members' certificate, raftctl uses TLS unless it is told otherwise. */
-function endpointOf({ metadata, spec, status }: RaftCluster): string {
+function endpointOf({ spec, status }: RaftCluster, host: string): string {
   const isPlaintext = (status?.tls?.policy?.client ?? spec.tls?.client?.mode) === "Off";
-  const host = `${clientServiceName(metadata.name)}.${metadata.namespace}.svc`;
   return `${isPlaintext ? "http://" : ""}${host}:${CLIENT_PORT}`;
 }

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { Passwords } from "../../../src/api/auth/passwords.ts";
-import { KvClient } from "../../../src/cli/raftctl/kv-client.ts";
+import { saveFromAnyMember } from "../../../src/cli/raftctl/member-snapshot.ts";
 import { etcdserverpb } from "../../../src/gen/proto.js";
 import { ConfigurationError } from "../../../src/process/process-outcome.ts";
 import { openSnapshot } from "../../../src/process/snapshots/open-snapshot.ts";
@@ -64,12 +64,10 @@ describe.skipIf(etcd === null)(
       readonly lost: readonly string[];
     }> {
       const file = join(folder.path, "etcd.snapshot");
-      const saver = new KvClient({
-        endpoints: [process.endpoint],
-        timeoutMs: 150_000,
-        signal: SIGNAL,
-      });
-      await writeFile(file, saver.snapshot({ serializable: false }));
+      const options = { endpoints: [process.endpoint], timeoutMs: 150_000, signal: SIGNAL };
+      await saveFromAnyMember({ options, serializable: false, note: () => undefined }, (pieces) =>
+        writeFile(file, pieces),
+      );
       return await restoredFrom(file);
     }
 

@@ -74,7 +74,15 @@ export function serveSnapshot(pieces: () => AsyncIterable<Uint8Array>): Promise<
   return listen({ ...SERVICE, ...SNAPSHOT }, { Range, Snapshot: send });
 }
 
-async function listen(
+/** A member whose snapshot stream the test writes by itself. */
+export function serveSnapshotCalls(
+  Snapshot: (call: ServerWritableStream<unknown, unknown>) => void,
+  Range: Answer = (_call, done) => done(null, {}),
+): Promise<string> {
+  return listen({ ...SERVICE, ...SNAPSHOT }, { Range, Snapshot });
+}
+
+export async function listen(
   service: ServiceDefinition,
   implementation: UntypedServiceImplementation,
   credentials: ServerCredentials = ServerCredentials.createInsecure(),

@@ -1,6 +1,7 @@
 import { Metadata, status as grpcStatus } from "@grpc/grpc-js";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { KvClient } from "../../../../src/cli/raftctl/kv-client.ts";
+import { saveFromAnyMember } from "../../../../src/cli/raftctl/member-snapshot.ts";
 import { TcpProxy } from "../../../support/tcp-proxy.ts";
 import { serve, serveHalfSnapshot } from "./fake-kv-server.ts";
 import type { Answer } from "./fake-kv-server.ts";
@@ -124,14 +125,21 @@ describe("the key-value client", () => {
     const proxy = await TcpProxy.start(() => ({ host: "127.0.0.1", port }));
     onTestFinished(() => proxy.close());
     const options = { endpoints: [proxy.address], timeoutMs: 60_000, signal: SIGNAL };
-    const pieces = new KvClient({ ...options, silenceMaxMs: 10_000 }).snapshot({
+    const request = {
+      options: { ...options, silenceMaxMs: 10_000 },
       serializable: true,
+      note: () => undefined,
+      roundPausesMs: [],
+    };
+
+    const saving = saveFromAnyMember(request, async (pieces) => {
+      for await (const piece of pieces) {
+        expect(piece).toEqual(KEY);
+        proxy.blackHole();
+      }
     });
 
-    expect((await pieces.next()).value).toEqual(KEY);
-    proxy.blackHole();
-
-    await expect(pieces.next()).rejects.toMatchObject({
+    await expect(saving).rejects.toMatchObject({
       exitCode: 69,
       message: expect.stringMatching(/^Snapshot at .*: ./) as string,
     });

@@ -47,6 +47,27 @@ describe("a RaftBackup", () => {
     expect(world.events).toEqual([]);
   });
 
+  it("gives the Job the Service and then each voter, so that it can avoid a damaged one", async () => {
+    const world = await BackupWorld.start();
+    const members = (["Voter", "Learner", "Voter"] as const).map((role, at) => ({
+      nodeID: String(at + 1),
+      podName: `demo-${at + 3}`,
+      ordinal: at + 3,
+      address: "a",
+      storeID: `store-${at}`,
+      role,
+      ready: true,
+    }));
+    const status = { clusterID: "id-1", image: "node:1", members };
+    world.server.change("raftclusters", "demo", { status }, "status");
+    world.create("one");
+    await world.backup("one");
+
+    expect(JSON.stringify(world.job("one"))).toContain(
+      '"--endpoint=demo-client.default.svc:2379,demo-3.demo-peers.default.svc:2379,demo-5.demo-peers.default.svc:2379"',
+    );
+  });
+
   it("gives the Job credentials as variables only, and no right to the API", async () => {
     const world = await BackupWorld.start();
     world.create("one", { keep: 3 });

@@ -1,0 +1,164 @@
+import { RPC_CODE } from "../../grpc/rpc-error.ts";
+import { isCallError } from "../../grpc/unary-client.ts";
+import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
+import { CliError } from "./cli-error.ts";
+import { KvClient, type KvClientOptions } from "./kv-client.ts";
+import type { MemberConnection } from "./member-connection.ts";
+import { pause } from "./pause.ts";
+
+/**
+ * The pauses before the second and the third round. A member usually repairs a damaged value within
+ * a second, and a Service's address may lead to another member next time.
+ */
+const ROUND_PAUSES_MS = [1000, 3000];
+/** A member that is busy with a large snapshot may answer keepalive pings late. */
+const SILENCE_MAX_MS = 40_000;
+/** Each member gets at least this long to become ready for the read, even after slow ones. */
+const PREPARE_MIN_MS = 1000;
+
+/** Every member would refuse the request in the same way, so asking another one is pointless. */
+const SAME_EVERYWHERE: ReadonlySet<number> = new Set([
+  RPC_CODE.INVALID_ARGUMENT,
+  RPC_CODE.NOT_FOUND,
+  RPC_CODE.PERMISSION_DENIED,
+  RPC_CODE.UNAUTHENTICATED,
+  RPC_CODE.UNIMPLEMENTED,
+]);
+
+/** All calls to a member succeeded, but what it sent is incomplete or damaged. */
+export class UnusableDataError extends CliError {}
+
+/** A read that needs a single member from its beginning to its end, such as a backup. */
+export interface LongRead<Prepared, Result> {
+  readonly options: KvClientOptions;
+  /** Prints why a member was given up, before the next attempt begins. */
+  readonly note: (sentence: string) => void;
+  /** The pauses between rounds. A caller that retries by itself passes none. */
+  readonly roundPausesMs?: readonly number[];
+  /** Checks that the member can serve the read. A member that fails here gets no second round. */
+  readonly prepare: (
+    member: MemberConnection,
+    limit: { readonly timeoutMs: number },
+  ) => Promise<Prepared>;
+  /** It may be called again for another member, so it must leave nothing behind if it fails. */
+  readonly read: (prepared: Prepared) => Promise<Result>;
+}
+
+type Attempt<Result> =
+  | { readonly kind: "done"; readonly result: Result }
+  | { readonly kind: "unreachable" }
+  /** "refused" means that the member failed before the read, and "broken" during it. */
+  | { readonly kind: "refused" | "broken"; readonly error: CliError };
+
+/**
+ * Runs the read on one member after another until it succeeds. Members that broke off the read are
+ * tried again in up to two more rounds. A failure that is not a member's, such as a full disk on
+ * this machine, ends the read at once.
+ *
+ * The read itself has no time limit. In each round, the members share `timeoutMs` for connecting
+ * and preparing: each may use half of what is left, and the last one all of it.
+ *
+ * @throws CliError that names each member, if all have failed.
+ */
+export async function readFromAnyMember<Prepared, Result>(
+  job: LongRead<Prepared, Result>,
+): Promise<Result> {
+  const { options, note, roundPausesMs = ROUND_PAUSES_MS } = job;
+  /** The last error of each member that could be reached. */
+  const errors = new Map<string, CliError>();
+  const broken = new Set<string>();
+  let candidates = options.endpoints;
+  let unreported: CliError | null = null;
+  for (const pauseMs of [0, ...roundPausesMs]) {
+    if (candidates.length === 0) {
+      break;
+    }
+    await pause(pauseMs, options.signal);
+    let leftMs = options.timeoutMs;
+    for (const [at, endpoint] of candidates.entries()) {
+      options.signal.throwIfAborted();
+      if (unreported !== null) {
+        note(`${unreported.message}; starting over with ${endpoint}`);
+        unreported = null;
+      }
+      const startMs = Date.now();
+      const shareMs = Math.max(PREPARE_MIN_MS, at === candidates.length - 1 ? leftMs : leftMs / 2);
+      const attempt = await attemptAt({ endpoint, deadline: startMs + shareMs }, job);
+      if (attempt.kind === "done") {
+        return attempt.result;
+      }
+      if (attempt.kind !== "unreachable") {
+        unreported = attempt.error;
+        errors.set(endpoint, attempt.error);
+      }
+      if (attempt.kind === "broken") {
+        broken.add(endpoint);
+      } else {
+        leftMs -= Date.now() - startMs;
+      }
+    }
+    candidates = [...broken];
+  }
+  throw errors.size === 0
+    ? await new KvClient(options).unreachable()
+    : allFailed(options.endpoints, errors);
+}
+
+async function attemptAt<Prepared, Result>(
+  { endpoint, deadline }: { readonly endpoint: string; readonly deadline: number },
+  { options, prepare, read }: LongRead<Prepared, Result>,
+): Promise<Attempt<Result>> {
+  // Calls that outlive a failed attempt would keep the member reading, and this process alive.
+  const ended = new AbortController();
+  const client = new KvClient({
+    ...options,
+    signal: AbortSignal.any([options.signal, ended.signal]),
+  });
+  const { silenceMaxMs = SILENCE_MAX_MS } = options;
+  let kind: "refused" | "broken" = "refused";
+  try {
+    using member = await client.openAt(endpoint, { deadline, silenceMaxMs });
+    if (member === null) {
+      return { kind: "unreachable" };
+    }
+    const prepared = await prepare(member, { timeoutMs: deadline - Date.now() });
+    kind = "broken";
+    return { kind: "done", result: await read(prepared) };
+  } catch (error) {
+    if (options.signal.aborted || !isFaultOfMember(error)) {
+      throw error;
+    }
+    return { kind, error };
+  } finally {
+    ended.abort();
+  }
+}
+
+function isFaultOfMember(error: unknown): error is CliError {
+  return (
+    error instanceof UnusableDataError ||
+    (error instanceof CliError &&
+      isCallError(error.cause) &&
+      !SAME_EVERYWHERE.has(error.cause.code))
+  );
+}
+
+function allFailed(endpoints: readonly string[], errors: ReadonlyMap<string, CliError>): CliError {
+  const [first] = errors.values();
+  if (first !== undefined && endpoints.length === 1) {
+    return first;
+  }
+  // This is one line, because the operator copies a Job's last line into the backup's status.
+  const reasons = endpoints.map(
+    (endpoint, at) =>
+      `(${at + 1}) ${errors.get(endpoint)?.message ?? `cannot connect to ${endpoint}`}`,
+  );
+  // If any member was only unavailable, running the command again may succeed.
+  const codes = endpoints.map(
+    (endpoint): ExitCode => errors.get(endpoint)?.exitCode ?? EXIT_CODE.unavailable,
+  );
+  return new CliError(
+    `every member failed, so nothing was saved: ${reasons.join(" ")}`,
+    codes.includes(EXIT_CODE.unavailable) ? EXIT_CODE.unavailable : (codes[0] ?? EXIT_CODE.failure),
+  );
+}

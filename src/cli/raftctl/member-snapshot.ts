@@ -1,0 +1,83 @@
+import { etcdserverpb } from "../../gen/proto.js";
+import { clientMethod } from "../../grpc/unary-client.ts";
+import { ConfigurationError } from "../../process/process-outcome.ts";
+import { EXIT_CODE } from "../exit-codes.ts";
+import { type LongRead, readFromAnyMember, UnusableDataError } from "./any-member.ts";
+import { isOtherMachine } from "./call-failure.ts";
+import { CliError } from "./cli-error.ts";
+import type { MemberConnection } from "./member-connection.ts";
+
+const RANGE = clientMethod<etcdserverpb.IRangeRequest, etcdserverpb.RangeResponse>(
+  "etcdserverpb.KV",
+  "Range",
+  { request: etcdserverpb.RangeRequest, response: etcdserverpb.RangeResponse },
+);
+const SNAPSHOT = clientMethod<etcdserverpb.SnapshotRequest.$Shape, etcdserverpb.SnapshotResponse>(
+  "etcdserverpb.Maintenance",
+  "Snapshot",
+  { request: etcdserverpb.SnapshotRequest, response: etcdserverpb.SnapshotResponse },
+);
+
+export interface SnapshotRequest
+  extends Pick<LongRead<unknown, unknown>, "options" | "note" | "roundPausesMs"> {
+  /** If false, the member first catches up with all that is committed. */
+  readonly serializable: boolean;
+}
+
+/**
+ * Gives `save` a member's whole state in pieces, as `etcdctl snapshot save` writes them to a file.
+ * If that member fails, `save` is called again with the snapshot of another member. The stream has
+ * no deadline: it is enough that the member is there.
+ *
+ * @throws CliError, and the errors of `save`.
+ */
+export async function saveFromAnyMember<Saved>(
+  { serializable, ...request }: SnapshotRequest,
+  save: (pieces: AsyncIterable<Uint8Array>, member: MemberConnection) => Promise<Saved>,
+): Promise<Saved> {
+  return await readFromAnyMember({
+    ...request,
+    prepare: async (member, limit) => {
+      if (!serializable) {
+        await catchUp(member, limit);
+      }
+      return member;
+    },
+    read: async (member) => {
+      try {
+        return await save(piecesOf(member), member);
+      } catch (error) {
+        if (!(error instanceof ConfigurationError)) {
+          throw error;
+        }
+        const message = `Snapshot at ${member.endpoint}: ${error.message}`;
+        throw new UnusableDataError(message, EXIT_CODE.configuration, { cause: error });
+      }
+    },
+  });
+}
+
+async function* piecesOf(member: MemberConnection): AsyncGenerator<Uint8Array, void, void> {
+  for await (const { blob } of member.stream(SNAPSHOT, {})) {
+    yield blob;
+  }
+}
+
+/** A member responds to a linearizable read once it has applied all earlier entries. */
+async function catchUp(
+  member: MemberConnection,
+  limit: { readonly timeoutMs: number },
+): Promise<void> {
+  try {
+    await member.call(RANGE, { key: Uint8Array.of(0), countOnly: true }, limit);
+  } catch (error) {
+    if (!(error instanceof CliError) || isOtherMachine(error.cause)) {
+      throw error;
+    }
+    throw new CliError(
+      `${error.message}; to save what this member has, which may be outdated, add --serializable`,
+      error.exitCode,
+      { cause: error.cause },
+    );
+  }
+}
