@@ -1,16 +1,3 @@
-const UNITS = ["B", "KiB", "MiB", "GiB", "TiB"] as const;
-
-/** Three digits at most: `1.4 GiB`, `812 MiB`. */
-export function bytesText(bytes: number): string {
-  let value = bytes;
-  let unit = 0;
-  while (value >= 1000 && unit < UNITS.length - 1) {
-    value /= 1024;
-    unit += 1;
-  }
-  return `${unit > 0 && value < 10 ? value.toFixed(1) : Math.round(value)} ${UNITS[unit]}`;
-}
-
 /** With a separator between thousands. */
 export function countText(value: number): string {
   return Math.round(value).toLocaleString("en");

@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import type { JSX } from "preact";
 import type { KeyHistory, KeyView } from "../cli/raftctl/live/key-views.ts";
-import { bytesText } from "./format.ts";
+import { bytesText } from "../utils/bytes-text.ts";
 import { formatJson } from "./json-text.ts";
 import { questionOf, useAnswer } from "./use-answer.ts";
 

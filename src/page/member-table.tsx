@@ -1,7 +1,8 @@
 import { Fragment } from "preact";
 import type { JSX } from "preact";
 import type { LiveMember, VolumeUse } from "../cli/raftctl/live/live-state.ts";
-import { bytesText, countText, momentText } from "./format.ts";
+import { bytesText } from "../utils/bytes-text.ts";
+import { countText, momentText } from "./format.ts";
 import { Sentence } from "./sentence.tsx";
 import { Sign, type SignKind } from "./sign.tsx";
 
@@ -35,6 +36,9 @@ export function MemberTable({
           <th scope="col" class="number wide">
             Applied
           </th>
+          <th scope="col" class="number wide">
+            Scrubbed
+          </th>
         </tr>
       </thead>
       <tbody>
@@ -43,7 +47,7 @@ export function MemberTable({
             <MemberRow member={member} nowMs={nowMs} />
             {member.problem !== "" && (
               <tr class="problem">
-                <td colSpan={8}>
+                <td colSpan={9}>
                   <Sentence text={member.problem} />
                 </td>
               </tr>
@@ -64,6 +68,7 @@ function MemberRow({
 }): JSX.Element {
   const { pod, nodeId, role, lag, volume, term, commit, applied, problem, awaySinceMs } = member;
   const { kind, text } = stateOf(member);
+  const lastScrub = member.integrity?.lastScrub;
   return (
     <tr class={problem === "" ? "" : "with-problem"}>
       <th scope="row">
@@ -87,6 +92,9 @@ function MemberRow({
       <td class="number wide">{term ?? "–"}</td>
       <td class="number wide">{numberOrDash(commit)}</td>
       <td class="number wide">{numberOrDash(applied)}</td>
+      <td class="number wide">
+        {lastScrub ? momentText(Date.parse(lastScrub.finishedAt), nowMs) : "–"}
+      </td>
     </tr>
   );
 }

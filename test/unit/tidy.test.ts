@@ -69,7 +69,12 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
     "utils",
     "state-machine/kv/auth/auth-texts.ts",
   ],
-  page: ["cli/raftctl/live/live-state.ts", "cli/raftctl/live/key-views.ts", "utils/assert.ts"],
+  page: [
+    "cli/raftctl/live/live-state.ts",
+    "cli/raftctl/live/key-views.ts",
+    "utils/assert.ts",
+    "utils/bytes-text.ts",
+  ],
 };
 
 /**

@@ -1,6 +1,7 @@
 import type { AssignedNodeStatus, NodeStatus } from "../../operator/facts/admin-client.ts";
 import type { RaftCluster } from "../../operator/crd/api-types.ts";
 import { isGone } from "../../operator/reconcile/other-operator.ts";
+import { damageSummary, integrityView, type IntegrityView } from "./integrity-view.ts";
 import type { AdminEndpoint } from "./local-clusters.ts";
 
 /** The response of one endpoint. */
@@ -36,12 +37,14 @@ export interface MemberView {
   /** Committed entries that this member lacks, according to the leader. */
   readonly lag: number | null;
   readonly ready: boolean;
-  /** Why it is not ready or refuses writes; empty if neither is the case. */
+  /** Why it is not ready, refuses writes or has damaged data; empty if all is well. */
   readonly problem: string;
   /** Why it refuses writes for lack of disk space; null if it does not, or if that is unknown. */
   readonly spaceShortage: string | null;
   /** Null if unknown. */
   readonly volume: VolumeUse | null;
+  /** Absent if the member did not answer, or runs a release that does not check its data. */
+  readonly integrity?: IntegrityView;
 }
 
 export interface VolumeUse {
@@ -244,6 +247,7 @@ export function viewToJson(view: ClusterView): Readonly<Record<string, unknown>>
       problem: member.problem,
       spaceShortage: member.spaceShortage,
       volume: member.volume,
+      integrity: member.integrity ?? null,
     })),
   };
 }
@@ -271,8 +275,10 @@ function memberOf({ endpoint, status, problem }: NodeAnswer, known: Known): Memb
     const waits = "waits for an identity";
     return { ...place, ...silent, nodeId: null, role: "Unassigned", lag: null, problem: waits };
   }
+  const integrity = status.integrity && integrityView(status.integrity);
   return {
     ...place,
+    ...(integrity === undefined ? {} : { integrity }),
     nodeId: String(status.nodeId),
     role: roleOf(status, known),
     term: status.term,
@@ -280,7 +286,8 @@ function memberOf({ endpoint, status, problem }: NodeAnswer, known: Known): Memb
     applied: status.appliedIndex,
     lag: lagOf(leader, status.nodeId, status.appliedIndex),
     ready: status.ready && !status.stopping,
-    problem: problemOf(status, leader),
+    problem:
+      problemOf(status, leader) || (integrity?.damage ? damageSummary(integrity.damage) : ""),
     spaceShortage: shortageOf(status) || null,
     volume: null,
   };
@@ -291,6 +298,10 @@ function roleOf(status: AssignedNodeStatus, known: Known): MemberRole {
     return "Leader";
   }
   const book = known.book ?? status;
+  if (book.members.length === 0 && status.integrity?.damage?.stopped === true) {
+    // A member that cannot open its database does not know the configuration.
+    return "-";
+  }
   const member = book.members.find(({ nodeId }) => nodeId === status.nodeId);
   return member?.role ?? (status.nodeId > book.highestNodeId ? "Joining" : "Removed");
 }
@@ -309,7 +320,7 @@ function problemOf(status: AssignedNodeStatus, leader: AssignedNodeStatus | null
   return status.ready ? shortageOf(status) : status.notReadyReason;
 }
 
-/** True if it is ready and accepts writes. */
+/** True if it is ready, accepts writes and has no known damage. */
 export function isHealthy({ ready, problem }: MemberView): boolean {
   return ready && problem === "";
 }

@@ -23,7 +23,7 @@ export function helpText(program: string, group?: string): string {
     `${program} COMMAND --help shows a command's options${group === undefined ? `, ${program} --version the version` : ""}.`,
     ...(group === undefined
       ? [
-          "Exit codes: 0 done; 1 not done; 64 wrong arguments; 69 no answer; 74 a volume cannot be written; 75 outcome unknown; 78 a file or setting is wrong; 130 ended by Ctrl-C.",
+          "Exit codes: 0 done; 1 not done; 64 wrong arguments; 69 no answer; 74 a volume cannot be written, or data is damaged; 75 outcome unknown; 78 a file or setting is wrong; 130 ended by Ctrl-C.",
         ]
       : []),
   ].join("\n");

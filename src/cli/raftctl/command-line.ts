@@ -163,8 +163,24 @@ export function integerOption(
 
 /** The value of `--timeout`; commands that wait for processes have a longer default. */
 export function timeoutSeconds(command: Command): number {
-  const otherwise = command.name === "recover" ? 600 : command.name.startsWith("local ") ? 120 : 10;
+  const isSlow = command.name === "check" || command.name.startsWith("local ");
+  const otherwise = command.name === "recover" ? 600 : isSlow ? 120 : 10;
   return integerOption(command, "timeout", { min: 1, max: 3600, otherwise });
+}
+
+/** Adds the name as the option that other commands use. @throws CliError if it is given twice. */
+export function withCluster(command: Command, name: string | undefined): Command {
+  if (name === undefined) {
+    return command;
+  }
+  if (command.values.has("cluster") || command.values.has("admin-endpoint")) {
+    throw usage("NAME cannot be combined with --cluster or --admin-endpoint: give one of them");
+  }
+  return withValue(command, "cluster", name);
+}
+
+export function withValue(command: Command, option: OptionName, value: string): Command {
+  return { ...command, values: new Map([...command.values, [option, value]]) };
 }
 
 export function usage(message: string): CliError {

@@ -27,6 +27,7 @@ export const COMMAND_NAMES = [
   "member recover",
   "recover",
   "status",
+  "check",
   "ui",
   "force-delete",
   "demo",
@@ -259,7 +260,7 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
   timeout: {
     type: "string",
     placeholder: "SECONDS",
-    help: "time limit for the whole command (default 10; local up, stop, scale and delete 120; recover 600)",
+    help: "time limit for the whole command (default 10; local up, stop, scale and delete 120; recover 600); for check, how long to wait for a member without progress (default 120)",
   },
   "no-wait": { type: "boolean", help: "return at once, without waiting until it is done" },
   from: { type: "string", placeholder: "POD", help: "the survivor, whose data the cluster keeps" },
@@ -500,7 +501,13 @@ export const COMMANDS: Readonly<Record<CommandName, CommandSpec>> = {
     ...OPTIONAL_NAME,
     options: ["watch", "interval", ...ADMIN],
     summary:
-      "show the role, term, indexes and lag of each member; exit code 0 only if all are ready",
+      "show the role, term, indexes, lag and last scrub of each member; exit code 0 only if all are ready and none is damaged",
+  },
+  check: {
+    ...OPTIONAL_NAME,
+    options: ADMIN,
+    summary:
+      "scrub the data of every member and compare the members; exit code 74 for damage or a difference, 69 if incomplete",
   },
   ui: {
     ...OPTIONAL_NAME,

@@ -114,6 +114,8 @@ async function runCommand(context: CommandContext): Promise<ExitCode> {
       return await (await import("./recover.ts")).recover(context);
     case "status":
       return await (await import("./status.ts")).status(context);
+    case "check":
+      return await (await import("./integrity/check.ts")).check(context);
     case "ui":
       return await (await import("./ui.ts")).ui(context);
     case "force-delete":

@@ -16,7 +16,7 @@ export async function adminsOfCluster(
   const port = parseHostPort(adminAddress)?.port ?? ADMIN_PORT;
   try {
     const status = await new AdminClient().status(own, options);
-    if (status.state === "Unassigned") {
+    if (status.state === "Unassigned" || status.members.length === 0) {
       return [own];
     }
     return status.members.map(({ address }) => {

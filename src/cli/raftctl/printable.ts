@@ -25,6 +25,13 @@ export function escapeUnprintable(bytes: Uint8Array): string | null {
   return shown;
 }
 
+/** Shows any bytes in quotes on one line, so that a key cannot pass for a message. */
+export function quotedBytes(bytes: Uint8Array): string {
+  const text = escapeUnprintable(bytes) ?? Buffer.from(bytes).toString().replaceAll("\\", "\\\\");
+  const escaped = text.replaceAll(/[\p{C}\p{Zl}\p{Zp}"]/gu, (found) => escapeBytes(found, false));
+  return `"${escaped}"`;
+}
+
 function escapeBytes(character: string, isByte: boolean): string {
   const bytes = Buffer.from(character, isByte ? "latin1" : "utf8");
   return Array.from(bytes, (byte) => `\\x${byte.toString(16).padStart(2, "0")}`).join("");

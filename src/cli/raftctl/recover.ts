@@ -107,15 +107,19 @@ function withRequest(resource: RaftCluster, survivor: string): RaftCluster {
   return nextVersion(resource, { annotations });
 }
 
-/** Members of the cluster that answer, the one with the longest log first. */
+/** Members of the cluster that answer and can use their database, with the longest log first. */
 function survivorsIn(answers: readonly NodeAnswer[], { status }: RaftCluster): readonly Survivor[] {
   return answers
     .flatMap(({ endpoint, status: node }) =>
-      node?.state === "Assigned" && node.clusterId === status?.clusterID
+      node?.state === "Assigned" && node.clusterId === status?.clusterID && !isStopped(node)
         ? [{ podName: endpoint.name, node }]
         : [],
     )
     .toSorted(({ node: one }, { node: other }) => compareLogs(other, one));
+}
+
+function isStopped({ integrity }: AssignedNodeStatus): boolean {
+  return integrity?.damage?.stopped === true;
 }
 
 /** As for a vote: the later last term wins, then the longer log. */
@@ -143,6 +147,9 @@ function describeSurvivors(
   const missing = answers
     .filter(({ endpoint }) => !survivors.some(({ podName }) => podName === endpoint.name))
     .map(({ endpoint, problem, status }) => {
+      if (status?.state === "Assigned" && isStopped(status)) {
+        return `${endpoint.name} cannot be the survivor: its database is damaged`;
+      }
       const why = status === null ? problem : "it has no data of this cluster";
       return `${endpoint.name} is not there: ${why}`;
     });

@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { HostError } from "../../operator/crd/host-error.ts";
 import { diskProblem } from "../../operator/local/disk-space.ts";
 import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
@@ -11,10 +10,13 @@ import {
   viewToJson,
   type VolumeUse,
 } from "./cluster-view.ts";
-import { type Command, integerOption, timeoutSeconds, usage } from "./command-line.ts";
-import type { OptionName } from "./commands.ts";
+import { integerOption, timeoutSeconds, withCluster, withValue } from "./command-line.ts";
 import type { CommandContext } from "./context.ts";
 import { isInKubernetes } from "./in-kubernetes.ts";
+import { withAdminDetails } from "./integrity/admin-details.ts";
+import { hasIntegrityProblem } from "./integrity/differences.ts";
+import { findings } from "./integrity/findings.ts";
+import { lastCheckLines } from "./integrity/last-checks.ts";
 import { LiveScreen } from "./live-screen.ts";
 import { withAnswers } from "./live/kubernetes-members.ts";
 import { askPods } from "./live/pod-answers.ts";
@@ -22,6 +24,7 @@ import { MemberChanges } from "./member-changes.ts";
 import { drawMembers, fit } from "./member-table.ts";
 import { askNodes, askedOf, describeAll, requirePods } from "./node-answers.ts";
 import { askVolumes, withVolumes } from "./live/node-volumes.ts";
+import { pause } from "./pause.ts";
 import type { Screen } from "./terminal.ts";
 
 interface ClusterReading {
@@ -49,7 +52,8 @@ const NO_VOLUMES: ReadonlyMap<string, VolumeUse> = new Map();
 /**
  * Exit code 0 only if every node answers and is ready, which includes nodes that refuse writes for
  * lack of disk space: scripts use it to wait for a cluster, and find that in `spaceShortage` of the
- * JSON. With --watch always 0, because Ctrl-C ends it.
+ * JSON. Unrepaired damage or a difference between members gives 74, whatever else is wrong. With
+ * --watch the code is always 0, because Ctrl-C ends it.
  */
 export async function status(context: CommandContext): Promise<ExitCode> {
   const { command, terminal } = context;
@@ -77,14 +81,21 @@ export async function status(context: CommandContext): Promise<ExitCode> {
   if (disk !== null) {
     terminal.note(disk);
   }
-  for (const { pod, ready, problem } of view.members) {
-    if (ready && problem !== "") {
+  for (const { pod, ready, problem, spaceShortage, integrity } of view.members) {
+    // The findings below explain damage.
+    if (ready && problem !== "" && (spaceShortage !== null || !integrity?.damage)) {
       // The table may have no space for all of it.
       terminal.note(`${pod}: ${problem}`);
     }
   }
   if (away !== "") {
     terminal.note(away);
+  }
+  findings(context, view).forEach((line) => terminal.note(line));
+  if (hasIntegrityProblem(view)) {
+    return EXIT_CODE.io;
+  }
+  if (away !== "") {
     return EXIT_CODE.unavailable;
   }
   const isReady = view.members.length > 0 && view.members.every(({ ready }) => ready);
@@ -98,8 +109,8 @@ function drawOnce(view: ClusterView, screen: Screen | null): readonly string[] {
   return [
     fit(headline(view), columns),
     ...drawMembers(view.members, { columns, colour, notes: NO_NOTES }),
-    // Not cut to the terminal's width, because it is meant to be copied.
-    ...clientLines(view).map((line) => fit(line, null)),
+    // These are not cut to the terminal's width, because the last one is meant to be copied.
+    ...[...lastCheckLines(view, Date.now()), ...clientLines(view)].map((line) => fit(line, null)),
   ];
 }
 
@@ -135,21 +146,6 @@ async function readerOf(context: CommandContext): Promise<ClusterReader> {
   };
 }
 
-/** Adds the name as the option that other commands use. @throws CliError if it is given twice. */
-function withCluster(command: Command, name: string | undefined): Command {
-  if (name === undefined) {
-    return command;
-  }
-  if (command.values.has("cluster") || command.values.has("admin-endpoint")) {
-    throw usage("NAME cannot be combined with --cluster or --admin-endpoint: give one of them");
-  }
-  return withValue(command, "cluster", name);
-}
-
-function withValue(command: Command, option: OptionName, value: string): Command {
-  return { ...command, values: new Map([...command.values, [option, value]]) };
-}
-
 async function kubernetesReader(
   context: CommandContext,
   given: string | null,
@@ -162,7 +158,7 @@ async function kubernetesReader(
   const { namespace, config } = clusters;
   const proxy = new PodProxy({ namespace }, { config, clock });
   let name = given;
-  return async () => {
+  return async ({ deadlineMs }) => {
     const resource = await clusters.read(name, signal);
     ({ name } = resource.metadata);
     const recorded = viewOfResource(resource, Date.now());
@@ -171,7 +167,11 @@ async function kubernetesReader(
     const isReached = [...answers.values()].some(({ kind }) => kind === "gauges");
     const view =
       isReached || command.flags.has("watch") ? withAnswers(recorded, answers) : recorded;
-    return { view, away: "", disk: null };
+    if (command.flags.has("watch") || !hasIntegrityProblem(view)) {
+      return { view, away: "", disk: null };
+    }
+    const named = { ...context, command: withValue(command, "cluster", name) };
+    return { view: await withAdminDetails(named, view, deadlineMs), away: "", disk: null };
   };
 }
 
@@ -202,17 +202,6 @@ async function watch(
     await pause(leftMs, signal);
   }
   return EXIT_CODE.ok;
-}
-
-/** Ends early, and without an error, when the signal aborts. */
-async function pause(ms: number, signal: AbortSignal): Promise<void> {
-  try {
-    await sleep(ms, undefined, { signal });
-  } catch (error) {
-    if (!signal.aborted) {
-      throw error;
-    }
-  }
 }
 
 interface WatchOutput extends Disposable {
@@ -300,6 +289,7 @@ function liveOutput({
       const notes = changes.notes(nowMs());
       table = [
         ...drawMembers(view.members, { columns: columns - 1, colour, notes }),
+        ...lastCheckLines(view, Date.now()).map((line) => fit(line, columns - 1)),
         ...clientLines(view)
           .filter((line) => line.length < columns)
           .map((line) => fit(line, null)),

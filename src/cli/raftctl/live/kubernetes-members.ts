@@ -1,5 +1,6 @@
 import { assertNever } from "../../../utils/assert.ts";
 import type { ClusterView, MemberView } from "../cluster-view.ts";
+import { damageSummary, integrityOfGauges } from "../integrity-view.ts";
 import { type Gauges, NOSPACE_ALARM, volumeUseOf } from "./node-gauges.ts";
 
 /** What a pod has answered to a request for its metrics. */
@@ -67,15 +68,20 @@ function withGauges(member: MemberView, gauges: Gauges, leader: Leader | null): 
   const applied = gauges.get("raft_applied_index") ?? null;
   const hasLeader = gauges.get("raft_has_leader") === 1;
   const spaceShortage = shortageOf(gauges);
+  const integrity = integrityOfGauges(gauges);
+  const damage = integrity?.damage ? damageSummary(integrity.damage) : null;
   return {
     ...member,
+    ...(integrity === null ? {} : { integrity }),
     role: leader?.pod === member.pod ? "Leader" : member.role,
     term: gauges.get("raft_term") ?? null,
     commit: gauges.get("raft_commit_index") ?? null,
     applied,
     lag: leader === null || applied === null ? null : Math.max(0, leader.commit - applied),
     ready: member.ready && hasLeader,
-    problem: hasLeader ? (spaceShortage ?? member.problem) : "it has no leader",
+    problem: hasLeader
+      ? (spaceShortage ?? damage ?? member.problem)
+      : (damage ?? "it has no leader"),
     spaceShortage,
     volume: volumeUseOf(gauges),
   };

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { HostError } from "../../../operator/crd/host-error.ts";
 import { WakeUp } from "../../../utils/wake-up.ts";
 import { CliError } from "../cli-error.ts";
+import { differenceSentence, newestComparison, stillDiffers } from "../integrity/differences.ts";
 import { ChangeLog } from "./change-log.ts";
 import type { LiveMessage, LiveReading, LiveSource, LiveState } from "./live-state.ts";
 import { writeStateOf } from "./write-state.ts";
@@ -91,6 +92,11 @@ export class LiveFeed {
     const view = this.#log.add(reading.view, { reports, unixMs });
     const commits = view.members.flatMap(({ commit }) => (commit === null ? [] : [commit]));
     this.#addRate(commits.length === 0 ? null : Math.max(...commits), unixMs);
+    const comparison = newestComparison(view);
+    const differences =
+      comparison !== null && stillDiffers(comparison, view.members)
+        ? [differenceSentence(comparison, view)]
+        : [];
     return {
       cluster: view.name,
       place: this.#source.place,
@@ -100,7 +106,7 @@ export class LiveFeed {
         awaySinceMs: this.#log.awaySince(member.pod),
       })),
       operator: { doing: view.doing, conditions },
-      notices,
+      notices: [...notices, ...differences],
       changes: this.#log.newest,
       rates: this.#rates,
       rateEveryMs: this.#options.intervalMs,

@@ -86,7 +86,11 @@ function setStatus(server: FakeApiServer, status: object): void {
 }
 
 /** The admin port of a node that has no leader. */
-async function survivor(ordinal: number, end: { index: number; term: number }): Promise<string> {
+async function survivor(
+  ordinal: number,
+  end: { index: number; term: number },
+  rest: raft.v1.StatusResponse.$Properties = {},
+): Promise<string> {
   const server = new Server();
   const status = {
     state: raft.v1.NodeState.RUNNING,
@@ -98,6 +102,7 @@ async function survivor(ordinal: number, end: { index: number; term: number }): 
     lastIndex: end.index,
     lastTerm: end.term,
     revision: end.index - 2,
+    ...rest,
   };
   server.addService(
     {
@@ -233,4 +238,17 @@ it("kubectl raft recover compares the survivors, asks the operator, and waits", 
   );
   expect([ran.code, ran.out.at(-1)]).toEqual([0, "demo is available again, as cluster new"]);
   expect(operator).toHaveBeenCalledOnce();
+});
+
+it("kubectl raft recover does not offer a member whose database is damaged", async () => {
+  const damage = { kind: raft.v1.Damage.Kind.PERMANENT, stopped: true };
+  await startServer({
+    "demo-0:2382": await survivor(0, { index: 20, term: 3 }, { integrity: { damage } }),
+    "demo-1:2382": await survivor(1, { index: 17, term: 3 }),
+  });
+
+  const { out, notes } = await kubectlRaft("recover", "demo");
+
+  expect(out).toContain("demo-0 cannot be the survivor: its database is damaged");
+  expect(notes.at(-1)).toMatch(/--from: demo-1$/);
 });

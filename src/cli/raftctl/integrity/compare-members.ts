@@ -1,0 +1,135 @@
+import { randomUUID } from "node:crypto";
+import { START_COMPARISON } from "../../../operator/facts/admin-client.ts";
+import type { NodeComparison } from "../../../operator/facts/node-integrity.ts";
+import { bytesText } from "../../../utils/bytes-text.ts";
+import type { NodeAnswer } from "../cluster-view.ts";
+import type { AdminEndpoint } from "../local-clusters.ts";
+import { pause } from "../pause.ts";
+import {
+  ask,
+  assignedOf,
+  type CheckRun,
+  isNewerThan,
+  Polling,
+  type ReportProgress,
+  startCheck,
+} from "./check-calls.ts";
+
+const ATTEMPTS_MAX = 3;
+/** The pause is random so that two users who check at once do not collide again. */
+const RETRY = { minMs: 500, spreadMs: 1000 };
+
+export type ComparisonOutcome =
+  | { readonly kind: "finished"; readonly comparison: NodeComparison }
+  | { readonly kind: "failed"; readonly why: string };
+
+/**
+ * Has one of the members compare the hashes of all. It tries again, preferably with another member,
+ * if the comparison is lost or lacks the hash of a node in `expected`. Both happen when a member
+ * restarts.
+ */
+export async function compareMembers(
+  members: {
+    readonly endpoints: readonly AdminEndpoint[];
+    readonly expected: ReadonlySet<number>;
+  },
+  run: CheckRun,
+  report: ReportProgress,
+): Promise<ComparisonOutcome> {
+  const { endpoints, expected } = members;
+  const tried = new Set<AdminEndpoint>();
+  let outcome: ComparisonOutcome | null = null;
+  for (let attempt = 1; ; attempt += 1) {
+    report("asking the members");
+    const answers = await ask(endpoints, run);
+    const coordinator = chooseCoordinator(answers, tried);
+    if (coordinator === null) {
+      return outcome ?? { kind: "failed", why: "no member that answers can run a comparison" };
+    }
+    tried.add(coordinator);
+    outcome = await compareAt(coordinator, { oldIds: idsIn(answers), run, report });
+    const obstacle = obstacleOf(outcome, expected);
+    if (obstacle === null || attempt === ATTEMPTS_MAX) {
+      return outcome;
+    }
+    report(`trying again, because ${obstacle}`);
+    await pause(RETRY.minMs + Math.random() * RETRY.spreadMs, run.signal);
+  }
+}
+
+/** Returns null if the outcome is final. */
+function obstacleOf(outcome: ComparisonOutcome, expected: ReadonlySet<number>): string | null {
+  if (outcome.kind === "failed") {
+    return outcome.why;
+  }
+  const { members, outcome: result } = outcome.comparison;
+  const missing = members.find(({ nodeId, hash }) => hash === null && expected.has(nodeId));
+  return result === "Incomplete" && missing !== undefined
+    ? `node ${missing.nodeId} gave no hash: ${missing.problem}`
+    : null;
+}
+
+function chooseCoordinator(
+  answers: readonly NodeAnswer[],
+  tried: ReadonlySet<AdminEndpoint>,
+): AdminEndpoint | null {
+  const [best] = answers
+    .flatMap((answer) => {
+      const { endpoint } = answer;
+      const status = assignedOf(answer);
+      if (!status?.integrity || status.integrity.damage?.stopped || status.divergence) {
+        return [];
+      }
+      const isFit = status.ready && !status.stopping;
+      const rank = (isFit ? 4 : 0) + (tried.has(endpoint) ? 0 : 2) + (status.leading ? 1 : 0);
+      return [{ endpoint, rank }];
+    })
+    .toSorted((left, right) => right.rank - left.rank);
+  return best?.endpoint ?? null;
+}
+
+/** Every member is told of each result, so a comparison that any of them runs already is old. */
+function idsIn(answers: readonly NodeAnswer[]): ReadonlySet<string> {
+  return new Set(
+    answers.flatMap((answer) => {
+      const { runningComparison, lastComparison } = assignedOf(answer)?.integrity ?? {};
+      return [...(runningComparison?.ids ?? []), ...(lastComparison?.ids ?? [])];
+    }),
+  );
+}
+
+async function compareAt(
+  endpoint: AdminEndpoint,
+  parts: {
+    readonly oldIds: ReadonlySet<string>;
+    readonly run: CheckRun;
+    readonly report: ReportProgress;
+  },
+): Promise<ComparisonOutcome> {
+  const { oldIds, run, report } = parts;
+  report(`starting at ${endpoint.name}`);
+  const id = randomUUID();
+  const refusal = await startCheck(endpoint, { method: START_COMPARISON, id }, run);
+  if (refusal !== null) {
+    return { kind: "failed", why: refusal };
+  }
+  const polling = new Polling(run);
+  for (;;) {
+    const [answer] = await ask([endpoint], run);
+    const { lastComparison: last, runningComparison: running } =
+      assignedOf(answer)?.integrity ?? {};
+    // While ours is running, the result of another user's comparison may be a less complete one.
+    if (last && isNewerThan(oldIds, last) && !running?.ids.includes(id)) {
+      return { kind: "finished", comparison: last };
+    }
+    if (!running) {
+      const why = answer?.problem || "it may have restarted";
+      return { kind: "failed", why: `${endpoint.name} did not finish the comparison: ${why}` };
+    }
+    const phase = `waiting for the members' hashes${running.round > 1 ? " to confirm a difference" : ""}`;
+    report(phase, `${endpoint.name} has hashed ${bytesText(running.bytesHashed)}`);
+    if (!(await polling.next(`${running.round} ${running.bytesHashed}`))) {
+      return { kind: "failed", why: `raftctl ${polling.gaveUp(phase)}` };
+    }
+  }
+}

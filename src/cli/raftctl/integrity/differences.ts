@@ -1,0 +1,58 @@
+import type { ClusterView, MemberView } from "../cluster-view.ts";
+import type { ComparisonView } from "../integrity-view.ts";
+
+type Members = readonly Pick<MemberView, "pod" | "nodeId" | "role">[];
+
+/** A member that was away has an older result than the others, so the newest one counts. */
+export function newestComparison({ members }: ClusterView): ComparisonView | null {
+  const [newest] = members
+    .flatMap(({ integrity }) => integrity?.lastComparison ?? [])
+    .toSorted(
+      // The members' clocks may disagree, so the log index decides where it is known.
+      (left, right) =>
+        (left.index === null || right.index === null ? 0 : right.index - left.index) ||
+        right.finishedAt.localeCompare(left.finishedAt),
+    );
+  return newest ?? null;
+}
+
+/**
+ * Returns the names of the members, grouped by their hash, with the largest group first. Nodes that
+ * have left the cluster since the comparison are omitted.
+ */
+function groupsByHash(
+  comparison: ComparisonView,
+  members: Members,
+): readonly (readonly string[])[] {
+  const groups = new Map<string, string[]>();
+  for (const { nodeID, hash } of comparison.members) {
+    const member = members.find(({ nodeId, role }) => nodeId === nodeID && role !== "Removed");
+    if (hash !== null && member !== undefined) {
+      groups.set(hash, [...(groups.get(hash) ?? []), member.pod]);
+    }
+  }
+  return [...groups.values()].toSorted((left, right) => right.length - left.length);
+}
+
+/** A difference is over once the members that differed have been replaced. */
+export function stillDiffers(comparison: ComparisonView, members: Members): boolean {
+  return (
+    comparison.outcome === "Different" &&
+    (comparison.members.length === 0 || groupsByHash(comparison, members).length > 1)
+  );
+}
+
+/** Returns true if a member has damage that is not repaired, or if the members' states differ. */
+export function hasIntegrityProblem(view: ClusterView): boolean {
+  const comparison = newestComparison(view);
+  return (
+    view.members.some(({ integrity }) => integrity?.damage) ||
+    (comparison !== null && stillDiffers(comparison, view.members))
+  );
+}
+
+export function differenceSentence(comparison: ComparisonView, { members }: ClusterView): string {
+  const groups = groupsByHash(comparison, members).map((group) => group.join(", "));
+  const which = groups.length === 0 ? "" : `: ${groups.join(" against ")}`;
+  return `The members had different states in the comparison of ${comparison.finishedAt}${which}.`;
+}

@@ -1,0 +1,117 @@
+import { assertNever } from "../../../utils/assert.ts";
+import type { ClusterView } from "../cluster-view.ts";
+import { type CommandContext, givenOptions } from "../context.ts";
+import { KUBECTL_OPTIONS } from "../commands.ts";
+import { isInKubernetes } from "../in-kubernetes.ts";
+import { quotedBytes } from "../printable.ts";
+import { differenceSentence, newestComparison, stillDiffers } from "./differences.ts";
+import { type ComparisonView, countOf, damageSummary, type DamageView } from "../integrity-view.ts";
+
+type Asking = Pick<CommandContext, "command" | "invocation">;
+
+/** These options select the cluster, so a suggested command needs them too. */
+const SELECTING = [
+  "namespace",
+  "dir",
+  "admin-endpoint",
+  "admin-token-file",
+  "cacert",
+  "cert",
+  "key",
+  ...KUBECTL_OPTIONS,
+] as const;
+
+/** Returns another command for the same cluster, as a line that can be pasted. */
+export function commandFor(
+  { command, invocation }: Asking,
+  words: "status" | "check" | "backups",
+  name: string,
+): string {
+  const place = command.values.has("admin-endpoint") ? "" : ` ${name}`;
+  const options = givenOptions(
+    command,
+    words === "backups" ? ["namespace", ...KUBECTL_OPTIONS] : SELECTING,
+  );
+  const flag = command.flags.has("kubernetes") ? " --kubernetes" : "";
+  return `${invocation} ${words}${place}${flag}${options}`;
+}
+
+/** Explains each damage and difference, and what to do about it. Empty if there is none. */
+export function findings(
+  context: Asking,
+  view: ClusterView,
+  comparison: ComparisonView | null = newestComparison(view),
+): readonly string[] {
+  return [
+    ...view.members.flatMap(({ pod, integrity }) =>
+      integrity?.damage ? damageLines(context, view, { pod, damage: integrity.damage }) : [],
+    ),
+    ...(comparison !== null && stillDiffers(comparison, view.members)
+      ? [
+          differenceSentence(comparison, view),
+          `  Delete no volume yet. Run ${commandFor(context, "check", view.name)} to compare again, and read "Members that differ" in docs/operating/damage.md.`,
+        ]
+      : []),
+  ];
+}
+
+function damageLines(
+  context: Asking,
+  view: ClusterView,
+  { pod, damage }: { readonly pod: string; readonly damage: DamageView },
+): readonly string[] {
+  const { description, foundAt } = damage;
+  const found = foundAt === null ? "" : ` (found at ${foundAt})`;
+  const details = [...(description ? [description] : []), ...adviceFor(context, view, damage)];
+  return [`${pod}: ${damageSummary(damage)}${found}.`, ...details.map((line) => `  ${line}`)];
+}
+
+function adviceFor(context: Asking, view: ClusterView, damage: DamageView): readonly string[] {
+  switch (damage.kind) {
+    case "Repairing":
+      return ["If this lasts, bring back the members that are down: they have the good copies."];
+    case "Unrepaired":
+      return [`Run ${commandFor(context, "check", view.name)} to see whether a good copy exists.`];
+    case "NoGoodCopy":
+      return [...keyLines(damage), ...restoreAdvice(context, view, damage)];
+    case "Permanent":
+      return view.members.length === 1
+        ? ["No other member is known, so keep this volume, and restore the newest backup."]
+        : [
+            "The operator replaces this member once the others are a healthy majority and have passed a new scrub. Delete no other volume meanwhile.",
+          ];
+    default:
+      return assertNever(damage.kind);
+  }
+}
+
+function keyLines({ keys, values }: DamageView): readonly string[] {
+  const listed = keys.map(
+    ({ keyBase64, modRevision }) =>
+      `  ${quotedBytes(Buffer.from(keyBase64, "base64"))}, written at revision ${modRevision}`,
+  );
+  const more = values - keys.length;
+  return keys.length === 0
+    ? []
+    : ["The damaged keys are:", ...listed, ...(more > 0 ? [`  and ${more} more`] : [])];
+}
+
+/** A backup only completes if it can read every value, so a complete one has good copies. */
+function restoreAdvice(
+  context: Asking,
+  { name }: ClusterView,
+  { keys }: DamageView,
+): readonly string[] {
+  const revision = Math.max(0, ...keys.map(({ modRevision }) => modRevision));
+  const list = isInKubernetes(context)
+    ? commandFor(context, "backups", name)
+    : `${context.invocation} backups FOLDER/`;
+  const which =
+    keys.length === 0
+      ? ""
+      : ` It has the ${countOf(keys.length, "listed value")} if its revision is ${revision} or higher.`;
+  return [
+    `Restore the newest backup as a new cluster, and copy the values from there.${which} To see the backups, run ${list}`,
+    "If you do not need the values, overwrite or delete the keys and compact. Do not replace this member.",
+  ];
+}
