@@ -13,6 +13,8 @@ export interface LatestRecords {
   head(key: Uint8Array): Uint8Array | null;
   /** In key order, in pages. `expected`: how many will probably be enough. */
   within(bounds: KeyBounds, expected?: number): Iterable<readonly LocatedRecord[]>;
+  /** Like `within`, for callers that need no value: a record may be only a reference. */
+  headsWithin(bounds: KeyBounds): Iterable<readonly LocatedRecord[]>;
   /** The number of keys. It pauses after each page of rows that it has to read. */
   count(request: CountRequest): Generator<void, number, void>;
 }
@@ -31,6 +33,7 @@ export function storedRecords(records: CountedRecords): LatestRecords {
       const row = head(key);
       return row === null ? null : recordOf(view, row);
     },
+    headsWithin: (bounds) => storedRows(records, bounds),
     within: (bounds, expected) =>
       existing(
         occupiedRows(records, bounds, (part) => latestRecords(view, part, expected)),
@@ -39,8 +42,7 @@ export function storedRecords(records: CountedRecords): LatestRecords {
   };
 }
 
-/** The same keys as `within`, for callers that need no value: a record may be only a reference. */
-export function storedRows(
+function storedRows(
   records: CountedRecords,
   bounds: KeyBounds,
 ): Iterable<readonly LocatedRecord[]> {

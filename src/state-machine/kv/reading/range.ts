@@ -9,7 +9,7 @@ import { countAt, type CountedRecords } from "../counting/count-at.ts";
 import { keyAfter, type KeyBounds, keyBounds } from "../rows/key-bounds.ts";
 import { latestRows, type LocatedRecord, recordAt, recordsAt } from "../rows/records-at.ts";
 import { decodeHead, decodeRecord, toKvRecord } from "../rows/stored-record.ts";
-import { type LatestRecords, storedRows } from "./latest-records.ts";
+import type { LatestRecords } from "./latest-records.ts";
 import { type Order, placeIn, sortSteps } from "./sort-steps.ts";
 
 /** A range of any size, on one state of the store. */
@@ -175,7 +175,7 @@ export function headPages(
 ): IterableIterator<readonly KvHead[]> {
   const bounds = keyBounds(request);
   const rows = isLatest(request, source)
-    ? storedRows(source.past(), bounds)
+    ? source.latest.headsWithin(bounds)
     : recordsAt(source.past(), { bounds, revision: request.revision, areHeadsEnough: true });
   return matching(rows, request, ({ key, record }) => {
     const { createRevision, modRevision, version, lease, valueBytes } = decodeHead(record);

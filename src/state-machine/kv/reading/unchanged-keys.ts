@@ -27,7 +27,8 @@ export function areUnchanged(
   }
   let pages = 0;
   let keys = 0;
-  for (const page of recordsAt(state, { bounds, revision: compaction.revision })) {
+  const request = { bounds, revision: compaction.revision, areHeadsEnough: true };
+  for (const page of recordsAt(state, request)) {
     pages += 1;
     keys += page.length;
     if (

@@ -10,7 +10,7 @@ import { type KeyBounds, keyBounds } from "../rows/key-bounds.ts";
 import type { LargeDeletions } from "../rows/large-deletions.ts";
 import { latestKey } from "../rows/layout.ts";
 import { recordOf } from "../rows/record-rows.ts";
-import { latestRecords, type LocatedRecord } from "../rows/records-at.ts";
+import { latestRecords, latestRows, type LocatedRecord } from "../rows/records-at.ts";
 import { isReference, recordSize } from "../rows/stored-record.ts";
 import type { LiveRow } from "./change-writer.ts";
 import { DELETE_BYTES_MAX, DELETE_KEYS_MAX } from "./deletion-rules.ts";
@@ -108,12 +108,25 @@ export class BatchRecords implements LatestRecords {
   }
 
   within(bounds: KeyBounds): Iterable<readonly LocatedRecord[]> {
+    return this.#afterBatch(latestRecords(this.view(), bounds), bounds);
+  }
+
+  headsWithin(bounds: KeyBounds): Iterable<readonly LocatedRecord[]> {
+    return this.#afterBatch(latestRows(this.view(), bounds), bounds);
+  }
+
+  #afterBatch(
+    stored: Iterable<readonly LocatedRecord[]>,
+    bounds: KeyBounds,
+  ): Iterable<readonly LocatedRecord[]> {
     const { written, leases } = this.#dependencies;
-    const stored = latestRecords(this.view(), bounds);
     return existing(written.merged(stored, bounds), leases.deletions);
   }
 
-  /** The existing keys of a range, in order; null if there are more than a command may delete. */
+  /**
+   * The existing keys of a range, in order; null if there are more than a command may delete. Values
+   * are read only if the command returns them, so that a damaged value can be deleted.
+   */
   toDelete(range: KvDeleteRangeCommand): readonly LiveRow[] | null {
     if (range.rangeEnd.length === 0) {
       const keyString = toByteString(range.key);
@@ -122,7 +135,8 @@ export class BatchRecords implements LatestRecords {
     }
     const rows: LiveRow[] = [];
     let bytes = 0;
-    for (const page of this.within(keyBounds(range))) {
+    const bounds = keyBounds(range);
+    for (const page of range.prevKv ? this.within(bounds) : this.headsWithin(bounds)) {
       for (const { key, record } of page) {
         rows.push({ keyString: toByteString(key), key, record });
         bytes += key.length + recordSize(record);
@@ -142,7 +156,7 @@ export class BatchRecords implements LatestRecords {
     }
     // The stored rows do not tell which keys the leases of this batch have deleted.
     let count = 0;
-    for (const page of this.within(bounds)) {
+    for (const page of this.headsWithin(bounds)) {
       count += page.length;
       if (count > max) {
         return count;

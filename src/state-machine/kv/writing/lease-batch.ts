@@ -35,7 +35,7 @@ import {
 } from "../rows/lease-rows.ts";
 import type { LeaseTable } from "../rows/leases.ts";
 import { scanPages } from "../rows/pages.ts";
-import { latestRecords } from "../rows/records-at.ts";
+import { latestRows } from "../rows/records-at.ts";
 import { decodeHead, recordSize } from "../rows/stored-record.ts";
 
 /** The cost of a key that has already left its lease, because its range was deleted. */
@@ -350,7 +350,7 @@ export class LeaseBatch {
   /** Writes the deletions of a range until the budget is used up. */
   #deleteRows(range: EndedRange, budget: DeletionBudget): void {
     let { changes } = range;
-    for (const page of latestRecords(this.#rows.view(), range)) {
+    for (const page of latestRows(this.#rows.view(), range)) {
       for (const { key, record } of page) {
         if (!isLeft(budget)) {
           this.#deletions = this.#deletions.with({ ...range, changes, start: new Uint8Array(key) });

@@ -204,7 +204,9 @@ class TxnRun {
       return this.#keysLeft < 0 ? null : holdsFor(compare, record);
     }
     let isEmpty = true;
-    for (const page of latest.within(keyBounds(compare))) {
+    const bounds = keyBounds(compare);
+    const needsValues = compare.operand.target === "value";
+    for (const page of needsValues ? latest.within(bounds) : latest.headsWithin(bounds)) {
       for (const { record } of page) {
         isEmpty = false;
         this.#keysLeft -= 1;

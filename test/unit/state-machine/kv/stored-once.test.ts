@@ -6,6 +6,10 @@ import {
   TABLE_HISTORY,
   TABLE_LATEST,
 } from "../../../../src/state-machine/kv/rows/layout.ts";
+import type {
+  KvCompareOperand,
+  KvTxnCommand,
+} from "../../../../src/state-machine/kv/commands/operations.ts";
 import { KvDriver, put, remove } from "./kv-driver.ts";
 import { changeKey } from "../../../../src/state-machine/kv/rows/change-rows.ts";
 
@@ -43,6 +47,36 @@ describe("values that are stored once", () => {
     expect(view.get(latestKey(Buffer.from("a")))?.length).toBeLessThan(20);
     expect(view.get(changeKey({ revision: 3, sub: 0 }))?.length).toBeLessThan(LONG.length + 30);
     expect(counts(kv)).toEqual([2, 1, 0]);
+  });
+
+  it("are not read by a deletion or a compare of a range, unless it needs them", async () => {
+    const kv = new KvDriver({ cacheBytesMax: 0, mayStoreOnce: () => true });
+    await kv.apply(...["a/1", "a/2", "b/1", "b/2", "c/1", "c/2"].map((key) => put(key, LONG)));
+    const range = (prefix: string) => ({
+      key: Buffer.from(`${prefix}/`),
+      rangeEnd: Buffer.from(`${prefix}0`),
+    });
+    const compare = (operand: KvCompareOperand): KvTxnCommand => ({
+      type: "txn",
+      compares: [{ ...range("c"), result: "equal", operand }],
+      success: [],
+      failure: [],
+    });
+    kv.store.forget();
+
+    expect(await kv.done(compare({ target: "version", number: 1 }))).toMatchObject({
+      succeeded: true,
+    });
+    expect(await kv.done(remove("a/", "a0"))).toMatchObject({ deleted: 2 });
+    const counted = { revision: kv.machine.revision(), keys: 2 };
+    await kv.done({ type: "deleteLargeRange", ...range("b"), counted });
+    await kv.done({ type: "sweep" });
+    expect(kv.machine.compaction().isSwept).toBe(true);
+    expect(kv.store.valueBytes).toBeLessThan(LONG.length);
+
+    const value = Buffer.from(LONG);
+    expect(await kv.done(compare({ target: "value", value }))).toMatchObject({ succeeded: true });
+    expect(await kv.done(remove("c/", "c0", true))).toMatchObject({ prevKvs: [{}, { value }] });
   });
 
   it("are found at any revision by few reads, however often they were replaced", async () => {
