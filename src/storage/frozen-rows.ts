@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
-import type { LogIndex } from "../raft/types.ts";
+import { EMPTY_BYTES, type LogIndex } from "../raft/types.ts";
 import type { KeyValue, RowRead, RowsRequest, ScanRange } from "../utils/key-value.ts";
-import type { Gaps } from "./gaps.ts";
+import { Gaps } from "./gaps.ts";
 import { fromRowKey, generationKey, rowKey, rowsEnd, stateRecordKey } from "./key-layout.ts";
 import { createRecordCorruption, decodeApplied } from "./record-codec.ts";
 import type { KeyRange, RocksDb, RocksDbCursor, StoredRow } from "./rocksdb-binding.ts";
@@ -69,8 +69,13 @@ export class FrozenRows {
     this.#frozen = db.openCursor(stateRange(generationKey(generation), this.#end), {
       reverse: false,
     });
-    this.#gaps = db.gaps.current();
-    this.appliedIndex = readAppliedIndex(this.#frozen, generation);
+    try {
+      this.appliedIndex = readAppliedIndex(this.#frozen, generation);
+      this.#gaps = this.#inheritGaps();
+    } catch (error) {
+      this.#frozen.close();
+      throw error;
+    }
   }
 
   close(): void {
@@ -134,6 +139,20 @@ export class FrozenRows {
       }
     }
     return rows;
+  }
+
+  #inheritGaps(): Gaps {
+    const { gaps } = this.#db;
+    if (gaps.current().all.length === 0) {
+      return Gaps.NONE;
+    }
+    const rows = { start: toText(rowKey(this.#generation, EMPTY_BYTES)), end: toText(this.#end) };
+    gaps.anchor({ rows, position: this.#position }, ({ start, end }) => {
+      const range = stateRange(fromText(start), fromText(end));
+      const [last] = this.#db.query(range, { limit: 1, reverse: true });
+      return last === undefined ? null : toText(last.key);
+    });
+    return gaps.current();
   }
 
   /** The parts of the range that are outside the known gaps. */
@@ -206,7 +225,7 @@ export class FrozenRows {
       const elapsedMs = performance.now() - startedAtMs;
       const last = rows.at(-1)?.key;
       const { isFinished } = cursor;
-      if (isSlow(elapsedMs, rows)) {
+      if (this.#shouldExamine(elapsedMs, rows)) {
         const start = previous === null ? part.start : keyAfter(previous);
         const end = isFinished || last === undefined ? (isFrozen ? this.#end : part.end) : last;
         const isOneStep = asked === 1 || rows.length === 0;
@@ -239,7 +258,7 @@ export class FrozenRows {
       const elapsedMs = performance.now() - startedAtMs;
       const start = cursor.isFinished ? part.start : (rows.at(-1)?.key ?? part.start);
       const crossed = stateRange(start, end);
-      const forward = isSlow(elapsedMs, rows)
+      const forward = this.#shouldExamine(elapsedMs, rows)
         ? this.#openIfUnchanged(crossed, { reverse: false })
         : null;
       if (forward !== null) {
@@ -282,6 +301,10 @@ export class FrozenRows {
     }
   }
 
+  #shouldExamine(elapsedMs: number, rows: readonly StoredRow[]): boolean {
+    return isSlow(elapsedMs, rows) && this.#db.gaps.shouldExamine(elapsedMs);
+  }
+
   /**
    * Finds the gaps in a range that a slow read has crossed, by reading it again row by row. If the
    * cause was a cold disk or a busy processor, no step is slow this time. It moves the cursor.
@@ -317,7 +340,13 @@ export class FrozenRows {
 
   #remember({ start, end }: KeyRange, crossingMs: number): void {
     const span = { start: toText(start), end: toText(end) };
-    const gap = { ...span, crossingMs, foundAtMs: performance.now(), keeps: "both" } as const;
+    const gap = {
+      ...span,
+      crossingMs,
+      foundAtMs: performance.now(),
+      keeps: "both",
+      anchored: null,
+    } as const;
     this.#gaps = this.#gaps.with(gap);
     this.#db.gaps.add(gap, this.#position);
   }

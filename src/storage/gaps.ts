@@ -1,3 +1,4 @@
+import { Buffer } from "node:buffer";
 import type { WriteJournal } from "./write-journal.ts";
 
 /** These limit the memory of the gaps, and the time that it takes to look through them. */
@@ -9,7 +10,7 @@ const KEY_BYTES_MAX = 4096;
  */
 const KEPT_PER_CROSSING = 5000;
 /** Scans take slower ways to stay clear of a gap only if it takes this long to cross. */
-const LONG_CROSSING_MS = 2;
+const LONG_CROSSING_MS = 0.5;
 
 /**
  * Opening an iterator with bounds takes about this much longer than moving an open one, or as long
@@ -19,6 +20,10 @@ const BOUNDED_SCAN_MS = 0.03;
 /** For example, a million tombstones make the next 62,500 scans use bounds. */
 const DELETIONS_PER_BOUNDED_SCAN = 16;
 const BOUNDED_SCANS_MAX = 100_000;
+
+/** A cold disk makes all reads slow, and reading each of them twice would make that worse. */
+const READS_IGNORED_AFTER_FAILURE = 16;
+const IGNORED_READ_MS_MAX = 10;
 
 /** A range of stored keys. Each byte is one character, so the strings sort like the keys. */
 export interface Span {
@@ -32,10 +37,12 @@ export interface Gap extends Span {
   readonly crossingMs: number;
   readonly foundAtMs: number;
   /**
-   * Which part remains when a key is put into the gap. Only the first put divides a gap in two, and
-   * later ones shorten those parts. Otherwise, a series of puts would displace all other gaps.
+   * Only the first put into a gap divides it in two. Later ones leave one part, because a series of
+   * puts would otherwise displace all other gaps. This is the part to prefer if neither is wider.
    */
   readonly keeps: "both" | "start" | "end";
+  /** The state of the journal when a row was last known to precede the gap directly, if ever. */
+  readonly anchored: { readonly position: number; readonly deletions: number } | null;
 }
 
 /** The known gaps of one state of the rows. An object never changes. */
@@ -65,6 +72,7 @@ export class Gaps {
           ...joined,
           start: other.start < joined.start ? other.start : joined.start,
           end: other.end > joined.end ? other.end : joined.end,
+          anchored: other.start < joined.start ? other.anchored : joined.anchored,
           crossingMs: isNeighbour
             ? other.crossingMs + joined.crossingMs
             : Math.max(other.crossingMs, joined.crossingMs),
@@ -127,6 +135,7 @@ export class LatestGaps {
   /** How many of the next scans are worth an iterator with bounds. */
   #boundedScans = 0;
   #deletions = 0;
+  #readsToIgnore = 0;
 
   constructor({ journal }: { readonly journal: WriteJournal }) {
     this.#journal = journal;
@@ -139,6 +148,46 @@ export class LatestGaps {
       this.#gaps = this.#gaps.withoutOld(performance.now());
     }
     return this.#gaps;
+  }
+
+  /**
+   * Extends each long gap within `rows` down to the row before it, which may have been deleted. An
+   * iterator without bounds that starts below the gap then finds that row, instead of running into
+   * the gap. Nothing is extended if the database has changed since `position`.
+   */
+  anchor(
+    { rows, position }: { readonly rows: Span; readonly position: number },
+    lastKeyWithin: (span: Span) => string | null,
+  ): void {
+    this.#catchUp();
+    // An extended gap may join the one before it, so the later ones come first.
+    for (let at = this.#gaps.all.length - 1; at >= 0; at -= 1) {
+      const { [at]: gap, [at - 1]: before } = this.#gaps.all;
+      if (
+        gap === undefined ||
+        gap.start <= rows.start ||
+        gap.end > rows.end ||
+        !this.#mayBeAdrift(gap)
+      ) {
+        continue;
+      }
+      const lowest = before !== undefined && before.end > rows.start ? before.end : rows.start;
+      const { deletions } = this.#journal;
+      const last = lastKeyWithin({ start: lowest, end: gap.start });
+      if (this.#journal.recorded !== position) {
+        return;
+      }
+      const start = last === null ? lowest : `${last}\0`;
+      this.#gaps = this.#gaps.with({ ...gap, start, anchored: { position, deletions } });
+    }
+  }
+
+  #mayBeAdrift({ start, crossingMs, anchored }: Gap): boolean {
+    if (crossingMs < LONG_CROSSING_MS || anchored?.deletions === this.#journal.deletions) {
+      return false;
+    }
+    const rowBefore = Buffer.from(start.slice(0, -1), "latin1");
+    return anchored === null || this.#journal.mayHaveWritten(rowBefore, anchored.position);
   }
 
   /** Reads the journal before it is overwritten, since all gaps would then have to be forgotten. */
@@ -163,8 +212,20 @@ export class LatestGaps {
     return scans >= 1;
   }
 
+  /** Decides whether a slow read should be repeated to search for a gap. */
+  shouldExamine(elapsedMs: number): boolean {
+    if (this.#readsToIgnore > 0 && elapsedMs < IGNORED_READ_MS_MAX) {
+      this.#readsToIgnore -= 1;
+      return false;
+    }
+    // Finding a gap takes this back.
+    this.#readsToIgnore = READS_IGNORED_AFTER_FAILURE;
+    return true;
+  }
+
   /** Adds what is left of a gap in a view that has all writes up to `position`. */
   add(gap: Gap, position: number): void {
+    this.#readsToIgnore = 0;
     this.#boundedScans += gap.crossingMs / BOUNDED_SCAN_MS;
     this.#catchUp();
     for (const part of this.#replay(Gaps.NONE.with(gap), position, this.#position).all) {
@@ -188,13 +249,23 @@ export class LatestGaps {
 }
 
 function partsAround(gap: Gap, key: string): readonly Gap[] {
-  const parts: Gap[] = [
-    { ...gap, end: key, keeps: "start" },
-    { ...gap, start: `${key}\0`, keeps: "end" },
-  ];
-  return parts.filter(
-    (part) => (gap.keeps === "both" || gap.keeps === part.keeps) && isKeepable(part),
-  );
+  const before: Gap = { ...gap, end: key, keeps: "start" };
+  const after: Gap = { ...gap, start: `${key}\0`, keeps: "end" };
+  if (gap.keeps === "both") {
+    return [before, after].filter(isKeepable);
+  }
+  // The part whose bounds have less in common has room for more tombstones.
+  const narrowerBefore = sharedLength(gap.start, key) - sharedLength(key, gap.end);
+  const keepsAfter = narrowerBefore === 0 ? gap.keeps === "end" : narrowerBefore > 0;
+  return [keepsAfter ? after : before].filter(isKeepable);
+}
+
+function sharedLength(left: string, right: string): number {
+  let length = 0;
+  while (length < left.length && left[length] === right[length]) {
+    length += 1;
+  }
+  return length;
 }
 
 function isKeepable({ start, end }: Span): boolean {

@@ -12,7 +12,7 @@ import {
   FORMAT_VERSION_FIRST,
   FORMAT_VERSION_VALUE_FILES,
 } from "../../src/utils/format-versions.ts";
-import type { KeyValueWrite } from "../../src/utils/key-value.ts";
+import type { KeyValueView, KeyValueWrite } from "../../src/utils/key-value.ts";
 
 /** Applies as many of the commands as the machine takes in one batch. */
 export async function applyBatch(
@@ -103,6 +103,11 @@ export class StoredKv {
       throw new Error(`rejected: ${result?.message}`);
     }
     return decodeKvResult(result.result);
+  }
+
+  /** The stored rows as they are now. The caller must close the view. */
+  view(): KeyValueView {
+    return this.#storage.stateView();
   }
 
   /** Removes all that the last compaction has left behind. */

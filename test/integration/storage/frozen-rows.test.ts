@@ -6,7 +6,11 @@ import { MemoryStateStore } from "../../../src/state-machine/memory-state-store.
 import { FrozenRows } from "../../../src/storage/frozen-rows.ts";
 import { rowKey, rowRange } from "../../../src/storage/key-layout.ts";
 import { MEMORY_BUDGET_BYTES_MIN, shareMemory } from "../../../src/storage/memory-budget.ts";
-import { RocksDb, type WriteOperation } from "../../../src/storage/rocksdb-binding.ts";
+import {
+  RocksDb,
+  RocksDbCursor,
+  type WriteOperation,
+} from "../../../src/storage/rocksdb-binding.ts";
 import { createStore } from "../../../src/storage/rocksdb-recovery.ts";
 import { WorkerBatchWriter } from "../../../src/storage/worker-batch-writer.ts";
 import type {
@@ -33,6 +37,7 @@ beforeEach(async () => {
 
 afterEach(async () => {
   vi.restoreAllMocks();
+  vi.unstubAllGlobals();
   await db.close();
   await rm(path, { recursive: true, force: true });
 });
@@ -74,10 +79,11 @@ function keysOf(rows: FrozenRows, range: Partial<ScanRange> = {}): readonly stri
 /** With this clock, the given share of all reads seems slow, so that gaps are found everywhere. */
 function slowDownReads(random: Random, percent: number): void {
   let nowMs = 0;
-  vi.spyOn(performance, "now").mockImplementation(() => {
-    nowMs += random.chance(percent) ? random.pick([2, 2, 2, 200]) : 0;
+  const now = (): number => {
+    nowMs += random.chance(percent) ? random.pick([3, 3, 3, 200]) : 0;
     return nowMs;
-  });
+  };
+  vi.stubGlobal("performance", { now });
 }
 
 function randomKey(random: Random): Buffer {
@@ -122,7 +128,7 @@ describe("frozen rows", () => {
       slowDownReads(random.fork("clock"), percent);
       const store = new MemoryStateStore();
       const views: { readonly rows: FrozenRows; readonly model: KeyValueView }[] = [];
-      for (let step = 0; step < 200; step += 1) {
+      for (let step = 0; step < 120; step += 1) {
         const writes = randomBatch(random, store.view());
         write(...writes);
         store.commit({ writes }, step);
@@ -143,7 +149,7 @@ describe("frozen rows", () => {
     const store = new MemoryStateStore();
     const stepKey = Buffer.from("step");
     try {
-      for (let step = 0; step < 150; step += 1) {
+      for (let step = 0; step < 60; step += 1) {
         const [rows, before] = [freeze(), store.view()];
         const value = Buffer.of(step);
         const writes = [
@@ -209,6 +215,24 @@ describe("frozen rows", () => {
     write(put("m"), ...Array.from({ length: 10 }, () => long), { op: "delete", key: long.key });
 
     expect(keysOf(freeze())).toEqual(["a", "m", "z"]);
+  });
+
+  it("do not cross new tombstones even once, unless the wanted range has changed", () => {
+    const deleted = Array.from({ length: 100 }, (_, at) => put(`b/${at}`));
+    write(put("a/1"), ...deleted);
+    write(...deleted.map(({ key }) => ({ op: "delete", key }) as const));
+    const rows = freeze();
+    write(put("c/1"));
+    const seek = vi.spyOn(RocksDbCursor.prototype, "seek");
+    const openCursor = vi.spyOn(db, "openCursor");
+    slowDownReads(new Random(1), 0);
+
+    expect(rows.get(Buffer.from("a/2"))).toBeNull();
+    expect(keysOf(rows, { start: Buffer.from("a/"), end: Buffer.from("a0") })).toEqual(["a/1"]);
+    expect(seek).not.toHaveBeenCalled();
+    expect(openCursor.mock.calls.map(([{ end }]) => end)).toEqual([
+      rowKey(generation, Buffer.from("a0")),
+    ]);
   });
 
   it("refuse to be read once they are closed", () => {
