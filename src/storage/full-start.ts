@@ -22,8 +22,8 @@ import { ValueFiles } from "./values/value-files.ts";
 /** A pod can write here even if its root file system is read-only. */
 const SHARED_MEMORY = "/dev/shm";
 /** RocksDB only reads these files. Linking the lock keeps other processes out of the volume. */
-const LINKED = /^(?:\d+\.(?:sst|log)|LOCK)$/;
-const COPIED = /^(?:CURRENT|IDENTITY|MANIFEST-\d+)$/;
+const LINKED = /^(?:\d+\.(?:sst|log)|MANIFEST-\d+|LOCK)$/;
+const COPIED = /^(?:CURRENT|IDENTITY)$/;
 const WRITE_AHEAD_LOG = /^\d+\.log$/;
 const KEYS_PER_READ = 256;
 

@@ -44,6 +44,8 @@ export const FULL_VOLUME_EVENTS = {
   unusedFilesDeleted: "the volume is nearly full: unused value files were deleted before the start",
   unusedFilesUnknown:
     "the volume is nearly full, and its unused value files cannot be found before the start: set TMPDIR to a writable folder with free space on another volume",
+  manifestLarge:
+    "RocksDB's manifest takes much of the volume: restart this member to free that space",
   stateGivenUp:
     "the volume has no space for a second copy of the state: the outdated one is given up, and this member serves nothing until it has received the new one",
 } as const;

@@ -41,11 +41,19 @@ const MEASURE_AFTER_MS = 500;
 /** Every byte is written twice: first to the log, later to a file. */
 const WRITE_COPIES = 2;
 const WRITE_AHEAD_LOG_SUFFIX = ".log";
+const MANIFEST_PREFIX = "MANIFEST-";
+/**
+ * RocksDB begins a new manifest only at a start or at 1 GiB, and the binding cannot lower that size.
+ * A warning asks for a restart once the manifest takes this share of the margin.
+ */
+const MANIFEST_SHARE_MAX = 1 / 2;
 
 interface Measurement {
   readonly usedBytes: number;
   /** The part of these for the write-ahead log. */
   readonly writeAheadLogBytes: number;
+  /** The part of these for RocksDB's manifest. */
+  readonly manifestBytes: number;
   readonly freeBytes: number;
   /** Free space of the file system, however much of it this folder may use. */
   readonly diskFreeBytes: number;
@@ -80,6 +88,7 @@ export class SpaceWatch {
   #claiming: Promise<void> = Promise.resolve();
   #writtenBytes = 0;
   #isShort = false;
+  #hasWarnedOfManifest = false;
   readonly #closing = new AbortController();
 
   private constructor(
@@ -217,6 +226,7 @@ export class SpaceWatch {
       this.#measured = await measure(this.#options, this.#claimBytes);
       this.#writtenBytes -= writtenBefore;
       this.#judge();
+      this.#checkManifest();
       await this.#releaseReserve();
       if (this.#isReserveWanted()) {
         await this.#reserve.hold(this.#closing.signal);
@@ -227,6 +237,14 @@ export class SpaceWatch {
       this.#logger.warn("the free space cannot be measured", { path: this.#options.path, error });
     }
     this.#measuredAtMs = performance.now();
+  }
+
+  #checkManifest(): void {
+    const { manifestBytes } = this.#measured;
+    if (!this.#hasWarnedOfManifest && manifestBytes > this.#marginBytes * MANIFEST_SHARE_MAX) {
+      this.#hasWarnedOfManifest = true;
+      this.#logger.warn(FULL_VOLUME_EVENTS.manifestLarge, { manifestBytes });
+    }
   }
 
   #isReserveWanted(): boolean {
@@ -286,17 +304,19 @@ async function measure(
   const { bavail, bsize } = await statfs(path);
   let usedBytes = 0;
   let writeAheadLogBytes = 0;
+  let manifestBytes = 0;
   for (const name of await readdir(path)) {
     const bytes = await sizeOf(join(path, name));
     usedBytes += bytes;
     writeAheadLogBytes += name.endsWith(WRITE_AHEAD_LOG_SUFFIX) ? bytes : 0;
+    manifestBytes += name.startsWith(MANIFEST_PREFIX) ? bytes : 0;
   }
   const diskFreeBytes = bavail * bsize;
   const freeBytes = Math.min(
     diskFreeBytes,
     Math.max(0, Math.min(diskBytesMax, claimBytes ?? Infinity) - usedBytes),
   );
-  return { usedBytes, writeAheadLogBytes, freeBytes, diskFreeBytes };
+  return { usedBytes, writeAheadLogBytes, manifestBytes, freeBytes, diskFreeBytes };
 }
 
 /** The file may be gone, because RocksDB deletes files meanwhile. */

@@ -1,11 +1,13 @@
 import { randomBytes } from "node:crypto";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, rm, truncate, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { FULL_VOLUME_EVENTS } from "../../../src/storage/full-volume.ts";
 import type { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
 import { FORMAT_VERSION_VALUE_FILES } from "../../../src/utils/format-versions.ts";
 import { CONF_STATE, MEMBER_BOOK, NOTHING } from "../../compliance/storage.ts";
+import { eventually } from "../../support/eventually.ts";
 import {
   filesIn,
   get,
@@ -38,6 +40,19 @@ function hasValues(storage: RocksDbStorage, keys: readonly string[]): boolean {
 }
 
 describe("the counters of an old store", () => {
+  it("make it ask for a restart once RocksDB's manifest takes half of the margin", async () => {
+    const warnings: string[] = [];
+    const storage = await open(folder, { warnings });
+    const manifest = join(folder, "MANIFEST-999999");
+    await writeFile(manifest, "");
+    await truncate(manifest, storage.space().marginBytes / 2);
+    await eventually(() => {
+      storage.space();
+      expect(warnings).toEqual([FULL_VOLUME_EVENTS.manifestLarge]);
+    });
+    await storage.close();
+  });
+
   it.each([999_999, 2 ** 31 - 1, 2 ** 32 - 2])(
     "let it collect value files on both sides of number %i, also after a restart",
     async (limit) => {
