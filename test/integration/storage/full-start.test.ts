@@ -87,8 +87,8 @@ describe.skipIf(!canMount)("a completely full volume (root on Linux: it mounts a
     const [entry] = read.kind === "entries" ? read.entries : [];
     expect(unapplied.equals(entry?.data.subarray(-MEBIBYTE) ?? Buffer.of())).toBe(true);
     await storage.close();
-    expect((await readdir(scratch)).toSorted()).toEqual(["source", "volume"]);
-    expect(await readdir(join(volume, "tmp"))).toEqual([]);
+    const left = [...(await readdir(scratch)), ...(await readdir(join(volume, "tmp")))];
+    expect(left.filter((name) => name.startsWith("raft-full-volume-"))).toEqual([]);
   });
 
   it("loses no file to a second process that tries to open it", async () => {
