@@ -112,6 +112,12 @@ spec:
   #   maxAgeSeconds: 86400
   #   maxRevisions: 1310720
 
+  # How often the members check all of their data and compare their states, and how fast they read for that. A change restarts nothing.
+  # By default they do it once a day, at the node's own rate. An interval of 0 turns the regular checks off.
+  # integrityChecks:
+  #   intervalSeconds: 86400
+  #   bytesPerSecond: 16777216
+
   # Regular backups. This one is made every night, and the last seven are kept.
   # backup:
   #   schedule: "0 3 * * *"

@@ -87,7 +87,7 @@ export interface SpecFields {
     readonly retentionPolicy: {
       /** When the RaftCluster is deleted. A cluster of the same name that is created later adopts retained volumes. */
       readonly whenDeleted: "Retain" | "Delete";
-      /** When the member is removed by scaling in. */
+      /** When the member is removed by scaling in, or because its volume is damaged. With Retain, the operator does not replace a damaged member by itself. */
       readonly whenScaled: "Retain" | "Delete";
     };
   };
@@ -415,6 +415,13 @@ export interface SpecFields {
     readonly maxAgeSeconds?: number;
     /** Number of revisions that are kept before the latest. If 0 or unset, their number does not matter. */
     readonly maxRevisions?: number;
+  };
+  /** How often and how fast the members check their data. Each member reads all of its data (a scrub), and the members compare the hashes of their states. A change restarts nothing. */
+  readonly integrityChecks?: {
+    /** Seconds between two scrubs, and between two comparisons. If unset, it is 86400, which is one day. 0 turns the regular checks off. */
+    readonly intervalSeconds?: number;
+    /** How many bytes a scrub reads per second, at least 1048576. If unset, the node's default applies. */
+    readonly bytesPerSecond?: number;
   };
   /** Regular backups. Each is a RaftBackup. */
   readonly backup?: {

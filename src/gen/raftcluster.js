@@ -1598,6 +1598,33 @@ export const RESOURCE_SCHEMA = {
       }
      }
     },
+    "integrityChecks": {
+     "type": "object",
+     "properties": {
+      "intervalSeconds": {
+       "type": "integer",
+       "format": "int64",
+       "rules": [
+        {
+         "rule": "self == 0 || (self >= 60 && self <= 31536000)",
+         "message": "spec.integrityChecks.intervalSeconds must be 0, which turns the regular checks off, or from 60 to 31536000",
+         "when": "always"
+        }
+       ]
+      },
+      "bytesPerSecond": {
+       "type": "integer",
+       "format": "int64",
+       "rules": [
+        {
+         "rule": "self >= 1048576 && self <= 1099511627776",
+         "message": "spec.integrityChecks.bytesPerSecond must be from 1048576 (1 MiB) to 1099511627776",
+         "when": "always"
+        }
+       ]
+      }
+     }
+    },
     "backup": {
      "type": "object",
      "required": [

@@ -231,6 +231,24 @@ export function describeHost(
       expect(after.volumes[1]?.uid).not.toBe(uid);
     });
 
+    it("discards a volume that is in use, and starts another pod on a fresh one", async () => {
+      await subject.createResource();
+      const { cluster, volumes, pods } = await ensure(2);
+      const request = { ordinal: 0, uid: volumes[0]!.uid, podUid: pods[0]!.uid };
+
+      await subject.host.discardVolume(cluster, request, signal);
+
+      const after = await until(
+        "on a fresh volume",
+        (seen) =>
+          allRun(2)(seen) && seen.volumes.length === 2 && seen.volumes[0]?.uid !== request.uid,
+      );
+      expect(after.pods[0]?.uid).not.toBe(request.podUid);
+      expect([after.pods[1]?.uid, after.volumes[1]]).toEqual([pods[1]?.uid, volumes[1]]);
+      await subject.host.discardVolume(cluster, request, signal);
+      expect((await ensure(2)).volumes).toEqual(after.volumes);
+    });
+
     it("does not scale a workload that has another size by now", async () => {
       await subject.createResource();
       const stale = await ensure(1);

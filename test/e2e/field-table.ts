@@ -229,6 +229,16 @@ export const REFUSED: readonly RefusedCase[] = [
     says: "spec.compaction.maxAgeSeconds must be 0, which is no limit, or from 60 to 315360000",
   },
   {
+    what: "checks every second",
+    spec: { integrityChecks: { intervalSeconds: 1 } },
+    says: "spec.integrityChecks.intervalSeconds must be 0, which turns the regular checks off, or from 60",
+  },
+  {
+    what: "a scrub of one byte a second",
+    spec: { integrityChecks: { bytesPerSecond: 1 } },
+    says: "spec.integrityChecks.bytesPerSecond must be from 1048576",
+  },
+  {
     what: "history of -1 revisions",
     spec: { compaction: { maxRevisions: -1 } },
     says: "spec.compaction.maxRevisions must be 0, which is no limit, or from 1000",

@@ -22,6 +22,7 @@ import type { Images, Scenario } from "./scenario.ts";
 import { API_SERVER_OUTAGE } from "./scenarios/api-server-outage.ts";
 import { BLOCKED_SCALING } from "./scenarios/blocked-scaling.ts";
 import { CLIENT_ROLL } from "./scenarios/client-roll.ts";
+import { DAMAGED_MEMBER } from "./scenarios/damaged-member.ts";
 import { DEAD_MACHINE } from "./scenarios/dead-machine.ts";
 import { DRAINS } from "./scenarios/drains.ts";
 import { FULL_SAMPLE } from "./scenarios/full-sample.ts";
@@ -60,6 +61,7 @@ import { SLOW_WEBHOOKS } from "./scenarios/slow-webhooks.ts";
 import { SNAPSHOTS } from "./scenarios/snapshots.ts";
 import { storeMemberKilled } from "./scenarios/store-member-killed.ts";
 import { SCALE_ALL_THE_WAY, SCALE_AND_BACK } from "./scenarios/scaling.ts";
+import { SCALING_AFTER_DELETION } from "./scenarios/scaling-after-deletion.ts";
 import { SECOND_OPERATOR, SLEEPING_OPERATOR, TWO_OPERATORS } from "./scenarios/two-operators.ts";
 import { EXIT_REASONS } from "./scenarios/exit-reasons.ts";
 import { DNS_OUTAGE } from "./scenarios/dns-outage.ts";
@@ -105,8 +107,10 @@ const SCENARIOS: readonly Scenario[] = [
   RESOURCES_POLICY,
   MANIFEST_FILES,
   SCALE_ALL_THE_WAY,
+  SCALING_AFTER_DELETION,
   CLIENT_ROLL,
   LOSSES,
+  DAMAGED_MEMBER,
   DEAD_MACHINE,
   DRAINS,
   MAINTENANCE,

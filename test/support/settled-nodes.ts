@@ -36,6 +36,7 @@ export class SettledNodes implements AdminApi {
   readonly join: AdminApi["join"] = this.#refuse;
   readonly recover: AdminApi["recover"] = this.#refuse;
   readonly giveUpRecovery: AdminApi["giveUpRecovery"] = this.#refuse;
+  readonly startScrub: AdminApi["startScrub"] = this.#refuse;
   readonly restart: AdminApi["restart"] = this.#refuse;
   readonly setDefaultLimits: AdminApi["setDefaultLimits"] = this.#refuse;
   readonly setAuthMode: AdminApi["setAuthMode"] = this.#refuse;

@@ -46,6 +46,7 @@ export type ConditionType =
   | "Paused"
   | "Reconciling"
   | "Stalled"
+  | "DataIntact"
   | "Encrypted"
   | "Authenticated"
   | "BackupsScheduled";
@@ -77,6 +78,10 @@ export interface MemberStatus {
    * not change with every write.
    */
   readonly lagEntries?: number;
+  /** When its last scrub ended. A change of this alone does not cause a write of the status. */
+  readonly lastScrubTime?: string;
+  /** The number of damaged values that were repaired on its volume. Absent if there were none. */
+  readonly repairedValues?: number;
 }
 
 export interface BootstrapOperation {
@@ -96,6 +101,7 @@ export type OperationPhase =
   | "CatchingUp"
   | "Promoting"
   | "RollingBack"
+  | "Scrubbing"
   | "MovingLeadership"
   | "Removing"
   | "StoppingPod"
@@ -118,6 +124,15 @@ export interface AddMemberOperation {
   readonly startedAt: string;
 }
 
+/** The scrub that the other voters must pass before a damaged member is removed. */
+export interface ScrubRequest {
+  readonly id: string;
+  /** The results only count for this generation of the spec and this configuration. */
+  readonly generation: number;
+  readonly configurationIndex: string;
+  readonly requestedAt: string;
+}
+
 export interface RemoveMemberOperation {
   readonly type: "RemoveMember";
   readonly phase?: OperationPhase;
@@ -126,6 +141,8 @@ export interface RemoveMemberOperation {
   readonly storeID: string;
   /** The member's volume when the removal was decided; only this volume may be deleted. */
   readonly volumeUID?: string;
+  /** Present if the member is removed because its volume is damaged. */
+  readonly scrub?: ScrubRequest;
   readonly startedAt: string;
 }
 

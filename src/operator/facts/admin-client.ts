@@ -149,6 +149,13 @@ export interface StatusCallOptions extends AdminCallOptions {
   readonly tlsPolicy?: TlsPolicy;
   /** Every cluster whose members must serve nobody; replaces what was told before. */
   readonly abandonedClusterIds?: readonly string[];
+  readonly checkSchedule?: CheckSchedule;
+}
+
+/** How often and how fast a node checks its data. `integrity.proto` describes the fields. */
+export interface CheckSchedule {
+  readonly intervalSeconds: number;
+  readonly bytesPerSecond: number;
 }
 
 export interface BootstrapCall {
@@ -238,6 +245,12 @@ export interface AdminApi {
    * @throws AdminError
    */
   restart(target: AdminTarget, options: AdminCallOptions): Promise<void>;
+  /**
+   * Starts a scrub, whose progress and result the node's status reports under this id. Idempotent.
+   *
+   * @throws AdminError REFUSED if the node is of a release that cannot scrub.
+   */
+  startScrub(target: AdminTarget, id: string, options: AdminCallOptions): Promise<void>;
   /**
    * Decides for the whole cluster whether clients must be users. Any member accepts it. Idempotent.
    *
@@ -402,6 +415,7 @@ export class AdminClient implements AdminApi {
       historyBounds,
       historyBoundsAreDefault: options.historyBoundsAreDefault ?? false,
       tlsPolicy,
+      checkSchedule: options.checkSchedule ?? null,
       abandonedClusters: clusterIds === undefined ? null : { clusterIds: [...clusterIds] },
     };
     const answer = await call(target, STATUS, request, options);
@@ -438,6 +452,10 @@ export class AdminClient implements AdminApi {
 
   async restart(target: AdminTarget, options: AdminCallOptions): Promise<void> {
     await call(target, RESTART, {}, options);
+  }
+
+  async startScrub(target: AdminTarget, id: string, options: AdminCallOptions): Promise<void> {
+    await call(target, START_SCRUB, { id }, options);
   }
 
   async setAuthMode(

@@ -5,7 +5,7 @@ import type { TlsPolicy } from "../../tls/policy.ts";
 import type { ChannelSecurity } from "../../grpc/unary-client.ts";
 import { secureContextOf } from "../../tls/secure-socket.ts";
 import { AdminError } from "./admin-client.ts";
-import type { AdminApi, NodeStatus, StatusCallOptions } from "./admin-client.ts";
+import type { AdminApi, CheckSchedule, NodeStatus, StatusCallOptions } from "./admin-client.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import type { HistoryBounds } from "../crd/compaction.ts";
 import type { PodObservation } from "./host.ts";
@@ -93,6 +93,7 @@ export interface PodRequest {
   readonly historyBoundsAreDefault: boolean;
   readonly tlsPolicy: TlsPolicy | undefined;
   readonly abandonedClusterIds: readonly string[] | undefined;
+  readonly checkSchedule?: CheckSchedule | undefined;
   readonly signal: AbortSignal;
 }
 
@@ -103,7 +104,7 @@ async function askPod(
 ): Promise<NodeReport> {
   const { token, deadlineMs, claimBytes, peerPlaces, scaleCommand, signal } = options;
   const { historyBounds, historyBoundsAreDefault, tlsPolicy } = options;
-  const { abandonedClusterIds, security } = options;
+  const { abandonedClusterIds, checkSchedule, security } = options;
   if (token === null) {
     return { kind: "unreachable", reason: "the admin token does not exist yet" };
   }
@@ -120,6 +121,7 @@ async function askPod(
       ...(historyBounds === undefined ? {} : { historyBounds, historyBoundsAreDefault }),
       ...(tlsPolicy === undefined ? {} : { tlsPolicy }),
       ...(abandonedClusterIds === undefined ? {} : { abandonedClusterIds }),
+      ...(checkSchedule === undefined ? {} : { checkSchedule }),
     });
     return { kind: "answered", status };
   } catch (error) {

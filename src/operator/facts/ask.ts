@@ -6,7 +6,7 @@ import type { AdminApi } from "./admin-client.ts";
 import type { RaftClusterStatus } from "../crd/api-types.ts";
 import { askSecurely, notDialled, type PodAnswer, type PodRequest } from "./ask-pod.ts";
 import { historyBoundsOf, isCompactionAsked } from "../crd/compaction.ts";
-import type { HostObservation, PodObservation } from "./host.ts";
+import type { CompleteBackup, HostObservation, PodObservation } from "./host.ts";
 import type { CertificateState } from "../cluster-certificates/certificate-keeper.ts";
 
 export type { NodeReport } from "./ask-pod.ts";
@@ -35,6 +35,8 @@ export interface ClusterObservation
   readonly abandonedClusterIds?: readonly string[];
   /** What the nodes load; null if they have no certificates, or none that can be used. */
   readonly certificates?: Credentials | null;
+  /** Only looked up while a member reports damage that a backup may have to repair. */
+  readonly latestBackup?: CompleteBackup | null;
   /** Why the nodes do not adopt the mode of users that the spec asks for; absent if they do. */
   readonly authRefusal?: string;
   /** Of the last look at the certificates; absent if they were not looked at. */
@@ -43,6 +45,7 @@ export interface ClusterObservation
 
 /** Nodes of one cluster that are asked concurrently: all of the largest cluster. */
 const CONCURRENCY_MAX = MEMBERS_MAX;
+const CHECK_INTERVAL_SECONDS_DEFAULT = 86_400;
 
 /**
  * Asks every running node for its status, which also gives it its current settings. A node that
@@ -92,6 +95,14 @@ function settingsOf(
     tlsPolicy: spec.paused ? undefined : status?.tls?.policy,
     historyBounds: hasNewSettings ? historyBoundsOf(cluster) : undefined,
     historyBoundsAreDefault: !isCompactionAsked(spec),
+    // Also sent while the spec has no such field, so that removing the field restores the defaults.
+    checkSchedule: spec.paused
+      ? undefined
+      : {
+          intervalSeconds: CHECK_INTERVAL_SECONDS_DEFAULT,
+          bytesPerSecond: 0,
+          ...spec.integrityChecks,
+        },
     // Safety comes before a pause. If the status was lost, the nodes keep what they know.
     abandonedClusterIds: status?.clusterID === undefined ? undefined : abandonedClusters(status),
   };

@@ -179,6 +179,12 @@ export interface SharedFiles {
   readonly abandonedClusterIds: readonly string[];
 }
 
+/** A backup of a cluster that was saved successfully. */
+export interface CompleteBackup {
+  readonly name: string;
+  readonly revision: number;
+}
+
 export interface PodRemoval {
   readonly ordinal: number;
   readonly uid: string;
@@ -215,6 +221,15 @@ export interface Host {
   deleteVolume(
     cluster: RaftCluster,
     volume: { readonly ordinal: number; readonly uid: string },
+    signal: AbortSignal,
+  ): Promise<void>;
+  /**
+   * Deletes a volume that is in use, and the pod with this uid, so that the workload starts another
+   * pod on an empty volume. Objects with other uids stay. Does not wait for the pod to end.
+   */
+  discardVolume(
+    cluster: RaftCluster,
+    volume: { readonly ordinal: number; readonly uid: string; readonly podUid: string | null },
     signal: AbortSignal,
   ): Promise<void>;
   /**
@@ -266,5 +281,7 @@ export interface Host {
   forgetRecoveryRequest(cluster: RaftCluster, signal: AbortSignal): Promise<void>;
   /** Reads the files that every node of the cluster is given. */
   sharedFiles(cluster: RaftCluster, signal: AbortSignal): Promise<SharedFiles>;
+  /** The complete backup of this cluster with the highest revision; null if none is known. */
+  latestBackup(cluster: RaftCluster, signal: AbortSignal): Promise<CompleteBackup | null>;
   readonly certificates: CertificateStore;
 }

@@ -2,6 +2,7 @@ import type { RaftCluster, RaftClusterStatus, ClusterEvent } from "../crd/api-ty
 import { FINALIZER, RECOVER_FROM } from "../crd/api-types.ts";
 import type { CertificateStore } from "../cluster-certificates/certificate-store.ts";
 import type {
+  CompleteBackup,
   Host,
   HostObservation,
   PodRemoval,
@@ -53,6 +54,7 @@ import { listClaims } from "./claims.ts";
 import { evict } from "./eviction.ts";
 import { fieldsSetByHand, undoingPatch } from "./hand-changes.ts";
 import { KubernetesNodes, type BetterNodes } from "./kubernetes-nodes.ts";
+import { findLatestBackup } from "./latest-backup.ts";
 import {
   observePod,
   observeVolume,
@@ -369,6 +371,22 @@ export class KubernetesHost implements Host {
       volume.uid,
       signal,
     );
+  }
+
+  /** The claim is deleted first, because the next pod would otherwise use it again. */
+  async discardVolume(
+    cluster: RaftCluster,
+    { ordinal, uid, podUid }: Parameters<Host["discardVolume"]>[1],
+    signal: AbortSignal,
+  ): Promise<void> {
+    await this.deleteVolume(cluster, { ordinal, uid }, signal);
+    if (podUid !== null) {
+      await this.deletePod(cluster, { ordinal, uid: podUid, evict: false }, signal);
+    }
+  }
+
+  latestBackup(cluster: RaftCluster, signal: AbortSignal): Promise<CompleteBackup | null> {
+    return findLatestBackup(this.#client, cluster, signal);
   }
 
   async resizeVolume(

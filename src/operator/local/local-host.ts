@@ -283,6 +283,26 @@ export class LocalHost implements Host {
     await this.#volumes.delete(volume);
   }
 
+  async discardVolume(
+    cluster: RaftCluster,
+    { ordinal, uid }: Parameters<Host["discardVolume"]>[1],
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { pods } = await this.#store.read();
+    signal.throwIfAborted();
+    const user = pods.find(({ volumeUid }) => volumeUid === uid);
+    if (user === undefined) {
+      await this.#volumes.delete({ ordinal, uid });
+    } else {
+      this.#pods.stop(user.uid, graceMsOf(cluster), () => this.#volumes.delete({ ordinal, uid }));
+    }
+  }
+
+  /** Backups of a local cluster are made with raftctl, and nothing records them. */
+  latestBackup(): Promise<null> {
+    return Promise.resolve(null);
+  }
+
   /** Never asked: a folder has no size, and a node learns its limit when it starts. */
   resizeVolume(_cluster: RaftCluster, { ordinal }: { readonly ordinal: number }): Promise<void> {
     return Promise.reject(

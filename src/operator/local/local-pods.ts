@@ -276,9 +276,10 @@ export class LocalPods {
 
   /**
    * Stops a pod without waiting. When its process has ended the pod is deleted, and created again
-   * if the workload still wants it.
+   * if the workload still wants it. `whenStopped` runs before that, while no process uses the
+   * volume.
    */
-  stop(uid: string, graceMs: number): void {
+  stop(uid: string, graceMs: number, whenStopped?: () => Promise<void>): void {
     if (this.#leaving.has(uid)) {
       return;
     }
@@ -287,6 +288,7 @@ export class LocalPods {
     const signal = this.#closing.signal;
     const forget = async (): Promise<void> => {
       await (process?.stop(graceMs) ?? Promise.resolve());
+      await whenStopped?.();
       await this.#store.change(
         (state) => ({ ...state, pods: state.pods.filter((pod) => pod.uid !== uid) }),
         signal,

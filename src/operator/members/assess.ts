@@ -5,6 +5,8 @@ import { assignedPods, identify, leaderOf } from "./identity.ts";
 import type { AssignedPod, Identity } from "./identity.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import { machineFaultTolerance } from "../facts/placement.ts";
+import type { NodeIntegrity } from "../facts/node-integrity.ts";
+import { rfc3339 } from "../crd/rfc3339.ts";
 import { podName } from "../crd/names.ts";
 
 export interface Quorum {
@@ -102,9 +104,32 @@ function membersOf(facts: {
       const ready = pod?.ready === true && isHealthy(entry, leader, own);
       const lags = (!ready || member.role === "Learner") && member.matchIndex > 0;
       const lagEntries = lags ? roundedLag(leader.node.commitIndex - member.matchIndex) : null;
-      return { ...entry, ready, ...(lagEntries === null ? {} : { lagEntries }) };
+      const integrity = own.find(
+        ({ node }) => node.nodeId === member.nodeId && node.storeId === member.storeId,
+      )?.node.integrity;
+      return {
+        ...entry,
+        ready,
+        ...(lagEntries === null ? {} : { lagEntries }),
+        ...checksOf(integrity, previous),
+      };
     })
     .sort((left, right) => Number(left.nodeID) - Number(right.nodeID));
+}
+
+/** A member that does not answer keeps what it reported last. */
+function checksOf(
+  integrity: NodeIntegrity | undefined,
+  previous: MemberStatus | undefined,
+): Pick<MemberStatus, "lastScrubTime" | "repairedValues"> {
+  const scrub = integrity?.lastScrub ?? null;
+  const lastScrubTime =
+    scrub === null ? previous?.lastScrubTime : rfc3339(scrub.finishedAtSeconds * 1000);
+  const repairedValues = Math.max(integrity?.repairedValues ?? 0, previous?.repairedValues ?? 0);
+  return {
+    ...(lastScrubTime === undefined ? {} : { lastScrubTime }),
+    ...(repairedValues === 0 ? {} : { repairedValues }),
+  };
 }
 
 /** Rounds up to a power of two. An exact number would change the status in every reconcile. */

@@ -7,6 +7,7 @@ export type ScaleBlockReason =
   | "JoinTimeout"
   | "StaleVolume"
   | "MemberDiverged"
+  | "MemberDamaged"
   | "PodStuckTerminating";
 
 /** The state of the membership change that is in progress or due. */

@@ -3,8 +3,8 @@ import { assignedPods } from "./identity.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 
 /**
- * Tells the user what to do about members whose committed entries differ from the majority's. Empty
- * if there are none.
+ * Tells the user what to do about members whose committed entries or state differ from the
+ * majority's. Empty if there are none.
  */
 export function divergedSentence(observation: ClusterObservation): string {
   return assignedPods(observation)
@@ -14,6 +14,11 @@ export function divergedSentence(observation: ClusterObservation): string {
       }
       const { index, committedIndex } = divergence;
       const { read, replace } = pod.rescue;
+      if (divergence.stateDiffers === true) {
+        return [
+          `${pod.name} (node ${nodeId}) is withdrawn from service: it has applied the same log as the majority, but two comparisons found that its state differs from theirs at index ${index}. Its volume is kept until you give it up. To find the cause, read its data: ${read} . Then delete its volume and replace the member: ${replace}`,
+        ];
+      }
       return [
         `${pod.name} (node ${nodeId}) is withdrawn from service: from index ${index} on, it has committed other entries than the majority, which happens after volumes were set back. It may hold the only copy of acknowledged writes up to index ${committedIndex}. Its volume is kept until you give it up. Read its data: ${read} . Then delete its volume and replace the member: ${replace}`,
       ];

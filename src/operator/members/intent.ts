@@ -58,6 +58,18 @@ export type DeleteVolumeStep = {
   readonly because: string;
 };
 
+/** Deletes a volume together with the pod that uses it, so that the next pod gets an empty one. */
+export type DiscardVolumeStep = Omit<DeleteVolumeStep, "kind"> & {
+  readonly kind: "discardVolume";
+  readonly podUid: string | null;
+};
+
+export type StartScrubStep = {
+  readonly kind: "startScrub";
+  readonly node: NodeTarget;
+  readonly id: string;
+};
+
 /** Steps that are calls to the leader. */
 export const LEADER_STEPS: ReadonlySet<string> = new Set<LeaderStep["kind"]>([
   "addLearnerNode",
@@ -84,4 +96,6 @@ export type MembershipIntent =
     }
   | JoinStep
   | LeaderStep
+  | StartScrubStep
+  | DiscardVolumeStep
   | DeleteVolumeStep;

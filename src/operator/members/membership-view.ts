@@ -16,6 +16,8 @@ import type { AssignedPod } from "./identity.ts";
 import type { ClusterObservation, ObservedPod } from "../facts/ask.ts";
 import { overduePodSentence } from "../facts/overdue-pod.ts";
 import { podName } from "../crd/names.ts";
+import type { NodeDamage } from "../facts/node-integrity.ts";
+import { differenceSentence } from "./damage.ts";
 import { blockedBy, waitIn } from "./decision.ts";
 import type { MembershipDecision } from "./decision.ts";
 import { lowestNeededOrdinal, ordinalsToRead, wantedOrdinals } from "./ordinals.ts";
@@ -55,6 +57,11 @@ export class MembershipView {
   readonly nowMs: number;
   readonly spec: RaftClusterSpec;
   readonly generation: number;
+  readonly resourceVersion: string;
+  /**
+   * Describes a difference between the members' states that is not resolved; null if there is none.
+   */
+  readonly difference: string | null;
   readonly operation: MembershipOperation | null;
   readonly joinTimeout: JoinTimeoutStatus | null;
   readonly leader: LeadingNodeStatus;
@@ -84,6 +91,8 @@ export class MembershipView {
     this.nowMs = facts.nowMs;
     this.spec = cluster.spec;
     this.generation = cluster.metadata.generation;
+    this.resourceVersion = cluster.metadata.resourceVersion;
+    this.difference = differenceSentence(facts.observation, facts.assessment.members);
     this.operation =
       status.operation === undefined || status.operation.type === "Bootstrap"
         ? null
@@ -192,6 +201,19 @@ export class MembershipView {
   /** The pod that answers as this member; null if there is none. */
   podOf(member: ViewMember): PodObservation | null {
     return this.#assigned.find(({ node }) => isSelf(node, member))?.pod ?? null;
+  }
+
+  /** The member's own status; null if it does not answer. */
+  nodeOf(member: ViewMember): AssignedNodeStatus | null {
+    return this.#assigned.find(({ node }) => isSelf(node, member))?.node ?? null;
+  }
+
+  damageOf(member: ViewMember): NodeDamage | null {
+    return this.nodeOf(member)?.integrity?.damage ?? null;
+  }
+
+  get permanentlyDamagedVoters(): readonly ViewMember[] {
+    return this.voters.filter((voter) => this.damageOf(voter)?.kind === "Permanent");
   }
 
   podNameAt(ordinal: number): string {

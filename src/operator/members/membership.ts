@@ -9,6 +9,7 @@ import {
   resumeReplacement,
   startReplacement,
 } from "./replace.ts";
+import { continueReplacingDamaged, startReplacingDamaged } from "./replace-damaged.ts";
 import { continueRemoval, startRemoval, victimOf } from "./scale-in.ts";
 import { continueAddition, resumeAddition, startAddition } from "./scale-out.ts";
 
@@ -54,7 +55,9 @@ function decide(view: MembershipView): MembershipDecision {
     case "AddMember":
       return continueAddition(view, operation);
     case "RemoveMember":
-      return continueRemoval(view, operation);
+      return operation.scrub === undefined
+        ? continueRemoval(view, operation)
+        : continueReplacingDamaged(view, operation, operation.scrub);
     case "ReplaceMember":
       return continueReplacement(view, operation);
     case undefined:
@@ -83,6 +86,10 @@ function startNextChange(view: MembershipView): MembershipDecision {
   const [toReplace] = lost.filter(({ nodeID }) => nodeID !== victim?.nodeID);
   if (toReplace !== undefined) {
     return startReplacement(view, toReplace);
+  }
+  const [damaged] = view.permanentlyDamagedVoters;
+  if (damaged !== undefined) {
+    return startReplacingDamaged(view, damaged);
   }
   if (victim !== null) {
     return startRemoval(view, victim);

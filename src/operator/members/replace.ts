@@ -102,6 +102,9 @@ function undoLearner(
   if (lost?.isHealthy === true) {
     return removeLearner(view, newcomer, `node ${lost.nodeID} is back`);
   }
+  if (view.damageOf(newcomer)?.kind === "Permanent") {
+    return removeLearner(view, newcomer, `the volume of node ${newcomer.nodeID} is damaged`);
+  }
   return view.hasLostVolume(newcomer)
     ? removeLearner(view, newcomer, `the volume of node ${newcomer.nodeID} was lost`)
     : null;

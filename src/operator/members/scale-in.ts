@@ -65,6 +65,12 @@ export function continueRemoval(
       `node ${victim.nodeID} on ${victim.podName} stays: ${view.target} members are requested`,
     );
   }
+  const [damaged] = view.permanentlyDamagedVoters;
+  if (damaged !== undefined) {
+    return cancelRemoval(
+      `node ${victim.nodeID} on ${victim.podName} stays until the other members have passed a scrub, because ${damaged.podName} is damaged`,
+    );
+  }
   const block = blockOf(view, victim);
   const lost = lostMembers(view).find(({ nodeID }) => nodeID !== victim.nodeID);
   if (block !== null && lost !== undefined) {
@@ -79,6 +85,10 @@ export function continueRemoval(
   if (victim.node.nodeId === view.leader.nodeId && !mayStillLead) {
     return moveLeadership(view, victim);
   }
+  return removeVoter(view, victim);
+}
+
+export function removeVoter(view: MembershipView, victim: ViewMember): MembershipDecision {
   const message = `removing node ${victim.nodeID} on ${victim.podName} from the configuration`;
   return actIn(
     "Removing",
@@ -99,7 +109,7 @@ export function continueRemoval(
  * Cancelling is safe while the removal is not committed. If it commits after all, the next
  * configuration shows it.
  */
-function cancelRemoval(message: string): MembershipDecision {
+export function cancelRemoval(message: string): MembershipDecision {
   return actIn(
     "Finishing",
     { kind: "end", event: normalEvent("RemovalCalledOff", message), joinTimeout: null },
@@ -119,6 +129,13 @@ function blockOf(view: MembershipView, victim: ViewMember): Blocked | null {
     );
   }
   const staying = view.voters.filter(({ nodeID }) => nodeID !== victim.nodeID);
+  const damaged = staying.filter((voter) => view.damageOf(voter) !== null);
+  if (damaged.length > 0) {
+    return blockedBy(
+      "MembersNotHealthy",
+      `${victim.podName} may have the last good copy of values that are damaged on ${namesOf(damaged)}, and is not removed until they are repaired: the condition DataIntact says more`,
+    );
+  }
   const unhealthy = staying.filter((voter) => !voter.isHealthy);
   if (unhealthy.length === 0) {
     return null;
@@ -174,7 +191,7 @@ export function transferFrom(
       };
 }
 
-function moveLeadership(view: MembershipView, victim: ViewMember): MembershipDecision {
+export function moveLeadership(view: MembershipView, victim: ViewMember): MembershipDecision {
   const transfer = transferFrom(view, victim.nodeID);
   const isUnderWay = view.leader.leadTransfereeId !== null;
   return transfer === null || isUnderWay
@@ -183,7 +200,7 @@ function moveLeadership(view: MembershipView, victim: ViewMember): MembershipDec
 }
 
 /** The removal is committed: now the pod is deleted, then the volume if the policy says so. */
-function cleanUpAfterRemoval(
+export function cleanUpAfterRemoval(
   view: MembershipView,
   operation: RemoveMemberOperation,
 ): MembershipDecision {

@@ -75,7 +75,7 @@ function whyUndone(view: MembershipView, operation: AddMemberOperation): WhyUndo
     ? { isTimeout: true, message: abandonedBecause }
     : {
         isTimeout: false,
-        message: `node ${nodeID} on ${view.podNameAt(ordinal)} is no longer needed, has lost its volume, or has to wait for a repair`,
+        message: `node ${nodeID} on ${view.podNameAt(ordinal)} is no longer needed, has a lost or damaged volume, or has to wait for a repair`,
       };
 }
 
@@ -132,7 +132,7 @@ function isUnwanted(view: MembershipView, operation: AddMemberOperation): boolea
   }
   const learner = view.memberOf(operation.nodeID);
   if (learner !== null) {
-    return view.hasLostVolume(learner);
+    return view.hasLostVolume(learner) || view.damageOf(learner)?.kind === "Permanent";
   }
   const wasRemoved = Number(operation.nodeID) <= view.leader.highestNodeId;
   // The addition may be waiting for a pod that fits on no Kubernetes node. So it gives way to the

@@ -32,7 +32,7 @@ import { planResize } from "./volume-growth.ts";
 import { repositoryOf } from "../crd/node-images.ts";
 import { firstRecord } from "../verdicts/tls-record.ts";
 import type { Transients } from "../verdicts/transients.ts";
-import { transitionEvents } from "../verdicts/transition-events.ts";
+import { statusEvents } from "../verdicts/transition-events.ts";
 
 export interface PlanContext {
   readonly defaults: {
@@ -128,7 +128,7 @@ function updateStatus(facts: Facts, step: Wait): Wait | StatusUpdate {
     : {
         kind: "writeStatus",
         status,
-        events: transitionEvents(cluster, status.conditions ?? []),
+        events: statusEvents(cluster, status),
         requeueAfterMs,
       };
 }
@@ -458,6 +458,8 @@ function intentStep(facts: Facts, intent: MembershipIntent): Step {
     case "addNode":
     case "removeNode":
     case "transferLeadership":
+    case "startScrub":
+    case "discardVolume":
     case "deleteVolume":
       return intent;
     default:
@@ -571,5 +573,5 @@ function decided(
   const recorded = { ...cluster, status: { ...before, ...decisions } };
   const verdicts = judge({ ...observation, cluster: recorded }, { nowMs, mayMove });
   const status = statusOf(factsOf(verdicts, context), null);
-  return { status, events: [...events, ...transitionEvents(cluster, status.conditions ?? [])] };
+  return { status, events: [...events, ...statusEvents(cluster, status)] };
 }

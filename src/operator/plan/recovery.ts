@@ -2,6 +2,7 @@ import type { AbandonedStatus, RaftClusterStatus, RecoveryStatus } from "../crd/
 import { RECOVER_FROM } from "../crd/api-types.ts";
 import { isWronglyAbandoned } from "../facts/abandoned-clusters.ts";
 import type { PodRemoval } from "../facts/host.ts";
+import { isStoppedByDamage } from "../members/damage.ts";
 import { type AssignedPod, assignedPods, leaderOf } from "../members/identity.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import { majorityOf, type PlanFacts } from "../members/membership-view.ts";
@@ -71,6 +72,11 @@ function startRecovery(
   if (survivor === null || survivor.node.clusterId !== clusterId) {
     return refuse(`${podName} has no data of this cluster`);
   }
+  if (isStoppedByDamage(survivor.node)) {
+    return refuse(
+      `${podName} has stopped because its volume is damaged: choose another survivor, or restore a backup`,
+    );
+  }
   const why = whyNot(observation, survivor.node.clusterId);
   return why === null ? { kind: "reserve", survivor } : refuse(why);
 }
@@ -97,7 +103,9 @@ function continueRecovery(
       : { kind: "forgetRequest" };
   }
   // A survivor that stops or does not answer may have left. Then the old cluster must not go on.
-  if (survivor !== undefined && !survivor.node.stopping) {
+  // The same holds for one that cannot open its database.
+  const isUsable = survivor !== undefined && !isStoppedByDamage(survivor.node);
+  if (isUsable && !survivor.node.stopping) {
     const why =
       whyNotLost(observation, recovery.abandonedClusterID) ??
       (survivor.node.givenUpClusterIds?.includes(recovery.clusterID) === true
@@ -109,7 +117,7 @@ function continueRecovery(
   }
   // The survivor may never come back, either, so a person can name another one.
   const isForAnother = request !== undefined && !request.endsWith(`/${recovery.storeID}`);
-  const goesOnAnyway = survivor === undefined ? () => null : whyNotLost;
+  const goesOnAnyway = isUsable ? whyNotLost : () => null;
   return isForAnother ? startRecovery(observation, request, goesOnAnyway) : { kind: "wait" };
 }
 
@@ -156,7 +164,11 @@ function whyNotLost(observation: ClusterObservation, clusterId: string): string 
       .map(({ nodeId }) => nodeId),
   );
   const present = own.filter(
-    ({ node }) => voters.has(node.nodeId) && !node.stopping && node.divergence === undefined,
+    ({ node }) =>
+      voters.has(node.nodeId) &&
+      !node.stopping &&
+      node.divergence === undefined &&
+      !isStoppedByDamage(node),
   );
   return voters.size > 0 && present.length >= majorityOf(voters.size)
     ? `${present.length} of ${voters.size} voters are there, which is a quorum: ${present.map(({ pod }) => pod.name).join(", ")}`

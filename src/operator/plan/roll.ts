@@ -2,6 +2,7 @@ import { restartReasonOf } from "../facts/ask-pod.ts";
 import { assertNever } from "../../utils/assert.ts";
 import type { PodObservation } from "../facts/host.ts";
 import type { ObservedPod } from "../facts/ask.ts";
+import { isStoppedByDamage } from "../members/damage.ts";
 import { isMemberless } from "../members/memberless.ts";
 import { knowsMembers, majorityOf, type PlanFacts } from "../members/membership-view.ts";
 import { transferFrom } from "../members/scale-in.ts";
@@ -132,6 +133,7 @@ function findVoters({ observation, assessment }: PlanFacts, workloadSize: number
       status.state === "Assigned" &&
       !status.stopping &&
       status.divergence === undefined &&
+      !isStoppedByDamage(status) &&
       (!isKnown ||
         recorded.some(
           ({ nodeID, storeID }) => nodeID === String(status.nodeId) && storeID === status.storeId,

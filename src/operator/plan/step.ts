@@ -1,7 +1,14 @@
 import type { RaftClusterStatus, ClusterEvent } from "../crd/api-types.ts";
 import type { BootstrapCall, RecoverCall } from "../facts/admin-client.ts";
 import type { PodRemoval } from "../facts/host.ts";
-import type { DeleteVolumeStep, JoinStep, LeaderStep, NodeTarget } from "../members/intent.ts";
+import type {
+  DeleteVolumeStep,
+  DiscardVolumeStep,
+  JoinStep,
+  LeaderStep,
+  NodeTarget,
+  StartScrubStep,
+} from "../members/intent.ts";
 
 export type WaitReason =
   | "Steady"
@@ -118,6 +125,8 @@ export type Step =
       /** A quantity. */
       readonly size: string;
     }
+  | StartScrubStep
+  | DiscardVolumeStep
   | DeleteVolumeStep
   | { readonly kind: "removeFinalizer" }
   /** Ends this reconcile. */

@@ -148,6 +148,12 @@ async function execute(
       ]);
     case "deleteWorkload":
       return host.deleteWorkload(cluster, signal);
+    case "startScrub":
+      return admin.startScrub(await targetOf(step.node, host, request), step.id, {
+        deadlineMs,
+        signal,
+      });
+    case "discardVolume":
     case "deleteVolume":
       recordEvents(host, cluster, [
         {
@@ -157,7 +163,9 @@ async function execute(
           message: `deleting ${step.name}: ${step.because}`,
         },
       ]);
-      return host.deleteVolume(cluster, { ordinal: step.ordinal, uid: step.uid }, signal);
+      return step.kind === "discardVolume"
+        ? host.discardVolume(cluster, step, signal)
+        : host.deleteVolume(cluster, { ordinal: step.ordinal, uid: step.uid }, signal);
     case "resizeVolume":
       await host.resizeVolume(cluster, step, signal);
       return recordEvents(host, cluster, [

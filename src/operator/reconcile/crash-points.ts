@@ -29,6 +29,8 @@ const ACTING_KINDS = [
   "restartNode",
   "resizeVolume",
   "deleteWorkload",
+  "startScrub",
+  "discardVolume",
   "deleteVolume",
   "removeFinalizer",
   "writeStatus",

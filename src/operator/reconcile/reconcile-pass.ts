@@ -25,6 +25,7 @@ import { keepUserCertificates } from "../cluster-certificates/user-certificates.
 import type { ClusterMemories } from "./cluster-memories.ts";
 import type { ClusterMemory } from "./cluster-memory.ts";
 import { leaveToOther } from "./leave-to-other.ts";
+import { withLatestBackup } from "./latest-backup.ts";
 import { nextReconcileMs } from "./next-reconcile.ts";
 import type { ClusterReconcilerDependencies, ClusterReconcilerOptions } from "./options.ts";
 import { changeAuth, nextAuthChange } from "./change-auth.ts";
@@ -130,7 +131,8 @@ export class ReconcilePass {
     }
     const { admin } = this.#dependencies;
     const deadlineMs = this.#options.adminDeadlineMs;
-    const asked = await ask(seen, { admin, deadlineMs }, this.#signal);
+    const answers = await ask(seen, { admin, deadlineMs }, this.#signal);
+    const asked = await withLatestBackup(answers, this.#dependencies, this.#signal);
     const observation = await this.#keepAuthMode(await this.#keepCertificates(asked));
     if (observation === null) {
       return null;

@@ -1,4 +1,6 @@
 import type { Assessment } from "../members/assess.ts";
+import { isStoppedByDamage } from "../members/damage.ts";
+import { assignedPods } from "../members/identity.ts";
 import { deletionSentence, silentPods } from "./silence.ts";
 import type { Verdict } from "./transients.ts";
 import { conditionOf, type ConditionFacts, no, unknown, yes } from "./verdict.ts";
@@ -50,7 +52,10 @@ export function availableVerdict(facts: ConditionFacts): Verdict {
     return yes("QuorumHealthy", quorumSentence(quorum));
   }
   const answering = observation.pods.filter(
-    ({ report }) => report.kind === "answered" && report.status.state === "Assigned",
+    ({ report }) =>
+      report.kind === "answered" &&
+      report.status.state === "Assigned" &&
+      !isStoppedByDamage(report.status),
   ).length;
   const required = Math.max(1, quorum.required);
   if (answering >= required) {
@@ -59,7 +64,10 @@ export function availableVerdict(facts: ConditionFacts): Verdict {
   if (answering + silentVoters >= required) {
     return unknown("AdminUnreachable", `started but not answering: ${silentPods(facts)}`);
   }
-  const why = silentPods(facts);
+  const stopped = assignedPods(observation)
+    .filter(({ node }) => isStoppedByDamage(node))
+    .map(({ pod }) => `${pod.name} (its volume is damaged)`);
+  const why = [silentPods(facts), ...stopped].filter((text) => text !== "").join(", ");
   return no("QuorumLost", why === "" ? strangersSentence(facts) : `members do not run: ${why}`);
 }
 

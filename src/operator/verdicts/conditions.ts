@@ -3,6 +3,7 @@ import { rfc3339 } from "../crd/rfc3339.ts";
 import { authenticatedVerdict } from "./auth-mode.ts";
 import { availableVerdict, initializedVerdict } from "./available.ts";
 import { backupsVerdict } from "./backups-scheduled.ts";
+import { dataIntactVerdict } from "./data-intact.ts";
 import { encryptedVerdict } from "./encrypted-verdict.ts";
 import { degradedVerdict, scaleBlockedVerdict, stalledVerdict } from "./problems.ts";
 import { progressingVerdict, readyVerdict } from "./ready.ts";
@@ -21,7 +22,7 @@ export type ConditionVerdicts = Readonly<
     Record<OptionalType, Verdict | null>
 >;
 
-type OptionalType = "Encrypted" | "Authenticated" | "BackupsScheduled";
+type OptionalType = "DataIntact" | "Encrypted" | "Authenticated" | "BackupsScheduled";
 
 export function judgeConditions(facts: ConditionFacts): ConditionVerdicts {
   const { observation, nowMs } = facts;
@@ -42,6 +43,7 @@ export function judgeConditions(facts: ConditionFacts): ConditionVerdicts {
       ? yes("PausedBySpec", "spec.paused is true: only the status is updated")
       : no("NotPaused", "spec.paused is false"),
     Stalled: stalledVerdict({ facts, scaleBlocked }),
+    DataIntact: dataIntactVerdict(facts),
     Encrypted: status?.tls === undefined ? null : encryptedVerdict(observation),
     Authenticated: authenticatedVerdict(observation),
     BackupsScheduled: backupsVerdict(observation, nowMs),
@@ -79,6 +81,7 @@ export function reportConditions(
     ["Paused", verdicts.Paused],
     ["Reconciling", reconcilingVerdict(ready, stalled)],
     ["Stalled", stalled],
+    ["DataIntact", verdicts.DataIntact],
     ["Encrypted", verdicts.Encrypted],
     ["Authenticated", verdicts.Authenticated],
     ["BackupsScheduled", verdicts.BackupsScheduled],

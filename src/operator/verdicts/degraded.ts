@@ -3,6 +3,11 @@ import { historyBoundsOf, isBounded } from "../crd/compaction.ts";
 import { divergedSentence } from "../members/diverged.ts";
 import { type PodObservation, RAN_WELL_MS } from "../facts/host.ts";
 import type { ClusterObservation, ObservedPod } from "../facts/ask.ts";
+import {
+  hasTooManyDamagedVoters,
+  noGoodCopySentence,
+  permanentDamageSentence,
+} from "./data-intact.ts";
 import { isRestarting } from "./restarting.ts";
 import { nameWithSilence } from "./silence.ts";
 
@@ -11,6 +16,8 @@ export const DEGRADED_REASONS = [
   "IdentityMismatch",
   "VolumeLost",
   "MemberDiverged",
+  "MemberDamaged",
+  "NoGoodCopy",
   "StepFailed",
   "MemberCrashLooping",
   "VolumesFull",
@@ -41,6 +48,15 @@ const FINDERS: Readonly<Record<DegradedReason, (facts: ConditionFacts) => Findin
   MemberDiverged: ({ observation }) => {
     const message = divergedSentence(observation);
     return message === "" ? null : { message, needsPerson: true };
+  },
+  // Where the replacement is only blocked, ScaleBlocked decides whether that needs a person.
+  MemberDamaged: (facts) => {
+    const message = permanentDamageSentence(facts);
+    return message === null ? null : { message, needsPerson: hasTooManyDamagedVoters(facts) };
+  },
+  NoGoodCopy: (facts) => {
+    const message = noGoodCopySentence(facts);
+    return message === null ? null : { message, needsPerson: true };
   },
   StepFailed: ({ failure }) =>
     failure === null || failure.blocksScaling

@@ -54,6 +54,7 @@ export function degradedVerdict(facts: ConditionFacts): Verdict {
 const NEEDS_PERSON: ReadonlySet<string> = new Set<ScaleBlockReason>([
   "JoinTimeout",
   "StaleVolume",
+  "MemberDamaged",
   "PodStuckTerminating",
 ]);
 

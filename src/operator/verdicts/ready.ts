@@ -120,7 +120,14 @@ function changeVerdict({ observation, assessment, membership }: ConditionFacts):
     return null;
   }
   const { message, phase } = membership;
-  switch (observation.cluster.status?.operation?.type) {
+  const { operation } = observation.cluster.status ?? {};
+  if (
+    phase === "Scrubbing" ||
+    (operation?.type === "RemoveMember" && operation.scrub !== undefined)
+  ) {
+    return yes("ReplacingMember", message);
+  }
+  switch (operation?.type) {
     case "AddMember":
       return phase === "CatchingUp" || phase === "Promoting"
         ? yes("PromotingLearner", message)

@@ -140,13 +140,14 @@ export function differsMaterially(
 }
 
 /**
- * Without undefined fields and transition times, which follow from the rest, and without the sign
- * of life, which is written when it is due.
+ * Without undefined fields and transition times, which follow from the rest, without the sign
+ * of life, which is written when it is due, and without the times of scrubs, which can wait for it.
  */
 function comparable(status: RaftClusterStatus): unknown {
   const { conditions = [], operator: _seen, ...rest } = status;
   const lasting = conditions.map(({ lastTransitionTime: _time, ...condition }) => condition);
-  const plain: unknown = JSON.parse(JSON.stringify({ ...rest, conditions: lasting }));
+  const members = status.members?.map(({ lastScrubTime: _time, ...member }) => member);
+  const plain: unknown = JSON.parse(JSON.stringify({ ...rest, members, conditions: lasting }));
   return plain;
 }
 

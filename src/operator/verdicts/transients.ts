@@ -37,6 +37,7 @@ const AT_ONCE: ReadonlySet<string> = new Set([
   "IdentityMismatch",
   "VolumeLost",
   "MemberDiverged",
+  "MemberDamaged",
 ]);
 
 /**

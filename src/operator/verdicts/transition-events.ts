@@ -1,4 +1,10 @@
-import type { Condition, ConditionType, RaftCluster, ClusterEvent } from "../crd/api-types.ts";
+import type {
+  Condition,
+  ConditionType,
+  RaftCluster,
+  RaftClusterStatus,
+  ClusterEvent,
+} from "../crd/api-types.ts";
 
 /** Conditions whose changes are shown in `kubectl describe`. */
 const REPORTED: ReadonlySet<ConditionType> = new Set([
@@ -39,6 +45,38 @@ const ASKED_FOR: ReadonlySet<string> = new Set([
 const NEEDS_ACTION =
   /^Certificate|^AuthModeRefused$|^AnonymousClients$|^InvalidSchedule$|^BackupsNotSupported$/;
 
+/** The events that tell of the differences between the resource's status and the next one. */
+export function statusEvents(
+  cluster: RaftCluster,
+  next: RaftClusterStatus,
+): readonly ClusterEvent[] {
+  return [...transitionEvents(cluster, next.conditions ?? []), ...repairEvents(cluster, next)];
+}
+
+/** Most repairs end between two reconciles, so only the members' counters show them. */
+function repairEvents(
+  { status }: RaftCluster,
+  { members = [] }: RaftClusterStatus,
+): readonly ClusterEvent[] {
+  return members.flatMap(({ nodeID, podName, repairedValues = 0 }): readonly ClusterEvent[] => {
+    const before = status?.members?.find((member) => member.nodeID === nodeID);
+    const count = before === undefined ? 0 : repairedValues - (before.repairedValues ?? 0);
+    const message = `${podName} has repaired ${count} damaged ${count === 1 ? "value" : "values"} with copies from other members (${repairedValues} on this volume so far): if this happens again, check its disk`;
+    return count > 0
+      ? [{ type: "Warning", reason: "ValuesRepaired", action: "Reconcile", message }]
+      : [];
+  });
+}
+
+/** A cluster whose data has always been intact gets no event. */
+function damageEvents(before: Condition | undefined, now: Condition): readonly ClusterEvent[] {
+  const type = now.status === "True" ? "Normal" : "Warning";
+  const message = `DataIntact is ${now.status}: ${now.message}`;
+  return now.reason === (before?.reason ?? "NoDamageFound")
+    ? []
+    : [{ type, reason: now.reason, action: "Reconcile", message }];
+}
+
 /**
  * One event for each reported condition whose status has changed, or that is True for a new reason.
  * None for a new condition that is not True, unless somebody has to act.
@@ -49,6 +87,9 @@ export function transitionEvents(
 ): readonly ClusterEvent[] {
   return next.flatMap((condition): readonly ClusterEvent[] => {
     const before = cluster.status?.conditions?.find(({ type }) => type === condition.type);
+    if (condition.type === "DataIntact") {
+      return damageEvents(before, condition);
+    }
     const isTrue = condition.status === "True";
     const needsAction = NEEDS_ACTION.test(condition.reason);
     const changed =

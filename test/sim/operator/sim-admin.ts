@@ -96,6 +96,11 @@ export class SimAdmin implements AdminApi {
     await this.#change("Restart", request, { target, options, text: "" });
   }
 
+  /** No simulated node reports permanent damage to an operator. */
+  startScrub(): Promise<never> {
+    return Promise.reject(new Error("a scrub was requested"));
+  }
+
   /** No simulated cluster declares a mode. */
   setDefaultLimits(): Promise<never> {
     return this.setAuthMode();

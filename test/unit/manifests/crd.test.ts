@@ -115,6 +115,7 @@ const SPEC: DeepRequired<RaftClusterSpec> = {
   logLevel: "info",
   connectionsMax: 100,
   compaction: { maxAgeSeconds: 60, maxRevisions: 1000 },
+  integrityChecks: { intervalSeconds: 60, bytesPerSecond: 1_048_576 },
   paused: false,
   suspend: false,
   backup: {
@@ -244,6 +245,8 @@ const STATUS: DeepRequired<RaftClusterStatus> = {
       storeID: "x",
       machine: "x",
       lagEntries: 1,
+      lastScrubTime: "x",
+      repairedValues: 1,
     },
   ],
   quorum: {
@@ -413,6 +416,8 @@ describe("the definition of RaftCluster", () => {
       // No release has stored this field without them.
       "spec.compaction.maxAgeSeconds must be 0, which is ",
       "spec.compaction.maxRevisions must be 0, which is n",
+      "spec.integrityChecks.intervalSeconds must be 0, wh",
+      "spec.integrityChecks.bytesPerSecond must be from 1",
       "spec.backup.continuous needs destination.s3: a vol",
       "spec.backup has both continuous and keepDays: cont",
       "spec.backup.schedule must have five fields: minute",

@@ -15,6 +15,7 @@ const CALM: Readonly<Record<ConditionType, Condition["status"] | null>> = {
   Paused: "False",
   Reconciling: "False",
   Stalled: "False",
+  DataIntact: "True",
   Encrypted: null,
   Authenticated: null,
   BackupsScheduled: null,

@@ -13,6 +13,7 @@ const UNASKED: AdminApi = {
   join: refuse,
   recover: refuse,
   giveUpRecovery: refuse,
+  startScrub: refuse,
   restart: refuse,
   setAuthMode: refuse,
   setDefaultLimits: refuse,

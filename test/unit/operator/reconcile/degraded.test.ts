@@ -5,6 +5,7 @@ import {
   type DegradedReason,
 } from "../../../../src/operator/verdicts/degraded.ts";
 import { HostError } from "../../../../src/operator/crd/host-error.ts";
+import type { NodeDamage } from "../../../../src/operator/facts/node-integrity.ts";
 import { FakeWorld, KEY } from "./fake-world.ts";
 import { look, makeReconciler, settle, SIGNAL, startCluster } from "./scaling-world.ts";
 
@@ -23,6 +24,14 @@ function clusterOfThree(damage: (world: FakeWorld) => void): () => Promise<FakeW
     damage(world);
     return world;
   };
+}
+
+function withDamage(kind: NodeDamage["kind"]): () => Promise<FakeWorld> {
+  return clusterOfThree((world) => {
+    const details = { description: "", values: 0, keys: [], foundAtSeconds: 1, stopped: false };
+    world.hasChecks = true;
+    world.changeIntegrity(2, { damage: { kind, ...details } });
+  });
 }
 
 const CASES: Readonly<Record<DegradedReason, Case>> = {
@@ -48,6 +57,8 @@ const CASES: Readonly<Record<DegradedReason, Case>> = {
     }),
     stalled: "True",
   },
+  MemberDamaged: { arrange: withDamage("Permanent"), stalled: "False" },
+  NoGoodCopy: { arrange: withDamage("NoGoodCopy"), stalled: "True" },
   StepFailed: {
     arrange: clusterOfThree((world) => {
       world.failEnsure = new HostError("may not", { code: "FORBIDDEN", what: "services" });

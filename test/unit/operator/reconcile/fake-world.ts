@@ -5,6 +5,7 @@ import type {
   AddNodeCall,
   AdminApi,
   AdminTarget,
+  AssignedNodeStatus,
   BootstrapCall,
   JoinCall,
   NodeStatus,
@@ -15,6 +16,7 @@ import type {
   TransferLeadershipCall,
 } from "../../../../src/operator/facts/admin-client.ts";
 import type { UserLimits } from "../../../../src/operator/crd/user-limits.ts";
+import type { NodeIntegrity } from "../../../../src/operator/facts/node-integrity.ts";
 import type { NodeAuth } from "../../../../src/operator/facts/node-auth.ts";
 import { FINALIZER, isSuspended } from "../../../../src/operator/crd/api-types.ts";
 import type {
@@ -26,6 +28,7 @@ import type {
 import { isWronglyAbandoned } from "../../../../src/operator/facts/abandoned-clusters.ts";
 import { HostError } from "../../../../src/operator/crd/host-error.ts";
 import type {
+  CompleteBackup,
   Host,
   HostObservation,
   PodObservation,
@@ -67,6 +70,15 @@ export function makeSpec(changes: Partial<RaftClusterSpec> = {}): RaftClusterSpe
     ...changes,
   };
 }
+
+const SOUND: NodeIntegrity = {
+  damage: null,
+  repairedValues: 0,
+  runningScrub: null,
+  lastScrub: null,
+  runningComparison: null,
+  lastComparison: null,
+};
 
 export interface FakeIdentity {
   clusterId: string;
@@ -124,6 +136,14 @@ export class FakeWorld implements Host, AdminApi {
   orphaned = false;
   /** Ordinals whose nodes have committed other entries than the majority. */
   readonly diverged: Set<number> = new Set();
+  /** By store: what its node reports of its data, where that differs from a sound volume. */
+  readonly integrity: Map<string, Partial<NodeIntegrity>> = new Map();
+  /** False for nodes of a release that has no checks. */
+  hasChecks = false;
+  /** Changes what the node of an ordinal reports. */
+  amendStatus: (status: AssignedNodeStatus, ordinal: number) => AssignedNodeStatus = (status) =>
+    status;
+  backup: CompleteBackup | null = null;
   /** Ordinals whose pods have not started. */
   readonly starting: Set<number> = new Set();
   /** Why the pods of these ordinals have not started, in the host's words. */
@@ -272,7 +292,8 @@ export class FakeWorld implements Host, AdminApi {
     for (const [ordinal, { storeId, identity }] of this.volumes) {
       const pod = this.pods.get(ordinal);
       if (storeId === member.storeId && identity?.nodeId === member.nodeId) {
-        const isCut = this.starting.has(ordinal) || this.cutOff.has(ordinal);
+        const isStopped = this.integrity.get(storeId)?.damage?.stopped === true;
+        const isCut = this.starting.has(ordinal) || this.cutOff.has(ordinal) || isStopped;
         return pod?.terminating === false && !isCut ? ordinal : null;
       }
     }
@@ -478,6 +499,32 @@ export class FakeWorld implements Host, AdminApi {
     return Promise.resolve();
   }
 
+  discardVolume(cluster: RaftCluster, volume: { ordinal: number; uid: string }): Promise<void> {
+    if (this.volumes.get(volume.ordinal)?.uid !== volume.uid) {
+      return Promise.resolve();
+    }
+    this.pods.delete(volume.ordinal);
+    return this.deleteVolume(cluster, volume).then(() => this.#startMissing());
+  }
+
+  latestBackup(): Promise<CompleteBackup | null> {
+    return Promise.resolve(this.backup);
+  }
+
+  /** The scrub runs until a test ends it. */
+  startScrub(target: AdminTarget, id: string): Promise<void> {
+    this.writes.push(`startScrub ${target.address}`);
+    const scrub = { ids: [id], startedAtSeconds: 0, finishedAtSeconds: 0, passed: false };
+    const runningScrub = { ...scrub, bytesRead: 0, bytesExpected: 1, damagedValues: 0 };
+    this.changeIntegrity(Number(target.address), { runningScrub });
+    return Promise.resolve();
+  }
+
+  changeIntegrity(ordinal: number, change: Partial<NodeIntegrity>): void {
+    const storeId = this.volumes.get(ordinal)?.storeId ?? "";
+    this.integrity.set(storeId, { ...this.integrity.get(storeId), ...change });
+  }
+
   resizeVolume(
     _cluster: RaftCluster,
     volume: { readonly ordinal: number; readonly uid: string; readonly size: string },
@@ -543,7 +590,7 @@ export class FakeWorld implements Host, AdminApi {
       return Promise.resolve(status);
     }
     return Promise.resolve({
-      ...status,
+      ...this.amendStatus(status, ordinal),
       ...(this.resized.has(ordinal) ? { restartReason: "its memory limit has changed" } : {}),
       givenUpClusterIds: this.#givenUp.get(volume.storeId) ?? [],
       ...(this.diverged.has(ordinal)
@@ -768,9 +815,12 @@ export class FakeWorld implements Host, AdminApi {
     }
     const raft = this.raft(identity.clusterId);
     this.#settle(raft);
-    const isMember = raft.members.get(identity.nodeId)?.storeId === storeId;
+    const integrity = { ...SOUND, ...this.integrity.get(storeId) };
+    // A node that has stopped because it cannot open its database knows only its ids.
+    const isMember =
+      raft.members.get(identity.nodeId)?.storeId === storeId && integrity.damage?.stopped !== true;
     const leads = isMember && raft.leaderId === identity.nodeId;
-    const ready = isMember && raft.leaderId !== null;
+    const ready = isMember && raft.leaderId !== null && integrity.damage?.kind !== "Permanent";
     return {
       state: "Assigned",
       stopping: false,
@@ -792,6 +842,7 @@ export class FakeWorld implements Host, AdminApi {
       spaceShortage: this.areVolumesFull ? "writes are refused" : "",
       ...(this.#historyBounds === undefined ? {} : { historyBounds: this.#historyBounds }),
       version: "0.1.0",
+      ...(this.hasChecks ? { integrity } : {}),
       ...(this.auth === null ? {} : { auth: { lastAnonymousCall: null, ...this.auth } }),
     };
   }

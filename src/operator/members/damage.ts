@@ -1,0 +1,77 @@
+import type { ClusterObservation } from "../facts/ask.ts";
+import type { NodeComparison, NodeDamage } from "../facts/node-integrity.ts";
+import type { MemberStatus } from "../crd/api-types.ts";
+import { type AssignedPod, assignedPods } from "./identity.ts";
+
+export interface DamagedMember {
+  readonly member: MemberStatus;
+  readonly damage: NodeDamage;
+  /** The commands with which the owner can give up the member's volume. */
+  readonly replaceCommand: string;
+}
+
+/** The pod whose node answers as this member. */
+export function answerOf(
+  observation: ClusterObservation,
+  { nodeID, storeID }: Pick<MemberStatus, "nodeID" | "storeID">,
+): AssignedPod | undefined {
+  return assignedPods(observation).find(
+    ({ node }) => String(node.nodeId) === nodeID && node.storeId === storeID,
+  );
+}
+
+/** The members that report damage of any kind. */
+export function damagedMembers(
+  observation: ClusterObservation,
+  members: readonly MemberStatus[],
+): readonly DamagedMember[] {
+  return members.flatMap((member) => {
+    const answer = answerOf(observation, member);
+    const damage = answer?.node.integrity?.damage ?? null;
+    return answer === undefined || damage === null
+      ? []
+      : [{ member, damage, replaceCommand: answer.pod.rescue.replace }];
+  });
+}
+
+/** Whether the node answers, but neither votes nor replicates because its volume is damaged. */
+export function isStoppedByDamage({ integrity }: AssignedPod["node"]): boolean {
+  return integrity?.damage?.stopped === true;
+}
+
+/**
+ * Describes the difference that the latest comparison found, or returns null if there is none. A
+ * difference is resolved once the members that are left had the same hash.
+ */
+export function differenceSentence(
+  observation: ClusterObservation,
+  members: readonly MemberStatus[],
+): string | null {
+  const latest = members
+    .flatMap((member) => answerOf(observation, member)?.node.integrity?.lastComparison ?? [])
+    .reduce<NodeComparison | null>(
+      (best, next) => (best === null || isLater(next, best) ? next : best),
+      null,
+    );
+  if (latest?.outcome !== "Different") {
+    return null;
+  }
+  const podsByHash = new Map<string, readonly string[]>();
+  for (const { nodeId, hash } of latest.members) {
+    const member = members.find(({ nodeID }) => nodeID === String(nodeId));
+    if (member !== undefined && hash !== null) {
+      podsByHash.set(hash, [...(podsByHash.get(hash) ?? []), member.podName]);
+    }
+  }
+  const groups = [...podsByHash].map(([hash, pods]) => `${hash.slice(0, 8)} on ${pods.join(", ")}`);
+  return groups.length < 2
+    ? null
+    : `the last comparison found different states at index ${latest.index} (hash ${groups.join("; hash ")})`;
+}
+
+/** The index orders comparisons even if the members' clocks differ. */
+function isLater(one: NodeComparison, other: NodeComparison): boolean {
+  return one.index === other.index
+    ? one.finishedAtSeconds > other.finishedAtSeconds
+    : one.index > other.index;
+}

@@ -1,0 +1,171 @@
+import { Buffer } from "node:buffer";
+import { oneLine } from "../../utils/one-line.ts";
+import { escapeControls } from "../../utils/printable.ts";
+import type { ClusterObservation } from "../facts/ask.ts";
+import type { NodeDamage } from "../facts/node-integrity.ts";
+import {
+  answerOf,
+  type DamagedMember,
+  damagedMembers,
+  differenceSentence,
+} from "../members/damage.ts";
+import type { Verdict } from "./transients.ts";
+import { type ConditionFacts, conditionOf, no, yes } from "./verdict.ts";
+
+/** These limits keep the message of a condition readable. `raftctl status` shows more keys. */
+const KEYS_MAX = 10;
+const KEY_BYTES_MAX = 100;
+const DESCRIPTION_LENGTH_MAX = 400;
+
+/** What the checks of the members' data have found. Null if no member's release has checks. */
+export function dataIntactVerdict(facts: ConditionFacts): Verdict | null {
+  const {
+    observation,
+    assessment: { members },
+  } = facts;
+  const findings = [
+    ["MemberDamaged", permanentDamageSentence(facts)],
+    ["NoGoodCopy", noGoodCopySentence(facts)],
+    ["MembersDiffer", membersDifferSentence(facts)],
+    ["RepairingValues", repairSentence(facts)],
+  ] as const;
+  const found = findings.flatMap(([reason, message]) =>
+    message === null ? [] : [{ reason, message }],
+  );
+  if (found[0] !== undefined) {
+    return no(found[0].reason, found.map(({ message }) => message).join("; "));
+  }
+  const answers = members.map((member) => answerOf(observation, member)?.node);
+  const isChecked = answers.some((node) => node?.integrity !== undefined);
+  const before = conditionOf(observation.cluster, "DataIntact");
+  // Damage is still there while its member restarts, and cannot report it.
+  if (
+    before !== undefined &&
+    answers.includes(undefined) &&
+    (before.status === "False" || !isChecked)
+  ) {
+    return { status: before.status, reason: before.reason, message: before.message };
+  }
+  return isChecked ? yes("NoDamageFound", "no member knows of damaged data") : null;
+}
+
+function withDamage(
+  { observation, assessment }: ConditionFacts,
+  kind: NodeDamage["kind"],
+): readonly DamagedMember[] {
+  return damagedMembers(observation, assessment.members).filter(
+    ({ damage }) => damage.kind === kind,
+  );
+}
+
+/** Names the members that must be replaced, and what the operator or the owner does about it. */
+export function permanentDamageSentence(facts: ConditionFacts): string | null {
+  const damaged = withDamage(facts, "Permanent");
+  if (damaged.length === 0) {
+    return null;
+  }
+  const which = damaged.map(
+    ({ member, damage }) =>
+      `the volume of ${member.podName} (node ${member.nodeID}) is damaged beyond repair (${oneLine(damage.description, DESCRIPTION_LENGTH_MAX)})`,
+  );
+  return [...which, nextStepFor(facts, damaged)].join("; ");
+}
+
+function nextStepFor(facts: ConditionFacts, damaged: readonly DamagedMember[]): string {
+  const { observation, assessment, membership } = facts;
+  const { voters, required } = assessment.quorum;
+  const damagedVoters = damaged.filter(({ member }) => member.role === "Voter");
+  const restore = `restore ${backupFor(observation, 0)}`;
+  if (damagedVoters.length === voters) {
+    return `no member has a good copy of the data: ${restore}`;
+  }
+  const [first, second] = damagedVoters;
+  if (
+    first !== undefined &&
+    voters - damagedVoters.length < required &&
+    assessment.leader === null
+  ) {
+    return `the other members are not a majority: begin a new cluster from one of them with raftctl recover, or ${restore}`;
+  }
+  if (first !== undefined && second !== undefined) {
+    return `the operator replaces no member while several are damaged: check the others with raftctl check, and if they pass and are a majority, give up one damaged volume at a time (${first.replaceCommand}); otherwise ${restore}`;
+  }
+  if (observation.cluster.spec.paused) {
+    return "it is not replaced while spec.paused is true";
+  }
+  return "message" in membership
+    ? membership.message
+    : "it is replaced once the other members have a leader";
+}
+
+/** Whether no replacement can follow without a person, because too many voters are damaged. */
+export function hasTooManyDamagedVoters(facts: ConditionFacts): boolean {
+  const { voters, required } = facts.assessment.quorum;
+  const count = withDamage(facts, "Permanent").filter(
+    ({ member }) => member.role === "Voter",
+  ).length;
+  return count > 1 || (count === 1 && voters - 1 < required && facts.assessment.leader === null);
+}
+
+/** Names the keys that no member can repair, and the backup that has them. */
+export function noGoodCopySentence(facts: ConditionFacts): string | null {
+  const damaged = withDamage(facts, "NoGoodCopy");
+  if (damaged.length === 0) {
+    return null;
+  }
+  const keys = damaged.flatMap(({ damage }) => damage.keys);
+  const names = [...new Set(keys.map(({ key }) => quoted(key)))];
+  const hasMore =
+    names.length > KEYS_MAX || damaged.some(({ damage }) => damage.values > damage.keys.length);
+  const list = [
+    ...names.slice(0, KEYS_MAX),
+    ...(hasMore ? ["and more (see raftctl status)"] : []),
+  ].join(", ");
+  const revision = Math.max(0, ...keys.map(({ modRevision }) => modRevision));
+  return `no member has a good copy of values that are damaged on ${podNames(damaged)}; their keys are ${list}. All other data is served. Overwrite or delete these keys, or restore ${backupFor(facts.observation, revision)}`;
+}
+
+function membersDifferSentence({ observation, assessment }: ConditionFacts): string | null {
+  const difference = differenceSentence(observation, assessment.members);
+  return difference === null
+    ? null
+    : `${difference}: find out which state is right, replace the members with another one, and compare again with raftctl check`;
+}
+
+function repairSentence(facts: ConditionFacts): string | null {
+  const damaged = withDamage(facts, "Repairing");
+  return damaged.length === 0
+    ? null
+    : `damaged values on ${podNames(damaged)} are being fetched from other members`;
+}
+
+/** Names the best source for data that was written up to this revision. */
+function backupFor({ cluster, latestBackup = null }: ClusterObservation, revision: number): string {
+  const archive = cluster.status?.archive;
+  const archived = Math.max(
+    -1,
+    ...(archive?.periods ?? []).map(({ untilRevision }) => untilRevision),
+  );
+  if (
+    archive?.folder !== undefined &&
+    archived >= Math.max(revision, latestBackup?.revision ?? 0)
+  ) {
+    return `the latest state in the continuous backup ${archive.folder}`;
+  }
+  if (latestBackup === null) {
+    return `a backup${revision === 0 ? "" : ` of revision ${revision} or later`} (the operator knows of none)`;
+  }
+  const backup = `the RaftBackup ${latestBackup.name} (revision ${latestBackup.revision})`;
+  return latestBackup.revision >= revision
+    ? backup
+    : `${backup}, which is the latest but lacks the value that was written at revision ${revision}`;
+}
+
+function podNames(damaged: readonly DamagedMember[]): string {
+  return damaged.map(({ member }) => member.podName).join(", ");
+}
+
+function quoted(key: Uint8Array): string {
+  const text = Buffer.from(key.subarray(0, KEY_BYTES_MAX)).toString("utf8");
+  return escapeControls(JSON.stringify(key.length > KEY_BYTES_MAX ? `${text}...` : text));
+}

@@ -1,0 +1,64 @@
+import { etcdserverpb as etcd } from "../../src/gen/proto.js";
+import { clientMethod } from "../../src/grpc/unary-client.ts";
+import { SecretClient } from "../support/secret-client.ts";
+import { type ClusterRef, waitReady } from "./clients.ts";
+import type { ScenarioContext } from "./scenario.ts";
+
+const KV = "etcdserverpb.KV";
+const TXN = clientMethod(KV, "Txn", { request: etcd.TxnRequest, response: etcd.TxnResponse });
+const DELETE = clientMethod(KV, "DeleteRange", {
+  request: etcd.DeleteRangeRequest,
+  response: etcd.DeleteRangeResponse,
+});
+const PUTS_PER_TXN = 100;
+const WORKERS = 4;
+
+/** Connects to the leader's pod. This machine only reaches the pods of the test cluster. */
+export async function connectToLeader(
+  context: ScenarioContext,
+  cluster: ClusterRef,
+): Promise<SecretClient> {
+  const { status } = await waitReady(context, cluster);
+  const address = await context.kubernetes.kubectl([
+    "get",
+    "pod",
+    status?.leader?.podName ?? "",
+    `--namespace=${cluster.namespace}`,
+    "--output=jsonpath={.status.podIP}",
+  ]);
+  return new SecretClient(`${address.trim()}:2379`, {});
+}
+
+/** The key with this number. Its value is the same text. */
+export function manyKey(number: number): string {
+  return `many/${String(number).padStart(7, "0")}`;
+}
+
+/** Writes the keys from 0 to `count` - 1. The count must be a multiple of 100. */
+export async function writeManyKeys(client: SecretClient, count: number): Promise<void> {
+  let next = 0;
+  const work = async (): Promise<void> => {
+    while (next < count) {
+      const first = next;
+      next += PUTS_PER_TXN;
+      const success = Array.from({ length: PUTS_PER_TXN }, (_, offset) => {
+        const key = Buffer.from(manyKey(first + offset));
+        return { requestPut: { key, value: key } };
+      });
+      await client.call(TXN, { success });
+    }
+  };
+  await Promise.all(Array.from({ length: WORKERS }, work));
+}
+
+/**
+ * Deletes the keys with numbers from `first` up to, but without, `end`. Returns how many it found.
+ */
+export async function deleteManyKeys(
+  client: SecretClient,
+  first: number,
+  end: number,
+): Promise<number> {
+  const range = { key: Buffer.from(manyKey(first)), rangeEnd: Buffer.from(manyKey(end)) };
+  return (await client.call(DELETE, range)).deleted;
+}
