@@ -3,10 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { raft } from "../../src/gen/proto.js";
-import { checkLinearizable } from "../support/linearizability.ts";
 import { Random } from "../support/random.ts";
-import { REGISTER_MODEL } from "../support/register-model.ts";
+import { checkHistory, checkNodes, compareStates, untilWhole, WHOLE_WITHIN_MS } from "./checks.ts";
 import {
   createDiskFullFault,
   createFaults,
@@ -23,7 +21,6 @@ import { MembershipKeeper, type MembershipKeeperResult } from "./membership.ts";
 import { RegisterHistory, type WorkloadResult } from "./register-history.ts";
 import { SessionWorkload } from "./session-workload.ts";
 import { findShortfall } from "./targets.ts";
-import { ChaosViolation } from "./violation.ts";
 import { Witnesses, type WitnessResult } from "./witnesses.ts";
 import { type Load, Workload } from "./workload.ts";
 import { WriteLog } from "./write-log.ts";
@@ -66,7 +63,6 @@ export interface ChaosResult {
   readonly state: { readonly index: number; readonly hash: string };
 }
 
-const WHOLE_WITHIN_MS = 300_000;
 /**
  * Of a node. Small, so that memtables are flushed and write-ahead logs change all the time, and a
  * full disk is soon felt: RocksDB reserves the next log ahead.
@@ -215,7 +211,7 @@ class ChaosRun {
   }
 
   async run(): Promise<ChaosResult> {
-    await this.#untilWhole();
+    await untilWhole(this.#cluster, this.#keeper);
     this.#say(`${this.#options.members} voters are up`);
     const workload = this.#workload;
     const faultsOver = new AbortController();
@@ -236,7 +232,7 @@ class ChaosRun {
     try {
       await this.#runFaults(faultsOver.signal);
       await keeping;
-      await this.#untilWhole();
+      await untilWhole(this.#cluster, this.#keeper);
       this.#say("all faults are over, all members are back");
       loadOver.abort();
       await load;
@@ -250,10 +246,10 @@ class ChaosRun {
       await Promise.allSettled([load, witnessing, keeping]);
     }
     await workload.readAll();
-    this.#checkNodes();
-    const state = await this.#compareStates();
+    checkNodes(this.#cluster);
+    const state = await compareStates(this.#cluster);
     this.#witnesses?.check();
-    const { checkedRequests, checkMs } = this.#checkHistory();
+    const { checkedRequests, checkMs } = checkHistory(this.#history);
     return {
       counts: this.#counts,
       faults: this.#done,
@@ -290,7 +286,7 @@ class ChaosRun {
     while (!signal.aborted) {
       const fault = this.#drawFault();
       const what = await fault.run({ cluster: this.#cluster, random: this.#random, signal });
-      this.#checkNodes();
+      checkNodes(this.#cluster);
       if (what === null) {
         this.#firstRound.unshift(...(this.#done.has(fault.name) ? [] : [fault]));
       } else {
@@ -328,98 +324,6 @@ class ChaosRun {
       await this.#keeper.step();
       await sleep(POLL_MS);
     }
-  }
-
-  /** Every place a voter, nobody else a member, all caught up. */
-  async #untilWhole(): Promise<void> {
-    const untilMs = performance.now() + WHOLE_WITHIN_MS;
-    while (performance.now() < untilMs) {
-      this.#checkNodes();
-      if (await this.#keeper.step()) {
-        const statuses = [...(await this.#cluster.statuses()).values()];
-        const commit = Math.max(...statuses.map(({ commitIndex }) => commitIndex));
-        const isWhole =
-          statuses.length === this.#cluster.places.length &&
-          statuses.every((status) => status.ready && commit - status.appliedIndex < 1000);
-        if (isWhole) {
-          return;
-        }
-      }
-      await sleep(POLL_MS);
-    }
-    const statuses = [...(await this.#cluster.statuses())].map(
-      ([place, status]) => `place ${place}: ${JSON.stringify(status)}`,
-    );
-    throw new ChaosViolation(
-      `the members did not come together within ${WHOLE_WITHIN_MS / 1000} s:\n${statuses.join("\n")}`,
-    );
-  }
-
-  #checkNodes(): void {
-    const [first] = this.#cluster.unexpectedEnds;
-    if (first !== undefined) {
-      throw new ChaosViolation(first);
-    }
-  }
-
-  /** Nobody writes any more: all members come to the same index, and must then hold the same. */
-  async #compareStates(): Promise<{ readonly index: number; readonly hash: string }> {
-    const untilMs = performance.now() + WHOLE_WITHIN_MS;
-    let seen: readonly { readonly place: number; readonly index: number; readonly hash: string }[] =
-      [];
-    while (performance.now() < untilMs) {
-      seen = await this.#hashes();
-      const [first] = seen;
-      const isComplete =
-        first !== undefined &&
-        seen.length === this.#cluster.places.length &&
-        seen.every(({ index }) => index === first.index);
-      if (isComplete) {
-        if (seen.some(({ hash }) => hash !== first.hash)) {
-          throw new ChaosViolation(`the states differ at one index: ${JSON.stringify(seen)}`);
-        }
-        return first;
-      }
-      await sleep(POLL_MS);
-    }
-    throw new ChaosViolation(`the members do not come to one index: ${JSON.stringify(seen)}`);
-  }
-
-  async #hashes(): Promise<
-    readonly { readonly place: number; readonly index: number; readonly hash: string }[]
-  > {
-    const answers = await Promise.all(
-      this.#cluster.places.map(async (place) => ({
-        place,
-        answer: await this.#cluster.call(place, "HashState", new Uint8Array(0), {
-          timeoutMs: 10_000,
-        }),
-      })),
-    );
-    return answers.flatMap(({ place, answer }) => {
-      if (answer.kind !== "answered") {
-        return [];
-      }
-      const { index, hash } = raft.v1.HashStateResponse.decode(answer.message);
-      return [{ place, index, hash: Buffer.from(hash).toString("hex") }];
-    });
-  }
-
-  #checkHistory(): {
-    readonly checkedRequests: number;
-    readonly checkMs: number;
-  } {
-    const startedMs = performance.now();
-    const verdict = checkLinearizable(this.#history.operations, REGISTER_MODEL);
-    const checkMs = performance.now() - startedMs;
-    if (verdict.kind !== "linearizable") {
-      throw new ChaosViolation(
-        verdict.kind === "undecided"
-          ? `the history of ${verdict.partition} could not be decided in ${verdict.steps} steps`
-          : `the history of ${verdict.partition} is not linearizable: after ${verdict.explained.length} requests none of these can be next: ${JSON.stringify(verdict.stuck)}; the last explained: ${JSON.stringify(verdict.explained.slice(-10))}`,
-      );
-    }
-    return { checkedRequests: this.#history.operations.length, checkMs };
   }
 
   #say(line: string): void {

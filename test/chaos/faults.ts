@@ -1,12 +1,11 @@
-import { execFile } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { cp, mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import { etcdserverpb, raft } from "../../src/gen/proto.js";
 import { GrpcChannel } from "../support/grpc-channel.ts";
 import type { ChaosCluster } from "./members.ts";
+import { mountSmallDisk } from "./small-disk.ts";
 
 /** With which `raft-node` ends when its disk is full. */
 const STORAGE_EXIT_CODE = 74;
@@ -362,15 +361,9 @@ export async function createDiskFullFault(
   place: number,
   { folder, ballast }: { readonly folder: string; readonly ballast: Ballast },
 ): Promise<DiskFullFault> {
-  if (process.platform !== "linux" || process.getuid?.() !== 0) {
-    return { kind: "notPossible", reason: "needs Linux and root, to mount a small file system" };
-  }
-  const run = promisify(execFile);
-  try {
-    await run("mount", ["-t", "tmpfs", "-o", `size=${SMALL_DISK_MIB}m`, "tmpfs", folder]);
-  } catch (error) {
-    const reason = error instanceof Error ? error.message.trim() : String(error);
-    return { kind: "notPossible", reason: `a small file system cannot be mounted: ${reason}` };
+  const disk = await mountSmallDisk(folder, SMALL_DISK_MIB);
+  if (disk.kind === "notPossible") {
+    return disk;
   }
   return {
     kind: "possible",
@@ -400,9 +393,7 @@ export async function createDiskFullFault(
         return `the disk of place ${place} full${ended ? ", its node ended with 74" : ""}`;
       },
     },
-    unmount: async () => {
-      await run("umount", ["-l", folder]);
-    },
+    unmount: disk.unmount,
   };
 }
 

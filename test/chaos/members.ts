@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { mkdir, writeFile } from "node:fs/promises";
+import { mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { raft } from "../../src/gen/proto.js";
 import { freeAddress } from "../support/free-port.ts";
@@ -19,6 +19,8 @@ export interface ChaosClusterOptions {
   readonly args: readonly string[];
   /** Of every node. */
   readonly environment: Readonly<Record<string, string>>;
+  /** True if a lost volume is deleted, because a place has no room for two. */
+  readonly deletesLostVolumes?: boolean;
 }
 
 /** Where a node runs: its ports stay, its volume and node id change when a member is replaced. */
@@ -32,6 +34,8 @@ interface Place {
   listen: Readonly<Record<"client" | "peer" | "http" | "admin", string>> | null;
   isPaused: boolean;
 }
+
+export type AdminPortService = "Admin" | "Checks" | "ManagedUsers";
 
 export type NodeStatus = raft.v1.StatusResponse;
 
@@ -92,6 +96,11 @@ export class ChaosCluster {
       throw new Error("the network is not started");
     }
     return this.#network;
+  }
+
+  /** The cluster's token, which permits everything on the admin and client ports. */
+  get token(): string {
+    return this.#token;
   }
 
   get places(): readonly number[] {
@@ -191,11 +200,16 @@ export class ChaosCluster {
   }
 
   /**
-   * The place's next start is on an empty volume; the old one stays for who looks into a failure.
+   * The place's next start is on an empty volume. By default the old one stays, so that a failure
+   * can be investigated.
    */
   async changeVolume(place: number): Promise<void> {
     await this.kill(place);
+    const lost = this.volumeFolder(place);
     this.#place(place).volume += 1;
+    if (this.#options.deletesLostVolumes === true) {
+      await rm(lost, { recursive: true });
+    }
   }
 
   /** Null where the node does not answer. */
@@ -238,7 +252,7 @@ export class ChaosCluster {
     place: number,
     method: string,
     request: Uint8Array,
-    options: { readonly timeoutMs?: number } = {},
+    options: { readonly timeoutMs?: number; readonly service?: AdminPortService } = {},
   ): Promise<GrpcAnswer> {
     const address = this.#place(place).listen?.admin;
     if (address === undefined) {
@@ -249,7 +263,7 @@ export class ChaosCluster {
       channel = GrpcChannel.open(address, { bearer: this.#token });
       this.#admin.set(place, channel);
     }
-    return await channel.unary(`/raft.v1.Admin/${method}`, request, {
+    return await channel.unary(`/raft.v1.${options.service ?? "Admin"}/${method}`, request, {
       timeoutMs: options.timeoutMs ?? ADMIN_TIMEOUT_MS,
     });
   }

@@ -17,6 +17,10 @@ export interface RegisterOptions {
    * no such command.
    */
   readonly appends: boolean;
+  /** The oldest retired keys beyond this number are deleted. By default all of them stay. */
+  readonly retiredKeysMax?: number;
+  /** Returns a value that was never written before. By default values are numbered texts. */
+  readonly newValue?: () => string;
 }
 
 export interface WorkloadResult {
@@ -41,6 +45,8 @@ export class RegisterHistory {
   readonly #random: (bound: number) => number;
   readonly #operations: RegisterOperation[] = [];
   readonly #keys: { readonly name: string; requests: number }[] = [];
+  /** The retired keys that may still have a value, oldest first. */
+  readonly #retired = new Set<string>();
   readonly #known = new Map<string, string | null>();
   readonly #refused = new Map<string, number>();
   #moment = 0;
@@ -84,9 +90,15 @@ export class RegisterHistory {
 
   draw(): RegisterInput {
     const random = this.#random;
+    const [oldest] = this.#retired;
+    const { retiredKeysMax = Infinity, newValue } = this.#options;
+    if (oldest !== undefined && this.#retired.size > retiredKeysMax && random(10) === 0) {
+      return { kind: "delete", key: oldest };
+    }
     const at = random(this.#keys.length);
     let key = this.#keys[at]!;
     if (key.requests >= this.#options.requestsPerKey) {
+      this.#retired.add(key.name);
       key = this.#newKey();
       this.#keys[at] = key;
     }
@@ -94,7 +106,7 @@ export class RegisterHistory {
     this.#values += 1;
     const { name } = key;
     const isLarge = !this.#options.appends && this.#values % LARGE_EVERY === 0;
-    const value = `v${this.#values}`.padEnd(isLarge ? LARGE_VALUE_BYTES : 0, ".");
+    const value = newValue?.() ?? `v${this.#values}`.padEnd(isLarge ? LARGE_VALUE_BYTES : 0, ".");
     const kind = random(10);
     if (kind < 3) {
       return { kind: "get", key: name };
@@ -145,6 +157,9 @@ export class RegisterHistory {
       this.#acknowledgedReads += 1;
       this.#known.set(input.key, output.kind === "value" ? output.value : null);
       return;
+    }
+    if (input.kind === "delete") {
+      this.#retired.delete(input.key);
     }
     const nowMs = performance.now();
     this.#acknowledgedWrites += 1;

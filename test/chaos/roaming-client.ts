@@ -5,6 +5,15 @@ export interface ClientDependencies {
   /** Null where nothing was started yet. */
   readonly clientAddress: (place: number) => string | null;
   readonly random: (bound: number) => number;
+  /** The token that each call carries, if clients must be users. */
+  readonly token?: () => string;
+}
+
+/** Connects to a random member. Returns null if that member was never started. */
+export function connectToAny(dependencies: ClientDependencies): GrpcChannel | null {
+  const { places, clientAddress, random, token } = dependencies;
+  const address = clientAddress(places[random(places.length)] ?? 0);
+  return address === null ? null : GrpcChannel.open(address, token && { bearer: token() });
 }
 
 /** Asks any member, and another one after each failure. */
@@ -19,7 +28,7 @@ export class RoamingClient {
   }
 
   async ask(path: string, request: Uint8Array): Promise<GrpcAnswer> {
-    this.#channel ??= this.#connect();
+    this.#channel ??= connectToAny(this.#dependencies);
     if (this.#channel === null) {
       return { kind: "lost", mayBeSent: false };
     }
@@ -33,11 +42,5 @@ export class RoamingClient {
   close(): void {
     this.#channel?.close();
     this.#channel = null;
-  }
-
-  #connect(): GrpcChannel | null {
-    const { places, clientAddress, random } = this.#dependencies;
-    const address = clientAddress(places[random(places.length)] ?? 0);
-    return address === null ? null : GrpcChannel.open(address);
   }
 }

@@ -1,9 +1,9 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { etcdserverpb } from "../../src/gen/proto.js";
 import { assertNever } from "../../src/utils/assert.ts";
-import { type GrpcAnswer, GrpcChannel } from "../support/grpc-channel.ts";
+import type { GrpcAnswer, GrpcChannel } from "../support/grpc-channel.ts";
 import type { RegisterInput, RegisterOutput } from "../support/register-model.ts";
-import type { ClientDependencies } from "./roaming-client.ts";
+import { type ClientDependencies, connectToAny } from "./roaming-client.ts";
 import type { RegisterHistory } from "./register-history.ts";
 import { ChaosViolation } from "./violation.ts";
 import type { AcknowledgedWrite, WriteLog } from "./write-log.ts";
@@ -11,7 +11,22 @@ import type { AcknowledgedWrite, WriteLog } from "./write-log.ts";
 export interface WorkloadOptions {
   readonly clients: number;
   readonly requestTimeoutMs: number;
+  /** How long each client waits between two requests. By default it does not wait. */
+  readonly pauseMs?: number;
+  /** By default a value is stored as the text that the history has. */
+  readonly values?: ValueCodec;
 }
+
+/** Converts between the short text that stands for a value in a history and the stored bytes. */
+export interface ValueCodec {
+  bytesOf(text: string): Uint8Array;
+  textOf(bytes: Uint8Array): string;
+}
+
+const PLAIN_VALUES: ValueCodec = {
+  bytesOf: (text) => Buffer.from(text),
+  textOf: (bytes) => Buffer.from(bytes).toString(),
+};
 
 /** What clients do while faults come. */
 export interface Load {
@@ -29,7 +44,7 @@ export interface Load {
 export interface WorkloadDependencies extends ClientDependencies {
   readonly history: RegisterHistory;
   /** Is told of every acknowledged write. */
-  readonly writes: WriteLog;
+  readonly writes: Pick<WriteLog, "add">;
 }
 
 export const NO_ANSWER_MS_MAX = 60_000;
@@ -61,7 +76,7 @@ export class Workload implements Load {
 
   async readAll(): Promise<void> {
     const names = this.#history.keyNames;
-    let channel = this.#connect();
+    let channel = connectToAny(this.#dependencies);
     let answeredMs = performance.now();
     for (let at = 0; at < names.length; ) {
       const input: RegisterInput = { kind: "get", key: names[at]! };
@@ -77,7 +92,7 @@ export class Workload implements Load {
           );
         }
         await pause(50);
-        channel = this.#connect();
+        channel = connectToAny(this.#dependencies);
       }
     }
     channel?.close();
@@ -86,7 +101,7 @@ export class Workload implements Load {
   async #runClient(signal: AbortSignal): Promise<void> {
     let channel: GrpcChannel | null = null;
     while (!signal.aborted) {
-      channel ??= this.#connect();
+      channel ??= connectToAny(this.#dependencies);
       if (channel === null || !(await this.#request(channel, this.#history.draw()))) {
         channel?.close();
         channel = null;
@@ -95,25 +110,23 @@ export class Workload implements Load {
         channel.close();
         channel = null;
       }
+      if (this.#options.pauseMs !== undefined) {
+        await pause(this.#options.pauseMs);
+      }
     }
     channel?.close();
-  }
-
-  #connect(): GrpcChannel | null {
-    const { places, clientAddress, random } = this.#dependencies;
-    const address = clientAddress(places[random(places.length)] ?? 0);
-    return address === null ? null : GrpcChannel.open(address);
   }
 
   /** False where the client should look for another member. */
   async #request(channel: GrpcChannel, input: RegisterInput): Promise<boolean> {
     const asked = this.#history.ask(input);
-    const { path, bytes } = encode(input);
+    const { values = PLAIN_VALUES } = this.#options;
+    const { path, bytes } = encode(input, values);
     const answer = await channel.unary(path, bytes, {
       timeoutMs: this.#options.requestTimeoutMs,
     });
     if (answer.kind === "answered") {
-      asked.answered(decode(input, answer.message));
+      asked.answered(decode(input, answer.message, values));
       if (input.kind !== "get") {
         this.#dependencies.writes.add(readWrite(input, answer.message));
       }
@@ -133,7 +146,10 @@ function mayHaveHappened(answer: Exclude<GrpcAnswer, { readonly kind: "answered"
   return answer.kind === "lost" ? answer.mayBeSent : !CERTAINLY_NOT.has(answer.code);
 }
 
-function encode(input: RegisterInput): { readonly path: string; readonly bytes: Uint8Array } {
+function encode(
+  input: RegisterInput,
+  values: ValueCodec,
+): { readonly path: string; readonly bytes: Uint8Array } {
   const pb = etcdserverpb;
   const key = Buffer.from(input.key);
   switch (input.kind) {
@@ -142,7 +158,7 @@ function encode(input: RegisterInput): { readonly path: string; readonly bytes: 
     case "put":
       return {
         path: "/etcdserverpb.KV/Put",
-        bytes: pb.PutRequest.encode({ key, value: Buffer.from(input.value) }).finish(),
+        bytes: pb.PutRequest.encode({ key, value: values.bytesOf(input.value) }).finish(),
       };
     case "delete":
       return {
@@ -156,9 +172,13 @@ function encode(input: RegisterInput): { readonly path: string; readonly bytes: 
           compare: [
             input.expected === null
               ? { key, target: pb.Compare.CompareTarget.CREATE, createRevision: 0 }
-              : { key, target: pb.Compare.CompareTarget.VALUE, value: Buffer.from(input.expected) },
+              : {
+                  key,
+                  target: pb.Compare.CompareTarget.VALUE,
+                  value: values.bytesOf(input.expected),
+                },
           ],
-          success: [{ requestPut: { key, value: Buffer.from(input.value) } }],
+          success: [{ requestPut: { key, value: values.bytesOf(input.value) } }],
         }).finish(),
       };
     case "append":
@@ -200,13 +220,13 @@ function readWrite(
   }
 }
 
-function decode(input: RegisterInput, message: Buffer): RegisterOutput {
+function decode(input: RegisterInput, message: Buffer, values: ValueCodec): RegisterOutput {
   switch (input.kind) {
     case "get": {
       const [row] = etcdserverpb.RangeResponse.decode(message).kvs;
       return {
         kind: "value",
-        value: row === undefined ? null : Buffer.from(row.value ?? []).toString(),
+        value: row === undefined ? null : values.textOf(row.value ?? Buffer.alloc(0)),
       };
     }
     case "compareAndSwap":

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { TimelineText } from "../../src/backup/archive/timeline.ts";
 import { WAIT_MAX_MS } from "./patience.ts";
 import { RaftNodeProcess } from "./raft-node-process.ts";
-import { type RaftctlOptions, runRaftctl } from "./raftctl-child.ts";
+import { type RaftctlOptions, runRaftctl, startRaftctl } from "./raftctl-child.ts";
 
 export interface Restore {
   /** A snapshot file, or a folder with a slash at its end. */
@@ -63,6 +63,10 @@ export async function restorablePeriods(
   source: string,
   options: RaftctlOptions,
 ): Promise<TimelineText["periods"]> {
-  const printed = await runRaftctl(["backups", source, "--json"], options);
-  return (JSON.parse(printed) as TimelineText).periods;
+  const { code, stdout, stderr } = await startRaftctl(["backups", source, "--json"], options).ended;
+  // The exit code is 1 if nothing can be restored yet.
+  if (stdout === "" || (code !== 0 && code !== 1)) {
+    throw new Error(`raftctl backups ${source} exited with ${code}: ${stderr.trim()}`);
+  }
+  return (JSON.parse(stdout) as TimelineText).periods;
 }

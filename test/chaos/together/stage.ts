@@ -1,0 +1,152 @@
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { Random } from "../../support/random.ts";
+import type { RaftctlOptions } from "../../support/raftctl-child.ts";
+import { areAllReady, describeMembers, WHOLE_WITHIN_MS } from "../checks.ts";
+import type { ChaosCluster } from "../members.ts";
+import { MembershipKeeper } from "../membership.ts";
+import type { ClientDependencies } from "../roaming-client.ts";
+import { ChaosViolation } from "../violation.ts";
+import { WriteLog } from "../write-log.ts";
+import { Chronicle, type State } from "./chronicle.ts";
+import { Tally } from "./tally.ts";
+import { Labels } from "./values.ts";
+
+const POLL_MS = 200;
+
+export interface StageOptions {
+  /** Features keep their files here. */
+  readonly folder: string;
+  /** The number of clients of each user. */
+  readonly clients: number;
+}
+
+export interface StageDependencies {
+  readonly cluster: ChaosCluster;
+  readonly random: Random;
+  readonly report: (line: string) => void;
+  /** Aborted when the run has failed, which ends all waits. */
+  readonly failed: AbortSignal;
+}
+
+/** What the features of a run share: the cluster, what is known of its history, and the tally. */
+export class Stage {
+  readonly options: StageOptions;
+  readonly cluster: ChaosCluster;
+  readonly chronicle: Chronicle = new Chronicle();
+  /** The writes that clients were told of, with the keys as the owner of the cluster sees them. */
+  readonly acknowledged: WriteLog = new WriteLog();
+  readonly tally: Tally = new Tally();
+  readonly labels: Labels;
+  readonly keeper: MembershipKeeper;
+  readonly #dependencies: StageDependencies;
+  readonly #startedMs = performance.now();
+  #lastTurn: Promise<unknown> = Promise.resolve();
+  #lastStep: Promise<unknown> = Promise.resolve();
+
+  constructor(options: StageOptions, dependencies: StageDependencies) {
+    this.options = options;
+    this.cluster = dependencies.cluster;
+    this.#dependencies = dependencies;
+    this.labels = new Labels(this.random("labels"));
+    this.keeper = new MembershipKeeper(dependencies);
+  }
+
+  /** A sequence of its own for each label. */
+  random(label: string): Random {
+    return this.#dependencies.random.fork(label);
+  }
+
+  /** For clients that may use all keys. */
+  owner(random: Random): ClientDependencies {
+    const { cluster } = this;
+    return {
+      places: cluster.places,
+      clientAddress: (place) => cluster.clientAddress(place),
+      random: (bound) => random.below(bound),
+      token: () => cluster.token,
+    };
+  }
+
+  get raftctl(): RaftctlOptions & { readonly tokenFile: string } {
+    const { folder } = this.options;
+    return { folder, tokenFile: join(folder, "token") };
+  }
+
+  /** The option of `raftctl` that names all members, in a random order. */
+  endpoints(random: Random): string {
+    const { places } = this.cluster;
+    const shuffled = random.take(places, places.length);
+    return `--endpoints=${shuffled.map((place) => this.cluster.clientAddress(place)).join()}`;
+  }
+
+  say(line: string): void {
+    const seconds = (performance.now() - this.#startedMs) / 1000;
+    this.#dependencies.report(`${seconds.toFixed(1).padStart(6)} s  ${line}`);
+  }
+
+  /**
+   * Waits for something that the cluster must bring about by itself. The time limit is only there
+   * to end a run that is stuck, so it is long enough for a very busy machine.
+   *
+   * @returns the first result of `look` that is neither null nor false.
+   * @throws ChaosViolation with the status of all members if there is none in time.
+   */
+  async until<T>(what: string, look: () => Promise<T | null | false>): Promise<T> {
+    const untilMs = performance.now() + WHOLE_WITHIN_MS;
+    for (;;) {
+      this.#dependencies.failed.throwIfAborted();
+      const found = await look();
+      if (found !== null && found !== false) {
+        return found;
+      }
+      if (performance.now() > untilMs) {
+        throw new ChaosViolation(
+          `waited ${WHOLE_WITHIN_MS / 1000} s in vain until ${what}:\n${await describeMembers(this.cluster)}`,
+        );
+      }
+      await sleep(POLL_MS);
+    }
+  }
+
+  /**
+   * Whoever stops a node or takes its volume waits for a turn, so that two faults together never
+   * destroy a majority. Turns are given in the order of the calls. The fault is skipped if the
+   * signal is aborted by then.
+   */
+  async inTurn(signal: AbortSignal, fault: () => Promise<void>): Promise<void> {
+    const turn = this.#lastTurn.then(async () => {
+      if (!signal.aborted) {
+        await fault();
+      }
+    });
+    this.#lastTurn = turn;
+    await turn;
+  }
+
+  /** Takes the operator's next step. Returns true if each place is a voter, and no other node. */
+  async keepMembers(): Promise<boolean> {
+    const step = this.#lastStep.then(async () => await this.keeper.step());
+    this.#lastStep = step;
+    return await step;
+  }
+
+  async untilWhole(): Promise<void> {
+    await this.until("all members are ready voters", async () => {
+      return (await this.keepMembers()) && (await areAllReady(this.cluster));
+    });
+  }
+
+  /** Waits until the chronicle has this revision. */
+  async untilRecorded(revision: number): Promise<void> {
+    await this.until(`a watch reports revision ${revision}`, async () => {
+      return this.chronicle.revision >= revision;
+    });
+  }
+
+  /** @throws ChaosViolation unless the cluster really had this state. */
+  async checkState(source: string, state: State): Promise<void> {
+    await this.untilRecorded(state.revision);
+    this.chronicle.checkState(source, state);
+  }
+}

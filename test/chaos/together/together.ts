@@ -1,0 +1,155 @@
+import { cp, mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { Random } from "../../support/random.ts";
+import { pause } from "../faults.ts";
+import { ChaosCluster } from "../members.ts";
+import { mountSmallDisk, type SmallDisk } from "../small-disk.ts";
+import { ChaosViolation } from "../violation.ts";
+import type { Feature } from "./feature.ts";
+import { BASIC_FEATURES, FEATURES } from "./features.ts";
+import { Stage } from "./stage.ts";
+
+export const VOLUME_MIB = 96;
+/** How much longer than planned a run may take on a busy machine, to exercise every feature. */
+const EXTRA_SECONDS_MAX = 900;
+const LOOK_MS = 500;
+const NODE_ARGUMENTS = [
+  "--memory-limit-mb=512",
+  // A short log makes members that were down need a snapshot, and leaves the volume to the values.
+  "--log-retain-entries=500",
+  `--log-retain-bytes=${4 * 1024 * 1024}`,
+];
+
+export interface TogetherOptions {
+  readonly seconds: number;
+  readonly members: number;
+  readonly tickMs: number;
+  /** The number of clients of each user. */
+  readonly clients: number;
+  readonly seed: number;
+  /** Names in `FEATURES`. */
+  readonly without: readonly string[];
+  /** False: the nodes' own disk limit keeps the volumes small, even if tmpfs can be mounted. */
+  readonly mounts: boolean;
+}
+
+/**
+ * Runs all features at once on small volumes, for the given time and until each was exercised.
+ *
+ * @param dependencies.signal ends the run early, as a failure.
+ * @returns how often each thing happened.
+ * @throws ChaosViolation. The volumes, logs and histories are kept then.
+ */
+export async function runTogether(
+  options: TogetherOptions,
+  { report, signal }: { readonly report: (line: string) => void; readonly signal: AbortSignal },
+): Promise<Readonly<Record<string, number>>> {
+  const folder = await mkdtemp(join(tmpdir(), "raft-chaos-"));
+  const disks = new Map<string, SmallDisk>();
+  for (let place = 0; place < options.members; place += 1) {
+    const path = join(folder, `place-${place}`);
+    await mkdir(path);
+    const unwanted = { kind: "notPossible", reason: "left out by request" } as const;
+    disks.set(path, options.mounts ? await mountSmallDisk(path, VOLUME_MIB) : unwanted);
+  }
+  const missing = [...disks.values()].find((disk) => disk.kind === "notPossible");
+  if (missing !== undefined) {
+    report(`the nodes limit their own volumes, since there is no tmpfs: ${missing.reason}`);
+  }
+  const cluster = new ChaosCluster({
+    folder,
+    places: options.members,
+    tickMs: options.tickMs,
+    args: [...NODE_ARGUMENTS, ...(missing === undefined ? [] : [`--disk-limit-mb=${VOLUME_MIB}`])],
+    environment: { NODE_OPTIONS: "--max-old-space-size=200" },
+    deletesLostVolumes: true,
+  });
+  const failure = new AbortController();
+  const failed = AbortSignal.any([failure.signal, signal]);
+  const stage = new Stage(
+    { folder, clients: options.clients },
+    { cluster, random: new Random(options.seed), report, failed },
+  );
+  try {
+    await writeFile(stage.raftctl.tokenFile, cluster.token, { mode: 0o600 });
+    await cluster.start();
+    await perform(stage, options, { failed, fail: (error) => failure.abort(error) });
+  } catch (error) {
+    await cluster.close();
+    await cluster.writeLogs();
+    await writeFile(join(folder, "chronicle.jsonl"), stage.chronicle.lines());
+    for (const [path, disk] of disks) {
+      if (disk.kind === "mounted") {
+        await cp(path, `${path}-copy`, { recursive: true });
+        await disk.unmount();
+      }
+    }
+    report(`the volumes, the nodes' logs and the histories are kept in ${folder}`);
+    throw error;
+  }
+  await cluster.close();
+  for (const disk of disks.values()) {
+    if (disk.kind === "mounted") {
+      await disk.unmount();
+    }
+  }
+  await rm(folder, { recursive: true });
+  return stage.tally.counts;
+}
+
+/** The first failure ends all features, and is thrown once they have stopped. */
+async function perform(
+  stage: Stage,
+  options: TogetherOptions,
+  { failed, fail }: { readonly failed: AbortSignal; readonly fail: (error: unknown) => void },
+): Promise<void> {
+  const chosen = Object.entries(FEATURES).filter(([name]) => !options.without.includes(name));
+  const features: readonly Feature[] = [
+    ...chosen.flatMap(([, creators]) => creators),
+    ...BASIC_FEATURES,
+  ].map((create) => create(stage));
+  const [runOver, serviceOver] = [new AbortController(), new AbortController()];
+  const running = AbortSignal.any([failed, runOver.signal]);
+  const serving = AbortSignal.any([failed, serviceOver.signal]);
+  const services: (Promise<void> | undefined)[] = [];
+  try {
+    await stage.untilWhole();
+    for (const feature of features) {
+      await feature.prepare?.();
+    }
+    services.push(...features.map((feature) => feature.serve?.(serving).catch(fail)));
+    stage.say(`${options.members} voters are up, and all features begin`);
+    await Promise.all([
+      ...features.map(async (feature) => await feature.run?.(running).catch(fail)),
+      untilExercised(stage, options.seconds, failed)
+        .catch(fail)
+        .finally(() => runOver.abort()),
+    ]);
+    await stage.untilWhole();
+    stage.say("all faults are over, and all members are back");
+    for (const feature of features) {
+      failed.throwIfAborted();
+      await feature.finish?.();
+    }
+  } catch (error) {
+    fail(error);
+  }
+  serviceOver.abort();
+  await Promise.all(services.map(async (service) => await service));
+  failed.throwIfAborted();
+}
+
+async function untilExercised(stage: Stage, seconds: number, failed: AbortSignal): Promise<void> {
+  await pause(seconds * 1000, failed);
+  const untilMs = performance.now() + EXTRA_SECONDS_MAX * 1000;
+  if (stage.tally.missing.length > 0 && !failed.aborted) {
+    stage.say(`the run goes on until it has had: ${stage.tally.missing.join("; ")}`);
+  }
+  while (stage.tally.missing.length > 0 && !failed.aborted) {
+    if (performance.now() > untilMs) {
+      throw new ChaosViolation(`the run had none of these: ${stage.tally.missing.join("; ")}`);
+    }
+    await pause(LOOK_MS, failed);
+  }
+}
