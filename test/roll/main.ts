@@ -10,7 +10,7 @@ import { parseArgs } from "node:util";
 import { Random } from "../support/random.ts";
 import { restoreOldBackups } from "./old-backups.ts";
 import { keepPastRevisions } from "./past-revisions.ts";
-import { RELEASES, type Release, releasedBuild } from "./released-build.ts";
+import { RELEASES, type Release, releasedBuild, testedReleases } from "./released-build.ts";
 import { RollingCluster } from "./rolling-cluster.ts";
 import { applySameLog } from "./same-log.ts";
 import { rollUnderWrites } from "./scenario.ts";
@@ -29,7 +29,7 @@ function readOptions(): Options | string {
     const { values } = parseArgs({
       options: {
         seed: { type: "string", default: String(1 + (Date.now() % 1_000_000)) },
-        release: { type: "string", multiple: true, default: [""] },
+        release: { type: "string", multiple: true, default: [] },
       },
     });
     const seed = Number(values.seed);
@@ -46,7 +46,7 @@ function readOptions(): Options | string {
     const releases = RELEASES.filter(({ commit }) =>
       values.release.some((start) => commit.startsWith(start)),
     );
-    return { seed, releases };
+    return { seed, releases: releases.length === 0 ? testedReleases() : releases };
   } catch (error) {
     // parseArgs says which option it does not know.
     return error instanceof Error ? error.message : String(error);

@@ -28,6 +28,20 @@ export const RELEASES: readonly Release[] = [
   { commit: "c12098344e395c20e6688057d8ea4ddf7c050057", formatVersionMax: 13, backups: "archive" },
 ];
 
+/**
+ * The releases that the roll and the upgrade tests run. By default these are all of them, and with
+ * `RAFT_NEWEST_RELEASES=N` only the N newest.
+ */
+export function testedReleases(): readonly Release[] {
+  const count = process.env["RAFT_NEWEST_RELEASES"] ?? String(RELEASES.length);
+  if (!/^[1-9]\d*$/.test(count)) {
+    throw new Error(
+      `RAFT_NEWEST_RELEASES is ${JSON.stringify(count)}: it must be an integer from 1`,
+    );
+  }
+  return RELEASES.slice(-Number(count));
+}
+
 /** Whether the release supports every format of this version, so that a downgrade always works. */
 export function canAlwaysGoBackTo({ formatVersionMax }: Release): boolean {
   return formatVersionMax >= FORMAT_VERSIONS.max;

@@ -4,8 +4,8 @@ import {
   checkReleasedHistory,
   NoReleasedBuildError,
   type Release,
-  RELEASES,
   releasedBuild,
+  testedReleases,
 } from "../../roll/released-build.ts";
 import { type Finished, RaftctlProcess } from "./raftctl-process.ts";
 
@@ -26,7 +26,7 @@ async function hasHistoryOf(release: Release): Promise<boolean> {
 }
 
 const releases = await Promise.all(
-  RELEASES.map(async (release) => ({
+  testedReleases().map(async (release) => ({
     release,
     name: release.commit.slice(0, 8),
     isHere: await hasHistoryOf(release),
