@@ -15,7 +15,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/managed-by: kubectl
 ---
 # Generated from src/operator/crd/raftcluster.yaml by scripts/gen-definition.mjs: change that and run npm run gen.
@@ -208,7 +208,7 @@ spec:
                           enum: [Retain, Delete]
                           default: Retain
                         whenScaled:
-                          description: When the member is removed by scaling in.
+                          description: When the member is removed by scaling in, or because its volume is damaged. With Retain, the operator does not replace a damaged member by itself.
                           type: string
                           enum: [Retain, Delete]
                           default: Delete
@@ -697,6 +697,9 @@ spec:
                       minimum: 60
                       maximum: 86400
                       default: 600
+                    runAbandonedMembers:
+                      description: If true, each volume in status.abandoned.volumes gets a pod, so that you can read its data with `kubectl raft member read`. These pods serve no clients and never become ready. A change restarts nothing.
+                      type: boolean
                 podDisruptionBudget:
                   description: The PodDisruptionBudget, which limits evictions of pods.
                   type: object
@@ -743,6 +746,24 @@ spec:
                       x-kubernetes-validations:
                         - rule: self == 0 || (self >= 1000 && self <= 1000000000000)
                           message: "spec.compaction.maxRevisions must be 0, which is no limit, or from 1000 to 1000000000000"
+                integrityChecks:
+                  description: How often and how fast the members check their data. Each member reads all of its data (a scrub), and the members compare the hashes of their states. A change restarts nothing.
+                  type: object
+                  properties:
+                    intervalSeconds:
+                      description: Seconds between two scrubs, and between two comparisons. If unset, it is 86400, which is one day. 0 turns the regular checks off.
+                      type: integer
+                      format: int64
+                      x-kubernetes-validations:
+                        - rule: self == 0 || (self >= 60 && self <= 31536000)
+                          message: "spec.integrityChecks.intervalSeconds must be 0, which turns the regular checks off, or from 60 to 31536000"
+                    bytesPerSecond:
+                      description: How many bytes a scrub reads per second, at least 1048576. If unset, the node's default applies.
+                      type: integer
+                      format: int64
+                      x-kubernetes-validations:
+                        - rule: self >= 1048576 && self <= 1099511627776
+                          message: "spec.integrityChecks.bytesPerSecond must be from 1048576 (1 MiB) to 1099511627776"
                 backup:
                   description: Regular backups. Each is a RaftBackup.
                   type: object
@@ -1470,6 +1491,14 @@ spec:
                         description: Log entries that a learner, or a member that is not ready, still lacks, rounded up to a power of two.
                         type: integer
                         format: int64
+                      lastScrubTime:
+                        description: When the member last finished reading and checking all of its data. It is brought up to date whenever the status is written for another reason.
+                        type: string
+                        format: date-time
+                      repairedValues:
+                        description: The number of damaged values that were repaired on its volume.
+                        type: integer
+                        format: int64
                 quorum:
                   description: The voters that the cluster has and needs.
                   type: object
@@ -1525,6 +1554,25 @@ spec:
                     abandonedBecause:
                       description: Why the addition of a member is undone.
                       type: string
+                    scrub:
+                      description: The scrub that the other voters must pass before a damaged member is removed.
+                      type: object
+                      required: [id, generation, configurationIndex, requestedAt]
+                      properties:
+                        id:
+                          description: The id by which the operator recognizes the results.
+                          type: string
+                        generation:
+                          description: The generation of the spec for which the results count.
+                          type: integer
+                          format: int64
+                        configurationIndex:
+                          description: The log index of the Raft configuration for which the results count.
+                          type: string
+                        requestedAt:
+                          description: When the scrub was requested.
+                          type: string
+                          format: date-time
                     replacesNodeID:
                       description: The id of the member that the new one replaces.
                       type: string
@@ -1615,7 +1663,7 @@ spec:
                       items:
                         type: string
                     volumes:
-                      description: Their volumes, which nothing uses again. To release one, delete its claim and then its pod.
+                      description: Their volumes, which nothing uses again. To release one, delete its claim, and then its pod if it has one.
                       type: array
                       maxItems: 1000
                       items:
@@ -2220,7 +2268,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/managed-by: kubectl
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
@@ -2235,7 +2283,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/managed-by: kubectl
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
@@ -2251,7 +2299,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/managed-by: kubectl
 rules:
   - apiGroups: [raft.crabmq.io]
@@ -2346,7 +2394,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/managed-by: kubectl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -2365,7 +2413,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/managed-by: kubectl
 rules:
   # The permission to create cannot be limited to a name.
@@ -2390,7 +2438,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/managed-by: kubectl
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -2410,7 +2458,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/managed-by: kubectl
     raft.crabmq.io/operator: "raft-operator"
 spec:
@@ -2433,7 +2481,7 @@ metadata:
   labels:
     app.kubernetes.io/name: "raft-operator"
     app.kubernetes.io/instance: "raft-operator"
-    app.kubernetes.io/version: "0.3.0"
+    app.kubernetes.io/version: "0.4.0"
     app.kubernetes.io/managed-by: kubectl
 spec:
   replicas: 2
@@ -2449,7 +2497,7 @@ spec:
         app.kubernetes.io/instance: raft-operator
         app.kubernetes.io/managed-by: kubectl
         app.kubernetes.io/name: raft-operator
-        app.kubernetes.io/version: 0.3.0
+        app.kubernetes.io/version: 0.4.0
     spec:
       serviceAccountName: "raft-operator"
       enableServiceLinks: false
@@ -2465,11 +2513,11 @@ spec:
       terminationGracePeriodSeconds: 45
       containers:
         - name: operator
-          image: "raftcluster:0.3.0"
+          image: "raftcluster:0.4.0"
           imagePullPolicy: IfNotPresent
           command: [raft-operator]
           args:
-            - --default-node-image=raftcluster:0.3.0
+            - --default-node-image=raftcluster:0.4.0
             - --lease-name=raft-operator
             - --lease-namespace=$(POD_NAMESPACE)
             - --listen-http=[::]:8080

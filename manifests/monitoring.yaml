@@ -10,7 +10,7 @@ metadata:
     app.kubernetes.io/instance: raft-operator
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: raft-operator
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
     grafana_dashboard: "1"
 data:
   raftcluster.json: |-
@@ -694,7 +694,7 @@ metadata:
     app.kubernetes.io/instance: raft-operator
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: raft-operator
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
 spec:
   namespaceSelector:
     any: true
@@ -741,7 +741,7 @@ metadata:
     app.kubernetes.io/instance: raft-operator
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: raft-operator
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
 spec:
   namespaceSelector:
     any: true
@@ -767,7 +767,7 @@ metadata:
     app.kubernetes.io/instance: raft-operator
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: raft-operator
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
 spec:
   # Rules for Prometheus, as they are for `rule_files`. The chart puts them into a PrometheusRule.
   # docs/operating/monitoring.md says which labels the scrape jobs must set.
@@ -1136,7 +1136,7 @@ metadata:
     app.kubernetes.io/instance: raft-operator
     app.kubernetes.io/managed-by: kubectl
     app.kubernetes.io/name: raft-operator
-    app.kubernetes.io/version: 0.3.0
+    app.kubernetes.io/version: 0.4.0
 spec:
   selector:
     # Argo CD replaces app.kubernetes.io/instance.

@@ -243,8 +243,10 @@ export function describeHost(
         (seen) =>
           allRun(2)(seen) && seen.volumes.length === 2 && seen.volumes[0]?.uid !== request.uid,
       );
-      expect(after.pods[0]?.uid).not.toBe(request.podUid);
-      expect([after.pods[1]?.uid, after.volumes[1]]).toEqual([pods[1]?.uid, volumes[1]]);
+      const podUids = after.pods.map(({ uid }) => uid);
+      expect(podUids).not.toContain(request.podUid);
+      expect(podUids).toContain(pods[1]?.uid);
+      expect(after.volumes[1]).toEqual(volumes[1]);
       await subject.host.discardVolume(cluster, request, signal);
       expect((await ensure(2)).volumes).toEqual(after.volumes);
     });
