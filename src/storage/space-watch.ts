@@ -43,7 +43,7 @@ const WRITE_COPIES = 2;
 const WRITE_AHEAD_LOG_SUFFIX = ".log";
 const MANIFEST_PREFIX = "MANIFEST-";
 /**
- * RocksDB begins a new manifest only at a start or at 1 GiB, and the binding cannot lower that size.
+ * RocksDB begins a new manifest only at a start or at 1 GiB, and the binding cannot change that.
  * A warning asks for a restart once the manifest takes this share of the margin.
  */
 const MANIFEST_SHARE_MAX = 1 / 2;

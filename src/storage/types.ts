@@ -239,8 +239,8 @@ export interface Storage extends RaftStorage {
   logSizes(): LogSizesView;
   /**
    * The state machine's rows in the current generation, frozen at the time of the call, with their
-   * applied index. Once later entries are applied, `reclaim` may end a view that holds back space on
-   * a nearly full volume; its reads then throw the StorageError READER_ENDED.
+   * applied index. Once later entries are applied, `reclaim` may end a view that holds back space
+   * on a nearly full volume; its reads then throw the StorageError READER_ENDED.
    */
   stateView(): KeyValueView & { readonly appliedIndex: LogIndex };
   /**

@@ -1,7 +1,7 @@
 import type { LogIndex } from "../../raft/types.ts";
 import type { StorageError } from "../types.ts";
 
-/** Most reads end sooner than this. They are not worth any effort, because they free their files. */
+/** Most reads end sooner than this, so the collector does not wait for younger readers. */
 const LASTING_AFTER_MS = 100;
 
 /** A frozen state, as seen by the code that frees space. All views of one state are one reader. */
