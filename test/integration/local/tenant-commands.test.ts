@@ -1,6 +1,9 @@
 import { execFile } from "node:child_process";
+import { once } from "node:events";
 import { readdir, readFile, writeFile } from "node:fs/promises";
+import { type AddressInfo, connect, createServer } from "node:net";
 import { dirname, join } from "node:path";
+import { pipeline } from "node:stream";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { etcdserverpb as pb } from "../../../src/gen/proto.js";
@@ -30,6 +33,19 @@ async function leasedKeys(client: UserClient, ID: number): Promise<readonly stri
   return answer.keys.map(textOf);
 }
 
+/** Returns an address that leads to the member, until that has sent so many bytes. */
+async function droppingAfter(bytes: number, endpoint: string): Promise<string> {
+  const server = createServer((client) => {
+    const member = connect(Number(endpoint.split(":")[1]), "127.0.0.1");
+    member.on("data", () => member.bytesRead > bytes && client.destroy());
+    // Both sockets end with an error, which is the purpose of this proxy.
+    pipeline(client, member, client, () => member.destroy());
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void server.close());
+  return `127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
 describe("raftctl tenant", () => {
   let shared: SharedNode;
 
@@ -56,6 +72,28 @@ describe("raftctl tenant", () => {
       raftctl.start([...args, "--timeout=600"], environment).finished;
     return { raftctl, environment, run };
   }
+
+  it.each(["save", "export"])("%s starts over if a member drops the stream", async (command) => {
+    const { raftctl, run } = await asRoot();
+    const name = `cut-${command}`;
+    const tenant = await shared.add({ name });
+    for (const key of ["a", "b", "c"]) {
+      await tenant.put(key, key.repeat(1_000_000));
+    }
+    const whole = shared.node.addresses.client;
+    const endpoints = `--endpoint=${await droppingAfter(2_000_000, whole)},${whole}`;
+    const file = join(raftctl.root, "saved");
+
+    const { code, stderr } = await run("tenant", command, name, file, endpoints);
+
+    expect(code, stderr).toBe(0);
+    expect(stderr).toMatch(new RegExp(`RangeStream at .*; starting over with ${whole}`));
+    expect((await readdir(raftctl.root)).filter((one) => /^\.|\.part$/.test(one))).toEqual([]);
+    const before = await tenant.list();
+    await tenant.delete("a", "z");
+    await done(run("tenant", "restore", name, file, "--yes"));
+    expect(await tenant.list()).toEqual(before);
+  });
 
   it("saves and restores one tenant, while its neighbour writes and keeps its keys", async () => {
     const { raftctl, run } = await asRoot();

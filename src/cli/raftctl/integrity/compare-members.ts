@@ -14,6 +14,7 @@ import {
   type ReportProgress,
   startCheck,
 } from "./check-calls.ts";
+import { percentOf } from "./last-checks.ts";
 
 const ATTEMPTS_MAX = 3;
 /** The pause is random so that two users who check at once do not collide again. */
@@ -116,8 +117,11 @@ async function compareAt(
   const polling = new Polling(run);
   for (;;) {
     const [answer] = await ask([endpoint], run);
-    const { lastComparison: last, runningComparison: running } =
-      assignedOf(answer)?.integrity ?? {};
+    const {
+      lastComparison: last,
+      runningComparison: running,
+      runningScrub: scrub,
+    } = assignedOf(answer)?.integrity ?? {};
     // While ours is running, the result of another user's comparison may be a less complete one.
     if (last && isNewerThan(oldIds, last) && !running?.ids.includes(id)) {
       return { kind: "finished", comparison: last };
@@ -126,9 +130,17 @@ async function compareAt(
       const why = answer?.problem || "it may have restarted";
       return { kind: "failed", why: `${endpoint.name} did not finish the comparison: ${why}` };
     }
-    const phase = `waiting for the members' hashes${running.round > 1 ? " to confirm a difference" : ""}`;
-    report(phase, `${endpoint.name} has hashed ${bytesText(running.bytesHashed)}`);
-    if (!(await polling.next(`${running.round} ${running.bytesHashed}`))) {
+    const isConfirming = running.round > 1;
+    // Another user's scrub comes first, and may take much longer than the patience.
+    const [phase, detail] =
+      scrub && running.bytesHashed === 0
+        ? [`waiting for another scrub of ${endpoint.name}`, percentOf(scrub)]
+        : [
+            `waiting for the members' hashes${isConfirming ? " to confirm a difference" : ""}`,
+            `${endpoint.name} has hashed ${bytesText(running.bytesHashed)}`,
+          ];
+    report(phase, detail);
+    if (!(await polling.next(`${running.round} ${running.bytesHashed} ${scrub?.bytesRead}`))) {
       return { kind: "failed", why: `raftctl ${polling.gaveUp(phase)}` };
     }
   }

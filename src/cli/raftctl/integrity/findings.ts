@@ -111,7 +111,7 @@ function restoreAdvice(
       ? ""
       : ` It has the ${countOf(keys.length, "listed value")} if its revision is ${revision} or higher.`;
   return [
-    `Restore the newest backup as a new cluster, and copy the values from there.${which} To see the backups, run ${list}`,
-    "If you do not need the values, overwrite or delete the keys and compact. Do not replace this member.",
+    `The backup to restore is the newest one.${which} To see the backups, run ${list}`,
+    "Do not replace this member or delete its volume: that does not bring the values back.",
   ];
 }

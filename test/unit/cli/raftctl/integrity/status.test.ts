@@ -60,7 +60,9 @@ describe("status", () => {
       String.raw`    "\xff\x00", written at revision 7`,
       String.raw`    "line\x0aend\\x0a", written at revision 9`,
       "    and 1 more",
-      expect.stringMatching(/Restore the newest backup.* if its revision is 41 or higher/),
+      expect.stringMatching(
+        /backup to restore is the newest one.* if its revision is 41 or higher/,
+      ),
     ]);
   });
 
