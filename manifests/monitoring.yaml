@@ -575,6 +575,174 @@ data:
         },
         {
           "id": 16,
+          "title": "Damage and differences",
+          "type": "timeseries",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 6,
+            "x": 0,
+            "y": 36
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "short",
+              "min": 0
+            },
+            "overrides": []
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "raft_storage_damaged_values{namespace=\"$namespace\", raftcluster=\"$cluster\"}",
+              "legendFormat": "{{pod}}: damaged values"
+            },
+            {
+              "refId": "B",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "raft_storage_damage_permanent{namespace=\"$namespace\", raftcluster=\"$cluster\"}",
+              "legendFormat": "{{pod}}: damaged database"
+            },
+            {
+              "refId": "C",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "raft_state_hashes_differ{namespace=\"$namespace\", raftcluster=\"$cluster\"}",
+              "legendFormat": "{{pod}}: saw different hashes"
+            }
+          ]
+        },
+        {
+          "id": 17,
+          "title": "Values repaired since the member started",
+          "type": "timeseries",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 6,
+            "x": 6,
+            "y": 36
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "short",
+              "min": 0
+            },
+            "overrides": []
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "raft_storage_values_repaired_total{namespace=\"$namespace\", raftcluster=\"$cluster\"}",
+              "legendFormat": "{{pod}}"
+            }
+          ]
+        },
+        {
+          "id": 18,
+          "title": "Read by scrubs",
+          "type": "timeseries",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 6,
+            "x": 12,
+            "y": 36
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "Bps",
+              "min": 0
+            },
+            "overrides": []
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "rate(raft_scrub_bytes_total{namespace=\"$namespace\", raftcluster=\"$cluster\"}[$__rate_interval])",
+              "legendFormat": "{{pod}}"
+            }
+          ]
+        },
+        {
+          "id": 19,
+          "title": "Since the last checks",
+          "type": "timeseries",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 6,
+            "x": 18,
+            "y": 36
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "s",
+              "min": 0
+            },
+            "overrides": []
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "time() - (raft_scrub_last_finished_timestamp_seconds{namespace=\"$namespace\", raftcluster=\"$cluster\"} > 0 or process_start_time_seconds{namespace=\"$namespace\", raftcluster=\"$cluster\"} and raft_scrub_last_finished_timestamp_seconds{namespace=\"$namespace\", raftcluster=\"$cluster\"})",
+              "legendFormat": "{{pod}}: scrub"
+            },
+            {
+              "refId": "B",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "raft_scrub_overdue_seconds{namespace=\"$namespace\", raftcluster=\"$cluster\"}",
+              "legendFormat": "{{pod}}: scrub is overdue by"
+            },
+            {
+              "refId": "C",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "min(time() - (raft_state_last_comparison_timestamp_seconds{namespace=\"$namespace\", raftcluster=\"$cluster\"} > 0 or process_start_time_seconds{namespace=\"$namespace\", raftcluster=\"$cluster\"} and raft_state_last_comparison_timestamp_seconds{namespace=\"$namespace\", raftcluster=\"$cluster\"}))",
+              "legendFormat": "comparison"
+            }
+          ]
+        },
+        {
+          "id": 20,
           "title": "Processors",
           "type": "timeseries",
           "datasource": {
@@ -585,7 +753,7 @@ data:
             "h": 8,
             "w": 8,
             "x": 0,
-            "y": 36
+            "y": 44
           },
           "fieldConfig": {
             "defaults": {
@@ -607,7 +775,7 @@ data:
           ]
         },
         {
-          "id": 17,
+          "id": 21,
           "title": "Memory",
           "type": "timeseries",
           "datasource": {
@@ -618,7 +786,7 @@ data:
             "h": 8,
             "w": 8,
             "x": 8,
-            "y": 36
+            "y": 44
           },
           "fieldConfig": {
             "defaults": {
@@ -640,7 +808,7 @@ data:
           ]
         },
         {
-          "id": 18,
+          "id": 22,
           "title": "Watches and leases",
           "type": "timeseries",
           "datasource": {
@@ -651,7 +819,7 @@ data:
             "h": 8,
             "w": 8,
             "x": 16,
-            "y": 36
+            "y": 44
           },
           "fieldConfig": {
             "defaults": {
@@ -1088,6 +1256,93 @@ spec:
             summary: A trial restore has failed
             description: The newest backup of RaftCluster {{ $labels.namespace }}/{{ $labels.raftcluster }} could not be restored and verified. `kubectl get raft {{ $labels.raftcluster }} --namespace {{ $labels.namespace }} --output=jsonpath={.status.archive.lastTrialRestore}` says why. If a file is damaged, make a new backup now.
             runbook_url: docs/operating/backups.md#when-a-backup-fails
+    - name: raft-damage
+      rules:
+        - alert: RaftValuesDamaged
+          # A repair takes about a second, so a value that stays damaged has no reachable good copy.
+          expr: raft_storage_damaged_values > 0 unless raft_storage_damage_permanent == 1
+          for: 5m
+          labels:
+            severity: critical
+          annotations:
+            summary: Damaged values are not repaired
+            description: >-
+              Member {{ $labels.pod }} of RaftCluster
+              {{ $labels.namespace }}/{{ $labels.raftcluster }} gets no good copy for {{ $value }} of
+              its values, so it cannot serve them. `kubectl raft status {{ $labels.raftcluster }}
+              --namespace {{ $labels.namespace }}` lists their keys and says what to do. Bring back
+              members that are down, and delete no volume and no backup.
+            runbook_url: docs/operating/monitoring.md#raftvaluesdamaged
+        - alert: RaftDatabaseDamaged
+          expr: raft_storage_damage_permanent == 1
+          for: 1m
+          labels:
+            severity: warning
+          annotations:
+            summary: A member's database is damaged
+            description: >-
+              Member {{ $labels.pod }} of RaftCluster
+              {{ $labels.namespace }}/{{ $labels.raftcluster }} has damage that cannot be repaired on
+              its volume. The operator replaces it once the others are a healthy majority and have
+              passed a new scrub. `kubectl describe raft {{ $labels.raftcluster }} --namespace
+              {{ $labels.namespace }}` says what it waits for. If this is the only member, restore a
+              backup.
+            runbook_url: docs/operating/monitoring.md#raftdatabasedamaged
+        - alert: RaftValuesRepaired
+          # The second half sees repairs before the first scrape, such as those of a file that a new
+          # pod finds missing at its start.
+          expr: |
+            increase(raft_storage_values_repaired_total[1h]) > 0
+              or
+            (raft_storage_values_repaired_total > 0 and time() - process_start_time_seconds < 60*60)
+          for: 1m
+          labels:
+            severity: warning
+          annotations:
+            summary: A volume has damaged data, which was repaired
+            description: >-
+              Member {{ $labels.pod }} of RaftCluster
+              {{ $labels.namespace }}/{{ $labels.raftcluster }} has repaired damaged values within the
+              last hour. Nothing was lost, but its disk may be failing. Run `kubectl raft check
+              {{ $labels.raftcluster }} --namespace {{ $labels.namespace }}` to look for more damage.
+              If it happens again, move the member to another disk.
+            runbook_url: docs/operating/monitoring.md#raftvaluesrepaired
+        - alert: RaftMembersDiffer
+          # A member that missed the newest comparison still reports an older one, which is ignored.
+          expr: |
+            max by (namespace, raftcluster) (
+              raft_state_hashes_differ == 1
+                and
+              raft_state_last_comparison_timestamp_seconds
+                == on (namespace, raftcluster) group_left ()
+              max by (namespace, raftcluster) (raft_state_last_comparison_timestamp_seconds)
+            )
+          for: 1m
+          labels:
+            severity: critical
+          annotations:
+            summary: The members have different states
+            description: >-
+              The last comparison found that the members of RaftCluster
+              {{ $labels.namespace }}/{{ $labels.raftcluster }} have different states at the same log
+              index, so clients may get different responses from them. Delete no volume yet.
+              `kubectl raft check {{ $labels.raftcluster }} --namespace {{ $labels.namespace }}`
+              compares them again, and shows which members agree.
+            runbook_url: docs/operating/monitoring.md#raftmembersdiffer
+        - alert: RaftScrubOverdue
+          expr: raft_scrub_overdue_seconds > 6*60*60
+          for: 15m
+          labels:
+            severity: warning
+          annotations:
+            summary: A member does not finish its scrub
+            description: >-
+              The scrub of {{ $labels.pod }} in RaftCluster
+              {{ $labels.namespace }}/{{ $labels.raftcluster }} has been due for
+              {{ $value | humanizeDuration }}, so damage may go unnoticed. `kubectl raft status
+              {{ $labels.raftcluster }} --namespace {{ $labels.namespace }}` shows its last scrub.
+              Look for restarts of the pod, and for a scrub rate that is too low for its data.
+            runbook_url: docs/operating/monitoring.md#raftscruboverdue
     - name: raft-users
       rules:
         - alert: RaftUserNearStorageLimit

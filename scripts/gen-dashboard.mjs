@@ -10,6 +10,10 @@ const COLUMNS = 24;
 const quantile = (metric, by, filter = "") =>
   `histogram_quantile(0.99, sum by (le, ${by}) (rate(${metric}_bucket{${CLUSTER}${filter}}${RATE})))`;
 
+/** The age of a check. Until the first one, whose timestamp is 0, it is the age of the process. */
+const since = (metric) =>
+  `time() - (${metric}{${CLUSTER}} > 0 or process_start_time_seconds{${CLUSTER}} and ${metric}{${CLUSTER}})`;
+
 /** `queries`: the name of each line, and its expression. */
 const ROWS = [
   {
@@ -124,6 +128,37 @@ const ROWS = [
         title: "Size of the database",
         unit: "bytes",
         queries: { "{{pod}}": `rocksdb_disk_bytes{${CLUSTER}}` },
+      },
+    ],
+  },
+  {
+    height: 8,
+    panels: [
+      {
+        title: "Damage and differences",
+        queries: {
+          "{{pod}}: damaged values": `raft_storage_damaged_values{${CLUSTER}}`,
+          "{{pod}}: damaged database": `raft_storage_damage_permanent{${CLUSTER}}`,
+          "{{pod}}: saw different hashes": `raft_state_hashes_differ{${CLUSTER}}`,
+        },
+      },
+      {
+        title: "Values repaired since the member started",
+        queries: { "{{pod}}": `raft_storage_values_repaired_total{${CLUSTER}}` },
+      },
+      {
+        title: "Read by scrubs",
+        unit: "Bps",
+        queries: { "{{pod}}": `rate(raft_scrub_bytes_total{${CLUSTER}}${RATE})` },
+      },
+      {
+        title: "Since the last checks",
+        unit: "s",
+        queries: {
+          "{{pod}}: scrub": since("raft_scrub_last_finished_timestamp_seconds"),
+          "{{pod}}: scrub is overdue by": `raft_scrub_overdue_seconds{${CLUSTER}}`,
+          comparison: `min(${since("raft_state_last_comparison_timestamp_seconds")})`,
+        },
       },
     ],
   },

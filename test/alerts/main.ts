@@ -16,6 +16,7 @@ import { setup } from "../support/run-folder.ts";
 import { installS3Server } from "../support/s3-server.ts";
 import { ARCHIVE_ALERTS, faultsOfArchive } from "./archive-faults.ts";
 import { faultsOfClusters } from "./cluster-faults.ts";
+import { DAMAGE_FAULTS, ONLY_IN_RULE_TESTS } from "./damage-faults.ts";
 import { wellCluster } from "./well-cluster.ts";
 import { loadEtcdMixin, NEVER_HERE } from "./etcd-mixin.ts";
 import { type Fault, faultsOf, OTHER_FAULTS, startCluster } from "./member-faults.ts";
@@ -35,7 +36,7 @@ import {
 } from "./shipped.ts";
 import { WatchedOperator } from "./watched-operator.ts";
 
-const RULE_TESTS = ["rules", "user-rules", "archive-rules"].map((name) =>
+const RULE_TESTS = ["rules", "user-rules", "archive-rules", "damage-rules"].map((name) =>
   join(import.meta.dirname, `${name}.test.yaml`),
 );
 
@@ -103,13 +104,16 @@ async function main(only: string): Promise<void> {
       runAll(ofClusters).then(() => runAll([faultsOfOperator(operator)])),
       runAll([
         faultsOf(demo),
-        ...[...OTHER_FAULTS, ...SLOW_FAULTS, VOLUMES_SET_BACK, USER_LIMITS].map((fault) => [fault]),
+        ...[...OTHER_FAULTS, ...SLOW_FAULTS, ...DAMAGE_FAULTS, VOLUMES_SET_BACK, USER_LIMITS].map(
+          (fault) => [fault],
+        ),
       ]),
     ]);
     if (only === "") {
       await check("each alert has been raised by its fault", async () =>
         scene.expectAllSeen([
           ...Object.keys(NEVER_HERE),
+          ...ONLY_IN_RULE_TESTS,
           ...(s3Program === null ? ARCHIVE_ALERTS : []),
         ]),
       );

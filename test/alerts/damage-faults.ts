@@ -1,0 +1,81 @@
+import { randomBytes } from "node:crypto";
+import { open, readdir, readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { RaftCluster } from "../support/raft-cluster.ts";
+import { closing, type Fault } from "./member-faults.ts";
+
+/**
+ * A scrub is overdue only after hours, and a difference needs members with tampered databases. The
+ * dashboard's queries show that real members report the metrics of these two alerts.
+ */
+export const ONLY_IN_RULE_TESTS: readonly string[] = ["RaftScrubOverdue", "RaftMembersDiffer"];
+
+/** Each fault has a cluster of its own. */
+export const DAMAGE_FAULTS: readonly Fault[] = [
+  {
+    name: "a value is damaged on one of two members",
+    run: async (scene) => {
+      const pair = await RaftCluster.bootstrap();
+      await using _closing = closing(scene, "pair", pair);
+      await pair.add(2);
+      await storeDamagedValue(pair);
+      await scene.follow("pair", pair);
+      await scene.expectAlerts("pair", { ours: ["RaftValuesRepaired"] });
+    },
+  },
+  {
+    name: "a value of the only member is damaged, and then its database",
+    run: async (scene) => {
+      const alone = await RaftCluster.bootstrap();
+      await using _closing = closing(scene, "alone", alone);
+      await storeDamagedValue(alone);
+      await scene.follow("alone", alone);
+      await scene.expectAlerts("alone", { ours: ["RaftValuesDamaged"] });
+
+      await alone.kill(1, "SIGTERM");
+      for (const manifest of await filesOf(alone, /^MANIFEST-/)) {
+        await overwrite(manifest, 10);
+      }
+      await alone.start(1);
+      await scene.follow("alone", alone);
+      await scene.expectAlerts("alone", { ours: ["RaftDatabaseDamaged"] });
+    },
+  },
+];
+
+/** Writes a value, damages the copy of node 1, and reads it there so that the node notices. */
+async function storeDamagedValue(cluster: RaftCluster): Promise<void> {
+  const value = randomBytes(8192).toString("hex");
+  await cluster.put(1, "large", value);
+  for (const nodeId of cluster.nodes.keys()) {
+    await cluster.until(
+      `node ${nodeId} has the value`,
+      async () => (await cluster.get(nodeId, "large")) === value,
+    );
+  }
+  // A restart empties the caches.
+  await cluster.kill(1, "SIGTERM");
+  for (const file of await filesOf(cluster, /\.values$/)) {
+    const offset = (await readFile(file)).lastIndexOf(value);
+    if (offset >= 0) {
+      await overwrite(file, offset);
+    }
+  }
+  await cluster.start(1);
+  await cluster.until("node 1 has met the damage", async () => {
+    await cluster.get(1, "large");
+    const { integrity } = await cluster.node(1).status();
+    return Boolean(integrity?.damage ?? integrity?.repairedValues);
+  });
+}
+
+async function filesOf(cluster: RaftCluster, pattern: RegExp): Promise<readonly string[]> {
+  const folder = cluster.dataFolder(1);
+  const names = (await readdir(folder)).filter((name) => pattern.test(name));
+  return names.map((name) => join(folder, name));
+}
+
+async function overwrite(file: string, offset: number): Promise<void> {
+  await using handle = await open(file, "r+");
+  await handle.write("damage", offset);
+}
