@@ -1,8 +1,8 @@
 import { Buffer } from "node:buffer";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { ByteReader, ByteWriter } from "../utils/bytes.ts";
-import { crc32c } from "../utils/crc32c.ts";
 import type { KeyValue, KeyValueWrite } from "../utils/key-value.ts";
+import { isSealIntact, sealChunk } from "../utils/sealed-chunks.ts";
 import { asBuffer, undecodable } from "./bytes.ts";
 import { corruptSnapshot, StateMachineError } from "./errors.ts";
 import type { StateStage } from "./types.ts";
@@ -129,7 +129,7 @@ function chunkOf(
   chunk[LAST_OFFSET] = options.isLast ? 1 : 0;
   chunk.writeUInt32LE(options.number, NUMBER_OFFSET);
   chunk.set(payload, HEADER_BYTES);
-  chunk.writeUInt32LE(crc32c(chunk, { start: MARK_OFFSET }), 0);
+  sealChunk(chunk);
   return chunk;
 }
 
@@ -139,10 +139,7 @@ function readChunk(
 ): { readonly payload: Buffer; readonly isLast: boolean } {
   const { mark, version, owner } = format;
   const chunk = asBuffer(bytes);
-  if (
-    chunk.length < HEADER_BYTES ||
-    chunk.readUInt32LE(0) !== crc32c(chunk, { start: MARK_OFFSET })
-  ) {
+  if (chunk.length < HEADER_BYTES || !isSealIntact(bytes)) {
     throw corruptSnapshot(number, "its checksum does not match");
   }
   if (chunk.toString("latin1", MARK_OFFSET, FORMAT_OFFSET) !== mark) {

@@ -1,5 +1,6 @@
 import { createHash, type Hash } from "node:crypto";
 import { crc32c } from "../utils/crc32c.ts";
+import { checksumToSend, noteReceivedChecksum } from "../utils/sealed-chunks.ts";
 import type { PeerRequests } from "./peer-requests.ts";
 import {
   decodeSnapshotPart,
@@ -40,7 +41,7 @@ export async function* encodeChunks(chunks: AsyncIterable<Uint8Array>): AsyncIte
       );
     }
     tally.add(data);
-    yield encodeSnapshotChunk({ number: tally.chunks, data, crc32c: crc32c(data) });
+    yield encodeSnapshotChunk({ number: tally.chunks, data, crc32c: checksumToSend(data) });
   }
   const { chunks: count, bytes } = tally;
   yield encodeSnapshotEnd({ chunks: count, bytes, sha256: tally.sha256() });
@@ -109,6 +110,7 @@ export class ChunkReader implements AsyncIterable<Uint8Array> {
     if (crc32c(chunk.data) !== chunk.crc32c) {
       throw malformed(`snapshot chunk ${expected}`, "was damaged in transit: its checksum differs");
     }
+    noteReceivedChecksum(chunk.data, chunk.crc32c);
   }
 
   #checkEnd(end: Extract<SnapshotPart, { readonly kind: "end" }>): void {

@@ -77,6 +77,32 @@ export function crc32c(
   return ~addBytes(addWords(first, words), bytes, { start: wordsEnd, end }) >>> 0;
 }
 
+/** The checksum of two parts in a row, from the checksums of the parts. */
+export function combineCrc32c(
+  first: number,
+  second: { readonly checksum: number; readonly bytes: number },
+): number {
+  // Each byte of the second part multiplies the first checksum by x^8.
+  let product = first;
+  let power = 0x0080_0000;
+  for (let bytes = second.bytes; bytes > 0; bytes = Math.floor(bytes / 2)) {
+    product = bytes % 2 === 1 ? multiply(product, power) : product;
+    power = multiply(power, power);
+  }
+  return (product ^ second.checksum) >>> 0;
+}
+
+/** Multiplies two polynomials modulo `POLYNOMIAL`. The highest bit stands for x^0. */
+function multiply(left: number, right: number): number {
+  let product = 0;
+  let shifted = right;
+  for (let bit = 31; bit >= 0; bit -= 1) {
+    product ^= ((left >>> bit) & 1) === 0 ? 0 : shifted;
+    shifted = (shifted & 1) === 0 ? shifted >>> 1 : (shifted >>> 1) ^ POLYNOMIAL;
+  }
+  return product;
+}
+
 /** `bytes` must be whole words of 64 bits, and more than `FOLD_WORDS` of them. */
 function addFolded(seed: number, bytes: Uint8Array): number {
   const end = bytes.length - FOLD_BYTES;

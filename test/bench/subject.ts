@@ -27,6 +27,9 @@ export interface Subject {
 /** A member that a cluster of several never elects within this is broken. */
 export const SETTLE_MS_MAX = 30_000;
 const POLL_MS = 25;
+/** A long wait asks less often, so that asking takes little CPU from the members. */
+const POLL_MS_MAX = 200;
+const POLL_SHARE = 1 / 50;
 
 /** The first answer that is not null. */
 export async function poll<T>(
@@ -34,14 +37,16 @@ export async function poll<T>(
   ask: () => Promise<T | null>,
   waitMs: number = SETTLE_MS_MAX,
 ): Promise<T> {
-  const deadline = performance.now() + waitMs;
+  const startMs = performance.now();
+  const deadline = startMs + waitMs;
   while (performance.now() < deadline) {
     const answer = await ask();
     if (answer !== null) {
       return answer;
     }
+    const pauseMs = Math.max(POLL_MS, (performance.now() - startMs) * POLL_SHARE);
     await new Promise((resolve) => {
-      setTimeout(resolve, POLL_MS);
+      setTimeout(resolve, Math.min(pauseMs, POLL_MS_MAX));
     });
   }
   throw new Error(`${what}: not within ${waitMs} ms`);

@@ -33,6 +33,7 @@ import {
   historyKeyAfter,
   TABLE_CHANGES,
 } from "../../../src/state-machine/kv/rows/layout.ts";
+import { FORMAT_VERSIONS } from "../../../src/utils/format-versions.ts";
 import { plainRows } from "../../../src/state-machine/kv/snapshots/plain-rows.ts";
 import {
   decodeRecord,
@@ -416,7 +417,10 @@ class Subject {
   async move(chunkBytesMax: number): Promise<void> {
     const { signal } = new AbortController();
     const stage = new MemoryStateStage();
-    const chunks = this.#machine.createSnapshot({ chunkBytesMax, signal });
+    // Every other time, the rows are sent as they are stored.
+    const formatVersion = this.#index % 2 === 0 ? FORMAT_VERSIONS.max : FORMAT_VERSIONS.min;
+    const reader = { kind: "peer", formatVersion } as const;
+    const chunks = this.#machine.createSnapshot({ chunkBytesMax, signal, reader });
     this.#store = new MemoryStateStore();
     const moved = this.#create();
     await moved.applySnapshot(chunks, stage);

@@ -33,7 +33,8 @@ type Put = Extract<KeyValueWrite, { readonly op: "put" }>;
 
 /**
  * A stage that splits off the large values of a snapshot, so that the store writes them to value
- * files. Each tail is the value of exactly one record. The rows must arrive in key order.
+ * files. Each tail is the value of exactly one record. Once the row of the compaction has
+ * arrived, no row of LATEST may be written twice.
  *
  * A row of LATEST is never split: counts would read its value, and the record cache would copy it
  * before its tail is read. If such a row has a large record, the record moves to a row of CHANGES

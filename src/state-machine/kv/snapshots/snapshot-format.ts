@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import type { LogIndex } from "../../../raft/types.ts";
 import { ByteReader, ByteWriter } from "../../../utils/bytes.ts";
-import { crc32c } from "../../../utils/crc32c.ts";
+import { isSealIntact, sealChunk } from "../../../utils/sealed-chunks.ts";
 import { asBuffer } from "../../bytes.ts";
 import { corruptSnapshot, StateMachineError } from "../../errors.ts";
 
@@ -17,9 +17,9 @@ import { corruptSnapshot, StateMachineError } from "../../errors.ts";
  * | rest | payload |
  *
  * First one header: revision and applied index. Then row chunks, whose payloads in a row are the
- * stream of all rows in key order, {key length, value length, key, value}; a row may span chunks.
- * Last one end: the number of rows and of the stream's bytes. A snapshot without its end is no
- * snapshot.
+ * stream of all rows in key order, {key length, value length, key, value}; a row may span chunks,
+ * and a payload may be empty. Last one end: the number of rows and of the stream's bytes. A
+ * snapshot without its end is no snapshot.
  */
 export const SNAPSHOT_FORMAT = 1;
 
@@ -67,7 +67,7 @@ export function decodeChunk(bytes: Uint8Array, number: number): SnapshotChunk {
   if (chunk.length < CHUNK_HEADER_BYTES) {
     throw fail(`it has ${chunk.length} bytes, at least ${CHUNK_HEADER_BYTES} are needed`);
   }
-  if (chunk.readUInt32LE(0) !== crc32c(chunk, { start: 4 })) {
+  if (!isSealIntact(bytes)) {
     throw fail("its checksum does not match");
   }
   const format = chunk.readUInt8(4);
@@ -119,6 +119,6 @@ function seal(
   chunk.writeUInt8(SNAPSHOT_FORMAT, 4);
   chunk.writeUInt8(kind, 5);
   chunk.writeUInt32LE(number, 6);
-  chunk.writeUInt32LE(crc32c(chunk, { start: 4 }), 0);
+  sealChunk(chunk);
   return chunk;
 }

@@ -1,0 +1,44 @@
+import { viewOf } from "./bytes.ts";
+import { combineCrc32c, crc32c } from "./crc32c.ts";
+
+/**
+ * A sealed chunk of a snapshot begins with the CRC-32C of its other bytes, and the transport sends
+ * a CRC-32C of the whole chunk. Each of the two follows from the other, so sender and receiver only
+ * need to read the bytes once. Chunks are remembered here because they pass from the state machine
+ * to the transport, and back, as plain bytes.
+ */
+const SEAL_BYTES = 4;
+const SEALED = new WeakSet<Uint8Array>();
+const RECEIVED_CHECKSUMS = new WeakMap<Uint8Array, number>();
+
+/** Writes the checksum of all other bytes to the first four, little-endian. */
+export function sealChunk(chunk: Uint8Array): void {
+  viewOf(chunk).setUint32(0, crc32c(chunk, { start: SEAL_BYTES }), true);
+  SEALED.add(chunk);
+}
+
+/**
+ * The CRC-32C of any chunk. For a sealed chunk it is that of the bytes when they were sealed, so
+ * the receiver also notices later damage in this process.
+ */
+export function checksumToSend(chunk: Uint8Array): number {
+  return SEALED.has(chunk) ? checksumBySeal(chunk) : crc32c(chunk);
+}
+
+/** The caller has just computed this CRC-32C of the whole chunk. */
+export function noteReceivedChecksum(chunk: Uint8Array, checksum: number): void {
+  RECEIVED_CHECKSUMS.set(chunk, checksum);
+}
+
+/** Whether the first four bytes, which must exist, are the checksum of all others. */
+export function isSealIntact(chunk: Uint8Array): boolean {
+  return (RECEIVED_CHECKSUMS.get(chunk) ?? crc32c(chunk)) === checksumBySeal(chunk);
+}
+
+/** The checksum that the whole chunk has if its seal is intact. */
+function checksumBySeal(chunk: Uint8Array): number {
+  return combineCrc32c(crc32c(chunk, { end: SEAL_BYTES }), {
+    checksum: viewOf(chunk).getUint32(0, true),
+    bytes: chunk.length - SEAL_BYTES,
+  });
+}
