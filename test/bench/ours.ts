@@ -92,6 +92,14 @@ export class OurCluster implements Subject {
     return this.#running().map(({ node }) => node);
   }
 
+  dataFolderOf({ pid }: SubjectMember): string {
+    const place = this.#running().find(({ node }) => node.pid === pid);
+    if (place === undefined) {
+      throw new Error(`no member runs as process ${pid}`);
+    }
+    return join(place.folder, "data");
+  }
+
   async leader(): Promise<SubjectMember> {
     return await poll("a leader of ours", async () => {
       const leading = await this.#leading();

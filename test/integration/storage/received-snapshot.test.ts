@@ -4,6 +4,7 @@ import { hashState, openState } from "../../../src/core/state-hash.ts";
 import type { KvCommand } from "../../../src/state-machine/kv/commands/operations.ts";
 import { KV_RANGE_DEFAULTS } from "../../../src/state-machine/kv/commands/query.ts";
 import type { SnapshotOptions } from "../../../src/state-machine/types.ts";
+import { RocksDbStateView } from "../../../src/storage/rocksdb-state-view.ts";
 import { ValueFiles } from "../../../src/storage/values/value-files.ts";
 import { FORMAT_VERSIONS } from "../../../src/utils/format-versions.ts";
 import { StoredKv } from "../../support/stored-kv.ts";
@@ -131,4 +132,22 @@ it("keeps history in value files, too", async () => {
     expect([...(await receiver.valueFiles()).values()]).toEqual([KEYS * VALUE_BYTES]);
     await sender.apply(put("next"));
   }
+});
+
+it("reads the history of many overwritten keys together, and skips that for a peer", async () => {
+  const store = await createStore();
+  const puts = Array.from({ length: 1000 }, (_, number) => put(`k${number}`, "v"));
+  await store.apply(...puts, ...puts, ...puts);
+  const spies = (["get", "scan", "getWrittenOnce"] as const).map((method) =>
+    vi.spyOn(RocksDbStateView.prototype, method),
+  );
+  const countReads = async (reader: NonNullable<SnapshotOptions["reader"]>): Promise<number> => {
+    vi.clearAllMocks();
+    const chunks = store.machine.createSnapshot({ chunkBytesMax: 65_536, signal, reader });
+    await hashState(chunks, { signal });
+    return spies.reduce((calls, spy) => calls + spy.mock.calls.length, 0);
+  };
+
+  expect(await countReads({ kind: "client" })).toBeLessThan(120);
+  expect(await countReads(PEER)).toBeLessThan(20);
 });

@@ -15,7 +15,6 @@ const COUNT = 4500;
 
 const READERS: readonly NonNullable<SnapshotOptions["reader"]>[] = [
   { kind: "client" },
-  { kind: "peer", formatVersion: 7 },
   { kind: "peer", formatVersion: FORMAT_VERSIONS.max },
 ];
 

@@ -171,3 +171,21 @@ describe("snapshot", () => {
     expect(kv.store.openViews).toBe(0);
   });
 });
+
+it("ends a failed snapshot only when its rows are no longer being written", async () => {
+  const kv = new KvDriver();
+  await kv.apply(put("large", "x".repeat(1_100_000)));
+  const chunks: Uint8Array[] = [];
+  for await (const chunk of kv.machine.createSnapshot({ chunkBytesMax: 65_536, signal: NEVER })) {
+    chunks.push(chunk);
+  }
+  const events: string[] = [];
+  const write = async (): Promise<void> => {
+    await new Promise(setImmediate);
+    events.push("written");
+  };
+
+  await stageSnapshot(stream(chunks.slice(0, -1)), { write }).catch(() => events.push("failed"));
+
+  expect(events).toEqual(["written", "failed"]);
+});
