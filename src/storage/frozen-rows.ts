@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import { EMPTY_BYTES, type LogIndex } from "../raft/types.ts";
 import type { KeyValue, RowRead, RowsRequest, ScanRange } from "../utils/key-value.ts";
-import { Gaps } from "./gaps.ts";
+import { type Gap, Gaps } from "./gaps.ts";
 import { fromRowKey, generationKey, rowKey, rowsEnd, stateRecordKey } from "./key-layout.ts";
 import { createRecordCorruption, decodeApplied } from "./record-codec.ts";
 import type { KeyRange, RocksDb, RocksDbCursor, StoredRow } from "./rocksdb-binding.ts";
@@ -229,7 +229,7 @@ export class FrozenRows {
         const start = previous === null ? part.start : keyAfter(previous);
         const end = isFinished || last === undefined ? (isFrozen ? this.#end : part.end) : last;
         const isOneStep = asked === 1 || rows.length === 0;
-        this.#examine(stateRange(start, end), { elapsedMs, isOneStep, cursor });
+        this.#examine(stateRange(start, end), { elapsedMs, isOneStep, cursor, part });
         if (last !== undefined && !isFinished) {
           cursor.seek(last);
           cursor.next(1);
@@ -263,7 +263,12 @@ export class FrozenRows {
         : null;
       if (forward !== null) {
         try {
-          this.#examine(crossed, { elapsedMs, isOneStep: rows.length === 0, cursor: forward });
+          this.#examine(crossed, {
+            elapsedMs,
+            isOneStep: rows.length === 0,
+            cursor: forward,
+            part,
+          });
         } finally {
           forward.close();
         }
@@ -315,11 +320,13 @@ export class FrozenRows {
       readonly elapsedMs: number;
       readonly isOneStep: boolean;
       readonly cursor: RocksDbCursor;
+      /** The range that was wanted. */
+      readonly part: KeyRange;
     },
   ): void {
-    const { cursor } = read;
+    const { cursor, part } = read;
     if (read.isOneStep && read.elapsedMs >= VERY_SLOW_READ_MS) {
-      this.#remember(range, read.elapsedMs);
+      this.#remember(range, { crossingMs: read.elapsedMs, part });
       return;
     }
     let startedAtMs = performance.now();
@@ -331,22 +338,26 @@ export class FrozenRows {
       const end = rows[0]?.key ?? range.end;
       const isCertain = Math.min(elapsedMs, read.elapsedMs) >= VERY_SLOW_READ_MS;
       if (isSlow(elapsedMs, rows) && (isCertain || isSlowAgain(cursor, start))) {
-        this.#remember(stateRange(start, end), elapsedMs);
+        this.#remember(stateRange(start, end), { crossingMs: elapsedMs, part });
       }
       start = keyAfter(end);
       startedAtMs = performance.now();
     }
   }
 
-  #remember({ start, end }: KeyRange, crossingMs: number): void {
-    const span = { start: toText(start), end: toText(end) };
-    const gap = {
-      ...span,
+  #remember(
+    { start, end }: KeyRange,
+    { crossingMs, part }: { readonly crossingMs: number; readonly part: KeyRange },
+  ): void {
+    const gap: Gap = {
+      start: toText(start),
+      end: toText(end),
       crossingMs,
       foundAtMs: performance.now(),
       keeps: "both",
+      wasOverrun: Buffer.compare(end, part.end) > 0,
       anchored: null,
-    } as const;
+    };
     this.#gaps = this.#gaps.with(gap);
     this.#db.gaps.add(gap, this.#position);
   }

@@ -41,6 +41,8 @@ export interface Gap extends Span {
    * puts would otherwise displace all other gaps. This is the part to prefer if neither is wider.
    */
   readonly keeps: "both" | "start" | "end";
+  /** True if an iterator without bounds has run into the gap from a range before it. */
+  readonly wasOverrun: boolean;
   /** The state of the journal when a row was last known to precede the gap directly, if ever. */
   readonly anchored: { readonly position: number; readonly deletions: number } | null;
 }
@@ -72,6 +74,7 @@ export class Gaps {
           ...joined,
           start: other.start < joined.start ? other.start : joined.start,
           end: other.end > joined.end ? other.end : joined.end,
+          wasOverrun: other.wasOverrun || joined.wasOverrun,
           anchored: other.start < joined.start ? other.anchored : joined.anchored,
           crossingMs: isNeighbour
             ? other.crossingMs + joined.crossingMs
@@ -151,9 +154,11 @@ export class LatestGaps {
   }
 
   /**
-   * Extends each long gap within `rows` down to the row before it, which may have been deleted. An
-   * iterator without bounds that starts below the gap then finds that row, instead of running into
-   * the gap. Nothing is extended if the database has changed since `position`.
+   * Extends each overrun gap within `rows` down to the row before it. An iterator without bounds
+   * that starts below the gap then finds that row, instead of running into the gap again. This is
+   * repeated whenever that row is deleted.
+   *
+   * Nothing is extended if the database has changed since `position`.
    */
   anchor(
     { rows, position }: { readonly rows: Span; readonly position: number },
@@ -173,17 +178,24 @@ export class LatestGaps {
       }
       const lowest = before !== undefined && before.end > rows.start ? before.end : rows.start;
       const { deletions } = this.#journal;
+      const startedAtMs = performance.now();
       const last = lastKeyWithin({ start: lowest, end: gap.start });
       if (this.#journal.recorded !== position) {
         return;
       }
       const start = last === null ? lowest : `${last}\0`;
-      this.#gaps = this.#gaps.with({ ...gap, start, anchored: { position, deletions } });
+      const crossingMs = Math.max(gap.crossingMs, performance.now() - startedAtMs);
+      this.#gaps = this.#gaps.with({
+        ...gap,
+        start,
+        crossingMs,
+        anchored: { position, deletions },
+      });
     }
   }
 
-  #mayBeAdrift({ start, crossingMs, anchored }: Gap): boolean {
-    if (crossingMs < LONG_CROSSING_MS || anchored?.deletions === this.#journal.deletions) {
+  #mayBeAdrift({ start, wasOverrun, anchored }: Gap): boolean {
+    if (!wasOverrun || anchored?.deletions === this.#journal.deletions) {
       return false;
     }
     const rowBefore = Buffer.from(start.slice(0, -1), "latin1");

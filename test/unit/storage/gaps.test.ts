@@ -3,7 +3,15 @@ import { type Gap, Gaps, LatestGaps } from "../../../src/storage/gaps.ts";
 import { WriteJournal } from "../../../src/storage/write-journal.ts";
 
 function gap(start: string, end: string, crossingMs = 1000): Gap {
-  return { start, end, crossingMs, foundAtMs: performance.now(), keeps: "both", anchored: null };
+  return {
+    start,
+    end,
+    crossingMs,
+    foundAtMs: performance.now(),
+    keeps: "both",
+    wasOverrun: true,
+    anchored: null,
+  };
 }
 
 function spans({ all }: Gaps): readonly string[] {
