@@ -19,6 +19,7 @@ const { environmentName } = await import("../src/process/option-reader.ts");
 const { createEtcdRegistry } = await import("../src/api/gateway/etcd-metrics.ts");
 const { CallMetrics } = await import("../src/grpc/call-metrics.ts");
 const { ProcessMetrics } = await import("../src/process/process-metrics.ts");
+const { IntegrityMetrics } = await import("../src/process/integrity/integrity-metrics.ts");
 const { NodeMetrics } = await import("../src/core/node-metrics.ts");
 const { TransportMetrics } = await import("../src/transport/transport-metrics.ts");
 const { SessionMetrics } = await import("../src/state-machine/sessions/session-metrics.ts");
@@ -136,6 +137,7 @@ async function metricsPage() {
     watchCounts: () => null,
     version: "",
   });
+  register(IntegrityMetrics, { figures: () => ({ repairedValues: 0, scrubOverdueSeconds: 0 }) });
   registerMeters(registry, { read: () => [] });
   const node = await metricsList(registry);
   const etcd = await metricsList(createEtcdRegistry(registry, calls), { known: registry });

@@ -15,7 +15,8 @@ import type {
   TransferLeadershipRequest,
 } from "./core/node-requests.ts";
 import type { NodePosition, NodeStatus } from "./core/node-status.ts";
-import { hashState, openState } from "./core/state-hash.ts";
+import { hashState, type OpenedState, openState, openStateAt } from "./core/state-hash.ts";
+import type { PassedIndex } from "./core/state-marks.ts";
 import { createNodeParts, type NodeParts } from "./messaging/node-parts.ts";
 import { EMPTY_BYTES, type EntryId, type LogIndex, type NodeId } from "./raft/index.ts";
 import { StorageError } from "./storage/types.ts";
@@ -219,6 +220,27 @@ export class RaftNode {
       chunks: openState(stateMachine, options),
     }));
     return { index, hash: await hashState(chunks, options) };
+  }
+
+  /**
+   * Waits until exactly the entries up to `index` are applied, and opens that state for hashing.
+   * The caller must read the chunks or return their iterator. Only the signal ends the wait.
+   *
+   * @throws like `hashState`.
+   */
+  async openStateAt(
+    index: LogIndex,
+    { signal }: { readonly signal: AbortSignal },
+  ): Promise<OpenedState | PassedIndex> {
+    this.#checkServing();
+    const { storage, stateMachine } = this.#dependencies;
+    return await openStateAt(index, {
+      signal,
+      stateMachine,
+      appliedIndex: () => storage.appliedIndex(),
+      marks: this.#parts.marks,
+      betweenTurns: (task) => this.#runBetweenTurns(task),
+    });
   }
 
   status(): NodeStatus {

@@ -2,6 +2,7 @@ import { isIP } from "node:net";
 import { raft } from "../gen/proto.js";
 import type { NodeStatus } from "../node.ts";
 import { setAuthModeMethod, toAuthStatus } from "./auth/auth-mode.ts";
+import { checkBound } from "./bounded-field.ts";
 import { checkCommandLine } from "./command-line.ts";
 import { compactLogMethod } from "./compact-log.ts";
 import { hashStateMethod } from "./hash-state.ts";
@@ -11,6 +12,8 @@ import {
   checkPeerAddress,
   checkRecoveryRequest,
 } from "./identity-request.ts";
+import { checkSchedule, toIntegrityMessage } from "./integrity/integrity-messages.ts";
+import type { IntegrityPort } from "./integrity/integrity-port.ts";
 import { createMembershipMethods } from "./membership-methods.ts";
 import type { NodeAccess } from "./node-access.ts";
 import { type RpcService, unaryMethod } from "../grpc/rpc.ts";
@@ -65,16 +68,21 @@ export const registration: ServiceRegistration = {
         formatVersions: FORMAT_VERSIONS,
         advertisePeerAddress: host.advertisePeerAddress,
       },
-      { control: host.control, access: host },
+      { control: host.control, access: host, integrity: host.integrity },
     ),
 };
 
 /** The service `raft.v1.Admin`. */
 export function createAdminService(
   options: AdminServiceOptions,
-  dependencies: { readonly control: ProcessControl; readonly access: NodeAccess },
+  dependencies: {
+    readonly control: ProcessControl;
+    readonly access: NodeAccess;
+    /** Without this, the status says nothing about checks. */
+    readonly integrity?: Pick<IntegrityPort, "status" | "setSchedule">;
+  },
 ): RpcService {
-  const { control } = dependencies;
+  const { control, integrity } = dependencies;
   const bootstrap = async (request: raft.v1.BootstrapRequest): Promise<object> => {
     const identity = checkIdentityRequest(request);
     const address = request.peerAddress === "" ? options.advertisePeerAddress : request.peerAddress;
@@ -105,6 +113,7 @@ export function createAdminService(
           const command = checkCommandLine("scale_command", scaleCommand);
           const bounds = checkHistoryBounds(historyBounds);
           const policy = checkTlsPolicy(tlsPolicy);
+          const schedule = checkSchedule(request.checkSchedule);
           if (claimBytes > 0) {
             control.claimVolume(checkClaim(claimBytes));
           }
@@ -123,7 +132,15 @@ export function createAdminService(
           if (abandoned !== null) {
             control.setAbandonedClusters(abandoned);
           }
-          return toStatusResponse(control.status(), options);
+          if (schedule !== null) {
+            integrity?.setSchedule(schedule);
+          }
+          const status = control.status();
+          const checks = status.identity.kind === "assigned" ? integrity?.status() : undefined;
+          return {
+            ...toStatusResponse(status, options),
+            ...(checks === undefined ? {} : { integrity: toIntegrityMessage(checks) }),
+          };
         },
       ),
       unaryMethod(
@@ -187,21 +204,6 @@ function checkHistoryBounds(
       };
 }
 
-function checkBound(
-  field: string,
-  value: number | null | undefined,
-  { min, max }: { readonly min: number; readonly max: number },
-): number {
-  const found = value ?? 0;
-  if (found !== 0 && !(found >= min && found <= max)) {
-    throw new RpcError(
-      RPC_CODE.INVALID_ARGUMENT,
-      `${field} must be 0 or an integer from ${min} to ${max}, found ${found}`,
-    );
-  }
-  return found;
-}
-
 function checkPlaces(places: readonly raft.v1.PeerPlace.$Properties[]): readonly PeerPlace[] {
   if (places.length > PLACES_MAX) {
     throw new RpcError(
@@ -250,7 +252,13 @@ function toStatusResponse(
     ...(node === null ? {} : toNodeFields(node)),
     ...(divergence === null
       ? {}
-      : { divergence: { index: divergence.index, committedIndex: divergence.committed } }),
+      : {
+          divergence: {
+            index: divergence.index,
+            committedIndex: divergence.committed,
+            ...(divergence.stateDiffers === true ? { stateDiffers: true } : {}),
+          },
+        }),
   };
 }
 

@@ -50,6 +50,7 @@ import {
   type RangePart,
 } from "./range-response.ts";
 import { checkStreamed, streamRange } from "./range-stream.ts";
+import { RepairWait } from "./repair-wait.ts";
 import { ResponseHeaders } from "./response-header.ts";
 import {
   type DividedAnswer,
@@ -204,11 +205,22 @@ class KvService {
     await this.#catchUp([query], { isSerializable: request.serializable, context });
     const limit = new ClientLimit(context, this.#dependencies);
     const canDivide = context.takesParts === true;
-    const range = shown(await this.#ranges.read(query, { context, limit, canDivide }), space);
-    const header = this.#headerOf(range);
-    return range.kind === "long"
-      ? await divideRange(range, { header, limit: query.limit, signal: limit.signal })
-      : { header, kvs: range.kvs, more: range.more, count: range.count };
+    for (let repairs: RepairWait | null = null; ; ) {
+      let range: KvRange | LongRange | null = null;
+      try {
+        range = shown(await this.#ranges.read(query, { context, limit, canDivide }), space);
+        const header = this.#headerOf(range);
+        return range.kind === "long"
+          ? await divideRange(range, { header, limit: query.limit, signal: limit.signal })
+          : { header, kvs: range.kvs, more: range.more, count: range.count };
+      } catch (error) {
+        if (range?.kind === "long") {
+          range.close();
+        }
+        repairs ??= new RepairWait(context, this.#dependencies);
+        await repairs.waitOrThrow(error);
+      }
+    }
   }
 
   async *rangeStream(
@@ -354,7 +366,13 @@ class KvService {
     const limit = new ClientLimit(context, this.#dependencies);
     const reservation = await this.#ranges.reserve(rangesOf(command), { context, limit });
     checkReadCommand(command, context, machine);
-    const result = await machine.readTxnInTurns(command, limit);
+    const repairs = new RepairWait(context, this.#dependencies);
+    const read = (): ReturnType<typeof machine.readTxnInTurns> =>
+      machine.readTxnInTurns(command, limit).catch(async (error: unknown) => {
+        await repairs.waitOrThrow(error);
+        return await read();
+      });
+    const result = await read();
     if (result.type === "rejected") {
       throw rejectionError(result.code, result.message);
     }

@@ -1,7 +1,7 @@
 import { raft } from "../gen/proto.js";
-import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
-import { checkInteger, type RpcService, unaryMethod } from "../grpc/rpc.ts";
+import { type RpcService, unaryMethod } from "../grpc/rpc.ts";
 import { toLeftMs, toQuestions } from "./lease/lease-questions.ts";
+import { checkMeant } from "./meant-member.ts";
 import { type NodeAccess, runningKv } from "./node-access.ts";
 import type { ServiceRegistration } from "./service-host.ts";
 import { toRaftStatus } from "./status.ts";
@@ -29,17 +29,4 @@ export function createLeaseTimesService({ access }: { readonly access: NodeAcces
       ),
     ],
   };
-}
-
-/** An address may lead to another pod than before. */
-function checkMeant(
-  meant: Pick<raft.v1.LeaseTimesRequest, "clusterId" | "toNodeId">,
-  { clusterId, nodeId }: { readonly clusterId: string; readonly nodeId: number },
-): void {
-  if (meant.clusterId !== clusterId || checkInteger(meant.toNodeId, "to_node_id") !== nodeId) {
-    throw new RpcError(
-      RPC_CODE.FAILED_PRECONDITION,
-      `the request is for node ${meant.toNodeId} of cluster ${meant.clusterId}, and this is node ${nodeId} of cluster ${clusterId}`,
-    );
-  }
 }

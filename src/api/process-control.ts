@@ -14,6 +14,12 @@ export type ReadinessResult =
   /** A sentence. */
   | { readonly ready: false; readonly reason: string };
 
+/** Where a member differs from the majority. */
+export interface MemberDivergence extends Pick<Divergence, "index" | "committed"> {
+  /** Set if the logs agree, but comparisons found that the states differ. */
+  readonly stateDiffers?: true;
+}
+
 /** The process state that the admin port reports. */
 export interface ProcessStatus {
   readonly state: "unassigned" | "running" | "stopping";
@@ -26,8 +32,8 @@ export interface ProcessStatus {
   readonly spaceShortage: string | null;
   /** The size of the database from which writes are refused; null if there is no limit. */
   readonly quotaBytes: number | null;
-  /** Null unless this member has committed other entries than the majority. */
-  readonly divergence: Divergence | null;
+  /** Null unless this member has other committed entries, or another state, than the majority. */
+  readonly divergence: MemberDivergence | null;
   /** The command that changes the size of this cluster; null if no operator has reported one. */
   readonly scaleCommand: string | null;
   /** How much history this node keeps while it leads. */

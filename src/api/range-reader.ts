@@ -78,24 +78,30 @@ export class RangeReader {
     }
     const reservation =
       this.#reserveForKey(query, call) ?? (await this.reserve([query], { ...call, bytesMax }));
-    checkRead(query, call.context, machine);
-    // A single key is answered at once. A range is read in steps, so that it does not block other
-    // requests.
-    const { result, reading } = isList(query)
-      ? {
-          result: await machine.rangeInTurns(query, { signal: limit.signal, bytesMax }),
-          reading: null,
+    try {
+      checkRead(query, call.context, machine);
+      // A single key is answered at once. A range is read in steps, so that it does not block other
+      // requests.
+      const { result, reading } = isList(query)
+        ? {
+            result: await machine.rangeInTurns(query, { signal: limit.signal, bytesMax }),
+            reading: null,
+          }
+        : machine.get(query);
+      if (result.kind === "range") {
+        reservation?.resize(recordsBytes(result.kvs));
+        if (reading !== null) {
+          await reading;
         }
-      : machine.get(query);
-    if (result.kind === "range") {
-      reservation?.resize(recordsBytes(result.kvs));
-      if (reading !== null) {
-        await reading;
+        return result;
       }
-      return result;
-    }
-    if (result.code !== "RESOURCE_EXHAUSTED" || !canDivide) {
-      throw rejectionError(result.code, result.message);
+      if (result.code !== "RESOURCE_EXHAUSTED" || !canDivide) {
+        throw rejectionError(result.code, result.message);
+      }
+    } catch (error) {
+      // The caller may repeat the read after a repair, and must not wait for its own memory then.
+      reservation?.release();
+      throw error;
     }
     reservation?.release();
     return await this.#open(query, call);
@@ -145,10 +151,14 @@ export class RangeReader {
     const { machine } = runningKv(access);
     checkRead(query, context, machine);
     const range = await machine.openRange(query, { signal: limit.signal });
-    context.onEnd(() => range.close());
+    const close = (): void => {
+      range.close();
+      reservation.release();
+    };
+    context.onEnd(close);
     const pages = (pageLimit: number): AsyncIterable<readonly KvRecord[]> =>
       this.#limited(range.pages(pageLimit), { reservation, context });
-    return { ...range, kind: "long", pages };
+    return { ...range, kind: "long", pages, close };
   }
 
   /** Large records take more than was reserved, which then delays other ranges. */

@@ -3,6 +3,7 @@ import type { Clock } from "../utils/clock.ts";
 import type { AdminToken } from "./admin-token.ts";
 import type { AnonymousCalls } from "./auth/auth-status.ts";
 import type { EtcdRelease } from "./etcd-version.ts";
+import type { IntegrityPort } from "./integrity/integrity-port.ts";
 import type { NodeAccess } from "./node-access.ts";
 import type { ProcessControl } from "./process-control.ts";
 import type { RangeBudget } from "./range-budget.ts";
@@ -12,6 +13,7 @@ import type { WatchHubs } from "./watch/watch-hubs.ts";
 /** What the process gives to every service. */
 export interface ServiceHost extends NodeAccess {
   readonly control: ProcessControl;
+  readonly integrity: IntegrityPort;
   readonly clock: Clock;
   readonly adminToken: Pick<AdminToken, "accepts" | "authorization">;
   /** The program's. */

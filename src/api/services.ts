@@ -2,6 +2,7 @@
 import { registration as admin } from "./admin-service.ts";
 import { registration as archive } from "./archive-service.ts";
 import { registration as auth } from "./auth-service.ts";
+import { registration as checks } from "./checks-service.ts";
 import { registration as client } from "./client-service.ts";
 import { registration as cluster } from "./cluster-service.ts";
 import { registration as election } from "./election-service.ts";
@@ -11,6 +12,7 @@ import { registration as leaseTimes } from "./lease-times-service.ts";
 import { registration as lock } from "./lock-service.ts";
 import { registration as maintenance } from "./maintenance-service.ts";
 import { registration as managedUsers } from "./managed-users-service.ts";
+import { registration as memberChecks } from "./member-checks-service.ts";
 import { registration as peer } from "./peer-service.ts";
 import { registration as volumes } from "./volumes-service.ts";
 import { registration as watch } from "./watch-service.ts";
@@ -20,6 +22,7 @@ export const SERVICES: Readonly<Record<string, ServiceRegistration>> = {
   admin,
   archive,
   auth,
+  checks,
   client,
   cluster,
   election,
@@ -29,6 +32,7 @@ export const SERVICES: Readonly<Record<string, ServiceRegistration>> = {
   lock,
   maintenance,
   managedUsers,
+  memberChecks,
   peer,
   volumes,
   watch,

@@ -218,6 +218,7 @@ function fromStorageError(error: StorageError, dialect: ErrorDialect): RpcError 
         { cause: error },
       );
     case "READER_ENDED":
+    case "VALUE_DAMAGED":
       return new RpcError(RPC_CODE.UNAVAILABLE, error.message, { cause: error });
     case "IDENTITY_CONFLICT":
       return new RpcError(RPC_CODE.ALREADY_EXISTS, error.message, { cause: error });

@@ -24,6 +24,9 @@ export function whyNotRecoverable(storage: Storage): string | null {
   if (confState.voters.length === 0) {
     return "this member had not received the cluster's state yet: recover the cluster from another member";
   }
+  if (hasDamagedEntry(storage)) {
+    return "a log entry that this member has not applied yet is damaged: recover the cluster from another member, or restore a backup";
+  }
   return memberIds(confState).includes(identity.nodeId)
     ? null
     : `node ${identity.nodeId} was removed from the cluster before it lost its quorum, and lacks what was written since: recover the cluster from another member`;
@@ -66,6 +69,18 @@ export function planClusterRecovery(storage: Storage, clusterId: string): Cluste
     },
     replaced,
   };
+}
+
+function hasDamagedEntry(storage: Storage): boolean {
+  const end: LogIndex = storage.lastIndex() + 1;
+  for (let next = storage.appliedIndex() + 1; next < end; ) {
+    const result = storage.entries(next, end, READ_BYTES_MAX);
+    if (result.kind !== "entries") {
+      return result.kind === "damaged";
+    }
+    next += result.entries.length;
+  }
+  return false;
 }
 
 function* unappliedEntries(storage: Storage): Generator<Entry, void, undefined> {

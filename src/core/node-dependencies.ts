@@ -23,4 +23,9 @@ export interface RaftNodeDependencies {
    * The run loop awaits it between two turns. A simulation uses it to decide which node runs next.
    */
   readonly yieldToIo?: () => Promise<void>;
+  /**
+   * Asked before the results of the state machine are written. If it returns an error, the results
+   * are dropped and the node stops with that error.
+   */
+  readonly whyUntrusted?: () => Error | null;
 }

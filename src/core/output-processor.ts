@@ -25,6 +25,7 @@ import type { PeerDirectory } from "./peer-directory.ts";
 import type { AppliedEntry } from "./proposals.ts";
 import { isPersistEmpty, type RaftOutput } from "./raft-output.ts";
 import { SpareHeartbeats } from "./spare-heartbeats.ts";
+import type { StateMarks } from "./state-marks.ts";
 
 /** Learns which entries were applied, once they are on disk. */
 export interface AppliedListener {
@@ -43,6 +44,9 @@ export interface OutputProcessorDependencies {
   /** Applies a configuration change in the algorithm. */
   readonly configuration: { applyConfChange(change: ConfChangeRequest): ConfState };
   readonly listener: AppliedListener;
+  /** Indexes at which a batch of committed entries must end. */
+  readonly marks?: Pick<StateMarks, "next" | "applied">;
+  readonly whyUntrusted?: (() => Error | null) | undefined;
   readonly clock: Clock;
   readonly metrics: NodeMetrics;
   readonly crashPoint: CrashPointHook<NodeCrashPoint>;
@@ -164,6 +168,7 @@ export class OutputProcessor {
       stateMachine.installed(staged.metadata.index);
       peers.update(staged.memberBook);
       listener.installed(staged.metadata.index);
+      this.#dependencies.marks?.applied(staged.metadata.index);
     }
   }
 
@@ -185,6 +190,17 @@ export class OutputProcessor {
    * each start. After a crash between two batches, the applied index is that of the first.
    */
   async applyCommittedEntries(entries: readonly Entry[]): Promise<void> {
+    const { marks } = this.#dependencies;
+    for (let rest = entries; rest[0] !== undefined; ) {
+      const count = Math.min(rest.length, (marks?.next ?? Infinity) - rest[0].index + 1);
+      const lastIndex = rest[0].index + count - 1;
+      await this.#applyEntries(count === rest.length ? rest : rest.slice(0, count));
+      marks?.applied(lastIndex);
+      rest = rest.slice(count);
+    }
+  }
+
+  async #applyEntries(entries: readonly Entry[]): Promise<void> {
     const { clock } = this.#dependencies;
     let rest = entries;
     let commands: readonly Command[] = entries.filter(
@@ -343,6 +359,10 @@ export class OutputProcessor {
         { code: "STATE_MACHINE", rejection: "failed" },
         { cause },
       );
+    }
+    const distrust = this.#dependencies.whyUntrusted?.() ?? null;
+    if (distrust !== null) {
+      throw distrust;
     }
     assert(
       results.length > 0 && results.length <= commands.length,

@@ -1,7 +1,12 @@
 import { createHash } from "node:crypto";
+import type { LogIndex } from "../raft/index.ts";
 import type { StateMachine } from "../state-machine/types.ts";
 import { StorageError } from "../storage/types.ts";
+import { createDeferred } from "../utils/deferred.ts";
+import { onAbort } from "../utils/on-abort.ts";
+import { toError } from "../utils/thrown.ts";
 import { RaftError } from "./errors.ts";
+import type { PassedIndex, StateMarks } from "./state-marks.ts";
 
 /** All members must hash chunks of the same size to get the same result. */
 const HASH_CHUNK_BYTES = 256 * 1024;
@@ -26,11 +31,65 @@ export function openState(
   }
 }
 
+/** The state at one index, which stays open until all chunks are read or their iterator returns. */
+export interface OpenedState {
+  readonly kind: "opened";
+  readonly chunks: AsyncIterable<Uint8Array>;
+}
+
+/**
+ * Opens the state as soon as exactly the entries up to `index` are applied.
+ *
+ * @throws the reason of the signal's abort, and the errors of `openState` and `betweenTurns`.
+ */
+export async function openStateAt(
+  index: LogIndex,
+  dependencies: HashOptions & {
+    readonly stateMachine: Pick<StateMachine, "createSnapshot">;
+    readonly appliedIndex: () => LogIndex;
+    readonly marks: StateMarks;
+    readonly betweenTurns: (task: () => void) => Promise<void>;
+  },
+): Promise<OpenedState | PassedIndex> {
+  const { signal, stateMachine, marks } = dependencies;
+  signal.throwIfAborted();
+  const { promise, resolve, reject } = createDeferred<OpenedState | PassedIndex>();
+  let mark: Disposable | null = null;
+  const reached = (appliedIndex: LogIndex): void => {
+    try {
+      resolve(
+        appliedIndex === index
+          ? { kind: "opened", chunks: openState(stateMachine, { signal }) }
+          : { kind: "passed", appliedIndex },
+      );
+    } catch (error) {
+      reject(toError(error));
+    }
+  };
+  using _listening = onAbort(signal, () => {
+    mark?.[Symbol.dispose]();
+    reject(toError(signal.reason));
+  });
+  dependencies
+    .betweenTurns(() => {
+      if (signal.aborted) {
+        return;
+      }
+      if (dependencies.appliedIndex() >= index) {
+        reached(dependencies.appliedIndex());
+      } else {
+        mark = marks.add({ index, reached });
+      }
+    })
+    .catch(reject);
+  return await promise;
+}
+
 /**
  * SHA-256 of all chunks in order.
  *
- * @throws the reason of the signal's abort; StorageError READER_ENDED; RaftError STATE_MACHINE if a
- * chunk cannot be read for another reason.
+ * @throws the reason of the signal's abort; StorageError READER_ENDED or VALUE_DAMAGED; RaftError
+ * STATE_MACHINE if a chunk cannot be read for another reason.
  */
 export async function hashState(
   chunks: AsyncIterable<Uint8Array>,
@@ -42,8 +101,9 @@ export async function hashState(
       hash.update(chunk);
     }
   } catch (cause) {
-    const isEnded = cause instanceof StorageError && cause.code === "READER_ENDED";
-    throw signal.aborted || isEnded ? cause : createUnreadable(cause);
+    const isPassing =
+      cause instanceof StorageError && ["READER_ENDED", "VALUE_DAMAGED"].includes(cause.code);
+    throw signal.aborted || isPassing ? cause : createUnreadable(cause);
   }
   return new Uint8Array(hash.digest());
 }

@@ -15670,6 +15670,748 @@ export namespace raft {
             };
         }
 
+        /** Represents a MemberChecks */
+        class MemberChecks extends $protobuf.rpc.Service {
+
+            /**
+             * Constructs a new MemberChecks service.
+             * @param rpcImpl RPC implementation
+             * @param [requestDelimited=false] Whether requests are length-delimited
+             * @param [responseDelimited=false] Whether responses are length-delimited
+             */
+            constructor(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean);
+
+            /**
+             * Creates new MemberChecks service using the specified rpc implementation.
+             * @param rpcImpl RPC implementation
+             * @param [requestDelimited=false] Whether requests are length-delimited
+             * @param [responseDelimited=false] Whether responses are length-delimited
+             * @returns RPC service. Useful where requests and/or responses are streamed.
+             */
+            static create(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean): MemberChecks;
+
+            /** Calls FetchValues. */
+            fetchValues: raft.v1.MemberChecks.FetchValues;
+
+            /** Calls HashAt. */
+            hashAt: raft.v1.MemberChecks.HashAt;
+
+            /** Calls ReportComparison. */
+            reportComparison: raft.v1.MemberChecks.ReportComparison;
+        }
+
+        namespace MemberChecks {
+
+            /**
+             * Callback as used by {@link raft.v1.MemberChecks#fetchValues}.
+             * @param error Error, if any
+             * @param [response] FetchValuesResponse
+             */
+            type FetchValuesCallback = (error: (Error|null), response?: raft.v1.FetchValuesResponse) => void;
+
+            /** Calls FetchValues. */
+            type FetchValues = {
+              (request: raft.v1.IFetchValuesRequest, callback: raft.v1.MemberChecks.FetchValuesCallback): void;
+              (request: raft.v1.IFetchValuesRequest): Promise<raft.v1.FetchValuesResponse>;
+              readonly name: "FetchValues";
+              readonly path: "/raft.v1.MemberChecks/FetchValues";
+              readonly requestType: "FetchValuesRequest";
+              readonly responseType: "FetchValuesResponse";
+              readonly requestStream: undefined;
+              readonly responseStream: undefined;
+            };
+
+            /**
+             * Callback as used by {@link raft.v1.MemberChecks#hashAt}.
+             * @param error Error, if any
+             * @param [response] HashAtResponse
+             */
+            type HashAtCallback = (error: (Error|null), response?: raft.v1.HashAtResponse) => void;
+
+            /** Calls HashAt. */
+            type HashAt = {
+              (request: raft.v1.IHashAtRequest, callback: raft.v1.MemberChecks.HashAtCallback): void;
+              (request: raft.v1.IHashAtRequest): Promise<raft.v1.HashAtResponse>;
+              readonly name: "HashAt";
+              readonly path: "/raft.v1.MemberChecks/HashAt";
+              readonly requestType: "HashAtRequest";
+              readonly responseType: "HashAtResponse";
+              readonly requestStream: undefined;
+              readonly responseStream: undefined;
+            };
+
+            /**
+             * Callback as used by {@link raft.v1.MemberChecks#reportComparison}.
+             * @param error Error, if any
+             * @param [response] ReportComparisonResponse
+             */
+            type ReportComparisonCallback = (error: (Error|null), response?: raft.v1.ReportComparisonResponse) => void;
+
+            /** Calls ReportComparison. */
+            type ReportComparison = {
+              (request: raft.v1.IReportComparisonRequest, callback: raft.v1.MemberChecks.ReportComparisonCallback): void;
+              (request: raft.v1.IReportComparisonRequest): Promise<raft.v1.ReportComparisonResponse>;
+              readonly name: "ReportComparison";
+              readonly path: "/raft.v1.MemberChecks/ReportComparison";
+              readonly requestType: "ReportComparisonRequest";
+              readonly responseType: "ReportComparisonResponse";
+              readonly requestStream: undefined;
+              readonly responseStream: undefined;
+            };
+        }
+
+        /**
+         * Properties of a FetchValuesRequest.
+         * @deprecated Use raft.v1.FetchValuesRequest.$Properties instead.
+         */
+        interface IFetchValuesRequest extends raft.v1.FetchValuesRequest.$Properties {
+        }
+
+        /** Represents a FetchValuesRequest. */
+        class FetchValuesRequest {
+
+            /**
+             * Constructs a new FetchValuesRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.FetchValuesRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** FetchValuesRequest clusterId. */
+            clusterId: string;
+
+            /** FetchValuesRequest toNodeId. */
+            toNodeId: number;
+
+            /** FetchValuesRequest values. */
+            values: raft.v1.WantedValue.$Properties[];
+
+            /**
+             * Creates a new FetchValuesRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns FetchValuesRequest instance
+             */
+            static create(properties: raft.v1.FetchValuesRequest.$Shape): raft.v1.FetchValuesRequest & raft.v1.FetchValuesRequest.$Shape;
+            static create(properties?: raft.v1.FetchValuesRequest.$Properties): raft.v1.FetchValuesRequest;
+
+            /**
+             * Encodes the specified FetchValuesRequest message. Does not implicitly {@link raft.v1.FetchValuesRequest.verify|verify} messages.
+             * @param message FetchValuesRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.FetchValuesRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a FetchValuesRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.FetchValuesRequest & raft.v1.FetchValuesRequest.$Shape} FetchValuesRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.FetchValuesRequest & raft.v1.FetchValuesRequest.$Shape;
+
+            /**
+             * Gets the type url for FetchValuesRequest
+             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns The type url
+             */
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace FetchValuesRequest {
+
+            /** Properties of a FetchValuesRequest. */
+            interface $Properties {
+
+                /** FetchValuesRequest clusterId */
+                clusterId?: (string|null);
+
+                /** FetchValuesRequest toNodeId */
+                toNodeId?: (number|null);
+
+                /** FetchValuesRequest values */
+                values?: (raft.v1.WantedValue.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a FetchValuesRequest. */
+            type $Shape = raft.v1.FetchValuesRequest.$Properties;
+        }
+
+        /**
+         * Properties of a WantedValue.
+         * @deprecated Use raft.v1.WantedValue.$Properties instead.
+         */
+        interface IWantedValue extends raft.v1.WantedValue.$Properties {
+        }
+
+        /** Represents a WantedValue. */
+        class WantedValue {
+
+            /**
+             * Constructs a new WantedValue.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.WantedValue.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** WantedValue logIndex. */
+            logIndex: number;
+
+            /** WantedValue key. */
+            key: Uint8Array;
+
+            /** WantedValue modRevision. */
+            modRevision: number;
+
+            /**
+             * Creates a new WantedValue instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns WantedValue instance
+             */
+            static create(properties: raft.v1.WantedValue.$Shape): raft.v1.WantedValue & raft.v1.WantedValue.$Shape;
+            static create(properties?: raft.v1.WantedValue.$Properties): raft.v1.WantedValue;
+
+            /**
+             * Encodes the specified WantedValue message. Does not implicitly {@link raft.v1.WantedValue.verify|verify} messages.
+             * @param message WantedValue message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.WantedValue.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a WantedValue message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.WantedValue & raft.v1.WantedValue.$Shape} WantedValue
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.WantedValue & raft.v1.WantedValue.$Shape;
+
+            /**
+             * Gets the type url for WantedValue
+             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns The type url
+             */
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace WantedValue {
+
+            /** Properties of a WantedValue. */
+            interface $Properties {
+
+                /** WantedValue logIndex */
+                logIndex?: (number|null);
+
+                /** WantedValue key */
+                key?: (Uint8Array|null);
+
+                /** WantedValue modRevision */
+                modRevision?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a WantedValue. */
+            type $Shape = raft.v1.WantedValue.$Properties;
+        }
+
+        /**
+         * Properties of a FetchValuesResponse.
+         * @deprecated Use raft.v1.FetchValuesResponse.$Properties instead.
+         */
+        interface IFetchValuesResponse extends raft.v1.FetchValuesResponse.$Properties {
+        }
+
+        /** Represents a FetchValuesResponse. */
+        class FetchValuesResponse {
+
+            /**
+             * Constructs a new FetchValuesResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.FetchValuesResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** FetchValuesResponse copies. */
+            copies: raft.v1.ValueCopy.$Properties[];
+
+            /**
+             * Creates a new FetchValuesResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns FetchValuesResponse instance
+             */
+            static create(properties: raft.v1.FetchValuesResponse.$Shape): raft.v1.FetchValuesResponse & raft.v1.FetchValuesResponse.$Shape;
+            static create(properties?: raft.v1.FetchValuesResponse.$Properties): raft.v1.FetchValuesResponse;
+
+            /**
+             * Encodes the specified FetchValuesResponse message. Does not implicitly {@link raft.v1.FetchValuesResponse.verify|verify} messages.
+             * @param message FetchValuesResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.FetchValuesResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a FetchValuesResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.FetchValuesResponse & raft.v1.FetchValuesResponse.$Shape} FetchValuesResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.FetchValuesResponse & raft.v1.FetchValuesResponse.$Shape;
+
+            /**
+             * Gets the type url for FetchValuesResponse
+             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns The type url
+             */
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace FetchValuesResponse {
+
+            /** Properties of a FetchValuesResponse. */
+            interface $Properties {
+
+                /** FetchValuesResponse copies */
+                copies?: (raft.v1.ValueCopy.$Properties[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a FetchValuesResponse. */
+            type $Shape = raft.v1.FetchValuesResponse.$Properties;
+        }
+
+        /**
+         * Properties of a ValueCopy.
+         * @deprecated Use raft.v1.ValueCopy.$Properties instead.
+         */
+        interface IValueCopy extends raft.v1.ValueCopy.$Properties {
+        }
+
+        /** Represents a ValueCopy. */
+        class ValueCopy {
+
+            /**
+             * Constructs a new ValueCopy.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.ValueCopy.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ValueCopy kind. */
+            kind: raft.v1.ValueCopy.Kind;
+
+            /** ValueCopy data. */
+            data: Uint8Array;
+
+            /**
+             * Creates a new ValueCopy instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ValueCopy instance
+             */
+            static create(properties: raft.v1.ValueCopy.$Shape): raft.v1.ValueCopy & raft.v1.ValueCopy.$Shape;
+            static create(properties?: raft.v1.ValueCopy.$Properties): raft.v1.ValueCopy;
+
+            /**
+             * Encodes the specified ValueCopy message. Does not implicitly {@link raft.v1.ValueCopy.verify|verify} messages.
+             * @param message ValueCopy message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.ValueCopy.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ValueCopy message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.ValueCopy & raft.v1.ValueCopy.$Shape} ValueCopy
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.ValueCopy & raft.v1.ValueCopy.$Shape;
+
+            /**
+             * Gets the type url for ValueCopy
+             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns The type url
+             */
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace ValueCopy {
+
+            /** Properties of a ValueCopy. */
+            interface $Properties {
+
+                /** ValueCopy kind */
+                kind?: (raft.v1.ValueCopy.Kind|null);
+
+                /** ValueCopy data */
+                data?: (Uint8Array|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ValueCopy. */
+            type $Shape = raft.v1.ValueCopy.$Properties;
+
+            /** Kind enum. */
+            enum Kind {
+
+                /** LATER value */
+                LATER = 0,
+
+                /** FOUND value */
+                FOUND = 1,
+
+                /** ABSENT value */
+                ABSENT = 2,
+
+                /** DAMAGED value */
+                DAMAGED = 3
+            }
+        }
+
+        /**
+         * Properties of a HashAtRequest.
+         * @deprecated Use raft.v1.HashAtRequest.$Properties instead.
+         */
+        interface IHashAtRequest extends raft.v1.HashAtRequest.$Properties {
+        }
+
+        /** Represents a HashAtRequest. */
+        class HashAtRequest {
+
+            /**
+             * Constructs a new HashAtRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.HashAtRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** HashAtRequest clusterId. */
+            clusterId: string;
+
+            /** HashAtRequest toNodeId. */
+            toNodeId: number;
+
+            /** HashAtRequest index. */
+            index: number;
+
+            /**
+             * Creates a new HashAtRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns HashAtRequest instance
+             */
+            static create(properties: raft.v1.HashAtRequest.$Shape): raft.v1.HashAtRequest & raft.v1.HashAtRequest.$Shape;
+            static create(properties?: raft.v1.HashAtRequest.$Properties): raft.v1.HashAtRequest;
+
+            /**
+             * Encodes the specified HashAtRequest message. Does not implicitly {@link raft.v1.HashAtRequest.verify|verify} messages.
+             * @param message HashAtRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.HashAtRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a HashAtRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.HashAtRequest & raft.v1.HashAtRequest.$Shape} HashAtRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.HashAtRequest & raft.v1.HashAtRequest.$Shape;
+
+            /**
+             * Gets the type url for HashAtRequest
+             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns The type url
+             */
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace HashAtRequest {
+
+            /** Properties of a HashAtRequest. */
+            interface $Properties {
+
+                /** HashAtRequest clusterId */
+                clusterId?: (string|null);
+
+                /** HashAtRequest toNodeId */
+                toNodeId?: (number|null);
+
+                /** HashAtRequest index */
+                index?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a HashAtRequest. */
+            type $Shape = raft.v1.HashAtRequest.$Properties;
+        }
+
+        /**
+         * Properties of a HashAtResponse.
+         * @deprecated Use raft.v1.HashAtResponse.$Properties instead.
+         */
+        interface IHashAtResponse extends raft.v1.HashAtResponse.$Properties {
+        }
+
+        /** Represents a HashAtResponse. */
+        class HashAtResponse {
+
+            /**
+             * Constructs a new HashAtResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.HashAtResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** HashAtResponse hash. */
+            hash: Uint8Array;
+
+            /** HashAtResponse appliedIndex. */
+            appliedIndex: number;
+
+            /**
+             * Creates a new HashAtResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns HashAtResponse instance
+             */
+            static create(properties: raft.v1.HashAtResponse.$Shape): raft.v1.HashAtResponse & raft.v1.HashAtResponse.$Shape;
+            static create(properties?: raft.v1.HashAtResponse.$Properties): raft.v1.HashAtResponse;
+
+            /**
+             * Encodes the specified HashAtResponse message. Does not implicitly {@link raft.v1.HashAtResponse.verify|verify} messages.
+             * @param message HashAtResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.HashAtResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a HashAtResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.HashAtResponse & raft.v1.HashAtResponse.$Shape} HashAtResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.HashAtResponse & raft.v1.HashAtResponse.$Shape;
+
+            /**
+             * Gets the type url for HashAtResponse
+             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns The type url
+             */
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace HashAtResponse {
+
+            /** Properties of a HashAtResponse. */
+            interface $Properties {
+
+                /** HashAtResponse hash */
+                hash?: (Uint8Array|null);
+
+                /** HashAtResponse appliedIndex */
+                appliedIndex?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a HashAtResponse. */
+            type $Shape = raft.v1.HashAtResponse.$Properties;
+        }
+
+        /**
+         * Properties of a ReportComparisonRequest.
+         * @deprecated Use raft.v1.ReportComparisonRequest.$Properties instead.
+         */
+        interface IReportComparisonRequest extends raft.v1.ReportComparisonRequest.$Properties {
+        }
+
+        /** Represents a ReportComparisonRequest. */
+        class ReportComparisonRequest {
+
+            /**
+             * Constructs a new ReportComparisonRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.ReportComparisonRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** ReportComparisonRequest clusterId. */
+            clusterId: string;
+
+            /** ReportComparisonRequest toNodeId. */
+            toNodeId: number;
+
+            /** ReportComparisonRequest comparison. */
+            comparison?: (raft.v1.Comparison.$Properties|null);
+
+            /** ReportComparisonRequest outvotedNodeIds. */
+            outvotedNodeIds: number[];
+
+            /**
+             * Creates a new ReportComparisonRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ReportComparisonRequest instance
+             */
+            static create(properties: raft.v1.ReportComparisonRequest.$Shape): raft.v1.ReportComparisonRequest & raft.v1.ReportComparisonRequest.$Shape;
+            static create(properties?: raft.v1.ReportComparisonRequest.$Properties): raft.v1.ReportComparisonRequest;
+
+            /**
+             * Encodes the specified ReportComparisonRequest message. Does not implicitly {@link raft.v1.ReportComparisonRequest.verify|verify} messages.
+             * @param message ReportComparisonRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.ReportComparisonRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ReportComparisonRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.ReportComparisonRequest & raft.v1.ReportComparisonRequest.$Shape} ReportComparisonRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.ReportComparisonRequest & raft.v1.ReportComparisonRequest.$Shape;
+
+            /**
+             * Gets the type url for ReportComparisonRequest
+             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns The type url
+             */
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace ReportComparisonRequest {
+
+            /** Properties of a ReportComparisonRequest. */
+            interface $Properties {
+
+                /** ReportComparisonRequest clusterId */
+                clusterId?: (string|null);
+
+                /** ReportComparisonRequest toNodeId */
+                toNodeId?: (number|null);
+
+                /** ReportComparisonRequest comparison */
+                comparison?: (raft.v1.Comparison.$Properties|null);
+
+                /** ReportComparisonRequest outvotedNodeIds */
+                outvotedNodeIds?: (number[]|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ReportComparisonRequest. */
+            type $Shape = raft.v1.ReportComparisonRequest.$Properties;
+        }
+
+        /**
+         * Properties of a ReportComparisonResponse.
+         * @deprecated Use raft.v1.ReportComparisonResponse.$Properties instead.
+         */
+        interface IReportComparisonResponse extends raft.v1.ReportComparisonResponse.$Properties {
+        }
+
+        /** Represents a ReportComparisonResponse. */
+        class ReportComparisonResponse {
+
+            /**
+             * Constructs a new ReportComparisonResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.ReportComparisonResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /**
+             * Creates a new ReportComparisonResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns ReportComparisonResponse instance
+             */
+            static create(properties: raft.v1.ReportComparisonResponse.$Shape): raft.v1.ReportComparisonResponse & raft.v1.ReportComparisonResponse.$Shape;
+            static create(properties?: raft.v1.ReportComparisonResponse.$Properties): raft.v1.ReportComparisonResponse;
+
+            /**
+             * Encodes the specified ReportComparisonResponse message. Does not implicitly {@link raft.v1.ReportComparisonResponse.verify|verify} messages.
+             * @param message ReportComparisonResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.ReportComparisonResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ReportComparisonResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.ReportComparisonResponse & raft.v1.ReportComparisonResponse.$Shape} ReportComparisonResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.ReportComparisonResponse & raft.v1.ReportComparisonResponse.$Shape;
+
+            /**
+             * Gets the type url for ReportComparisonResponse
+             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns The type url
+             */
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace ReportComparisonResponse {
+
+            /** Properties of a ReportComparisonResponse. */
+            interface $Properties {
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a ReportComparisonResponse. */
+            type $Shape = raft.v1.ReportComparisonResponse.$Properties;
+        }
+
         /**
          * Properties of a StartCheckRequest.
          * @deprecated Use raft.v1.StartCheckRequest.$Properties instead.

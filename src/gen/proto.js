@@ -36158,6 +36158,1712 @@ export const raft = $root.raft = (() => {
             return Checks;
         })();
 
+        v1.MemberChecks = (function() {
+
+            /**
+             * Constructs a new MemberChecks service.
+             * @memberof raft.v1
+             * @classdesc Represents a MemberChecks
+             * @extends $protobuf.rpc.Service
+             * @constructor
+             * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
+             * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
+             * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
+             */
+            const MemberChecks = function(rpcImpl, requestDelimited, responseDelimited) {
+                $protobuf.rpc.Service.call(this, rpcImpl, requestDelimited, responseDelimited);
+            };
+
+            $Object.defineProperty(MemberChecks.prototype = $Object.create($protobuf.rpc.Service.prototype), "constructor", { value: MemberChecks, writable: true, enumerable: false, configurable: true });
+
+            /**
+             * Creates new MemberChecks service using the specified rpc implementation.
+             * @function create
+             * @memberof raft.v1.MemberChecks
+             * @static
+             * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
+             * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
+             * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
+             * @returns {MemberChecks} RPC service. Useful where requests and/or responses are streamed.
+             */
+            MemberChecks.create = function(rpcImpl, requestDelimited, responseDelimited) {
+                return new this(rpcImpl, requestDelimited, responseDelimited);
+            };
+
+            /**
+             * Callback as used by {@link raft.v1.MemberChecks#fetchValues}.
+             * @memberof raft.v1.MemberChecks
+             * @typedef FetchValuesCallback
+             * @type {function}
+             * @param {Error|null} error Error, if any
+             * @param {raft.v1.FetchValuesResponse} [response] FetchValuesResponse
+             */
+
+            /**
+             * Calls FetchValues.
+             * @memberof raft.v1.MemberChecks
+             * @typedef FetchValues
+             * @type {{
+             *   (request: raft.v1.IFetchValuesRequest, callback: raft.v1.MemberChecks.FetchValuesCallback): void;
+             *   (request: raft.v1.IFetchValuesRequest): Promise<raft.v1.FetchValuesResponse>;
+             *   readonly name: "FetchValues";
+             *   readonly path: "/raft.v1.MemberChecks/FetchValues";
+             *   readonly requestType: "FetchValuesRequest";
+             *   readonly responseType: "FetchValuesResponse";
+             *   readonly requestStream: undefined;
+             *   readonly responseStream: undefined;
+             * }}
+             */
+
+            /**
+             * Calls FetchValues.
+             * @name raft.v1.MemberChecks#fetchValues
+             * @type {raft.v1.MemberChecks.FetchValues}
+             */
+            $Object.defineProperties(MemberChecks.prototype.fetchValues = function(request, callback) {
+                return $protobuf.rpc.Service.prototype.rpcCall.call(this, MemberChecks.prototype.fetchValues, $root.raft.v1.FetchValuesRequest, $root.raft.v1.FetchValuesResponse, request, callback);
+            }, {
+                name: { value: "FetchValues" },
+                path: { value: "/raft.v1.MemberChecks/FetchValues" },
+                requestType: { value: "FetchValuesRequest" },
+                responseType: { value: "FetchValuesResponse" },
+                requestStream: { value: $undefined },
+                responseStream: { value: $undefined }
+            });
+
+            /**
+             * Callback as used by {@link raft.v1.MemberChecks#hashAt}.
+             * @memberof raft.v1.MemberChecks
+             * @typedef HashAtCallback
+             * @type {function}
+             * @param {Error|null} error Error, if any
+             * @param {raft.v1.HashAtResponse} [response] HashAtResponse
+             */
+
+            /**
+             * Calls HashAt.
+             * @memberof raft.v1.MemberChecks
+             * @typedef HashAt
+             * @type {{
+             *   (request: raft.v1.IHashAtRequest, callback: raft.v1.MemberChecks.HashAtCallback): void;
+             *   (request: raft.v1.IHashAtRequest): Promise<raft.v1.HashAtResponse>;
+             *   readonly name: "HashAt";
+             *   readonly path: "/raft.v1.MemberChecks/HashAt";
+             *   readonly requestType: "HashAtRequest";
+             *   readonly responseType: "HashAtResponse";
+             *   readonly requestStream: undefined;
+             *   readonly responseStream: undefined;
+             * }}
+             */
+
+            /**
+             * Calls HashAt.
+             * @name raft.v1.MemberChecks#hashAt
+             * @type {raft.v1.MemberChecks.HashAt}
+             */
+            $Object.defineProperties(MemberChecks.prototype.hashAt = function(request, callback) {
+                return $protobuf.rpc.Service.prototype.rpcCall.call(this, MemberChecks.prototype.hashAt, $root.raft.v1.HashAtRequest, $root.raft.v1.HashAtResponse, request, callback);
+            }, {
+                name: { value: "HashAt" },
+                path: { value: "/raft.v1.MemberChecks/HashAt" },
+                requestType: { value: "HashAtRequest" },
+                responseType: { value: "HashAtResponse" },
+                requestStream: { value: $undefined },
+                responseStream: { value: $undefined }
+            });
+
+            /**
+             * Callback as used by {@link raft.v1.MemberChecks#reportComparison}.
+             * @memberof raft.v1.MemberChecks
+             * @typedef ReportComparisonCallback
+             * @type {function}
+             * @param {Error|null} error Error, if any
+             * @param {raft.v1.ReportComparisonResponse} [response] ReportComparisonResponse
+             */
+
+            /**
+             * Calls ReportComparison.
+             * @memberof raft.v1.MemberChecks
+             * @typedef ReportComparison
+             * @type {{
+             *   (request: raft.v1.IReportComparisonRequest, callback: raft.v1.MemberChecks.ReportComparisonCallback): void;
+             *   (request: raft.v1.IReportComparisonRequest): Promise<raft.v1.ReportComparisonResponse>;
+             *   readonly name: "ReportComparison";
+             *   readonly path: "/raft.v1.MemberChecks/ReportComparison";
+             *   readonly requestType: "ReportComparisonRequest";
+             *   readonly responseType: "ReportComparisonResponse";
+             *   readonly requestStream: undefined;
+             *   readonly responseStream: undefined;
+             * }}
+             */
+
+            /**
+             * Calls ReportComparison.
+             * @name raft.v1.MemberChecks#reportComparison
+             * @type {raft.v1.MemberChecks.ReportComparison}
+             */
+            $Object.defineProperties(MemberChecks.prototype.reportComparison = function(request, callback) {
+                return $protobuf.rpc.Service.prototype.rpcCall.call(this, MemberChecks.prototype.reportComparison, $root.raft.v1.ReportComparisonRequest, $root.raft.v1.ReportComparisonResponse, request, callback);
+            }, {
+                name: { value: "ReportComparison" },
+                path: { value: "/raft.v1.MemberChecks/ReportComparison" },
+                requestType: { value: "ReportComparisonRequest" },
+                responseType: { value: "ReportComparisonResponse" },
+                requestStream: { value: $undefined },
+                responseStream: { value: $undefined }
+            });
+
+            return MemberChecks;
+        })();
+
+        v1.FetchValuesRequest = (function() {
+
+            /**
+             * Properties of a FetchValuesRequest.
+             * @typedef {Object} raft.v1.FetchValuesRequest.$Properties
+             * @property {string|null} [clusterId] FetchValuesRequest clusterId
+             * @property {number|null} [toNodeId] FetchValuesRequest toNodeId
+             * @property {Array.<raft.v1.WantedValue.$Properties>|null} [values] FetchValuesRequest values
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a FetchValuesRequest.
+             * @memberof raft.v1
+             * @interface IFetchValuesRequest
+             * @augments raft.v1.FetchValuesRequest.$Properties
+             * @deprecated Use raft.v1.FetchValuesRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a FetchValuesRequest.
+             * @typedef {raft.v1.FetchValuesRequest.$Properties} raft.v1.FetchValuesRequest.$Shape
+             */
+
+            /**
+             * Constructs a new FetchValuesRequest.
+             * @memberof raft.v1
+             * @classdesc Represents a FetchValuesRequest.
+             * @constructor
+             * @param {raft.v1.FetchValuesRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const FetchValuesRequest = function (properties) {
+                this.values = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * FetchValuesRequest clusterId.
+             * @member {string} clusterId
+             * @memberof raft.v1.FetchValuesRequest
+             * @instance
+             */
+            FetchValuesRequest.prototype.clusterId = "";
+
+            /**
+             * FetchValuesRequest toNodeId.
+             * @member {number} toNodeId
+             * @memberof raft.v1.FetchValuesRequest
+             * @instance
+             */
+            FetchValuesRequest.prototype.toNodeId = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * FetchValuesRequest values.
+             * @member {Array.<raft.v1.WantedValue.$Properties>} values
+             * @memberof raft.v1.FetchValuesRequest
+             * @instance
+             */
+            FetchValuesRequest.prototype.values = $util.emptyArray;
+
+            /**
+             * Creates a new FetchValuesRequest instance using the specified properties.
+             * @function create
+             * @memberof raft.v1.FetchValuesRequest
+             * @static
+             * @param {raft.v1.FetchValuesRequest.$Properties=} [properties] Properties to set
+             * @returns {raft.v1.FetchValuesRequest} FetchValuesRequest instance
+             * @type {{
+             *   (properties: raft.v1.FetchValuesRequest.$Shape): raft.v1.FetchValuesRequest & raft.v1.FetchValuesRequest.$Shape;
+             *   (properties?: raft.v1.FetchValuesRequest.$Properties): raft.v1.FetchValuesRequest;
+             * }}
+             */
+            FetchValuesRequest.create = function(properties) {
+                return new FetchValuesRequest(properties);
+            };
+
+            /**
+             * Encodes the specified FetchValuesRequest message. Does not implicitly {@link raft.v1.FetchValuesRequest.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.FetchValuesRequest
+             * @static
+             * @param {raft.v1.FetchValuesRequest.$Properties} message FetchValuesRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            FetchValuesRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.clusterId != null && $Object.hasOwnProperty.call(message, "clusterId") && message.clusterId !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.clusterId);
+                if (message.toNodeId != null && $Object.hasOwnProperty.call(message, "toNodeId") && (typeof message.toNodeId === "object" ? message.toNodeId.low || message.toNodeId.high : message.toNodeId !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.toNodeId);
+                if (message.values != null && message.values.length)
+                    for (let i = 0; i < message.values.length; ++i)
+                        $root.raft.v1.WantedValue.encode(message.values[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a FetchValuesRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.FetchValuesRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.FetchValuesRequest & raft.v1.FetchValuesRequest.$Shape} FetchValuesRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            FetchValuesRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.FetchValuesRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.clusterId = value;
+                            else
+                                delete message.clusterId;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.toNodeId = value;
+                            else
+                                delete message.toNodeId;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.values && message.values.length))
+                                message.values = [];
+                            message.values.push($root.raft.v1.WantedValue.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Gets the type url for FetchValuesRequest
+             * @function getTypeUrl
+             * @memberof raft.v1.FetchValuesRequest
+             * @static
+             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns {string} The type url
+             */
+            FetchValuesRequest.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/raft.v1.FetchValuesRequest";
+            };
+
+            return FetchValuesRequest;
+        })();
+
+        v1.WantedValue = (function() {
+
+            /**
+             * Properties of a WantedValue.
+             * @typedef {Object} raft.v1.WantedValue.$Properties
+             * @property {number|null} [logIndex] WantedValue logIndex
+             * @property {Uint8Array|null} [key] WantedValue key
+             * @property {number|null} [modRevision] WantedValue modRevision
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a WantedValue.
+             * @memberof raft.v1
+             * @interface IWantedValue
+             * @augments raft.v1.WantedValue.$Properties
+             * @deprecated Use raft.v1.WantedValue.$Properties instead.
+             */
+
+            /**
+             * Shape of a WantedValue.
+             * @typedef {raft.v1.WantedValue.$Properties} raft.v1.WantedValue.$Shape
+             */
+
+            /**
+             * Constructs a new WantedValue.
+             * @memberof raft.v1
+             * @classdesc Represents a WantedValue.
+             * @constructor
+             * @param {raft.v1.WantedValue.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const WantedValue = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * WantedValue logIndex.
+             * @member {number} logIndex
+             * @memberof raft.v1.WantedValue
+             * @instance
+             */
+            WantedValue.prototype.logIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * WantedValue key.
+             * @member {Uint8Array} key
+             * @memberof raft.v1.WantedValue
+             * @instance
+             */
+            WantedValue.prototype.key = $util.newBuffer([]);
+
+            /**
+             * WantedValue modRevision.
+             * @member {number} modRevision
+             * @memberof raft.v1.WantedValue
+             * @instance
+             */
+            WantedValue.prototype.modRevision = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Creates a new WantedValue instance using the specified properties.
+             * @function create
+             * @memberof raft.v1.WantedValue
+             * @static
+             * @param {raft.v1.WantedValue.$Properties=} [properties] Properties to set
+             * @returns {raft.v1.WantedValue} WantedValue instance
+             * @type {{
+             *   (properties: raft.v1.WantedValue.$Shape): raft.v1.WantedValue & raft.v1.WantedValue.$Shape;
+             *   (properties?: raft.v1.WantedValue.$Properties): raft.v1.WantedValue;
+             * }}
+             */
+            WantedValue.create = function(properties) {
+                return new WantedValue(properties);
+            };
+
+            /**
+             * Encodes the specified WantedValue message. Does not implicitly {@link raft.v1.WantedValue.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.WantedValue
+             * @static
+             * @param {raft.v1.WantedValue.$Properties} message WantedValue message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            WantedValue.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.logIndex != null && $Object.hasOwnProperty.call(message, "logIndex") && (typeof message.logIndex === "object" ? message.logIndex.low || message.logIndex.high : message.logIndex !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.logIndex);
+                if (message.key != null && $Object.hasOwnProperty.call(message, "key") && message.key.length)
+                    writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.key);
+                if (message.modRevision != null && $Object.hasOwnProperty.call(message, "modRevision") && (typeof message.modRevision === "object" ? message.modRevision.low || message.modRevision.high : message.modRevision !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.modRevision);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a WantedValue message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.WantedValue
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.WantedValue & raft.v1.WantedValue.$Shape} WantedValue
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            WantedValue.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.WantedValue();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.logIndex = value;
+                            else
+                                delete message.logIndex;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.key = value;
+                            else
+                                delete message.key;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.modRevision = value;
+                            else
+                                delete message.modRevision;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Gets the type url for WantedValue
+             * @function getTypeUrl
+             * @memberof raft.v1.WantedValue
+             * @static
+             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns {string} The type url
+             */
+            WantedValue.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/raft.v1.WantedValue";
+            };
+
+            return WantedValue;
+        })();
+
+        v1.FetchValuesResponse = (function() {
+
+            /**
+             * Properties of a FetchValuesResponse.
+             * @typedef {Object} raft.v1.FetchValuesResponse.$Properties
+             * @property {Array.<raft.v1.ValueCopy.$Properties>|null} [copies] FetchValuesResponse copies
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a FetchValuesResponse.
+             * @memberof raft.v1
+             * @interface IFetchValuesResponse
+             * @augments raft.v1.FetchValuesResponse.$Properties
+             * @deprecated Use raft.v1.FetchValuesResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of a FetchValuesResponse.
+             * @typedef {raft.v1.FetchValuesResponse.$Properties} raft.v1.FetchValuesResponse.$Shape
+             */
+
+            /**
+             * Constructs a new FetchValuesResponse.
+             * @memberof raft.v1
+             * @classdesc Represents a FetchValuesResponse.
+             * @constructor
+             * @param {raft.v1.FetchValuesResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const FetchValuesResponse = function (properties) {
+                this.copies = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * FetchValuesResponse copies.
+             * @member {Array.<raft.v1.ValueCopy.$Properties>} copies
+             * @memberof raft.v1.FetchValuesResponse
+             * @instance
+             */
+            FetchValuesResponse.prototype.copies = $util.emptyArray;
+
+            /**
+             * Creates a new FetchValuesResponse instance using the specified properties.
+             * @function create
+             * @memberof raft.v1.FetchValuesResponse
+             * @static
+             * @param {raft.v1.FetchValuesResponse.$Properties=} [properties] Properties to set
+             * @returns {raft.v1.FetchValuesResponse} FetchValuesResponse instance
+             * @type {{
+             *   (properties: raft.v1.FetchValuesResponse.$Shape): raft.v1.FetchValuesResponse & raft.v1.FetchValuesResponse.$Shape;
+             *   (properties?: raft.v1.FetchValuesResponse.$Properties): raft.v1.FetchValuesResponse;
+             * }}
+             */
+            FetchValuesResponse.create = function(properties) {
+                return new FetchValuesResponse(properties);
+            };
+
+            /**
+             * Encodes the specified FetchValuesResponse message. Does not implicitly {@link raft.v1.FetchValuesResponse.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.FetchValuesResponse
+             * @static
+             * @param {raft.v1.FetchValuesResponse.$Properties} message FetchValuesResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            FetchValuesResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.copies != null && message.copies.length)
+                    for (let i = 0; i < message.copies.length; ++i)
+                        $root.raft.v1.ValueCopy.encode(message.copies[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a FetchValuesResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.FetchValuesResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.FetchValuesResponse & raft.v1.FetchValuesResponse.$Shape} FetchValuesResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            FetchValuesResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.FetchValuesResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.copies && message.copies.length))
+                                message.copies = [];
+                            message.copies.push($root.raft.v1.ValueCopy.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Gets the type url for FetchValuesResponse
+             * @function getTypeUrl
+             * @memberof raft.v1.FetchValuesResponse
+             * @static
+             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns {string} The type url
+             */
+            FetchValuesResponse.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/raft.v1.FetchValuesResponse";
+            };
+
+            return FetchValuesResponse;
+        })();
+
+        v1.ValueCopy = (function() {
+
+            /**
+             * Properties of a ValueCopy.
+             * @typedef {Object} raft.v1.ValueCopy.$Properties
+             * @property {raft.v1.ValueCopy.Kind|null} [kind] ValueCopy kind
+             * @property {Uint8Array|null} [data] ValueCopy data
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ValueCopy.
+             * @memberof raft.v1
+             * @interface IValueCopy
+             * @augments raft.v1.ValueCopy.$Properties
+             * @deprecated Use raft.v1.ValueCopy.$Properties instead.
+             */
+
+            /**
+             * Shape of a ValueCopy.
+             * @typedef {raft.v1.ValueCopy.$Properties} raft.v1.ValueCopy.$Shape
+             */
+
+            /**
+             * Constructs a new ValueCopy.
+             * @memberof raft.v1
+             * @classdesc Represents a ValueCopy.
+             * @constructor
+             * @param {raft.v1.ValueCopy.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ValueCopy = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ValueCopy kind.
+             * @member {raft.v1.ValueCopy.Kind} kind
+             * @memberof raft.v1.ValueCopy
+             * @instance
+             */
+            ValueCopy.prototype.kind = 0;
+
+            /**
+             * ValueCopy data.
+             * @member {Uint8Array} data
+             * @memberof raft.v1.ValueCopy
+             * @instance
+             */
+            ValueCopy.prototype.data = $util.newBuffer([]);
+
+            /**
+             * Creates a new ValueCopy instance using the specified properties.
+             * @function create
+             * @memberof raft.v1.ValueCopy
+             * @static
+             * @param {raft.v1.ValueCopy.$Properties=} [properties] Properties to set
+             * @returns {raft.v1.ValueCopy} ValueCopy instance
+             * @type {{
+             *   (properties: raft.v1.ValueCopy.$Shape): raft.v1.ValueCopy & raft.v1.ValueCopy.$Shape;
+             *   (properties?: raft.v1.ValueCopy.$Properties): raft.v1.ValueCopy;
+             * }}
+             */
+            ValueCopy.create = function(properties) {
+                return new ValueCopy(properties);
+            };
+
+            /**
+             * Encodes the specified ValueCopy message. Does not implicitly {@link raft.v1.ValueCopy.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.ValueCopy
+             * @static
+             * @param {raft.v1.ValueCopy.$Properties} message ValueCopy message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ValueCopy.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.kind != null && $Object.hasOwnProperty.call(message, "kind") && message.kind !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).int32(message.kind);
+                if (message.data != null && $Object.hasOwnProperty.call(message, "data") && message.data.length)
+                    writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.data);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ValueCopy message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.ValueCopy
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.ValueCopy & raft.v1.ValueCopy.$Shape} ValueCopy
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ValueCopy.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.ValueCopy();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.int32())
+                                message.kind = value;
+                            else
+                                delete message.kind;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.data = value;
+                            else
+                                delete message.data;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Gets the type url for ValueCopy
+             * @function getTypeUrl
+             * @memberof raft.v1.ValueCopy
+             * @static
+             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns {string} The type url
+             */
+            ValueCopy.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/raft.v1.ValueCopy";
+            };
+
+            /**
+             * Kind enum.
+             * @name raft.v1.ValueCopy.Kind
+             * @enum {number}
+             * @property {number} LATER=0 LATER value
+             * @property {number} FOUND=1 FOUND value
+             * @property {number} ABSENT=2 ABSENT value
+             * @property {number} DAMAGED=3 DAMAGED value
+             */
+            ValueCopy.Kind = (function() {
+                const valuesById = $Object.create(null), values = $Object.create(valuesById);
+                values[valuesById[0] = "LATER"] = 0;
+                values[valuesById[1] = "FOUND"] = 1;
+                values[valuesById[2] = "ABSENT"] = 2;
+                values[valuesById[3] = "DAMAGED"] = 3;
+                return values;
+            })();
+
+            return ValueCopy;
+        })();
+
+        v1.HashAtRequest = (function() {
+
+            /**
+             * Properties of a HashAtRequest.
+             * @typedef {Object} raft.v1.HashAtRequest.$Properties
+             * @property {string|null} [clusterId] HashAtRequest clusterId
+             * @property {number|null} [toNodeId] HashAtRequest toNodeId
+             * @property {number|null} [index] HashAtRequest index
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a HashAtRequest.
+             * @memberof raft.v1
+             * @interface IHashAtRequest
+             * @augments raft.v1.HashAtRequest.$Properties
+             * @deprecated Use raft.v1.HashAtRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a HashAtRequest.
+             * @typedef {raft.v1.HashAtRequest.$Properties} raft.v1.HashAtRequest.$Shape
+             */
+
+            /**
+             * Constructs a new HashAtRequest.
+             * @memberof raft.v1
+             * @classdesc Represents a HashAtRequest.
+             * @constructor
+             * @param {raft.v1.HashAtRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const HashAtRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * HashAtRequest clusterId.
+             * @member {string} clusterId
+             * @memberof raft.v1.HashAtRequest
+             * @instance
+             */
+            HashAtRequest.prototype.clusterId = "";
+
+            /**
+             * HashAtRequest toNodeId.
+             * @member {number} toNodeId
+             * @memberof raft.v1.HashAtRequest
+             * @instance
+             */
+            HashAtRequest.prototype.toNodeId = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * HashAtRequest index.
+             * @member {number} index
+             * @memberof raft.v1.HashAtRequest
+             * @instance
+             */
+            HashAtRequest.prototype.index = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Creates a new HashAtRequest instance using the specified properties.
+             * @function create
+             * @memberof raft.v1.HashAtRequest
+             * @static
+             * @param {raft.v1.HashAtRequest.$Properties=} [properties] Properties to set
+             * @returns {raft.v1.HashAtRequest} HashAtRequest instance
+             * @type {{
+             *   (properties: raft.v1.HashAtRequest.$Shape): raft.v1.HashAtRequest & raft.v1.HashAtRequest.$Shape;
+             *   (properties?: raft.v1.HashAtRequest.$Properties): raft.v1.HashAtRequest;
+             * }}
+             */
+            HashAtRequest.create = function(properties) {
+                return new HashAtRequest(properties);
+            };
+
+            /**
+             * Encodes the specified HashAtRequest message. Does not implicitly {@link raft.v1.HashAtRequest.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.HashAtRequest
+             * @static
+             * @param {raft.v1.HashAtRequest.$Properties} message HashAtRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            HashAtRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.clusterId != null && $Object.hasOwnProperty.call(message, "clusterId") && message.clusterId !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.clusterId);
+                if (message.toNodeId != null && $Object.hasOwnProperty.call(message, "toNodeId") && (typeof message.toNodeId === "object" ? message.toNodeId.low || message.toNodeId.high : message.toNodeId !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.toNodeId);
+                if (message.index != null && $Object.hasOwnProperty.call(message, "index") && (typeof message.index === "object" ? message.index.low || message.index.high : message.index !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.index);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a HashAtRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.HashAtRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.HashAtRequest & raft.v1.HashAtRequest.$Shape} HashAtRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            HashAtRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.HashAtRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.clusterId = value;
+                            else
+                                delete message.clusterId;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.toNodeId = value;
+                            else
+                                delete message.toNodeId;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.index = value;
+                            else
+                                delete message.index;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Gets the type url for HashAtRequest
+             * @function getTypeUrl
+             * @memberof raft.v1.HashAtRequest
+             * @static
+             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns {string} The type url
+             */
+            HashAtRequest.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/raft.v1.HashAtRequest";
+            };
+
+            return HashAtRequest;
+        })();
+
+        v1.HashAtResponse = (function() {
+
+            /**
+             * Properties of a HashAtResponse.
+             * @typedef {Object} raft.v1.HashAtResponse.$Properties
+             * @property {Uint8Array|null} [hash] HashAtResponse hash
+             * @property {number|null} [appliedIndex] HashAtResponse appliedIndex
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a HashAtResponse.
+             * @memberof raft.v1
+             * @interface IHashAtResponse
+             * @augments raft.v1.HashAtResponse.$Properties
+             * @deprecated Use raft.v1.HashAtResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of a HashAtResponse.
+             * @typedef {raft.v1.HashAtResponse.$Properties} raft.v1.HashAtResponse.$Shape
+             */
+
+            /**
+             * Constructs a new HashAtResponse.
+             * @memberof raft.v1
+             * @classdesc Represents a HashAtResponse.
+             * @constructor
+             * @param {raft.v1.HashAtResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const HashAtResponse = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * HashAtResponse hash.
+             * @member {Uint8Array} hash
+             * @memberof raft.v1.HashAtResponse
+             * @instance
+             */
+            HashAtResponse.prototype.hash = $util.newBuffer([]);
+
+            /**
+             * HashAtResponse appliedIndex.
+             * @member {number} appliedIndex
+             * @memberof raft.v1.HashAtResponse
+             * @instance
+             */
+            HashAtResponse.prototype.appliedIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Creates a new HashAtResponse instance using the specified properties.
+             * @function create
+             * @memberof raft.v1.HashAtResponse
+             * @static
+             * @param {raft.v1.HashAtResponse.$Properties=} [properties] Properties to set
+             * @returns {raft.v1.HashAtResponse} HashAtResponse instance
+             * @type {{
+             *   (properties: raft.v1.HashAtResponse.$Shape): raft.v1.HashAtResponse & raft.v1.HashAtResponse.$Shape;
+             *   (properties?: raft.v1.HashAtResponse.$Properties): raft.v1.HashAtResponse;
+             * }}
+             */
+            HashAtResponse.create = function(properties) {
+                return new HashAtResponse(properties);
+            };
+
+            /**
+             * Encodes the specified HashAtResponse message. Does not implicitly {@link raft.v1.HashAtResponse.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.HashAtResponse
+             * @static
+             * @param {raft.v1.HashAtResponse.$Properties} message HashAtResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            HashAtResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.hash != null && $Object.hasOwnProperty.call(message, "hash") && message.hash.length)
+                    writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.hash);
+                if (message.appliedIndex != null && $Object.hasOwnProperty.call(message, "appliedIndex") && (typeof message.appliedIndex === "object" ? message.appliedIndex.low || message.appliedIndex.high : message.appliedIndex !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.appliedIndex);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a HashAtResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.HashAtResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.HashAtResponse & raft.v1.HashAtResponse.$Shape} HashAtResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            HashAtResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.HashAtResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.hash = value;
+                            else
+                                delete message.hash;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.appliedIndex = value;
+                            else
+                                delete message.appliedIndex;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Gets the type url for HashAtResponse
+             * @function getTypeUrl
+             * @memberof raft.v1.HashAtResponse
+             * @static
+             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns {string} The type url
+             */
+            HashAtResponse.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/raft.v1.HashAtResponse";
+            };
+
+            return HashAtResponse;
+        })();
+
+        v1.ReportComparisonRequest = (function() {
+
+            /**
+             * Properties of a ReportComparisonRequest.
+             * @typedef {Object} raft.v1.ReportComparisonRequest.$Properties
+             * @property {string|null} [clusterId] ReportComparisonRequest clusterId
+             * @property {number|null} [toNodeId] ReportComparisonRequest toNodeId
+             * @property {raft.v1.Comparison.$Properties|null} [comparison] ReportComparisonRequest comparison
+             * @property {Array.<number>|null} [outvotedNodeIds] ReportComparisonRequest outvotedNodeIds
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ReportComparisonRequest.
+             * @memberof raft.v1
+             * @interface IReportComparisonRequest
+             * @augments raft.v1.ReportComparisonRequest.$Properties
+             * @deprecated Use raft.v1.ReportComparisonRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a ReportComparisonRequest.
+             * @typedef {raft.v1.ReportComparisonRequest.$Properties} raft.v1.ReportComparisonRequest.$Shape
+             */
+
+            /**
+             * Constructs a new ReportComparisonRequest.
+             * @memberof raft.v1
+             * @classdesc Represents a ReportComparisonRequest.
+             * @constructor
+             * @param {raft.v1.ReportComparisonRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ReportComparisonRequest = function (properties) {
+                this.outvotedNodeIds = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * ReportComparisonRequest clusterId.
+             * @member {string} clusterId
+             * @memberof raft.v1.ReportComparisonRequest
+             * @instance
+             */
+            ReportComparisonRequest.prototype.clusterId = "";
+
+            /**
+             * ReportComparisonRequest toNodeId.
+             * @member {number} toNodeId
+             * @memberof raft.v1.ReportComparisonRequest
+             * @instance
+             */
+            ReportComparisonRequest.prototype.toNodeId = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * ReportComparisonRequest comparison.
+             * @member {raft.v1.Comparison.$Properties|null|undefined} comparison
+             * @memberof raft.v1.ReportComparisonRequest
+             * @instance
+             */
+            ReportComparisonRequest.prototype.comparison = null;
+
+            /**
+             * ReportComparisonRequest outvotedNodeIds.
+             * @member {Array.<number>} outvotedNodeIds
+             * @memberof raft.v1.ReportComparisonRequest
+             * @instance
+             */
+            ReportComparisonRequest.prototype.outvotedNodeIds = $util.emptyArray;
+
+            /**
+             * Creates a new ReportComparisonRequest instance using the specified properties.
+             * @function create
+             * @memberof raft.v1.ReportComparisonRequest
+             * @static
+             * @param {raft.v1.ReportComparisonRequest.$Properties=} [properties] Properties to set
+             * @returns {raft.v1.ReportComparisonRequest} ReportComparisonRequest instance
+             * @type {{
+             *   (properties: raft.v1.ReportComparisonRequest.$Shape): raft.v1.ReportComparisonRequest & raft.v1.ReportComparisonRequest.$Shape;
+             *   (properties?: raft.v1.ReportComparisonRequest.$Properties): raft.v1.ReportComparisonRequest;
+             * }}
+             */
+            ReportComparisonRequest.create = function(properties) {
+                return new ReportComparisonRequest(properties);
+            };
+
+            /**
+             * Encodes the specified ReportComparisonRequest message. Does not implicitly {@link raft.v1.ReportComparisonRequest.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.ReportComparisonRequest
+             * @static
+             * @param {raft.v1.ReportComparisonRequest.$Properties} message ReportComparisonRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ReportComparisonRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.clusterId != null && $Object.hasOwnProperty.call(message, "clusterId") && message.clusterId !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.clusterId);
+                if (message.toNodeId != null && $Object.hasOwnProperty.call(message, "toNodeId") && (typeof message.toNodeId === "object" ? message.toNodeId.low || message.toNodeId.high : message.toNodeId !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.toNodeId);
+                if (message.comparison != null && $Object.hasOwnProperty.call(message, "comparison"))
+                    $root.raft.v1.Comparison.encode(message.comparison, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+                if (message.outvotedNodeIds != null && message.outvotedNodeIds.length)
+                    writer.uint32(/* id 4, wireType 2 =*/34).uint64s(message.outvotedNodeIds);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ReportComparisonRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.ReportComparisonRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.ReportComparisonRequest & raft.v1.ReportComparisonRequest.$Shape} ReportComparisonRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ReportComparisonRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.ReportComparisonRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.clusterId = value;
+                            else
+                                delete message.clusterId;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.toNodeId = value;
+                            else
+                                delete message.toNodeId;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.comparison = $root.raft.v1.Comparison.decode(reader, reader.size(), $undefined, _depth + 1, message.comparison);
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType === 2) {
+                                if (!(message.outvotedNodeIds && message.outvotedNodeIds.length))
+                                    message.outvotedNodeIds = [];
+                                reader.uint64s(message.outvotedNodeIds);
+                                continue;
+                            }
+                            if (wireType !== 0)
+                                break;
+                            if (!(message.outvotedNodeIds && message.outvotedNodeIds.length))
+                                message.outvotedNodeIds = [];
+                            message.outvotedNodeIds.push(reader.uint64());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Gets the type url for ReportComparisonRequest
+             * @function getTypeUrl
+             * @memberof raft.v1.ReportComparisonRequest
+             * @static
+             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns {string} The type url
+             */
+            ReportComparisonRequest.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/raft.v1.ReportComparisonRequest";
+            };
+
+            return ReportComparisonRequest;
+        })();
+
+        v1.ReportComparisonResponse = (function() {
+
+            /**
+             * Properties of a ReportComparisonResponse.
+             * @typedef {Object} raft.v1.ReportComparisonResponse.$Properties
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a ReportComparisonResponse.
+             * @memberof raft.v1
+             * @interface IReportComparisonResponse
+             * @augments raft.v1.ReportComparisonResponse.$Properties
+             * @deprecated Use raft.v1.ReportComparisonResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of a ReportComparisonResponse.
+             * @typedef {raft.v1.ReportComparisonResponse.$Properties} raft.v1.ReportComparisonResponse.$Shape
+             */
+
+            /**
+             * Constructs a new ReportComparisonResponse.
+             * @memberof raft.v1
+             * @classdesc Represents a ReportComparisonResponse.
+             * @constructor
+             * @param {raft.v1.ReportComparisonResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const ReportComparisonResponse = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * Creates a new ReportComparisonResponse instance using the specified properties.
+             * @function create
+             * @memberof raft.v1.ReportComparisonResponse
+             * @static
+             * @param {raft.v1.ReportComparisonResponse.$Properties=} [properties] Properties to set
+             * @returns {raft.v1.ReportComparisonResponse} ReportComparisonResponse instance
+             * @type {{
+             *   (properties: raft.v1.ReportComparisonResponse.$Shape): raft.v1.ReportComparisonResponse & raft.v1.ReportComparisonResponse.$Shape;
+             *   (properties?: raft.v1.ReportComparisonResponse.$Properties): raft.v1.ReportComparisonResponse;
+             * }}
+             */
+            ReportComparisonResponse.create = function(properties) {
+                return new ReportComparisonResponse(properties);
+            };
+
+            /**
+             * Encodes the specified ReportComparisonResponse message. Does not implicitly {@link raft.v1.ReportComparisonResponse.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.ReportComparisonResponse
+             * @static
+             * @param {raft.v1.ReportComparisonResponse.$Properties} message ReportComparisonResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ReportComparisonResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a ReportComparisonResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.ReportComparisonResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.ReportComparisonResponse & raft.v1.ReportComparisonResponse.$Shape} ReportComparisonResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ReportComparisonResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.ReportComparisonResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    reader.skipType(tag & 7, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Gets the type url for ReportComparisonResponse
+             * @function getTypeUrl
+             * @memberof raft.v1.ReportComparisonResponse
+             * @static
+             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns {string} The type url
+             */
+            ReportComparisonResponse.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/raft.v1.ReportComparisonResponse";
+            };
+
+            return ReportComparisonResponse;
+        })();
+
         v1.StartCheckRequest = (function() {
 
             /**

@@ -17,6 +17,7 @@ import { Reads } from "../core/reads.ts";
 import { drawStartNonce } from "../core/request-id.ts";
 import { SnapshotSpace } from "../core/snapshot-space.ts";
 import { SpaceGate } from "../core/space-gate.ts";
+import { StateMarks } from "../core/state-marks.ts";
 import { DEFAULT_RAFT_CONFIG, type RaftConfig } from "../raft/index.ts";
 import { yieldToIo } from "../utils/clock.ts";
 import { NO_CRASH_POINTS } from "../utils/crash-point.ts";
@@ -53,6 +54,7 @@ export interface NodeParts {
   readonly outgoing: OutgoingSnapshots;
   readonly compactor: LogCompactor;
   readonly betweenTurns: BetweenTurns;
+  readonly marks: StateMarks;
   readonly router: MessageRouter;
 }
 
@@ -133,7 +135,10 @@ export function createNodeParts(
       crashPoint,
     },
   );
+  const marks = new StateMarks();
   const processor = new OutputProcessor({
+    marks,
+    whyUntrusted: dependencies.whyUntrusted,
     storage,
     stateMachine,
     transport,
@@ -184,6 +189,7 @@ export function createNodeParts(
     incoming,
     outgoing,
     compactor,
+    marks,
     router,
   };
 }

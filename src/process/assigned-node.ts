@@ -1,7 +1,7 @@
 import { randomInt } from "node:crypto";
 import { createNodeLeases, type NodeLeases } from "../api/lease/node-leases.ts";
 import { DEFAULT_RAFT_NODE_LIMITS, RaftNode } from "../node.ts";
-import type { KvStateMachine } from "../state-machine/kv/kv-state-machine.ts";
+import type { KvStateMachine, ValueRepairs } from "../state-machine/kv/kv-state-machine.ts";
 import type { SessionMetrics } from "../state-machine/sessions/session-metrics.ts";
 import type { HistoryBounds } from "../state-machine/kv/history-window.ts";
 import type { RulesVersions, StateMachine } from "../state-machine/types.ts";
@@ -14,6 +14,7 @@ import type { Introduction } from "../transport/types.ts";
 import type { Clock } from "../utils/clock.ts";
 import { FORMAT_VERSION_VALUE_FILES, FORMAT_VERSIONS } from "../utils/format-versions.ts";
 import type { Logger } from "../utils/logger.ts";
+import { toError } from "../utils/thrown.ts";
 import type { NodeMetrics } from "../core/node-metrics.ts";
 import { FormatSwitch } from "./format-switch.ts";
 import { guardStateStore } from "./guarded-state-store.ts";
@@ -60,7 +61,9 @@ export interface AssignedNodeDependencies {
   readonly crashPoint: (name: string) => void;
   /** Called when the configuration that this node has applied may have changed. */
   readonly peersChanged: () => void;
-  /** Called when the store can no longer be trusted: the process must stop. */
+  /** This is null if the store has no values that can be damaged. */
+  readonly repairs: ValueRepairs | null;
+  /** Called when a read of the store has failed for a reason that no repair can remove. */
   readonly failed: (error: unknown) => void;
 }
 
@@ -109,12 +112,21 @@ export class AssignedNode {
   ): Promise<AssignedNode> {
     const { storage, memory, sessionMetrics } = dependencies;
     let isServing = false;
-    const store = guardStateStore({ ...dependencies, isServing: () => isServing });
+    let readFailure: Error | null = null;
+    const store = guardStateStore({
+      storage,
+      isServing: () => isServing,
+      failed: (error) => {
+        readFailure ??= toError(error);
+        dependencies.failed(error);
+      },
+    });
     const { stateMachine, kv, rulesVersions } = await createHostedStateMachine(options, {
       store,
       memory,
       formatUsed: () => storage.memberBook().formatVersion ?? FORMAT_VERSIONS.min,
       sessionMetrics,
+      repairs: dependencies.repairs,
       logger: dependencies.logger,
     });
     isServing = true;
@@ -155,6 +167,8 @@ export class AssignedNode {
         logger: dependencies.logger,
         metrics: dependencies.metrics,
         crashPoint: dependencies.crashPoint,
+        // A custom state machine may have caught the error, and taken the row for missing.
+        whyUntrusted: () => (kv === null ? readFailure : null),
       },
     );
     const { clock, logger, failed, historyBounds: bounds } = dependencies;

@@ -1,20 +1,23 @@
 import { checkStateKept } from "../node.ts";
 import type { StateStore } from "../state-machine/types.ts";
-import { StorageError, type Storage } from "../storage/types.ts";
+import { StorageError, type Storage, type StorageErrorCode } from "../storage/types.ts";
 import { type KeyValueView, postponeTails } from "../utils/key-value.ts";
 
 /**
- * Two errors are no sign of damage: `CLOSED` means that the store closed while the reader was at
- * work, and `READER_ENDED` that the store ended the reader to free space.
+ * Three errors concern only the reader. `CLOSED` means that the store closed while the reader was at
+ * work, and `READER_ENDED` that the store ended the reader to free space. The store itself reports
+ * `VALUE_DAMAGED` for repair.
  */
+const HARMLESS: readonly StorageErrorCode[] = ["CLOSED", "READER_ENDED", "VALUE_DAMAGED"];
+
 function isFatal(error: unknown): boolean {
-  return error instanceof StorageError && error.code !== "CLOSED" && error.code !== "READER_ENDED";
+  return error instanceof StorageError && !HARMLESS.includes(error.code);
 }
 
 /**
  * The node's store, for a state machine to read. An unreadable row does not only concern the client
- * that asked for it: the volume is damaged. So the node stops, before it can lead and answer from
- * the remaining data.
+ * that asked for it: the volume is damaged. So the process learns of each such error, even if the
+ * state machine catches it.
  */
 export function guardStateStore(dependencies: {
   readonly storage: Pick<Storage, "stateView" | "readRows" | "isStateMissing">;

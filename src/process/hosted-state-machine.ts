@@ -1,4 +1,4 @@
-import { KvStateMachine } from "../state-machine/kv/kv-state-machine.ts";
+import { KvStateMachine, type ValueRepairs } from "../state-machine/kv/kv-state-machine.ts";
 import { hideSessionRows } from "../state-machine/sessions/session-rows.ts";
 import type { SessionMetrics } from "../state-machine/sessions/session-metrics.ts";
 import { SessionStateMachine } from "../state-machine/sessions/session-state-machine.ts";
@@ -38,6 +38,7 @@ export async function createHostedStateMachine(
     /** The newest format version that the cluster uses. */
     readonly formatUsed: () => number;
     readonly sessionMetrics: SessionMetrics;
+    readonly repairs?: ValueRepairs | null;
     readonly logger?: Logger;
   },
 ): Promise<HostedStateMachine> {
@@ -55,7 +56,7 @@ export async function createHostedStateMachine(
         rangeBytesMax: rangeAnswerBytesMax,
         mayStoreOnce: () => formatUsed() >= FORMAT_VERSION_VALUES_ONCE,
       },
-      { store: own },
+      { store: own, repairs: dependencies.repairs ?? null },
     );
     const stateMachine = new SessionStateMachine({}, { store, inner: kv, metrics });
     return { stateMachine, kv, rulesVersions: null };

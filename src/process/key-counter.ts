@@ -1,8 +1,10 @@
 import type { KvStateMachine } from "../state-machine/kv/kv-state-machine.ts";
+import { StorageError } from "../storage/types.ts";
 import type { Clock } from "../utils/clock.ts";
 
 /** How soon counting begins after the start or a snapshot. */
 const LOOK_INTERVAL_MS = 500;
+const RETRY_MS = 5000;
 const PAUSE_MS_MIN = 1;
 /**
  * Clients keep most of the event loop and of the disk: a step over large values that are not in
@@ -15,7 +17,7 @@ export interface KeyCounterDependencies {
   /** True while this member has given up its state and receives another: there is none to read. */
   readonly isStateMissing: () => boolean;
   readonly clock: Clock;
-  /** Called when the store cannot be read. */
+  /** Called with any error that is not the store's. */
   readonly failed: (error: unknown) => void;
 }
 
@@ -48,7 +50,12 @@ export class KeyCounter implements Disposable {
       const pauseMs = Math.max(PAUSE_MS_MIN, PAUSES_PER_STEP * (clock.now() - startMs));
       this.#timer = this.#stepAfter(isCounting ? pauseMs : LOOK_INTERVAL_MS);
     } catch (error) {
-      failed(error);
+      if (error instanceof StorageError) {
+        // The store has reported its error, and the process decides whether it can go on.
+        this.#timer = this.#stepAfter(RETRY_MS);
+      } else {
+        failed(error);
+      }
     }
   }
 }

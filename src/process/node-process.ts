@@ -1,7 +1,12 @@
 import { Registry } from "prom-client";
 import { planClusterRecovery } from "../core/cluster-recovery.ts";
-import { DivergedError, type Divergence } from "../raft/index.ts";
-import type { IdentityAssignment, Storage, StoreIdentity } from "../storage/types.ts";
+import { DivergedError } from "../raft/index.ts";
+import {
+  type IdentityAssignment,
+  type Storage,
+  StorageError,
+  type StoreIdentity,
+} from "../storage/types.ts";
 import type { HistoryBounds } from "../state-machine/kv/history-window.ts";
 import { SessionMetrics } from "../state-machine/sessions/session-metrics.ts";
 import { TransportMetrics } from "../transport/transport-metrics.ts";
@@ -21,7 +26,12 @@ import { createEtcdRegistry } from "../api/gateway/etcd-metrics.ts";
 import { ReleaseOfAll } from "../api/etcd-version.ts";
 import { createGateway } from "../api/gateway/gateway.ts";
 import { createPortServices } from "../api/port-services.ts";
-import type { ProcessControl, ProcessStatus, RecoveryRequest } from "../api/process-control.ts";
+import type {
+  MemberDivergence,
+  ProcessControl,
+  ProcessStatus,
+  RecoveryRequest,
+} from "../api/process-control.ts";
 import type { ServiceHost } from "../api/service-host.ts";
 import { WatchHubs } from "../api/watch/watch-hubs.ts";
 import { CallMetrics } from "../grpc/call-metrics.ts";
@@ -36,6 +46,10 @@ import {
   lastTermOf,
   refuseRestored,
 } from "./identity-checks.ts";
+import { corruptionIn, forOnlyVoter } from "./integrity/damage-report.ts";
+import { IntegrityNotes } from "./integrity/integrity-notes.ts";
+import { Integrity } from "./integrity/integrity.ts";
+import { memberPeers } from "./integrity/member-peers.ts";
 import { memberHosts } from "./member-hosts.ts";
 import { type MemoryPlan, shareRangeBytes, whyPlanAgain } from "./memory-plan.ts";
 import { newClusterState } from "./new-cluster.ts";
@@ -61,6 +75,10 @@ const REQUESTS_BYTES_MAX = 64 * 1024 * 1024;
 export interface NodeProcessDependencies {
   /** An open store. The process owns it from now on and closes it. */
   readonly storage: Storage;
+  /** If this is set, the database is too damaged to be opened, and `storage` has only its ids. */
+  readonly openError?: unknown;
+  /** By default, the notes are read from the data folder. */
+  readonly notes?: IntegrityNotes;
   readonly adminToken: Pick<AdminToken, "accepts" | "authorization">;
   readonly abandoned: AbandonedClusters;
   readonly memory: MemoryPlan;
@@ -80,6 +98,7 @@ export interface NodeProcessDependencies {
  *     (assigned before: begins at starting; stopping is reached from everywhere)
  *     starting --the volume is a copy under another name--> withdrawn
  *     running --its committed entries are not the majority's--> withdrawn
+ *     running --its state is not the majority's, or too damaged to go on--> withdrawn
  *     running --its cluster was replaced by a new one--> withdrawn
  *     running, withdrawn --Recover--> stopping, to start again in a new cluster
  *
@@ -94,6 +113,7 @@ export class NodeProcess implements ProcessControl {
   readonly #storage: Storage;
   readonly #tls: NodeTls;
   readonly #ports: Ports;
+  readonly #integrity: Integrity;
   readonly #readiness: Readiness;
   readonly #nodeMetrics: NodeMetrics;
   readonly #transportMetrics: TransportMetrics;
@@ -104,7 +124,7 @@ export class NodeProcess implements ProcessControl {
   #assigned: AssignedNode | null = null;
   /** Why this process no longer serves clients or peers; null unless it is withdrawn. */
   #withdrawn: string | null = null;
-  #divergence: Divergence | null = null;
+  #divergence: MemberDivergence | null = null;
   /** A new cluster has taken the place of this member's. */
   #isAbandoned = false;
   /** Null until it is open. */
@@ -146,6 +166,7 @@ export class NodeProcess implements ProcessControl {
     this.#nodeMetrics = new NodeMetrics({ registry });
     this.#transportMetrics = new TransportMetrics({ registry });
     this.#sessionMetrics = new SessionMetrics({ registry });
+    this.#integrity = this.#createIntegrity(registry);
     this.#ports = this.#createPorts(registry);
     this.#readinessTimer = dependencies.clock.every(
       Math.max(50, Math.floor(electionTimeoutMs / 4)),
@@ -174,8 +195,15 @@ export class NodeProcess implements ProcessControl {
       this.#clientPort = parseHostPort(addresses.client)?.port ?? null;
       this.#dependencies.crashPoint("after-listen");
       const identity = this.#storage.identity();
-      if (identity.kind === "assigned") {
-        await this.#startNode(identity);
+      const unopened = corruptionIn(this.#dependencies.openError);
+      if (unopened !== null) {
+        this.#integrity.stopForDamage(unopened.message);
+      } else if (identity.kind === "assigned") {
+        await this.#startNode(identity).catch((error: unknown) => {
+          if (!this.#stopIfDamaged(error)) {
+            throw error;
+          }
+        });
         await this.#followMembership();
       }
       this.#ports.publishReadiness();
@@ -325,6 +353,7 @@ export class NodeProcess implements ProcessControl {
     }
     this.#withdraw(`this node begins the new cluster ${clusterId}`);
     try {
+      await this.#integrity.close();
       await this.#assigned?.node.close();
       await this.#dependencies.abandoned.leave(abandonedClusterId);
       await this.#storage.recover?.(planClusterRecovery(this.#storage, clusterId));
@@ -402,6 +431,42 @@ export class NodeProcess implements ProcessControl {
     );
   }
 
+  #createIntegrity(registry: Registry): Integrity {
+    const { storage, adminToken, logger, notes } = this.#dependencies;
+    return new Integrity(this.#options.checks, {
+      ...this.#dependencies,
+      registry,
+      notes: notes ?? new IntegrityNotes(this.#options, { logger }),
+      peers: () =>
+        memberPeers({
+          storage,
+          reachedAddressOf: (nodeId) => this.#assigned?.transport.reachedAddressOf(nodeId) ?? null,
+          authorization: () => adminToken.authorization(),
+          security: () => this.#tls.outgoing(),
+        }),
+      running: () => this.running(),
+      withdraw: (sentence) => {
+        this.#withdraw(sentence);
+        void this.#assigned?.node.close();
+      },
+      changed: () => this.#followIntegrity(),
+    });
+  }
+
+  #followIntegrity(): void {
+    const index = this.#integrity.outvotedAt;
+    if (index !== null && this.#divergence === null && this.#assigned !== null) {
+      const { node } = this.#assigned;
+      this.#divergence = { index, committed: node.status().commit, stateDiffers: true };
+      this.#withdraw(
+        `two comparisons found that this member's state at index ${index} differs from that of a majority of the voters, so it serves nobody: read its data with raftctl member read, then delete its volume to have it replaced`,
+      );
+      void node.close();
+    }
+    this.#ports.publishReadiness();
+    void this.#followMembership();
+  }
+
   #createPorts(registry: Registry): Ports {
     const { clock, logger, version, adminToken, memory } = this.#dependencies;
     const shares = shareRangeBytes({
@@ -442,6 +507,7 @@ export class NodeProcess implements ProcessControl {
       running: () => this.running(),
       transport: () => this.running().transport,
       control: this,
+      integrity: this.#integrity,
       clock,
       adminToken,
       version,
@@ -500,7 +566,7 @@ export class NodeProcess implements ProcessControl {
     if (this.#assigned === null) {
       return { kind: "starting" };
     }
-    return runningCondition(this.#assigned.node.status());
+    return runningCondition(this.#assigned.node.status(), this.#integrity.whyUnready());
   }
 
   /**
@@ -604,10 +670,12 @@ export class NodeProcess implements ProcessControl {
         security: () => this.#tls.outgoing(),
         crashPoint,
         peersChanged: () => void this.#followMembership(),
-        failed: (error) => this.#fail(error),
+        repairs: this.#integrity.repairs,
+        failed: (error) => this.#readFailed(error),
       },
     );
     this.#assigned = assigned;
+    this.#integrity.start(assigned);
     const copied = whyCopied({
       nodeId,
       advertised: this.#options.advertisePeerAddress,
@@ -617,6 +685,8 @@ export class NodeProcess implements ProcessControl {
     this.#isAbandoned = this.#dependencies.abandoned.has(clusterId);
     if (this.#isAbandoned) {
       this.#withdraw(ABANDONED);
+    } else if (this.#integrity.outvotedAt !== null) {
+      this.#followIntegrity();
     } else if (copied === null) {
       assigned.run().catch((error: unknown) => this.#nodeStopped(error));
     } else {
@@ -636,12 +706,35 @@ export class NodeProcess implements ProcessControl {
    * and the admin port must serve its data.
    */
   #nodeStopped(error: unknown): void {
-    if (!(error instanceof DivergedError)) {
+    if (error instanceof DivergedError) {
+      this.#divergence = error.divergence;
+      this.#withdraw(error.message);
+    } else if (!endedRepairWait(error) && !this.#stopIfDamaged(error)) {
       this.#fail(error);
-      return;
     }
-    this.#divergence = error.divergence;
-    this.#withdraw(error.message);
+  }
+
+  /**
+   * A member that is too damaged to go on keeps running to report it, so that it can be replaced.
+   * Returns false for any other error, and if no other member can take this one's place.
+   */
+  #stopIfDamaged(error: unknown): boolean {
+    const corruption = corruptionIn(error);
+    if (corruption === null || this.#integrity.isOnlyVoter) {
+      return false;
+    }
+    this.#integrity.stopForDamage(corruption.message);
+    return true;
+  }
+
+  /** Damaged rows fail only the reads that need them: every block that is returned is verified. */
+  #readFailed(error: unknown): void {
+    const corruption = corruptionIn(error);
+    if (corruption === null) {
+      this.#fail(error);
+    } else {
+      this.#integrity.noteDamage(corruption.message);
+    }
   }
 
   #withdraw(sentence: string): void {
@@ -656,7 +749,9 @@ export class NodeProcess implements ProcessControl {
    * done; rejects with a ListenError, which is fatal, if another program has taken the port.
    */
   #followMembership(): Promise<void> {
-    const isMember = this.#withdrawn === null && this.#assigned?.node.isMember() === true;
+    this.#integrity.noteMember();
+    const canServe = this.#withdrawn === null && !this.#integrity.isUnfit;
+    const isMember = canServe && this.#assigned?.node.isMember() === true;
     if (isMember !== this.#areClientsAdmitted && !this.#isStopping) {
       this.#areClientsAdmitted = isMember;
       this.#dependencies.logger.info(
@@ -677,7 +772,11 @@ export class NodeProcess implements ProcessControl {
     this.#ports.cut();
     const outcome = failedOutcome(error);
     this.#dependencies.logger.error("fatal error", { error });
-    this.#settle(outcome);
+    const { message } = outcome;
+    this.#settle({
+      ...outcome,
+      message: this.#integrity.isOnlyVoter ? forOnlyVoter(message) : message,
+    });
   }
 
   async #close(): Promise<void> {
@@ -685,9 +784,17 @@ export class NodeProcess implements ProcessControl {
     this.#readinessTimer[Symbol.dispose]();
     this.#ports.cut();
     await this.#identityChanges;
+    // The run loop may be waiting for a repair, so the repairs end first.
+    await this.#integrity.close();
     await this.#assigned?.close();
     await this.#dependencies.abandoned.settled();
     await this.#storage.close();
     await this.#ports.close();
   }
+}
+
+/** True if the run loop has stopped only because it was waiting for a repair when repairs ended. */
+function endedRepairWait(error: unknown): boolean {
+  const cause = error instanceof Error ? error.cause : null;
+  return cause instanceof StorageError && cause.code === "CLOSED";
 }

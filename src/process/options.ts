@@ -1,4 +1,10 @@
 import { resolve } from "node:path";
+import {
+  CHECK_BYTES_PER_SECOND_MIN,
+  CHECK_INTERVAL_SECONDS_MAX,
+  CHECK_INTERVAL_SECONDS_MIN,
+  type CheckSchedule,
+} from "../api/integrity/integrity-port.ts";
 import { DEFAULT_RAFT_NODE_OPTIONS } from "../core/node-options.ts";
 import { DEFAULT_RAFT_CONFIG } from "../raft/config.ts";
 import { PERSIST_IN_DEFAULT, type PersistIn } from "../storage/persist-in.ts";
@@ -72,6 +78,8 @@ export interface NodeProcessOptions {
   readonly watchProgressMs: number;
   /** How long all members must support a new storage format before it is used. */
   readonly newFormatsAfterMs: number;
+  /** How often and how fast the data is scrubbed and compared with that of other members. */
+  readonly checks: CheckSchedule;
   readonly crashPoint: CrashPoint | null;
 }
 
@@ -273,6 +281,16 @@ const SPECS = {
     default: "86400",
     help: "keys and values: how long all members must support a new storage format before it is used; until then the release before can be put back",
   },
+  "check-interval-seconds": {
+    placeholder: "SECONDS",
+    default: "86400",
+    help: "time between two scrubs of the volume, and between two comparisons of the members; 0 turns both off",
+  },
+  "check-bytes-per-second": {
+    placeholder: "BYTES",
+    default: String(32 * MIB),
+    help: "highest rate at which a scrub or a comparison reads the data",
+  },
 } as const satisfies Readonly<Record<string, OptionSpec>>;
 
 /** The names of all options that take a value, for tests and documentation. */
@@ -368,6 +386,16 @@ function readOptions(reader: OptionReader): NodeProcessOptions {
     watchProgressMs: reader.integer("watch-progress-seconds", { min: 1, max: 86_400 }) * 1000,
     newFormatsAfterMs:
       reader.integer("new-formats-after-seconds", { min: 0, max: HISTORY_AGE_SECONDS_MAX }) * 1000,
+    checks: {
+      intervalSeconds: reader.integerOrZero("check-interval-seconds", {
+        min: CHECK_INTERVAL_SECONDS_MIN,
+        max: CHECK_INTERVAL_SECONDS_MAX,
+      }),
+      bytesPerSecond: reader.integer("check-bytes-per-second", {
+        min: CHECK_BYTES_PER_SECOND_MIN,
+        max: 1024 * 1024 * MIB,
+      }),
+    },
     crashPoint: reader.crashPoint(ALL_CRASH_POINTS),
   };
 }

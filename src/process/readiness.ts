@@ -21,6 +21,8 @@ export interface ReadinessFacts {
   readonly isStateMissing: boolean;
   /** How long the current write to disk has taken so far. */
   readonly turnMs: number;
+  /** Why damaged data keeps this node from serving. It is missing or null if nothing does. */
+  readonly damage?: string | null;
 }
 
 export type NodeCondition =
@@ -32,7 +34,7 @@ export type NodeCondition =
   | { readonly kind: "running"; readonly facts: ReadinessFacts };
 
 /** The condition of a running node. */
-export function runningCondition(status: NodeStatus): NodeCondition {
+export function runningCondition(status: NodeStatus, damage: string | null = null): NodeCondition {
   const { nodeId, leader, commit, applied, confState, refusal, turnMs } = status;
   return {
     kind: "running",
@@ -46,6 +48,7 @@ export function runningCondition(status: NodeStatus): NodeCondition {
       incomingSnapshot: status.incomingSnapshot,
       isStateMissing: status.isStateMissing,
       turnMs,
+      damage,
     },
   };
 }
@@ -115,6 +118,9 @@ export class Readiness {
       return notReady(
         `node ${nodeId} is not in the committed configuration: it was removed, and its id is never used again`,
       );
+    }
+    if (typeof facts.damage === "string") {
+      return notReady(facts.damage);
     }
     if (facts.turnMs > this.#options.turnMaxMs) {
       return notReady(

@@ -109,12 +109,23 @@ async function startNode(options: NodeProcessOptions, logger: Logger): Promise<N
     await importStateMachine(options.stateMachine);
   }
   const adminToken = new AdminToken({ path: options.adminTokenFile }, { clock, logger });
-  const storage = await openStorage(options, { memory, logger, crashPoint });
+  const { IntegrityNotes } = await import("./integrity/integrity-notes.ts");
+  const notes = new IntegrityNotes(options, { logger });
+  let openError: unknown = null;
+  const storage = await openStorage(options, { memory, logger, crashPoint }).catch(
+    async (error: unknown) => {
+      openError = error;
+      const { standInForDamaged } = await import("./integrity/unopened-store.ts");
+      return await standInForDamaged(error, notes);
+    },
+  );
   crashPoint("after-open");
   const identity = storage.identity();
   logger.info("opened", { version, dataDir: options.dataDir, identity, memory });
   const node = new NodeProcess(options, {
     storage,
+    openError,
+    notes,
     adminToken,
     abandoned: new AbandonedClusters(options, { clock, logger }),
     memory,

@@ -4,20 +4,27 @@ import type { Entry, LogIndex } from "./types.ts";
 
 /**
  * The configuration changes that are committed above `after`, in order. They are read page by page,
- * because there may be many entries.
+ * because there may be many entries. Returns the last index that was read, which is below the
+ * commit index if an entry is damaged.
  */
-function* committedChanges(raft: Raft, after: LogIndex): Generator<Entry, void, void> {
+function* committedChanges(raft: Raft, after: LogIndex): Generator<Entry, LogIndex, void> {
   const { log } = raft;
   let low = Math.max(after + 1, log.firstIndex());
   while (low <= log.committed) {
     const page = log.slice({ low, high: log.committed + 1 }, raft.config.maxCommittedBytesPerReady);
+    if (page.length === 0) {
+      return low - 1;
+    }
     yield* page.filter((entry) => entry.type !== "normal");
     low += page.length;
   }
+  return log.committed;
 }
 
+/** A damaged entry counts as a change, because the entries after it cannot be read. */
 export function hasCommittedChange(raft: Raft, after: LogIndex): boolean {
-  return committedChanges(raft, after).next().done !== true;
+  const first = committedChanges(raft, after).next();
+  return first.done !== true || first.value < raft.log.committed;
 }
 
 /**
@@ -25,11 +32,13 @@ export function hasCommittedChange(raft: Raft, after: LogIndex): boolean {
  * that all other running nodes lack. Then nobody else can lead, so it must know the voters.
  */
 export function followCommittedChanges(raft: Raft): void {
-  const { committed } = raft.log;
-  for (const { type, data } of committedChanges(raft, raft.configuredTo)) {
+  const changes = committedChanges(raft, raft.configuredTo);
+  let next = changes.next();
+  for (; next.done !== true; next = changes.next()) {
+    const { type, data } = next.value;
     if (type !== "normal") {
       raft.applyConfChange(decodeConfChange(type, data));
     }
   }
-  raft.followedTo = committed;
+  raft.followedTo = next.value;
 }

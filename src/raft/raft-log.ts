@@ -45,6 +45,8 @@ export class RaftLog {
   #applyingBytes = 0;
   /** True if more is committed than the last page could hold, or the limit is reached. */
   #isApplyingPaused = false;
+  /** True while the next entry to apply waits for its repair. */
+  #isNextDamaged = false;
 
   constructor(
     options: RaftLogOptions,
@@ -254,16 +256,24 @@ export class RaftLog {
     if (!this.hasNextCommittedEntries(allowUnstable)) {
       return NO_ENTRIES;
     }
-    return this.slice(
+    const page = this.slice(
       { low: this.applying + 1, high: this.#maxAppliable(allowUnstable) + 1 },
       this.#maxApplyingBytes - this.#applyingBytes,
     );
+    this.#isNextDamaged = page.length === 0;
+    return page;
+  }
+
+  /** Lets the next Ready try again to read an entry that was damaged. Each tick calls this. */
+  retryDamaged(): void {
+    this.#isNextDamaged = false;
   }
 
   hasNextCommittedEntries(allowUnstable: boolean): boolean {
     // A snapshot must be installed before the entries that follow it.
     return (
       !this.#isApplyingPaused &&
+      !this.#isNextDamaged &&
       !this.isStateMissing &&
       this.unstable.snapshot === null &&
       this.#maxAppliable(allowUnstable) > this.applying
@@ -328,7 +338,10 @@ export class RaftLog {
     return low < this.firstIndex() ? null : this.slice({ low, high: last + 1 }, maxBytes);
   }
 
-  /** Entries from `low` to `high` (exclusive), as many as fit but at least one. */
+  /**
+   * Entries from `low` to `high` (exclusive), as many as fit but at least one. The result is empty
+   * only if the first entry is damaged.
+   */
   slice(
     range: { readonly low: LogIndex; readonly high: LogIndex },
     maxBytes: number,
@@ -353,6 +366,9 @@ export class RaftLog {
     // and would do so for every message to a peer that lacks the whole log.
     const readEnd = Math.min(storedEnd, low + countOfFitting(maxBytes));
     const read = this.#storage.entries(low, readEnd, maxBytes);
+    if (read.kind === "damaged") {
+      return NO_ENTRIES;
+    }
     assert(
       read.kind === "entries",
       "entries {} to {} cannot be read from storage: {}",

@@ -191,6 +191,7 @@ export class Raft {
   // Time.
 
   tick(): void {
+    this.log.retryDamaged();
     if (this.log.isStateMissing) {
       followCommittedChanges(this);
     }

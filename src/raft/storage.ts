@@ -12,7 +12,12 @@ export type TermResult =
   | { readonly kind: LogReadFailure };
 export type EntriesResult =
   | { readonly kind: "entries"; readonly entries: readonly Entry[] }
-  | { readonly kind: LogReadFailure };
+  | { readonly kind: LogReadFailure }
+  /**
+   * The data of the first entry is damaged, and the store is repairing it. The algorithm neither
+   * sends nor applies that entry or later ones, and asks again.
+   */
+  | { readonly kind: "damaged" };
 
 /**
  * The algorithm's synchronous read access to the durable log; `storage/` adds the writes. It
@@ -23,7 +28,7 @@ export interface RaftStorage {
   initialState(): InitialState;
   /**
    * Entries from `low` (inclusive) to `high` (exclusive), as many as fit into `maxBytes` but at
-   * least one.
+   * least one. The result ends before a damaged entry.
    */
   entries(low: LogIndex, high: LogIndex, maxBytes: number): EntriesResult;
   /** Also works for `firstIndex() - 1`, the last index of the snapshot that the log starts from. */

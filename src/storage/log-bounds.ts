@@ -23,7 +23,10 @@ export function findReadFailure(
 }
 
 /** As many of `entries` as fit into `maxBytes`, but at least one if there is any. */
-export function limitEntries(entries: Iterable<Entry>, maxBytes: number): EntriesResult {
+export function limitEntries(
+  entries: Iterable<Entry>,
+  maxBytes: number,
+): Extract<EntriesResult, { kind: "entries" }> {
   const taken: Entry[] = [];
   let bytes = 0;
   for (const entry of entries) {

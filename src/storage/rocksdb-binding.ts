@@ -443,7 +443,7 @@ export class RocksDb {
    */
   openCursor(
     { column, start, end }: KeyRange,
-    { reverse }: { readonly reverse: boolean },
+    { reverse, fillCache = true }: { readonly reverse: boolean; readonly fillCache?: boolean },
   ): RocksDbCursor {
     const iterator = this.#run("read", { code: "READ_FAILED" }, () =>
       this.#binding.iterator_init(this.#db, {
@@ -453,7 +453,7 @@ export class RocksDb {
         reverse,
         keyEncoding: "buffer",
         valueEncoding: "buffer",
-        fillCache: true,
+        fillCache,
         highWaterMarkBytes: CURSOR_BYTES_MAX,
       }),
     );

@@ -11,6 +11,7 @@ import {
 import { fromLogKey, generationKey, logKey } from "./key-layout.ts";
 import { createRecordCorruption, type LogPlace } from "./record-codec.ts";
 import type { KeyRange, RocksDb, StoredRow, WriteOperation } from "./rocksdb-binding.ts";
+import { isValueDamaged } from "./values/damage-reports.ts";
 import type { ValuePlace } from "./values/value-place.ts";
 import type { ValueFiles } from "./values/value-files.ts";
 import type { LogBounds, StoreState } from "./store-state.ts";
@@ -143,23 +144,57 @@ function findRun(
 }
 
 /**
- * The entries of the range, which must exist. They are read only as far as the caller iterates.
+ * The entries of the range, which must exist. They are read only as far as the caller iterates, and
+ * end before the first one whose data is damaged.
  *
  * @throws StorageError CORRUPTION naming the first entry that is missing or fails its check.
  */
 export function* readEntries(
-  { db, files }: LogStore,
+  store: LogStore,
   generation: number,
   range: IndexRange,
 ): Generator<Entry, void, undefined> {
-  // The state machine's rows can then refer to the data.
-  const read: ReadData = (place) => {
-    const data = files.read(place);
-    files.remember(data, place);
-    return data;
-  };
+  for (const { entry, isDamaged } of readStoredEntries(store, generation, range)) {
+    if (isDamaged) {
+      return;
+    }
+    yield entry;
+  }
+}
+
+export interface StoredEntry {
+  /** If the data is damaged, the entry has zeros instead, and only its other fields are valid. */
+  readonly entry: Entry;
+  readonly isDamaged: boolean;
+  /** Where the data is, or null if it is in the database. */
+  readonly place: ValuePlace | null;
+}
+
+/** Like `readEntries`, but it continues after damaged data, which it reports for repair. */
+export function* readStoredEntries(
+  { db, files }: LogStore,
+  generation: number,
+  range: IndexRange,
+): Generator<StoredEntry, void, undefined> {
   for (const { record, index } of readRecords(db, generation, range)) {
-    yield decodeRecord(record, index, read);
+    let isDamaged = false;
+    const read: ReadData = (place) => {
+      try {
+        const data = files.read(place);
+        // The state machine's rows can then refer to the data.
+        files.remember(data, place);
+        return data;
+      } catch (error) {
+        if (!isValueDamaged(error)) {
+          throw error;
+        }
+        files.damage.add({ place, index });
+        isDamaged = true;
+        return new Uint8Array(place.length);
+      }
+    };
+    const entry = decodeRecord(record, index, read);
+    yield { entry, isDamaged, place: placeOfRecord(record) };
   }
 }
 

@@ -9,7 +9,7 @@ import {
   compactedRange,
   findTornEntry,
   type LogStore,
-  readEntries,
+  readStoredEntries,
   truncateOperations,
 } from "./rocksdb-log.ts";
 import { recordOperations } from "./rocksdb-records.ts";
@@ -74,7 +74,7 @@ export function readLog(
   const termRuns = new TermRuns();
   let term = log.previousTerm;
   const range = { low: log.firstIndex, high: log.lastIndex + 1 };
-  for (const entry of readEntries(store, log.generation, range)) {
+  for (const { entry, isDamaged, place } of readStoredEntries(store, log.generation, range)) {
     if (entry.term < term) {
       throw createRecordCorruption(
         `log entry ${entry.index}`,
@@ -84,9 +84,15 @@ export function readLog(
     }
     term = entry.term;
     termRuns.append([entry]);
-    window.append([entry]);
+    if (isDamaged) {
+      window.clear();
+    } else {
+      window.append([entry]);
+    }
     sizes.append([entry]);
-    values.found(entry);
+    if (place !== null) {
+      values.found(place, entry.index);
+    }
   }
   return termRuns;
 }

@@ -16,6 +16,7 @@ import { LogSizes } from "./log-sizes.ts";
 import { MEMORY_BUDGET_BYTES_MIN, shareMemory } from "./memory-budget.ts";
 import { findParallelism } from "./merges.ts";
 import { bytesOf, type KeyRange, RocksDb, type WriteOperation } from "./rocksdb-binding.ts";
+import { RocksDbChecks } from "./rocksdb-checks.ts";
 import {
   appendOperations,
   compactedRange,
@@ -42,11 +43,13 @@ import {
 import { FrozenState, RocksDbStateView } from "./rocksdb-state-view.ts";
 import { createClosedError, createIdentityConflict } from "./storage-errors.ts";
 import { SpaceWatch } from "./space-watch.ts";
+import type { StoreChecks } from "./store-checks.ts";
 import { fileSystemBytes, prepareFolder } from "./store-folder.ts";
 import {
   type Filling,
   isFilled,
   isSameAssignment,
+  type LogBounds,
   stateApplied,
   stateAssigned,
   stateCompacted,
@@ -72,7 +75,7 @@ import type {
   StoreIdentity,
 } from "./types.ts";
 import { allWritten, type AppendedValues, LargeValues } from "./values/large-values.ts";
-import { rangeOfFile } from "./values/referring-rows.ts";
+import { findIncompleteFiles, rangeOfFile } from "./values/referring-rows.ts";
 import { rowOperations, wholeRows } from "./values/split-row.ts";
 import { readClaim } from "./volume-claim.ts";
 import { WorkerBatchWriter } from "./worker-batch-writer.ts";
@@ -94,6 +97,7 @@ interface OpenStore {
   readonly heldLogs: HeldLogs;
   readonly spaceWatch: SpaceWatch;
   readonly values: LargeValues;
+  readonly incompleteFiles: readonly number[];
 }
 
 /**
@@ -102,6 +106,7 @@ interface OpenStore {
  * synchronously.
  */
 export class RocksDbStorage implements Storage {
+  readonly checks: StoreChecks;
   readonly #options: RocksDbStorageOptions;
   readonly #logger: Logger;
   readonly #metrics: StorageMetrics | null;
@@ -155,6 +160,12 @@ export class RocksDbStorage implements Storage {
       logger: this.#logger,
     });
     this.#generationHighest = open.state.log.generation;
+    this.checks = new RocksDbChecks(options, {
+      ...this.#log,
+      incompleteFiles: open.incompleteFiles,
+      readableLog: () => this.#readableLog(),
+      space: () => this.#spaceWatch.space,
+    });
   }
 
   /**
@@ -201,6 +212,7 @@ export class RocksDbStorage implements Storage {
       const window = new EntryWindow({ bytesMax: options.windowBytesMax });
       const sizes = new LogSizes();
       const termRuns = readLog({ db, files }, state, { window, sizes, values });
+      const incompleteFiles = findIncompleteFiles({ db, files }, state.log.generation);
       const heldLogs = new HeldLogs({ columns });
       for (const column of deleteLeftovers(db, state)) {
         for (const batch of heldLogs.flushBatches(column)) {
@@ -222,6 +234,7 @@ export class RocksDbStorage implements Storage {
         heldLogs,
         spaceWatch,
         values,
+        incompleteFiles,
       });
     } catch (error) {
       await db.close();
@@ -281,7 +294,8 @@ export class RocksDbStorage implements Storage {
       high,
       this.#truncating,
     );
-    return limitEntries(readEntries(this.#log, log.generation, { low, high }), maxBytes);
+    const read = limitEntries(readEntries(this.#log, log.generation, { low, high }), maxBytes);
+    return low < high && read.entries.length === 0 ? { kind: "damaged" } : read;
   }
 
   snapshot(): Snapshot | null {
@@ -623,6 +637,13 @@ export class RocksDbStorage implements Storage {
     const term = this.#termRuns.at(index);
     assert(term !== null, "the term of entry {} must be known", index);
     return term;
+  }
+
+  /** The bounds of the log, without the entries that a write in progress may have replaced. */
+  #readableLog(): LogBounds {
+    this.#checkOpen();
+    const { log } = this.#state;
+    return this.#truncating === null ? log : { ...log, lastIndex: this.#truncating - 1 };
   }
 
   get #log(): LogStore {

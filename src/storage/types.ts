@@ -9,6 +9,7 @@ import type {
   Term,
 } from "../raft/types.ts";
 import type { KeyValueView, KeyValueWrite, RowRead, RowsRequest } from "../utils/key-value.ts";
+import type { StoreChecks } from "./store-checks.ts";
 
 /** A member's address and the id of its volume. */
 export interface MemberAddress {
@@ -258,12 +259,19 @@ export interface Storage extends RaftStorage {
    * system is larger, and is remembered. It may change at any time.
    */
   claimVolume?(bytes: number): void;
+  /** Finds and repairs damage. A store without this property has no data that can be damaged. */
+  readonly checks?: StoreChecks;
   close(): Promise<void>;
 }
 
 export type StorageErrorDetail =
-  /** A record or file failed its check. The node must stop, or not start. */
+  /** A record or file failed its check, and this volume cannot be repaired. */
   | { readonly code: "CORRUPTION"; readonly file: string | null; readonly index: LogIndex | null }
+  /**
+   * A large value failed its check. This fails one read, and does not stop the node: the store
+   * reports the value under `valueId`, and a good copy from a peer can repair it.
+   */
+  | { readonly code: "VALUE_DAMAGED"; readonly valueId: string }
   /** Written by a newer version of this software. */
   | { readonly code: "NEWER_FORMAT"; readonly found: number; readonly supported: number }
   | { readonly code: "IDENTITY_CONFLICT"; readonly found: StoreIdentity }
@@ -281,7 +289,10 @@ export type StorageErrorDetail =
 
 export type StorageErrorCode = StorageErrorDetail["code"];
 
-/** All of them are fatal to the node, except CLOSED, READER_ENDED and a refused `assign`. */
+/**
+ * All of them are fatal to the node, except CLOSED, READER_ENDED, VALUE_DAMAGED and a refused
+ * `assign`.
+ */
 export class StorageError extends Error {
   override readonly name = "StorageError";
   readonly detail: StorageErrorDetail;

@@ -2,6 +2,7 @@ import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { ChangeListener, KvChange } from "../../state-machine/kv/reading/changes.ts";
 import { fromByteString } from "../../state-machine/bytes.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
+import { StorageError } from "../../storage/types.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { DeliveryGate } from "./delivery-gate.ts";
 import type { EventBatch, EventPosition } from "./event-batch.ts";
@@ -256,7 +257,15 @@ export class WatchHub implements ChangeListener {
         wanted.push({ ...arrival, forms });
       }
     }
-    this.#history?.encode(wanted);
+    try {
+      this.#history?.encode(wanted);
+    } catch (error) {
+      // A previous value may be damaged. Each stream then reads the events that it needs from the
+      // store, and fails by itself if the value is still damaged.
+      if (!(error instanceof StorageError)) {
+        throw error;
+      }
+    }
     return this.#gap === null
       ? (this.#history?.revision ?? this.#dependencies.machine.settledRevision())
       : this.#gap.from.revision - 1;

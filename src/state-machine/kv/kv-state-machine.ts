@@ -1,7 +1,7 @@
 import type { LogIndex } from "../../raft/types.ts";
 import { assert } from "../../utils/assert.ts";
 import { yieldToIo } from "../../utils/clock.ts";
-import { postponeTails } from "../../utils/key-value.ts";
+import { type KeyValueWrite, postponeTails } from "../../utils/key-value.ts";
 import { StateMachineError } from "../errors.ts";
 import { HeldChunks } from "../held-chunks.ts";
 import type {
@@ -24,7 +24,13 @@ import {
   type KvChange,
 } from "./reading/changes.ts";
 import { decodeKvCommand, formatVersionOfCommand } from "./commands/command.ts";
-import type { KvRefusal, KvTxnCommand, KvTxnResult, LeaseId } from "./commands/operations.ts";
+import type {
+  KvCommand,
+  KvRefusal,
+  KvTxnCommand,
+  KvTxnResult,
+  LeaseId,
+} from "./commands/operations.ts";
 import {
   decodeKvQuery,
   encodeKvRange,
@@ -57,16 +63,36 @@ import { LargeDeletions } from "./rows/large-deletions.ts";
 import { leaseKeySteps, LeaseTable } from "./rows/leases.ts";
 import { runAtOnce } from "./rows/pages.ts";
 import { storedCompaction, storedRevision, storesOnce } from "./rows/stored-state.ts";
+import { findValue, type ValueVersion } from "./rows/value-copies.ts";
 import { stageSnapshot } from "./snapshots/snapshot-reader.ts";
 import { snapshotChunks } from "./snapshots/snapshot-writer.ts";
 import { KvBatch } from "./writing/kv-batch.ts";
 import { findLargerForm } from "./writing/larger-form.ts";
+import { refuseLostValues } from "./writing/lost-values.ts";
 import { type TxnState, txnSteps } from "./writing/txn-steps.ts";
 
 export interface KvStateMachineDependencies {
   readonly store: StateStore;
   /** Long reads await it between their pages. A simulation uses it to decide what runs next. */
   readonly yieldToIo?: () => Promise<void>;
+  /** Without this, a damaged value is an error like any other of the store. */
+  readonly repairs?: ValueRepairs | null;
+}
+
+/** The repair of values that the store finds damaged. */
+export interface ValueRepairs {
+  /**
+   * If a read has failed with `error` because a value is damaged, this returns a promise that
+   * resolves once the read should be repeated. For any other error, it returns null.
+   */
+  whenRepaired(error: unknown): Promise<void> | null;
+  /**
+   * For a client's read that has failed with such an error. `settled` is called once: with true if
+   * the read should be repeated, and with false if no member has a good copy.
+   */
+  observe(error: unknown, settled: (isRepaired: boolean) => void): Disposable;
+  /** The damaged values of which no member has a good copy. */
+  lostValues(): readonly ValueVersion[];
 }
 
 /**
@@ -79,6 +105,7 @@ export interface KvStateMachineDependencies {
  */
 export class KvStateMachine implements StateMachine {
   readonly #store: StateStore;
+  readonly repairs: ValueRepairs | null;
   readonly #views: StoreViews;
   readonly #rangeBytesMax: number;
   readonly #cache: RecordCache;
@@ -116,6 +143,7 @@ export class KvStateMachine implements StateMachine {
     this.#cache = new RecordCache({ bytesMax: all.cacheBytesMax });
     this.#mayStoreOnce = all.mayStoreOnce;
     this.#store = dependencies.store;
+    this.repairs = dependencies.repairs ?? null;
     this.#views = new StoreViews({
       store: this.#store,
       yieldToIo: dependencies.yieldToIo ?? yieldToIo,
@@ -243,12 +271,38 @@ export class KvStateMachine implements StateMachine {
 
   checkProposal(data: Uint8Array): ProposalRefusal | null {
     try {
-      return refuseProposal(decodeKvCommand(data));
+      const command = decodeKvCommand(data);
+      return refuseProposal(command) ?? this.#refuseLostValues(command);
     } catch (error) {
       if (error instanceof StateMachineError && error.code === "NEWER_FORMAT") {
         return { code: "FAILED_PRECONDITION", message: error.message };
       }
       return toRefusal(error);
+    }
+  }
+
+  #refuseLostValues(command: KvCommand): ProposalRefusal | null {
+    const lost = this.repairs?.lostValues() ?? [];
+    return lost.length === 0
+      ? null
+      : this.#read((view) => refuseLostValues(command, { lost, view }));
+  }
+
+  /**
+   * Returns a value for another member that has a damaged copy, or null if no row has it.
+   *
+   * @throws StateMachineError CLOSED, and the store's error if the value is damaged here, too.
+   */
+  findValue(version: ValueVersion): Uint8Array | null {
+    return this.#read((view) => findValue(view, version));
+  }
+
+  #read<Result>(read: (view: StoreView) => Result): Result {
+    const view = this.#views.open();
+    try {
+      return read(view);
+    } finally {
+      view.close();
     }
   }
 
@@ -260,7 +314,36 @@ export class KvStateMachine implements StateMachine {
     return compacts(data);
   }
 
+  /**
+   * A command that needs a damaged value must have the same result as on the other members. So the
+   * attempt is dropped, and all commands are applied again after the repair.
+   */
   async apply(commands: readonly Command[], batch: StateBatch): Promise<readonly CommandResult[]> {
+    for (;;) {
+      const writes: KeyValueWrite[] = [];
+      try {
+        const results = await this.#attempt(commands, {
+          write: (write) => void writes.push(write),
+        });
+        for (const write of writes) {
+          batch.write(write);
+        }
+        return results;
+      } catch (error) {
+        const repaired = this.repairs?.whenRepaired(error) ?? null;
+        if (repaired === null) {
+          throw error;
+        }
+        await repaired;
+      }
+    }
+  }
+
+  /** Changes nothing that outlasts the call, unless it succeeds. */
+  async #attempt(
+    commands: readonly Command[],
+    batch: StateBatch,
+  ): Promise<readonly CommandResult[]> {
     this.#views.assertOpen();
     assert(
       this.#pending === null,

@@ -161,11 +161,9 @@ export class LargeValues {
   }
 
   /** Notes where the data of an entry is that was read from the log. */
-  found({ data, index }: Entry): void {
-    const place = data.byteLength < LARGE_VALUE_BYTES ? null : this.files.find(data);
-    if (place !== null) {
-      this.#lastIndexes.set(place.file, index);
-    }
+  found({ file }: LogPlace, index: LogIndex): void {
+    this.files.expect(file);
+    this.#lastIndexes.set(file, index);
   }
 
   /**

@@ -1,7 +1,11 @@
 import { fromValueKey, rowKey, valueKey } from "../key-layout.ts";
 import type { KeyRange, RocksDb } from "../rocksdb-binding.ts";
 import { placeOfRow } from "./split-row.ts";
+import type { ValueFiles } from "./value-files.ts";
 import type { ValuePlace } from "./value-place.ts";
+
+/** File numbers are unsigned 32-bit integers. */
+const FILE_NUMBER_MAX = 0xffff_ffff;
 
 /** A row of the state machine, and where its last bytes are. */
 export interface UsedRow {
@@ -38,4 +42,34 @@ export function rowsInUse(
       ? [{ key, row, place }]
       : [];
   });
+}
+
+/** The lowest number from `first` on of a file that a `valueKey` names, or null if there is none. */
+export function nextNamedFile(db: RocksDb, generation: number, first: number): number | null {
+  const start = valueKey(generation, { file: first, offset: 0 });
+  const end = valueKey(generation, { file: FILE_NUMBER_MAX, offset: 0 });
+  const [row] = db.query({ column: "state", start, end }, { limit: 1 });
+  return row === undefined ? null : fromValueKey(row.key).file;
+}
+
+/**
+ * The files that rows may refer to, but that are missing or end before their last value does. This
+ * takes three lookups for each file and reads no value, so it is done at each start.
+ */
+export function findIncompleteFiles(
+  { db, files }: { readonly db: RocksDb; readonly files: ValueFiles },
+  generation: number,
+): readonly number[] {
+  const incomplete: number[] = [];
+  let file = nextNamedFile(db, generation, 0);
+  for (; file !== null; file = nextNamedFile(db, generation, file + 1)) {
+    files.expect(file);
+    const last = db.query(rangeOfFile(file, generation), { limit: 1, reverse: true });
+    const offset = last[0] === undefined ? 0 : fromValueKey(last[0].key).offset;
+    const length = rowsInUse(db, generation, last)[0]?.place.length ?? 1;
+    if ((files.sizes.get(file) ?? 0) < offset + length) {
+      incomplete.push(file);
+    }
+  }
+  return incomplete;
 }

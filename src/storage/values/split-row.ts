@@ -79,7 +79,7 @@ export interface TailSource {
   readonly postponed?: Tail[] | null;
 }
 
-/** The whole row. @throws StorageError CORRUPTION or READ_FAILED. */
+/** The whole row. @throws StorageError VALUE_DAMAGED or READ_FAILED. */
 export function wholeRow(row: Uint8Array, source: TailSource): Uint8Array {
   const place = source.files.hasRows ? placeOfRow(row) : null;
   return place === null

@@ -5,6 +5,7 @@ import type { OpenReaders, Reader } from "../readers/open-readers.ts";
 import type { KeyRange, RocksDb, WriteOperation } from "../rocksdb-binding.ts";
 import type { StorageSpace } from "../types.ts";
 import type { CopyPermits } from "./copy-permits.ts";
+import { isValueDamaged } from "./damage-reports.ts";
 import { rangeOfFile, rowsInUse, type UsedRow } from "./referring-rows.ts";
 import { headOfRow, splitRowOperations } from "./split-row.ts";
 import type { ValueFiles } from "./value-files.ts";
@@ -128,6 +129,11 @@ export class ValueCollector {
       return null;
     }
     const { copy } = rewriting;
+    if (copy?.kind === "failed" && isValueDamaged(copy.error)) {
+      // The file stays as it is, and has its next turn after the repair.
+      this.#rewriting = null;
+      return null;
+    }
     if (copy?.kind === "failed") {
       throw copy.error;
     }

@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import { close, openSync, read, readdirSync, readSync, statSync, unlinkSync } from "node:fs";
 import { open } from "node:fs/promises";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { crc32 } from "node:zlib";
 import { readOpenFilesMax } from "../../utils/connection-limit.ts";
 import { syncFolder } from "../../utils/durable-file.ts";
@@ -12,6 +12,7 @@ import { SharedDescriptor } from "../shared-descriptor.ts";
 import { createClosedError } from "../storage-errors.ts";
 import { StorageError } from "../types.ts";
 import { type FilePin, FilePins } from "./file-pins.ts";
+import { DamageReports, valueIdOf } from "./damage-reports.ts";
 import { readsMaxFor, type TailFiles, TailReader } from "./tail-reader.ts";
 import type { ValuePlace } from "./value-place.ts";
 
@@ -42,6 +43,7 @@ export class ValueFiles implements TailFiles {
     { readsMax: readsMaxFor(process.env) },
     { files: this, now: () => performance.now() },
   );
+  readonly damage: DamageReports = new DamageReports();
   readonly #path: string;
   readonly #sizes: Map<number, number>;
   /** Open for reading; the least recently used first. */
@@ -147,26 +149,26 @@ export class ValueFiles implements TailFiles {
         };
   }
 
-  /** @throws StorageError CORRUPTION or READ_FAILED. */
+  /** @throws StorageError VALUE_DAMAGED or READ_FAILED. */
   read(place: ValuePlace): Uint8Array {
     const bytes = Buffer.allocUnsafeSlow(place.length);
     this.readInto(bytes, place);
     return bytes;
   }
 
-  /** @throws StorageError CORRUPTION or READ_FAILED. */
+  /** @throws StorageError VALUE_DAMAGED or READ_FAILED. */
   readInto(target: Uint8Array, place: ValuePlace): void {
     const { file, offset, length } = place;
     let count: number;
     try {
       count = readSync(this.#openFile(file).descriptor, target, 0, length, offset);
     } catch (error) {
-      throw this.#readError(file, error);
+      throw this.#readError(place, error);
     }
     this.#check(target, { count, place });
   }
 
-  /** @throws StorageError CORRUPTION, READ_FAILED or CLOSED. */
+  /** @throws StorageError VALUE_DAMAGED, READ_FAILED or CLOSED. */
   async readInBackground(target: Uint8Array, place: ValuePlace): Promise<void> {
     if (this.#isClosed) {
       throw createClosedError();
@@ -178,7 +180,7 @@ export class ValueFiles implements TailFiles {
         read(opened.descriptor, target, 0, place.length, place.offset, done),
       );
     } catch (error) {
-      throw this.#readError(place.file, error);
+      throw this.#readError(place, error);
     }
     this.#check(target, { count, place });
   }
@@ -192,7 +194,7 @@ export class ValueFiles implements TailFiles {
   /**
    * Reads values of one file, in the order of their offsets, without blocking the thread.
    *
-   * @throws StorageError CORRUPTION or READ_FAILED.
+   * @throws StorageError VALUE_DAMAGED or READ_FAILED.
    */
   async readTogether(places: readonly ValuePlace[]): Promise<readonly Uint8Array[]> {
     const [first, last] = [places[0], places.at(-1)];
@@ -205,7 +207,7 @@ export class ValueFiles implements TailFiles {
       await using handle = await open(this.pathOf(file), "r");
       await handle.read(bytes, { position: start });
     } catch (error) {
-      throw this.#readError(file, error);
+      throw this.#readError(first, error);
     }
     return places.map((place) => {
       const at = place.offset - start;
@@ -217,12 +219,16 @@ export class ValueFiles implements TailFiles {
     });
   }
 
-  #readError(file: number, error: unknown): StorageError {
+  #readError(place: ValuePlace, error: unknown): StorageError {
     if (errorCode(error) === "ENOENT") {
-      return this.#corrupt(file, "is missing");
+      return this.#damaged(place, "are in a file that is missing");
+    }
+    // A disk reports an unreadable sector in this way, and replaces the sector when it is written.
+    if (errorCode(error) === "EIO") {
+      return this.#damaged(place, "cannot be read from the disk");
     }
     return new StorageError(
-      `cannot read ${this.pathOf(file)}: ${errorText(error)}`,
+      `cannot read ${this.pathOf(place.file)}: ${errorText(error)}`,
       { code: "READ_FAILED" },
       { cause: error },
     );
@@ -259,31 +265,44 @@ export class ValueFiles implements TailFiles {
         );
   }
 
-  /** Whether the file has these bytes, undamaged. */
+  /** Whether the file has these bytes, undamaged. Unlike a read, this reports no damage. */
   isWhole(place: ValuePlace): boolean {
+    const bytes = Buffer.allocUnsafeSlow(place.length);
     try {
-      this.read(place);
-      return true;
+      const { descriptor } = this.#openFile(place.file);
+      const count = readSync(descriptor, bytes, 0, place.length, place.offset);
+      return count === place.length && crc32(bytes) === place.checksum;
     } catch (error) {
-      if (error instanceof StorageError && error.code === "CORRUPTION") {
+      if (errorCode(error) === "ENOENT" || errorCode(error) === "EIO") {
         return false;
       }
-      throw error;
+      throw this.#readError(place, error);
     }
   }
 
-  #damaged({ file, offset, length }: ValuePlace): StorageError {
-    return this.#corrupt(
-      file,
-      `is damaged: the ${length} bytes at ${offset} do not match their checksum`,
-    );
+  /**
+   * Makes the next read open the file by its name again. The open file may have been deleted or
+   * replaced from outside.
+   */
+  reopen(file: number): void {
+    this.#open.get(file)?.leave();
+    this.#open.delete(file);
   }
 
-  #corrupt(file: number, problem: string): StorageError {
-    const path = this.pathOf(file);
+  /**
+   * Notes that a row or log entry refers to this file. If the file is missing, its number must not
+   * be given to a new one: repairs would overwrite the new values.
+   */
+  expect(file: number): void {
+    this.#highest = Math.max(this.#highest, file);
+    this.#sizes.set(file, this.#sizes.get(file) ?? 0);
+  }
+
+  #damaged(place: ValuePlace, problem = "do not match their checksum"): StorageError {
+    this.damage.add({ place, index: null });
     return new StorageError(
-      `${path} ${problem}; replace this member by a new one on an empty volume, or restore the volume`,
-      { code: "CORRUPTION", file: path, index: null },
+      `a stored value is damaged: the ${place.length} bytes at ${place.offset} of ${basename(this.pathOf(place.file))} ${problem}; this member repairs it if another member has a good copy, so try again or use another member`,
+      { code: "VALUE_DAMAGED", valueId: valueIdOf(place) },
     );
   }
 

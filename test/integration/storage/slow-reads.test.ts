@@ -119,12 +119,12 @@ describe("large values on a slow disk", () => {
     ["a key", ONE],
     ["a short list", FEW],
     ["a long list", ALL],
-  ])("stop the node if they are damaged, and %s has no answer", async (_, request) => {
+  ])("give %s no answer if they are damaged, and do not stop the node", async (_, request) => {
     const handedOver = await noticeSlowDisk();
     await truncate(join(folder, "000001.values"), 0);
 
     await expect(range(onDisk, request)).rejects.toThrow("do not match their checksum");
     expect(handedOver).toHaveBeenCalled();
-    expect(onDisk.fatalErrors).toMatchObject([{ code: "CORRUPTION" }]);
+    expect(onDisk.fatalErrors).toEqual([]);
   });
 });

@@ -50,6 +50,7 @@ it.each([192, 256, 512, 640, 1024])(
         authorization: () => "Bearer test",
         security: () => ({ kind: "plaintext" }),
         crashPoint: () => undefined,
+        repairs: null,
         failed: () => undefined,
       },
     );

@@ -125,14 +125,23 @@ export function changeAt(view: KeyValueView, position: ChangePosition): ChangeRo
   return change;
 }
 
-/** Like `changeAt`, without reading a large value. */
-export function changeHeadAt(view: KeyValueView, { revision, sub }: ChangePosition): ChangeHead {
+/** Like `findChange`, without reading a large value. */
+export function findChangeHead(
+  view: KeyValueView,
+  { revision, sub }: ChangePosition,
+): ChangeHead | null {
   const [start, end] = [changeKey({ revision, sub }), changeKey({ revision, sub: sub + 1 })];
   const [row] = view.scan({ start, end, limit: 1, areHeadsEnough: true });
-  if (row === undefined) {
-    throw corruptRow(`change ${revision}/${sub} is missing`);
+  return row === undefined ? null : decodeChange(row);
+}
+
+/** Like `changeAt`, without reading a large value. */
+export function changeHeadAt(view: KeyValueView, position: ChangePosition): ChangeHead {
+  const change = findChangeHead(view, position);
+  if (change === null) {
+    throw corruptRow(`change ${position.revision}/${position.sub} is missing`);
   }
-  return decodeChange(row);
+  return change;
 }
 
 export function recordIn({ record, revision, sub }: ChangeRow): Uint8Array {

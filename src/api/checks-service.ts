@@ -1,0 +1,39 @@
+import { raft } from "../gen/proto.js";
+import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
+import { type RpcMethod, type RpcService, unaryMethod } from "../grpc/rpc.ts";
+import type { IntegrityPort } from "./integrity/integrity-port.ts";
+import type { ServiceRegistration } from "./service-host.ts";
+import { toRaftStatus } from "./status.ts";
+
+const ID_LENGTH_MAX = 128;
+
+export const registration: ServiceRegistration = {
+  port: "admin",
+  create: (host) => createChecksService(host.integrity),
+};
+
+/** `raft.v1.Checks`: starts a scrub or a comparison. */
+function createChecksService(integrity: IntegrityPort): RpcService {
+  return {
+    name: "raft.v1.Checks",
+    toStatus: toRaftStatus,
+    methods: [
+      startMethod("StartScrub", (id) => integrity.startScrub(id)),
+      startMethod("StartComparison", (id) => integrity.startComparison(id)),
+    ],
+  };
+}
+
+function startMethod(name: string, start: (id: string) => void): RpcMethod {
+  const { StartCheckRequest: request, StartCheckResponse: response } = raft.v1;
+  return unaryMethod({ name, request, response }, async ({ id }) => {
+    if (id.length === 0 || id.length > ID_LENGTH_MAX) {
+      throw new RpcError(
+        RPC_CODE.INVALID_ARGUMENT,
+        `id must have 1 to ${ID_LENGTH_MAX} characters, found ${id.length}`,
+      );
+    }
+    start(id);
+    return {};
+  });
+}

@@ -1,0 +1,104 @@
+import type { LogIndex, NodeId } from "../../raft/types.ts";
+import type { ValueVersion } from "../../state-machine/kv/rows/value-copies.ts";
+
+// `proto/raft/v1/integrity.proto` describes the meaning of these fields.
+
+export const CHECK_INTERVAL_SECONDS_MIN = 60;
+export const CHECK_INTERVAL_SECONDS_MAX = 31_536_000;
+export const CHECK_BYTES_PER_SECOND_MIN: number = 1024 * 1024;
+/** The most values that one call may fetch from a peer. */
+export const FETCHED_VALUES_MAX = 64;
+
+export interface CheckSchedule {
+  /** The value 0 turns regular checks off. */
+  readonly intervalSeconds: number;
+  readonly bytesPerSecond: number;
+}
+
+export interface Damage {
+  readonly kind: "repairing" | "noGoodCopy" | "permanent";
+  readonly description: string;
+  readonly values: number;
+  readonly keys: readonly ValueVersion[];
+  readonly foundAtSeconds: number;
+  readonly stopped: boolean;
+}
+
+export interface Scrub {
+  readonly ids: readonly string[];
+  readonly startedAtSeconds: number;
+  readonly finishedAtSeconds: number;
+  readonly bytesRead: number;
+  readonly bytesExpected: number;
+  readonly damagedValues: number;
+  readonly passed: boolean;
+}
+
+export interface MemberHash {
+  readonly nodeId: NodeId;
+  /** The hash in hexadecimal. It is empty if the member gave none. */
+  readonly hash: string;
+  readonly problem: string;
+}
+
+export interface Comparison {
+  readonly ids: readonly string[];
+  readonly finishedAtSeconds: number;
+  readonly outcome: "equal" | "different" | "incomplete";
+  readonly index: LogIndex;
+  readonly members: readonly MemberHash[];
+}
+
+export interface RunningComparison {
+  readonly ids: readonly string[];
+  readonly round: number;
+  readonly bytesHashed: number;
+}
+
+export interface IntegrityStatus {
+  readonly damage: Damage | null;
+  readonly repairedValues: number;
+  readonly runningScrub: Scrub | null;
+  readonly lastScrub: Scrub | null;
+  readonly runningComparison: RunningComparison | null;
+  readonly lastComparison: Comparison | null;
+}
+
+export type WantedValue =
+  | { readonly kind: "entry"; readonly index: LogIndex }
+  | ({ readonly kind: "version" } & ValueVersion);
+
+export type ValueCopy =
+  | { readonly kind: "found"; readonly data: Uint8Array }
+  | { readonly kind: "absent" | "damaged" | "later" };
+
+export type HashAnswer =
+  | { readonly kind: "hash"; readonly hash: string }
+  | { readonly kind: "passed"; readonly appliedIndex: LogIndex };
+
+export interface ComparisonReport {
+  readonly comparison: Comparison;
+  readonly outvotedNodeIds: readonly NodeId[];
+}
+
+interface Call {
+  readonly signal: AbortSignal;
+}
+
+/** What one member can ask of another. A call that fails with UNAVAILABLE is worth repeating. */
+export interface MemberChecks {
+  fetchValues(wanted: readonly WantedValue[], call: Call): Promise<readonly ValueCopy[]>;
+  hashAt(index: LogIndex, call: Call): Promise<HashAnswer>;
+  report(report: ComparisonReport, call: Call): Promise<void>;
+}
+
+/** What the services can ask of the part of the process that checks its data. */
+export interface IntegrityPort extends MemberChecks {
+  status(): IntegrityStatus;
+  /** A rate of 0 means the process's own option. */
+  setSchedule(schedule: CheckSchedule): void;
+  /** @throws RpcError if no node runs. */
+  startScrub(id: string): void;
+  /** @throws RpcError if no node runs. */
+  startComparison(id: string): void;
+}

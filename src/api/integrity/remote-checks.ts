@@ -1,0 +1,108 @@
+import { Buffer } from "node:buffer";
+import { raft } from "../../gen/proto.js";
+import { memberSecurity } from "../../grpc/member-security.ts";
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import {
+  type ClientMethod,
+  callUnary,
+  clientMethod,
+  isCallError,
+  openChannel,
+  tokenMetadata,
+} from "../../grpc/unary-client.ts";
+import type { NodeId } from "../../raft/types.ts";
+import type { OutgoingSecurity } from "../../tls/secure-socket.ts";
+import { fromCopyMessage, toComparisonMessage, toWantedMessage } from "./integrity-messages.ts";
+import type { MemberChecks } from "./integrity-port.ts";
+
+const { v1 } = raft;
+const SERVICE = "raft.v1.MemberChecks";
+
+const FETCH_VALUES = clientMethod(SERVICE, "FetchValues", {
+  request: v1.FetchValuesRequest,
+  response: v1.FetchValuesResponse,
+});
+const HASH_AT = clientMethod(SERVICE, "HashAt", {
+  request: v1.HashAtRequest,
+  response: v1.HashAtResponse,
+});
+const REPORT_COMPARISON = clientMethod(SERVICE, "ReportComparison", {
+  request: v1.ReportComparisonRequest,
+  response: v1.ReportComparisonResponse,
+});
+
+const SHORT_CALL_MS = 5000;
+/** A hash may take hours, so its call ends only if the peer stops answering pings. */
+const SILENCE_MAX_MS = 60_000;
+/** This is more than the largest value that any member can accept. */
+const ANSWER_BYTES_MAX: number = 72 * 1024 * 1024;
+const UNIMPLEMENTED: number = RPC_CODE.UNIMPLEMENTED;
+const UNAVAILABLE: number = RPC_CODE.UNAVAILABLE;
+
+export interface RemoteMember {
+  readonly clusterId: string;
+  readonly nodeId: NodeId;
+  /** `host:port` of the member's peer port. */
+  readonly address: string;
+  /** The `authorization` header for calls to peers. */
+  readonly authorization: string;
+  readonly security: OutgoingSecurity;
+}
+
+/** Calls another member. Such calls are rare, so each has a connection of its own. */
+export function remoteChecks(member: RemoteMember): MemberChecks {
+  const meant = { clusterId: member.clusterId, toNodeId: member.nodeId };
+  return {
+    fetchValues: async (wanted, { signal }) => {
+      const request = { ...meant, values: wanted.map(toWantedMessage) };
+      const limits = { signal, timeoutMs: SHORT_CALL_MS };
+      return (await call(member, FETCH_VALUES, request, limits)).copies.map(fromCopyMessage);
+    },
+    hashAt: async (index, { signal }) => {
+      const limits = { signal, timeoutMs: Number.POSITIVE_INFINITY };
+      const { hash, appliedIndex } = await call(member, HASH_AT, { ...meant, index }, limits);
+      return hash.length > 0
+        ? { kind: "hash", hash: Buffer.from(hash).toString("hex") }
+        : { kind: "passed", appliedIndex };
+    },
+    report: async ({ comparison, outvotedNodeIds }, { signal }) => {
+      const request = {
+        ...meant,
+        comparison: toComparisonMessage(comparison),
+        outvotedNodeIds: [...outvotedNodeIds],
+      };
+      await call(member, REPORT_COMPARISON, request, { signal, timeoutMs: SHORT_CALL_MS });
+    },
+  };
+}
+
+async function call<Request, Response>(
+  member: RemoteMember,
+  method: ClientMethod<Request, Response>,
+  request: Request,
+  { signal, timeoutMs }: { readonly signal: AbortSignal; readonly timeoutMs: number },
+): Promise<Response> {
+  const channel = openChannel(member.address, {
+    isShared: false,
+    security: memberSecurity(member.security),
+    answerBytesMax: ANSWER_BYTES_MAX,
+    silenceMaxMs: SILENCE_MAX_MS,
+  });
+  try {
+    const metadata = tokenMetadata(member.authorization.replace(/^Bearer /, ""));
+    const deadline = Date.now() + timeoutMs;
+    return await callUnary(channel, { method, request, deadline, signal, metadata });
+  } catch (error) {
+    if (!isCallError(error)) {
+      throw error;
+    }
+    const message =
+      error.code === UNIMPLEMENTED
+        ? "it runs an older release, which cannot take part"
+        : error.details;
+    const code = error.code === UNAVAILABLE ? RPC_CODE.UNAVAILABLE : RPC_CODE.FAILED_PRECONDITION;
+    throw new RpcError(code, message, { cause: error });
+  } finally {
+    channel.close();
+  }
+}

@@ -1,0 +1,81 @@
+import { Buffer } from "node:buffer";
+import { raft } from "../gen/proto.js";
+import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
+import { checkInteger, longUnaryMethod, type RpcService, unaryMethod } from "../grpc/rpc.ts";
+import {
+  fromComparisonMessage,
+  fromWantedMessage,
+  toCopyMessage,
+} from "./integrity/integrity-messages.ts";
+import { FETCHED_VALUES_MAX } from "./integrity/integrity-port.ts";
+import { checkMeant } from "./meant-member.ts";
+import type { ServiceHost, ServiceRegistration } from "./service-host.ts";
+import { toRaftStatus } from "./status.ts";
+
+const { v1 } = raft;
+
+export const registration: ServiceRegistration = {
+  port: "peer",
+  create: (host) => createMemberChecksService(host),
+};
+
+/** `raft.v1.MemberChecks`: gives other members good copies of values, and hashes of the state. */
+function createMemberChecksService({
+  control,
+  integrity,
+}: Pick<ServiceHost, "control" | "integrity">): RpcService {
+  // A member that is withdrawn from service still answers: it may have the only good copy.
+  const checkReceiver = (meant: Parameters<typeof checkMeant>[0]): void => {
+    const { identity } = control.status();
+    if (identity.kind === "unassigned") {
+      throw new RpcError(RPC_CODE.UNAVAILABLE, "this node belongs to no cluster yet");
+    }
+    checkMeant(meant, identity);
+  };
+  return {
+    name: "raft.v1.MemberChecks",
+    toStatus: toRaftStatus,
+    methods: [
+      unaryMethod(
+        { name: "FetchValues", request: v1.FetchValuesRequest, response: v1.FetchValuesResponse },
+        async (request, context) => {
+          checkReceiver(request);
+          if (request.values.length > FETCHED_VALUES_MAX) {
+            throw new RpcError(
+              RPC_CODE.INVALID_ARGUMENT,
+              `values must be at most ${FETCHED_VALUES_MAX}, found ${request.values.length}`,
+            );
+          }
+          const copies = await integrity.fetchValues(
+            request.values.map(fromWantedMessage),
+            context,
+          );
+          return { copies: copies.map(toCopyMessage) };
+        },
+      ),
+      longUnaryMethod(
+        { name: "HashAt", request: v1.HashAtRequest, response: v1.HashAtResponse },
+        async (request, context): Promise<raft.v1.HashAtResponse.$Shape> => {
+          checkReceiver(request);
+          const answer = await integrity.hashAt(checkInteger(request.index, "index"), context);
+          return answer.kind === "hash"
+            ? { hash: Buffer.from(answer.hash, "hex") }
+            : { appliedIndex: answer.appliedIndex };
+        },
+      ),
+      unaryMethod(
+        {
+          name: "ReportComparison",
+          request: v1.ReportComparisonRequest,
+          response: v1.ReportComparisonResponse,
+        },
+        async (request, context) => {
+          checkReceiver(request);
+          const comparison = fromComparisonMessage(request.comparison ?? {});
+          await integrity.report({ comparison, outvotedNodeIds: request.outvotedNodeIds }, context);
+          return {};
+        },
+      ),
+    ],
+  };
+}

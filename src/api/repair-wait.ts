@@ -1,0 +1,44 @@
+import type { RpcContext } from "../grpc/rpc.ts";
+import { isValueDamaged } from "../storage/values/damage-reports.ts";
+import type { Clock } from "../utils/clock.ts";
+import { createDeferred } from "../utils/deferred.ts";
+import { type NodeAccess, runningKv } from "./node-access.ts";
+
+/** A repair takes milliseconds. If it takes this long, the client should try another member. */
+const WAIT_MS_MAX = 2000;
+
+/** Lets one read wait for the repair of damaged values, so that its client rarely sees an error. */
+export class RepairWait {
+  readonly #dependencies: { readonly access: NodeAccess; readonly clock: Clock };
+  readonly #deadlineMs: number;
+  #endMs: number | null = null;
+
+  constructor(
+    { deadlineMs }: Pick<RpcContext, "deadlineMs">,
+    dependencies: { readonly access: NodeAccess; readonly clock: Clock },
+  ) {
+    this.#dependencies = dependencies;
+    this.#deadlineMs = deadlineMs;
+  }
+
+  /**
+   * Resolves when the read that has failed with `error` should be repeated.
+   *
+   * @throws that error, if it has another cause or the value is not repaired in time.
+   */
+  async waitOrThrow(error: unknown): Promise<void> {
+    if (!isValueDamaged(error)) {
+      throw error;
+    }
+    const { access, clock } = this.#dependencies;
+    // Half of the client's time is left for another member.
+    this.#endMs ??= clock.now() + Math.min(WAIT_MS_MAX, (this.#deadlineMs - clock.now()) / 2);
+    const leftMs = this.#endMs - clock.now();
+    const { promise, resolve } = createDeferred<boolean>();
+    using _waiting = runningKv(access).machine.repairs?.observe(error, resolve);
+    using _timer = clock.after(leftMs, () => resolve(false));
+    if (leftMs <= 0 || !(await promise)) {
+      throw error;
+    }
+  }
+}

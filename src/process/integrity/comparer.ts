@@ -1,0 +1,194 @@
+import type {
+  ComparisonReport,
+  HashAnswer,
+  MemberChecks,
+  MemberHash,
+  RunningComparison,
+} from "../../api/integrity/integrity-port.ts";
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import type { NodeStatus } from "../../node.ts";
+import type { LogIndex, NodeId } from "../../raft/types.ts";
+import type { Clock } from "../../utils/clock.ts";
+import type { Logger } from "../../utils/logger.ts";
+import { onAbort } from "../../utils/on-abort.ts";
+import { errorText } from "../../utils/thrown.ts";
+import { pause } from "./pacer.ts";
+import { RequestedRuns } from "./requested-runs.ts";
+import type { HashCall } from "./state-hasher.ts";
+import { outcomeOf, outvotedInBoth, type Round } from "./verdict.ts";
+
+/** The attempts to find an index that no member has passed, and that the log reaches. */
+const INDEX_ATTEMPTS_MAX = 12;
+/** If the log does not reach the chosen index in this time, the writes have stopped. */
+const INDEX_WAIT_MS = 2000;
+const LEAD_ENTRIES_MIN = 8;
+/** The attempts to get a hash from every member, and to tell every member the result. */
+const ATTEMPTS_MAX = 3;
+const RETRY_MS = 2000;
+const POLL_MS = 100;
+
+export interface ComparerDependencies {
+  readonly status: () => Pick<NodeStatus, "nodeId" | "lastIndex" | "confState">;
+  readonly peers: () => ReadonlyMap<NodeId, Pick<MemberChecks, "hashAt" | "report">>;
+  readonly hashAt: (index: LogIndex, call: HashCall) => Promise<HashAnswer>;
+  /** Takes the result for this member, after the others have been told. */
+  readonly report: (report: ComparisonReport) => Promise<void>;
+  /** A comparison waits for the scrub, whose repairs may be needed to read the state. */
+  readonly isScrubbing: () => boolean;
+  readonly failed: (error: unknown) => void;
+  readonly clock: Clock;
+  readonly unixSeconds: () => number;
+  readonly logger: Logger;
+}
+
+interface Answer extends MemberHash {
+  readonly isWorthRetrying: boolean;
+}
+
+/**
+ * Compares the states of all members at one log index.
+ *
+ * No entry in the log marks that index, so a comparison needs no new format and works on a full
+ * volume. Instead, this member names an index that nobody has applied yet, and each member hashes
+ * its state when it gets there. Under writes, that index must be a little ahead of the log.
+ */
+export class Comparer {
+  readonly #dependencies: ComparerDependencies;
+  readonly #runs: RequestedRuns;
+  #progress = { round: 1, bytesHashed: 0 };
+
+  constructor(dependencies: ComparerDependencies) {
+    this.#dependencies = dependencies;
+    this.#runs = new RequestedRuns({
+      run: (ids, signal) => this.#compare(ids, signal),
+      failed: dependencies.failed,
+    });
+  }
+
+  get running(): RunningComparison | null {
+    const { ids } = this.#runs;
+    return ids === null ? null : { ids, ...this.#progress };
+  }
+
+  /** `id` is null for a regular comparison. */
+  start(id: string | null): void {
+    this.#runs.start(id);
+  }
+
+  async close(): Promise<void> {
+    await this.#runs.close();
+  }
+
+  async #compare(ids: readonly string[], signal: AbortSignal): Promise<void> {
+    const { isScrubbing, peers, report, clock, unixSeconds } = this.#dependencies;
+    this.#progress = { round: 1, bytesHashed: 0 };
+    while (isScrubbing()) {
+      await pause(clock, POLL_MS, signal);
+    }
+    const first = await this.#round(signal);
+    let last = first;
+    let outvotedNodeIds: readonly NodeId[] = [];
+    if (outcomeOf(first) === "different") {
+      this.#progress = { round: 2, bytesHashed: 0 };
+      const second = await this.#round(signal);
+      outvotedNodeIds = outvotedInBoth(first, second);
+      // A second round that lacks a member does not disprove the difference.
+      last = outcomeOf(second) === "incomplete" ? first : second;
+    }
+    const { index, members } = last;
+    const outcome = outcomeOf(last);
+    const comparison = { ids, finishedAtSeconds: unixSeconds(), outcome, index, members };
+    const result = { comparison, outvotedNodeIds };
+    await Promise.all([...peers().keys()].map((nodeId) => this.#tell(nodeId, result, signal)));
+    signal.throwIfAborted();
+    await report(result);
+  }
+
+  async #round(signal: AbortSignal): Promise<Round> {
+    const { status, clock } = this.#dependencies;
+    for (let attempt = 1; ; attempt += 1) {
+      const before = status().confState;
+      const { index, answers } = await this.#hashAll(signal);
+      if (attempt >= ATTEMPTS_MAX || !answers.some(({ isWorthRetrying }) => isWorthRetrying)) {
+        const after = status().confState;
+        const isSteady =
+          before.votersOutgoing.length + after.votersOutgoing.length === 0 &&
+          before.voters.join() === after.voters.join();
+        const members = answers.map(({ nodeId, hash, problem }) => ({ nodeId, hash, problem }));
+        return { index, members, voters: isSteady ? after.voters : null };
+      }
+      await pause(clock, RETRY_MS, signal);
+    }
+  }
+
+  async #hashAll(
+    signal: AbortSignal,
+  ): Promise<{ readonly index: LogIndex; readonly answers: readonly Answer[] }> {
+    const { status, peers, hashAt, clock } = this.#dependencies;
+    let lead = 0;
+    for (let attempt = 1; ; attempt += 1) {
+      signal.throwIfAborted();
+      const { nodeId: ownId, lastIndex } = status();
+      const index = lastIndex + lead;
+      const ending = new AbortController();
+      using _listening = onAbort(signal, () => ending.abort());
+      const tryAgain = (nextLead: number): void => {
+        if (attempt < INDEX_ATTEMPTS_MAX && !ending.signal.aborted) {
+          lead = nextLead;
+          ending.abort();
+        }
+      };
+      using timer = lead === 0 ? null : clock.after(INDEX_WAIT_MS, () => tryAgain(0));
+      this.#progress.bytesHashed = 0;
+      const hashed = (bytes: number): void => {
+        timer?.[Symbol.dispose]();
+        this.#progress.bytesHashed += bytes;
+      };
+      const ask = async (nodeId: NodeId, call: Promise<HashAnswer>): Promise<Answer> => {
+        try {
+          const answer = await call;
+          if (answer.kind === "hash") {
+            return { nodeId, hash: answer.hash, problem: "", isWorthRetrying: false };
+          }
+          tryAgain(2 * (answer.appliedIndex - lastIndex) + LEAD_ENTRIES_MIN);
+          const problem = `it had already applied index ${answer.appliedIndex}`;
+          return { nodeId, hash: "", problem, isWorthRetrying: true };
+        } catch (error) {
+          return { nodeId, hash: "", problem: errorText(error), isWorthRetrying: isPassing(error) };
+        }
+      };
+      const answers = await Promise.all([
+        ask(ownId, hashAt(index, { signal: ending.signal, hashed })),
+        ...[...peers()].map(([nodeId, peer]) => ask(nodeId, peer.hashAt(index, ending))),
+      ]);
+      if (!ending.signal.aborted) {
+        return { index, answers: answers.toSorted((left, right) => left.nodeId - right.nodeId) };
+      }
+    }
+  }
+
+  /** A member that does not get the result is judged again by the next comparison. */
+  async #tell(nodeId: NodeId, report: ComparisonReport, signal: AbortSignal): Promise<void> {
+    const { peers, clock, logger } = this.#dependencies;
+    const attemptsMax = report.outvotedNodeIds.includes(nodeId) ? ATTEMPTS_MAX : 1;
+    for (let attempt = 1; ; attempt += 1) {
+      try {
+        await peers().get(nodeId)?.report(report, { signal });
+        return;
+      } catch (error) {
+        if (attempt >= attemptsMax) {
+          logger.info("a member was not told the result of the comparison", {
+            to: nodeId,
+            reason: errorText(error),
+          });
+          return;
+        }
+      }
+      await pause(clock, RETRY_MS, signal);
+    }
+  }
+}
+
+function isPassing(error: unknown): boolean {
+  return error instanceof RpcError && error.code === RPC_CODE.UNAVAILABLE;
+}

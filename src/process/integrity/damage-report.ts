@@ -1,0 +1,81 @@
+import type { Damage } from "../../api/integrity/integrity-port.ts";
+import { StorageError } from "../../storage/types.ts";
+import type { Notes } from "./integrity-notes.ts";
+import type { PendingValue } from "./value-repair.ts";
+
+const KEYS_MAX = 100;
+/** The store's messages advise this, because the store does not know the other members. */
+const REPLACEMENT_ADVICE =
+  /replace this member by a new one on an empty volume(, or restore the volume)?/;
+const ADVICE_FOR_ONLY_VOTER =
+  "this is the only voting member, so do not delete its volume: restore the newest backup into a new cluster, or restore the volume";
+
+export interface DamageFacts {
+  readonly permanent: Notes["permanent"];
+  readonly pending: readonly Readonly<PendingValue>[];
+  /** The value that keeps the member from applying its log. */
+  readonly blocking: Readonly<PendingValue> | null;
+  readonly isOnlyVoter: boolean;
+  readonly stopped: boolean;
+  /** Converts a time of the clock to seconds since 1970. */
+  readonly unixSecondsOf: (atMs: number) => number;
+}
+
+/** The damage that cannot be repaired in `error` or its causes, or null if there is none. */
+export function corruptionIn(error: unknown): StorageError | null {
+  if (error instanceof StorageError) {
+    return error.code === "CORRUPTION" ? error : null;
+  }
+  return error instanceof Error ? corruptionIn(error.cause) : null;
+}
+
+/** Corrects the advice in a message about damage, for a member that nobody can replace. */
+export function forOnlyVoter(sentence: string): string {
+  return sentence.replace(REPLACEMENT_ADVICE, ADVICE_FOR_ONLY_VOTER);
+}
+
+export function describeDamage(facts: DamageFacts): Damage | null {
+  const { permanent, pending, stopped } = facts;
+  const lost = pending.filter(({ isLost }) => isLost);
+  const keys = [...lost, ...pending.filter(({ isLost }) => !isLost)]
+    .flatMap(({ wanted }) => (wanted.kind === "version" ? [wanted] : []))
+    .slice(0, KEYS_MAX);
+  const common = { values: pending.length, keys, stopped };
+  if (permanent !== null) {
+    const description = facts.isOnlyVoter ? forOnlyVoter(permanent.sentence) : permanent.sentence;
+    return { ...common, kind: "permanent", description, foundAtSeconds: permanent.foundAt };
+  }
+  const [first] = pending;
+  if (first === undefined) {
+    return null;
+  }
+  const foundAtSeconds = facts.unixSecondsOf(first.foundAtMs);
+  if (lost.length > 0) {
+    return {
+      ...common,
+      kind: "noGoodCopy",
+      description: describeLoss(lost, facts),
+      foundAtSeconds,
+    };
+  }
+  const problem = first.problem === "" ? "" : ` At the last attempt, ${first.problem}.`;
+  const description = `${damagedValues(pending.length)}. This member is fetching good copies from the other members.${problem}`;
+  return { ...common, kind: "repairing", description, foundAtSeconds };
+}
+
+function describeLoss(lost: readonly Readonly<PendingValue>[], { blocking }: DamageFacts): string {
+  const revision = lost.reduce(
+    (highest, { wanted }) => Math.max(highest, wanted.kind === "version" ? wanted.modRevision : 0),
+    0,
+  );
+  const backup = revision === 0 ? "the newest backup" : `a backup of revision ${revision} or later`;
+  const advice =
+    blocking?.isLost === true
+      ? `The next log entry needs such a value, so this member applies no more writes. Restore ${backup} into a new cluster.`
+      : `All other keys can be used. To get the values back, restore ${backup}. To give them up, overwrite or delete their keys, and then compact. Until then, no new backup can be made.`;
+  return `${damagedValues(lost.length)}, and no member has a good copy. ${advice}`;
+}
+
+function damagedValues(count: number): string {
+  return count === 1 ? "1 stored value is damaged" : `${count} stored values are damaged`;
+}

@@ -1,0 +1,157 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Comparison, Scrub } from "../../api/integrity/integrity-port.ts";
+import type { LogIndex, NodeId } from "../../raft/types.ts";
+import { writeDurably } from "../../utils/durable-file.ts";
+import { integerAt, isRecord, listAt, textAt, valueAt } from "../../utils/json.ts";
+import type { Logger } from "../../utils/logger.ts";
+import { errorCode, errorText } from "../../utils/thrown.ts";
+
+/** RocksDB ignores files with unknown names, and so does every release. */
+const FILE_NAME = "integrity.json";
+
+/** The ids of a volume, for a process that cannot open the database to read them. */
+export interface NotedMember {
+  readonly storeId: string;
+  readonly clusterId: string;
+  readonly nodeId: NodeId;
+  readonly isOnlyVoter: boolean;
+}
+
+/** What a member remembers about the integrity of its data. Times are in seconds since 1970. */
+export interface Notes {
+  readonly member: NotedMember | null;
+  /** Checks are due one interval after this time, as long as there has been none. */
+  readonly scheduledFrom: number | null;
+  readonly permanent: { readonly sentence: string; readonly foundAt: number } | null;
+  /** The value files in which damage was found and is not repaired. */
+  readonly damagedFiles: readonly number[];
+  readonly repairedValues: number;
+  readonly lastScrub: Scrub | null;
+  readonly lastComparison: Comparison | null;
+  /** The index at which a majority of the voters had another state, or null if that never was so. */
+  readonly outvotedAt: LogIndex | null;
+}
+
+export const NO_NOTES: Notes = notesFrom(null);
+
+/** Keeps the notes in a file beside the database, because the database may be what is damaged. */
+export class IntegrityNotes {
+  readonly #path: string;
+  readonly #logger: Logger;
+  #notes: Notes;
+  #storedText: string;
+  #writing: Promise<void> = Promise.resolve();
+
+  constructor({ dataDir }: { readonly dataDir: string }, { logger }: { readonly logger: Logger }) {
+    this.#path = join(dataDir, FILE_NAME);
+    this.#logger = logger;
+    this.#notes = this.#read();
+    this.#storedText = JSON.stringify(this.#notes);
+  }
+
+  get current(): Notes {
+    return this.#notes;
+  }
+
+  /**
+   * The change counts at once, and is stored soon. If that fails, for example on a full volume, the
+   * next call tries again, even if it changes nothing.
+   */
+  update(change: Partial<Notes>): void {
+    this.#notes = { ...this.#notes, ...change };
+    this.#writing = this.#writing.then(() => this.#store());
+  }
+
+  /** Resolves once all changes are stored, or could not be. */
+  async settled(): Promise<void> {
+    await this.#writing;
+  }
+
+  async #store(): Promise<void> {
+    const text = JSON.stringify(this.#notes);
+    if (text === this.#storedText) {
+      return;
+    }
+    try {
+      await writeDurably(this.#path, `${text}\n`, 0o660);
+      this.#storedText = text;
+    } catch (error) {
+      this.#logger.warn("the results of the checks cannot be stored", {
+        path: this.#path,
+        error: errorText(error),
+      });
+    }
+  }
+
+  /** Notes that cannot be read are dropped: the next checks find the same damage again. */
+  #read(): Notes {
+    try {
+      return notesFrom(JSON.parse(readFileSync(this.#path, "utf8")));
+    } catch (error) {
+      if (errorCode(error) !== "ENOENT" && errorCode(error) !== "ENOTDIR") {
+        this.#logger.warn("the results of earlier checks cannot be read", {
+          path: this.#path,
+          error: errorText(error),
+        });
+      }
+      return NO_NOTES;
+    }
+  }
+}
+
+function notesFrom(found: unknown): Notes {
+  const part = <Part>(name: keyof Notes, read: (value: unknown) => Part): Part | null => {
+    const value = valueAt(found, name);
+    return isRecord(value) ? read(value) : null;
+  };
+  return {
+    member: part("member", (member) => ({
+      storeId: textAt(member, "storeId") ?? "",
+      clusterId: textAt(member, "clusterId") ?? "",
+      nodeId: integerAt(member, "nodeId") ?? 0,
+      isOnlyVoter: valueAt(member, "isOnlyVoter") !== false,
+    })),
+    scheduledFrom: integerAt(found, "scheduledFrom"),
+    permanent: part("permanent", (permanent) => ({
+      sentence: textAt(permanent, "sentence") ?? "",
+      foundAt: integerAt(permanent, "foundAt") ?? 0,
+    })),
+    damagedFiles: listAt(found, "damagedFiles").flatMap((file) => integerAt(file) ?? []),
+    repairedValues: integerAt(found, "repairedValues") ?? 0,
+    lastScrub: part("lastScrub", scrubFrom),
+    lastComparison: part("lastComparison", comparisonFrom),
+    outvotedAt: integerAt(found, "outvotedAt"),
+  };
+}
+
+function scrubFrom(scrub: unknown): Scrub {
+  return {
+    ids: idsOf(scrub),
+    startedAtSeconds: integerAt(scrub, "startedAtSeconds") ?? 0,
+    finishedAtSeconds: integerAt(scrub, "finishedAtSeconds") ?? 0,
+    bytesRead: integerAt(scrub, "bytesRead") ?? 0,
+    bytesExpected: integerAt(scrub, "bytesExpected") ?? 0,
+    damagedValues: integerAt(scrub, "damagedValues") ?? 0,
+    passed: valueAt(scrub, "passed") === true,
+  };
+}
+
+function comparisonFrom(comparison: unknown): Comparison {
+  const outcome = textAt(comparison, "outcome");
+  return {
+    ids: idsOf(comparison),
+    finishedAtSeconds: integerAt(comparison, "finishedAtSeconds") ?? 0,
+    outcome: outcome === "equal" || outcome === "different" ? outcome : "incomplete",
+    index: integerAt(comparison, "index") ?? 0,
+    members: listAt(comparison, "members").map((member) => ({
+      nodeId: integerAt(member, "nodeId") ?? 0,
+      hash: textAt(member, "hash") ?? "",
+      problem: textAt(member, "problem") ?? "",
+    })),
+  };
+}
+
+function idsOf(check: unknown): readonly string[] {
+  return listAt(check, "ids").flatMap((id) => textAt(id) ?? []);
+}

@@ -1,0 +1,403 @@
+import { randomInt } from "node:crypto";
+import type { Registry } from "prom-client";
+import type {
+  CheckSchedule,
+  ComparisonReport,
+  HashAnswer,
+  IntegrityPort,
+  IntegrityStatus,
+  MemberChecks,
+  Scrub,
+  ValueCopy,
+  WantedValue,
+} from "../../api/integrity/integrity-port.ts";
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import type { RaftNode } from "../../node.ts";
+import type { LogIndex, NodeId } from "../../raft/types.ts";
+import type { KvStateMachine, ValueRepairs } from "../../state-machine/kv/kv-state-machine.ts";
+import type { Storage } from "../../storage/types.ts";
+import { StorageError } from "../../storage/types.ts";
+import type { Clock } from "../../utils/clock.ts";
+import type { Logger } from "../../utils/logger.ts";
+import { Comparer } from "./comparer.ts";
+import { corruptionIn, describeDamage } from "./damage-report.ts";
+import { IntegrityMetrics } from "./integrity-metrics.ts";
+import { type IntegrityNotes, NO_NOTES } from "./integrity-notes.ts";
+import { Scrubber } from "./scrubber.ts";
+import { type HashCall, StateHasher } from "./state-hasher.ts";
+import { readCopies } from "./value-copies.ts";
+import { ValueRepair } from "./value-repair.ts";
+
+const LOOK_INTERVAL_MS = 2000;
+/** A member that has just started needs its disk to catch up, and may not know its schedule yet. */
+const FIRST_CHECK_AFTER_MS = 30_000;
+const HAND_OVER_MS = 1000;
+
+/** The parts of a started node that the checks use. */
+export interface CheckedNode {
+  readonly node: RaftNode;
+  /** This is null for a custom state machine. */
+  readonly kv: KvStateMachine | null;
+}
+
+export interface IntegrityDependencies {
+  readonly storage: Storage;
+  readonly notes: IntegrityNotes;
+  readonly peers: () => ReadonlyMap<NodeId, MemberChecks>;
+  /** @throws RpcError unless the node takes part in its cluster. */
+  readonly running: () => CheckedNode;
+  /** Called if this member must stop taking part in its cluster, with the reason. */
+  readonly withdraw: (sentence: string) => void;
+  /** Called when `isUnfit` or `outvotedAt` has changed. */
+  readonly changed: () => void;
+  readonly registry: Registry;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** Schedules a member's scrubs and comparisons, and decides what their results mean for it. */
+export class Integrity implements IntegrityPort {
+  readonly #options: CheckSchedule;
+  readonly #dependencies: IntegrityDependencies;
+  readonly #notes: IntegrityNotes;
+  readonly #metrics: IntegrityMetrics;
+  readonly #hasher: StateHasher;
+  readonly #comparer: Comparer;
+  /** These two are null if the store has no data that can be damaged. */
+  readonly #repair: ValueRepair | null = null;
+  readonly #scrubber: Scrubber | null = null;
+  #schedule: CheckSchedule;
+  #started: (CheckedNode & { readonly atMs: number; readonly timer: Disposable }) | null = null;
+  /** True while the values of files that were damaged or missing at the start are repaired. */
+  #isRepairingAtStart = false;
+  #isStopped = false;
+  #handOverCount = 0;
+
+  constructor(options: CheckSchedule, dependencies: IntegrityDependencies) {
+    const { storage, notes, registry } = dependencies;
+    this.#options = options;
+    this.#schedule = options;
+    this.#dependencies = dependencies;
+    this.#notes = notes;
+    this.#forgetOtherMember();
+    this.#metrics = new IntegrityMetrics({
+      registry,
+      figures: () => ({ ...this.status(), scrubOverdueSeconds: this.#scrubOverdueSeconds() }),
+    });
+    const common = {
+      ...dependencies,
+      unixSeconds,
+      bytesPerSecond: () => this.#schedule.bytesPerSecond,
+      failed: (error: unknown) => this.#checkFailed(error),
+    };
+    this.#hasher = new StateHasher(common);
+    this.#comparer = new Comparer({
+      ...common,
+      status: () => this.#node().node.status(),
+      hashAt: (index, call) => this.hashAt(index, call),
+      report: (report) => this.report(report),
+      isScrubbing: () => (this.#scrubber?.running ?? null) !== null,
+    });
+    const { checks } = storage;
+    if (checks === undefined) {
+      return;
+    }
+    this.#repair = new ValueRepair(
+      { suspectFiles: notes.current.damagedFiles },
+      {
+        ...common,
+        checks,
+        appliedIndex: () => storage.appliedIndex(),
+        compactLog: async () => await this.#node().node.compactLog(),
+        changed: (repairedCount) => this.#valuesChanged(repairedCount),
+        stuck: (sentence) => this.stopForDamage(sentence),
+      },
+    );
+    this.#scrubber = new Scrubber({
+      ...common,
+      checks,
+      repair: this.#repair,
+      repairedCount: () => notes.current.repairedValues,
+      storedBytes: () => storage.usage().diskBytes,
+      read: (bytes) => this.#metrics.scrubBytesTotal.inc(bytes),
+      finished: (scrub) => this.#scrubFinished(scrub),
+    });
+  }
+
+  get repairs(): ValueRepairs | null {
+    return this.#repair;
+  }
+
+  /** The index at which a majority of the voters had another state than this member. */
+  get outvotedAt(): LogIndex | null {
+    return this.#notes.current.outvotedAt;
+  }
+
+  /** True if this member has permanent damage, and other members can serve its clients. */
+  get isUnfit(): boolean {
+    return this.#notes.current.permanent !== null && !this.isOnlyVoter;
+  }
+
+  get isOnlyVoter(): boolean {
+    const { storage } = this.#dependencies;
+    const identity = storage.identity();
+    const { voters } = storage.initialState().confState;
+    return identity.kind === "assigned" && voters.length === 1 && voters[0] === identity.nodeId;
+  }
+
+  /** Why damage keeps this member from being ready, or null if it does not. */
+  whyUnready(): string | null {
+    const repair = this.#repair;
+    this.#isRepairingAtStart &&= repair?.isBusy === true;
+    if (this.isUnfit || repair?.blocking?.attempts) {
+      return this.status().damage?.description ?? null;
+    }
+    return this.#isRepairingAtStart
+      ? "value files of this member were missing or damaged at its start, and it is checking and repairing them"
+      : null;
+  }
+
+  /** Begins the checks, once the volume has an identity and its node exists. */
+  start(checked: CheckedNode): void {
+    const { clock } = this.#dependencies;
+    const timer = clock.every(LOOK_INTERVAL_MS, () => this.#look());
+    this.#started = { node: checked.node, kv: checked.kv, atMs: clock.now(), timer };
+    this.#isRepairingAtStart = (this.#repair?.damagedFiles.length ?? 0) > 0;
+    this.#repair?.start();
+    this.noteMember();
+  }
+
+  /** Stores the member's ids. It must be called again whenever the voters may have changed. */
+  noteMember(): void {
+    const identity = this.#dependencies.storage.identity();
+    const { member, scheduledFrom } = this.#notes.current;
+    const { isOnlyVoter } = this;
+    if (this.#started === null || identity.kind === "unassigned") {
+      return;
+    }
+    if (member?.isOnlyVoter !== isOnlyVoter || member.clusterId !== identity.clusterId) {
+      const { storeId, clusterId, nodeId } = identity;
+      // Members that start together must not all scrub at the same time of day.
+      const headStart = randomInt(Math.floor(this.#schedule.intervalSeconds * 0.9) + 1);
+      this.#notes.update({
+        member: { storeId, clusterId, nodeId, isOnlyVoter },
+        scheduledFrom: scheduledFrom ?? unixSeconds() - headStart,
+      });
+    }
+  }
+
+  async close(): Promise<void> {
+    this.#started?.timer[Symbol.dispose]();
+    await Promise.all([this.#comparer.close(), this.#scrubber?.close(), this.#repair?.close()]);
+    await this.#notes.settled();
+  }
+
+  /** Remembers damage that cannot be repaired on this volume. */
+  noteDamage(sentence: string): void {
+    if (this.#notes.current.permanent === null) {
+      this.#dependencies.logger.error("this member has damage that it cannot repair", { sentence });
+      this.#notes.update({ permanent: { sentence, foundAt: unixSeconds() } });
+      this.#dependencies.changed();
+    }
+  }
+
+  /** Like `noteDamage`, for damage with which the node cannot go on. */
+  stopForDamage(sentence: string): void {
+    if (!this.#isStopped) {
+      this.#isStopped = true;
+      this.noteDamage(sentence);
+      this.#dependencies.withdraw(sentence);
+      // The run loop may be waiting for a value, and must end.
+      void this.#repair?.close();
+    }
+  }
+
+  status(): IntegrityStatus {
+    const { clock } = this.#dependencies;
+    const { permanent, repairedValues, lastScrub, lastComparison } = this.#notes.current;
+    const damage = describeDamage({
+      permanent,
+      pending: [...(this.#repair?.pending.values() ?? [])],
+      blocking: this.#repair?.blocking ?? null,
+      isOnlyVoter: this.isOnlyVoter,
+      stopped: this.#isStopped,
+      unixSecondsOf: (atMs) => Math.round((Date.now() - (clock.now() - atMs)) / 1000),
+    });
+    const runningScrub = this.#scrubber?.running ?? null;
+    const runningComparison = this.#comparer.running;
+    return { damage, repairedValues, runningScrub, lastScrub, runningComparison, lastComparison };
+  }
+
+  setSchedule({ intervalSeconds, bytesPerSecond }: CheckSchedule): void {
+    this.#schedule = {
+      intervalSeconds,
+      bytesPerSecond: bytesPerSecond || this.#options.bytesPerSecond,
+    };
+  }
+
+  startScrub(id: string): void {
+    this.#dependencies.running();
+    if (this.#scrubber === null) {
+      throw new RpcError(RPC_CODE.UNIMPLEMENTED, "this node's store has no data on disk to scrub");
+    }
+    if (this.#notes.current.lastScrub?.ids.includes(id) !== true) {
+      this.#scrubber.start(id);
+    }
+  }
+
+  startComparison(id: string): void {
+    this.#dependencies.running();
+    if (this.#notes.current.lastComparison?.ids.includes(id) !== true) {
+      this.#comparer.start(id);
+    }
+  }
+
+  async fetchValues(wanted: readonly WantedValue[]): Promise<readonly ValueCopy[]> {
+    const { kv } = this.#node();
+    if (kv === null) {
+      throw new RpcError(RPC_CODE.FAILED_PRECONDITION, "this node has no value files");
+    }
+    return readCopies(wanted, { storage: this.#dependencies.storage, kv });
+  }
+
+  async hashAt(index: LogIndex, call: HashCall): Promise<HashAnswer> {
+    const { node } = this.#node();
+    const { permanent, outvotedAt } = this.#notes.current;
+    if (permanent !== null || outvotedAt !== null) {
+      const reason = permanent === null ? "its state differed earlier" : "it is damaged";
+      throw new RpcError(RPC_CODE.FAILED_PRECONDITION, `it must be replaced, because ${reason}`);
+    }
+    const { signal, hashed } = call;
+    return await this.#hasher.hashAt(index, { node, signal, ...(hashed && { hashed }) });
+  }
+
+  async report({ comparison, outvotedNodeIds }: ComparisonReport): Promise<void> {
+    const { logger, changed } = this.#dependencies;
+    const { node, kv } = this.#node();
+    const level = comparison.outcome === "different" ? "error" : "info";
+    logger[level]("the states of the members were compared", { ...comparison, outvotedNodeIds });
+    // The snapshots of a custom state machine may differ although its states are the same.
+    const isOutvoted = kv !== null && outvotedNodeIds.includes(node.position().nodeId);
+    const outvotedAt = this.outvotedAt ?? (isOutvoted ? comparison.index : null);
+    this.#notes.update({ lastComparison: comparison, outvotedAt });
+    changed();
+    await this.#notes.settled();
+  }
+
+  #node(): CheckedNode {
+    if (this.#started === null) {
+      const reason = this.#isStopped ? "its database cannot be opened" : "it is starting";
+      throw new RpcError(RPC_CODE.UNAVAILABLE, reason);
+    }
+    return this.#started;
+  }
+
+  /** The folder may have been emptied except for the notes, or have begun a new cluster. */
+  #forgetOtherMember(): void {
+    const identity = this.#dependencies.storage.identity();
+    const { member } = this.#notes.current;
+    if (member !== null && member.storeId !== identity.storeId) {
+      this.#notes.update(NO_NOTES);
+    } else if (identity.kind === "assigned" && member && member.clusterId !== identity.clusterId) {
+      this.#notes.update({ lastComparison: null, outvotedAt: null });
+    }
+  }
+
+  #look(): void {
+    const { clock } = this.#dependencies;
+    const started = this.#started;
+    if (started === null || this.#isStopped || this.outvotedAt !== null) {
+      return;
+    }
+    this.#notes.update({});
+    const { node } = started;
+    if (this.isUnfit && node.isLeader()) {
+      this.#handOver(node);
+    }
+    if (this.#schedule.intervalSeconds === 0) {
+      return;
+    }
+    this.#scrubber?.prepare();
+    if (clock.now() - started.atMs < FIRST_CHECK_AFTER_MS) {
+      return;
+    }
+    const { lastScrub, lastComparison } = this.#notes.current;
+    if (this.#secondsOverdue(lastScrub?.finishedAtSeconds) > 0) {
+      this.#scrubber?.start(null);
+    }
+    const hasPeers = this.#dependencies.storage.memberBook().members.length > 1;
+    if (
+      node.isLeader() &&
+      hasPeers &&
+      this.#secondsOverdue(lastComparison?.finishedAtSeconds) > 0
+    ) {
+      this.#comparer.start(null);
+    }
+  }
+
+  /** The voters take turns, because the most suitable one may be damaged, too. */
+  #handOver(node: RaftNode): void {
+    const { clock, logger } = this.#dependencies;
+    const { nodeId: ownId, confState } = node.status();
+    const others = confState.voters.filter((nodeId) => nodeId !== ownId);
+    this.#handOverCount += 1;
+    const nodeId = others[this.#handOverCount % others.length] ?? null;
+    node
+      .transferLeadership({ nodeId, deadlineMs: clock.now() + HAND_OVER_MS })
+      .catch((err: unknown) => logger.info("this damaged member still leads", { to: nodeId, err }));
+  }
+
+  #scrubOverdueSeconds(): number {
+    return this.#secondsOverdue(this.#notes.current.lastScrub?.finishedAtSeconds);
+  }
+
+  /** A time far in the future means that the clock was set back. It must not postpone all checks. */
+  #secondsOverdue(lastSeconds: number | undefined): number {
+    const { intervalSeconds } = this.#schedule;
+    const now = unixSeconds();
+    const since = lastSeconds ?? this.#notes.current.scheduledFrom ?? now;
+    return intervalSeconds === 0 ? 0 : Math.max(0, Math.abs(now - since) - intervalSeconds);
+  }
+
+  #valuesChanged(repairedCount: number): void {
+    this.#metrics.valuesRepairedTotal.inc(repairedCount);
+    this.#notes.update({
+      damagedFiles: this.#repair?.damagedFiles ?? [],
+      repairedValues: this.#notes.current.repairedValues + repairedCount,
+    });
+  }
+
+  /**
+   * A scrub that passes after damage was found shows that the damage is gone. For example, the
+   * storage system may have returned wrong data only for a while.
+   */
+  #scrubFinished(scrub: Scrub): void {
+    const { logger, changed } = this.#dependencies;
+    const { permanent } = this.#notes.current;
+    const isCleared =
+      permanent !== null &&
+      scrub.passed &&
+      !this.#isStopped &&
+      scrub.startedAtSeconds > permanent.foundAt;
+    logger[scrub.passed ? "info" : "warn"]("the scrub has ended", { ...scrub });
+    this.#notes.update({ lastScrub: scrub, ...(isCleared ? { permanent: null } : {}) });
+    if (isCleared) {
+      logger.warn("the scrub did not find the earlier damage again, so this member serves again");
+      changed();
+    }
+  }
+
+  /** A check that fails for another reason than damage must not stop a member that can serve. */
+  #checkFailed(error: unknown): void {
+    const corruption = corruptionIn(error);
+    if (corruption !== null) {
+      this.noteDamage(corruption.message);
+    } else if (!(error instanceof StorageError && error.code === "CLOSED")) {
+      this.#dependencies.logger.error("a check of the data has failed", { error });
+    }
+  }
+}
+
+function unixSeconds(): number {
+  return Math.floor(Date.now() / 1000);
+}

@@ -1,0 +1,43 @@
+import type { Clock } from "../../utils/clock.ts";
+import { createDeferred } from "../../utils/deferred.ts";
+import { onAbort } from "../../utils/on-abort.ts";
+import { toError } from "../../utils/thrown.ts";
+
+/**
+ * A pause is at least this many times as long as the step before it. Steps take longer on a busy
+ * member or a slow disk, so a check then slows down by itself.
+ */
+const PAUSES_PER_STEP = 3;
+/** A check must still end on a member that is overloaded all the time. */
+const BUSY_PAUSE_MS_MAX = 250;
+
+/** Resolves after the delay. Rejects with the signal's reason. */
+export async function pause(clock: Clock, delayMs: number, signal: AbortSignal): Promise<void> {
+  signal.throwIfAborted();
+  const { promise, resolve, reject } = createDeferred<void>();
+  using _timer = clock.after(delayMs, () => resolve());
+  using _listening = onAbort(signal, () => reject(toError(signal.reason)));
+  await promise;
+}
+
+/** Passes on the steps of a check, with pauses that limit its rate and its share of the time. */
+export async function* paced<Step>(
+  steps: AsyncIterable<Step>,
+  options: {
+    readonly bytesOf: (step: Step) => number;
+    readonly bytesPerSecond: () => number;
+    readonly clock: Clock;
+    readonly signal: AbortSignal;
+  },
+): AsyncGenerator<Step, void, void> {
+  const { bytesOf, bytesPerSecond, clock, signal } = options;
+  let startedMs = clock.now();
+  for await (const step of steps) {
+    yield step;
+    const busyMs = clock.now() - startedMs;
+    const ratePauseMs = (1000 * bytesOf(step)) / bytesPerSecond() - busyMs;
+    const busyPauseMs = Math.min(PAUSES_PER_STEP * busyMs, BUSY_PAUSE_MS_MAX);
+    await pause(clock, Math.max(ratePauseMs, busyPauseMs), signal);
+    startedMs = clock.now();
+  }
+}

@@ -1,0 +1,67 @@
+import { toError } from "../../utils/thrown.ts";
+
+const IDS_MAX = 16;
+
+interface Run {
+  readonly ids: readonly string[];
+  readonly stop: AbortController;
+  readonly ended: Promise<void>;
+}
+
+/**
+ * Runs one check at a time. A request restarts the running check, because the caller wants to know
+ * about the data as it is now. The new run then also answers the requests of the old one.
+ */
+export class RequestedRuns {
+  readonly #run: (ids: readonly string[], signal: AbortSignal) => Promise<void>;
+  readonly #failed: (error: Error) => void;
+  #current: Run | null = null;
+  #isClosed = false;
+
+  constructor(dependencies: {
+    readonly run: (ids: readonly string[], signal: AbortSignal) => Promise<void>;
+    /** Called with the error of a run, unless that run was stopped. */
+    readonly failed: (error: Error) => void;
+  }) {
+    this.#run = dependencies.run;
+    this.#failed = dependencies.failed;
+  }
+
+  /** The ids of the requests that the running check answers, or null if none runs. */
+  get ids(): readonly string[] | null {
+    return this.#current?.ids ?? null;
+  }
+
+  /** `id` is null for a regular check, which never interrupts another. */
+  start(id: string | null): void {
+    const before = this.#current;
+    if (this.#isClosed || (before !== null && (id === null || before.ids.includes(id)))) {
+      return;
+    }
+    before?.stop.abort();
+    const ids = [...(before?.ids ?? []), ...(id === null ? [] : [id])].slice(-IDS_MAX);
+    const stop = new AbortController();
+    this.#current = { ids, stop, ended: this.#runAfter(before, { ids, stop }) };
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    this.#current?.stop.abort();
+    await this.#current?.ended;
+  }
+
+  async #runAfter(before: Run | null, { ids, stop }: Omit<Run, "ended">): Promise<void> {
+    await before?.ended;
+    try {
+      stop.signal.throwIfAborted();
+      await this.#run(ids, stop.signal);
+    } catch (error) {
+      if (!stop.signal.aborted) {
+        this.#failed(toError(error));
+      }
+    }
+    if (this.#current?.stop === stop) {
+      this.#current = null;
+    }
+  }
+}

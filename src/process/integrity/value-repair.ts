@@ -1,0 +1,457 @@
+import type { MemberChecks, ValueCopy, WantedValue } from "../../api/integrity/integrity-port.ts";
+import type { LogIndex, NodeId } from "../../raft/types.ts";
+import type { ValueRepairs } from "../../state-machine/kv/kv-state-machine.ts";
+import { type ValueVersion, versionOfRow } from "../../state-machine/kv/rows/value-copies.ts";
+import { createClosedError } from "../../storage/storage-errors.ts";
+import type { CheckSteps, DamagedValue, StoreChecks } from "../../storage/store-checks.ts";
+import { StorageError } from "../../storage/types.ts";
+import type { Clock } from "../../utils/clock.ts";
+import type { Logger } from "../../utils/logger.ts";
+import { onAbort } from "../../utils/on-abort.ts";
+import { errorText } from "../../utils/thrown.ts";
+import { WakeUp } from "../../utils/wake-up.ts";
+import { pause } from "./pacer.ts";
+
+/** This limits the memory. Further values are looked for again once half of these are gone. */
+const PENDING_MAX = 20_000;
+/** Each repair costs a sync, and a value that an entry needs may have to wait for one batch. */
+const BATCH_VALUES_MAX = 32;
+const BATCH_BYTES_MAX: number = 2 * 1024 * 1024;
+const RETRY_MS_MIN = 100;
+const RETRY_MS_MAX = 30_000;
+/** A value that this member cannot go on without is asked for at least this often. */
+const NEEDED_RETRY_MS_MAX = 1000;
+/**
+ * A peer that is ahead may have removed a value that this member is about to remove, too. So a value
+ * counts as lost only after no peer has had a copy for this long.
+ */
+const LOST_AFTER_MS = 2000;
+/** After this time, a member gives up a needed value that all other members have removed. */
+const GIVE_UP_AFTER_MS = 10_000;
+/** An applied log entry is dropped instead of repaired after this many attempts. */
+const ENTRY_ATTEMPTS_MAX = 3;
+
+export interface ValueRepairDependencies {
+  readonly checks: StoreChecks;
+  /** The other members, including learners. */
+  readonly peers: () => ReadonlyMap<NodeId, Pick<MemberChecks, "fetchValues">>;
+  readonly appliedIndex: () => LogIndex;
+  /** Removes all applied entries from the log. */
+  readonly compactLog: () => Promise<unknown>;
+  /** Called after the set of damaged values has changed, with the number of repairs in it. */
+  readonly changed: (repairedCount: number) => void;
+  /** Called with the reason if this member can never apply its next entry. */
+  readonly stuck: (sentence: string) => void;
+  /** Called with an error of the store, or with a bug. The repair goes on a second later. */
+  readonly failed: (error: unknown) => void;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** A damaged value that is not repaired yet. */
+export interface PendingValue {
+  readonly value: DamagedValue;
+  readonly wanted: WantedValue;
+  readonly foundAtMs: number;
+  attempts: number;
+  dueAtMs: number;
+  /** Since when every peer has answered without a good copy, or null if some have not. */
+  missingSinceMs: number | null;
+  isLost: boolean;
+  /** Why the last attempt has failed. */
+  problem: string;
+}
+
+type Answer = ValueCopy["kind"] | "noSpace" | { readonly failure: string };
+
+/**
+ * Repairs the damaged values that the store reports, with copies from the other members. It works
+ * beside the run loop and does not need it, because the run loop may be waiting for a repair.
+ */
+export class ValueRepair implements ValueRepairs {
+  readonly #dependencies: ValueRepairDependencies;
+  readonly #pending = new Map<string, PendingValue>();
+  /** Reads that wait for values, by the values' ids. */
+  readonly #observers = new Map<string, Set<(isRepaired: boolean) => void>>();
+  /** The value that the entries being applied wait for. */
+  #neededId: string | null = null;
+  /** Files whose other values are still to be checked, because damage rarely comes alone. */
+  readonly #suspects: Set<number>;
+  /** Files with damaged values that did not fit into `#pending`. */
+  readonly #postponed = new Set<number>();
+  #checking: { readonly file: number; readonly steps: CheckSteps } | null = null;
+  #lost: readonly ValueVersion[] | null = null;
+  #isBusy = true;
+  readonly #wakeUp = new WakeUp();
+  readonly #closing = new AbortController();
+  #running: Promise<void> | null = null;
+
+  /** `suspectFiles` are the files in which an earlier process has found damage. */
+  constructor(
+    { suspectFiles }: { readonly suspectFiles: readonly number[] },
+    dependencies: ValueRepairDependencies,
+  ) {
+    this.#dependencies = dependencies;
+    this.#suspects = new Set([...suspectFiles, ...dependencies.checks.incompleteFiles()]);
+  }
+
+  start(): void {
+    this.#dependencies.checks.observe(() => {
+      this.#isBusy = true;
+      this.#wakeUp.ring();
+    });
+    this.#running ??= this.#run();
+  }
+
+  async close(): Promise<void> {
+    this.#closing.abort(createClosedError());
+    this.#wakeUp.ring();
+    await this.#running;
+  }
+
+  get pending(): ReadonlyMap<string, Readonly<PendingValue>> {
+    return this.#pending;
+  }
+
+  /** False once every known damaged value is repaired, or waits for its next attempt. */
+  get isBusy(): boolean {
+    return this.#isBusy;
+  }
+
+  /** The files that have, or may have, damaged values. */
+  get damagedFiles(): readonly number[] {
+    const files = Array.from(this.#pending.values(), ({ value }) => value.file);
+    return [...new Set([...files, ...this.#suspects, ...this.#postponed])].sort((a, b) => a - b);
+  }
+
+  /** The damaged value or entry that keeps this member from applying its log, if there is one. */
+  get blocking(): Readonly<PendingValue> | null {
+    return this.#pending.size === 0
+      ? null
+      : ([...this.#pending.values()].find((one) => this.#isNeeded(one)) ?? null);
+  }
+
+  /** Makes the next attempt for every damaged value at once. */
+  retryAll(): void {
+    const now = this.#dependencies.clock.now();
+    for (const one of this.#pending.values()) {
+      one.dueAtMs = now;
+      this.#isBusy = true;
+    }
+    this.#wakeUp.ring();
+  }
+
+  lostValues(): readonly ValueVersion[] {
+    this.#lost ??= [...this.#pending.values()].flatMap(({ wanted, isLost }) =>
+      isLost && wanted.kind === "version" ? [wanted] : [],
+    );
+    return this.#lost;
+  }
+
+  whenRepaired(error: unknown): Promise<void> | null {
+    const id = valueIdIn(error);
+    return id === null ? null : this.#waitFor(id);
+  }
+
+  observe(error: unknown, settled: (isRepaired: boolean) => void): Disposable {
+    return this.#observe(valueIdIn(error) ?? "", settled);
+  }
+
+  #observe(id: string, settled: (isRepaired: boolean) => void): Disposable {
+    const observers = this.#observers.get(id) ?? new Set();
+    this.#observers.set(id, observers.add(settled));
+    this.#wakeUp.ring();
+    return { [Symbol.dispose]: () => void observers.delete(settled) };
+  }
+
+  /** Unlike a client's read, an entry also waits for a lost value. */
+  async #waitFor(id: string): Promise<void> {
+    const { signal } = this.#closing;
+    signal.throwIfAborted();
+    this.#neededId = id;
+    try {
+      await new Promise<void>((resolve, reject) => {
+        const listening = onAbort(signal, () => reject(createClosedError()));
+        this.#observe(id, (isRepaired) => {
+          if (isRepaired) {
+            listening[Symbol.dispose]();
+            resolve();
+          }
+        });
+      });
+    } finally {
+      this.#neededId = null;
+    }
+  }
+
+  async #run(): Promise<void> {
+    const { clock, failed } = this.#dependencies;
+    const { signal } = this.#closing;
+    while (!signal.aborted) {
+      let delayMs = RETRY_MS_MAX;
+      try {
+        const startedMs = clock.now();
+        if (await this.#step()) {
+          // Clients keep half of the time while many values are repaired.
+          await pause(clock, Math.min(clock.now() - startedMs, RETRY_MS_MIN), signal);
+          continue;
+        }
+        for (const { dueAtMs } of this.#pending.values()) {
+          delayMs = Math.min(delayMs, dueAtMs - clock.now());
+        }
+      } catch (error) {
+        if (signal.aborted) {
+          return;
+        }
+        failed(error);
+        delayMs = NEEDED_RETRY_MS_MAX;
+      }
+      this.#isBusy = false;
+      using _timer = clock.after(delayMs, () => this.#wakeUp.ring());
+      await this.#wakeUp.wait();
+    }
+  }
+
+  /** Returns false if there was nothing to do. */
+  async #step(): Promise<boolean> {
+    const hadReports = this.#admitReports();
+    const batch = this.#takeDue();
+    if (batch.length > 0) {
+      await this.#repair(batch);
+    }
+    // A read that waits for a value has reported it, but that report may not be admitted yet.
+    const hasMoreReports = this.#admitReports();
+    if (!hasMoreReports) {
+      this.#tellObservers();
+    }
+    return hadReports || hasMoreReports || batch.length > 0 || (await this.#checkSuspects());
+  }
+
+  #admitReports(): boolean {
+    const { checks, clock, logger, changed } = this.#dependencies;
+    const reports = checks.takeReports(BATCH_VALUES_MAX);
+    let isChanged = false;
+    for (const value of reports ?? []) {
+      const known = this.#pending.get(value.id);
+      if (known !== undefined) {
+        // Somebody needs the value, so it is worth an earlier attempt.
+        known.dueAtMs = Math.min(known.dueAtMs, clock.now() + NEEDED_RETRY_MS_MAX);
+      } else if (this.#pending.size >= PENDING_MAX && !this.#observers.has(value.id)) {
+        this.#postponed.add(value.file);
+      } else if (checks.isStillDamaged(value)) {
+        const { owner, file, offset, length } = value;
+        const wanted: WantedValue =
+          owner.kind === "entry"
+            ? owner
+            : { kind: "version", ...versionOfRow({ key: owner.key, value: owner.head }) };
+        if (!this.#suspects.has(file)) {
+          logger.warn("a damaged value was found, so its whole file is checked", {
+            file,
+            offset,
+            length,
+          });
+          this.#suspects.add(file);
+        }
+        const now = clock.now();
+        const fresh = { attempts: 0, missingSinceMs: null, isLost: false, problem: "" };
+        this.#pending.set(value.id, { value, wanted, foundAtMs: now, dueAtMs: now, ...fresh });
+        isChanged = true;
+      }
+    }
+    if (isChanged) {
+      changed(0);
+    }
+    return reports !== null;
+  }
+
+  /** Values that somebody waits for come first. */
+  #takeDue(): readonly PendingValue[] {
+    const now = this.#dependencies.clock.now();
+    const awaited = [...this.#observers.keys()].flatMap((id) => this.#pending.get(id) ?? []);
+    const batch = new Set<PendingValue>();
+    let bytes = 0;
+    for (const values of [awaited, this.#pending.values()]) {
+      for (const one of values) {
+        if (batch.size >= BATCH_VALUES_MAX || bytes >= BATCH_BYTES_MAX) {
+          return [...batch];
+        }
+        if (one.dueAtMs <= now && !batch.has(one)) {
+          batch.add(one);
+          bytes += one.value.length;
+        }
+      }
+    }
+    return [...batch];
+  }
+
+  /** All peers are asked at once, so that a peer that is down delays no repair. */
+  async #repair(batch: readonly PendingValue[]): Promise<void> {
+    const { checks, peers, clock, logger, changed } = this.#dependencies;
+    const answers = new Map<PendingValue, Map<NodeId, Answer>>();
+    for (const one of batch) {
+      // If this attempt throws, the next one must not follow at once.
+      one.dueAtMs = clock.now() + NEEDED_RETRY_MS_MAX;
+      if (checks.isStillDamaged(one.value)) {
+        answers.set(one, new Map());
+      } else {
+        this.#pending.delete(one.value.id);
+      }
+    }
+    const asked = [...answers.keys()];
+    const ending = new AbortController();
+    using _closing = onAbort(this.#closing.signal, () => ending.abort());
+    const calls = new Map(
+      [...(asked.length === 0 ? [] : peers())].map(([nodeId, peer]) => {
+        const call = peer
+          .fetchValues(
+            asked.map(({ wanted }) => wanted),
+            ending,
+          )
+          .then(
+            (copies) => ({ nodeId, copies, failure: "it sent too few values" }),
+            (error: unknown) => ({ nodeId, copies: [], failure: errorText(error) }),
+          );
+        return [nodeId, call];
+      }),
+    );
+    let repairedCount = 0;
+    try {
+      while (calls.size > 0 && answers.size > 0) {
+        const { nodeId, copies, failure } = await Promise.race(calls.values());
+        calls.delete(nodeId);
+        for (const [at, one] of asked.entries()) {
+          const answer = answers.has(one) ? await this.#useCopy(one, copies[at], failure) : null;
+          if (answer === "repaired" || answer === "unneeded") {
+            answers.delete(one);
+            this.#pending.delete(one.value.id);
+            repairedCount += answer === "repaired" ? 1 : 0;
+          } else if (answer !== null) {
+            answers.get(one)?.set(nodeId, answer);
+          }
+        }
+      }
+      for (const [one, ofPeers] of answers) {
+        this.#judgeFailure(one, ofPeers);
+      }
+    } finally {
+      ending.abort();
+      if (repairedCount > 0) {
+        logger.warn("damaged values were repaired with copies from other members", {
+          repairedCount,
+        });
+      }
+      this.#lost = null;
+      changed(repairedCount);
+    }
+  }
+
+  async #useCopy(
+    { value }: PendingValue,
+    copy: ValueCopy | undefined,
+    failure: string,
+  ): Promise<Answer | "repaired" | "unneeded"> {
+    this.#closing.signal.throwIfAborted();
+    if (copy?.kind !== "found") {
+      return copy?.kind ?? { failure };
+    }
+    const outcome = await this.#dependencies.checks.repair(value, copy.data);
+    // A peer may have an entry of another term at the same index.
+    return outcome === "wrongCopy" ? "absent" : outcome;
+  }
+
+  #judgeFailure(one: PendingValue, ofPeers: ReadonlyMap<NodeId, Answer>): void {
+    const { clock, logger, compactLog, stuck } = this.#dependencies;
+    const now = clock.now();
+    const answers = [...ofPeers.values()];
+    const isMissing = answers.every((answer) => answer === "absent" || answer === "damaged");
+    const isNeeded = this.#isNeeded(one);
+    one.attempts += 1;
+    one.problem = [...ofPeers].map(([id, answer]) => `node ${id} ${textOf(answer)}`).join(", ");
+    one.missingSinceMs = isMissing ? (one.missingSinceMs ?? now) : null;
+    const missingMs = now - (one.missingSinceMs ?? now);
+    const delayMsMax = isNeeded || (isMissing && !one.isLost) ? NEEDED_RETRY_MS_MAX : RETRY_MS_MAX;
+    one.dueAtMs = now + Math.min(RETRY_MS_MIN * 2 ** one.attempts, delayMsMax);
+    if (one.wanted.kind === "entry" && !isNeeded) {
+      // Only members that lag need an applied entry, and a snapshot serves them as well.
+      if (isMissing || one.attempts >= ENTRY_ATTEMPTS_MAX) {
+        compactLog().catch((error: unknown) =>
+          logger.warn("a damaged entry could not be removed from the log", { error }),
+        );
+      }
+      return;
+    }
+    const wasLost = one.isLost;
+    one.isLost = isMissing && (answers.length === 0 || missingMs >= LOST_AFTER_MS);
+    if (one.isLost && !wasLost && this.lostValues().length === 0) {
+      logger.error("no member has a good copy of a damaged value", { id: one.value.id });
+    }
+    const isRemovedByAll = answers.length > 0 && answers.every((answer) => answer === "absent");
+    if (isNeeded && isRemovedByAll && missingMs >= GIVE_UP_AFTER_MS) {
+      stuck(
+        "this member needs a damaged value to apply its log, and the other members have already removed that value; replace this member by a new one on an empty volume",
+      );
+    }
+  }
+
+  #isNeeded({ value, wanted }: PendingValue): boolean {
+    return wanted.kind === "entry"
+      ? wanted.index > this.#dependencies.appliedIndex()
+      : value.id === this.#neededId;
+  }
+
+  #tellObservers(): void {
+    for (const [id, observers] of this.#observers) {
+      const one = this.#pending.get(id);
+      if (one === undefined || one.isLost) {
+        for (const settled of observers) {
+          settled(one === undefined);
+        }
+      }
+      if (one === undefined || observers.size === 0) {
+        this.#observers.delete(id);
+      }
+    }
+  }
+
+  /** Takes one step in the check of the suspect files. Returns false if there is none. */
+  async #checkSuspects(): Promise<boolean> {
+    const { checks, changed } = this.#dependencies;
+    if (this.#pending.size < PENDING_MAX / 2) {
+      for (const file of this.#postponed) {
+        this.#suspects.add(file);
+      }
+      this.#postponed.clear();
+    }
+    const [file] = this.#suspects;
+    if (file === undefined) {
+      return false;
+    }
+    const checking = (this.#checking ??= { file, steps: checks.checkFile(file) });
+    if ((await checking.steps.next()).done === true) {
+      this.#checking = null;
+      this.#suspects.delete(checking.file);
+      changed(0);
+    }
+    return true;
+  }
+}
+
+function valueIdIn(error: unknown): string | null {
+  return error instanceof StorageError && error.detail.code === "VALUE_DAMAGED"
+    ? error.detail.valueId
+    : null;
+}
+
+function textOf(answer: Answer): string {
+  if (typeof answer !== "string") {
+    return `was not reached (${answer.failure})`;
+  }
+  const texts = {
+    found: "sent a copy",
+    absent: "has no copy",
+    damaged: "has the same damage",
+    later: "cannot send it yet",
+    noSpace: "sent a copy for which this volume has no space",
+  };
+  return texts[answer];
+}

@@ -1,0 +1,74 @@
+import type { KeyValue, KeyValueView } from "../../../utils/key-value.ts";
+import { decodeChange } from "./change-rows.ts";
+import {
+  corruptRow,
+  decodeHistoryKey,
+  historyKey,
+  historyKeyAfter,
+  keyOfLatest,
+  latestKey,
+  TABLE_CHANGES,
+  TABLE_HISTORY,
+  TABLE_LATEST,
+} from "./layout.ts";
+import { findChangeHead, recordIn, changeAt, recordOf } from "./record-rows.ts";
+import { changeOf, decodeHead, decodeRecord } from "./stored-record.ts";
+
+/**
+ * Identifies a value on every member. The key of its row does not, because a member that has
+ * received a snapshot may store the value in another row.
+ */
+export interface ValueVersion {
+  readonly key: Uint8Array;
+  readonly modRevision: number;
+}
+
+/**
+ * The version whose value is the tail of a split row. The row's `value` is its head.
+ *
+ * @throws StateMachineError CORRUPT_ROW if no such row has a value.
+ */
+export function versionOfRow(row: KeyValue): ValueVersion {
+  switch (row.key[0]) {
+    case TABLE_LATEST:
+      return { key: keyOfLatest(row.key), modRevision: decodeHead(row.value).modRevision };
+    case TABLE_HISTORY:
+      return { key: decodeHistoryKey(row.key).key, modRevision: decodeHead(row.value).modRevision };
+    case TABLE_CHANGES: {
+      const { key, revision } = decodeChange(row);
+      return { key, modRevision: revision };
+    }
+    default:
+      throw corruptRow(`a row of table ${row.key[0]} refers to a value file`);
+  }
+}
+
+/**
+ * Returns the value of a version, or null if no row has it. Unlike a client's read, this also finds
+ * values that are compacted or deleted but not swept yet. It reads no other value of the key,
+ * because those may be damaged on this member.
+ */
+export function findValue(
+  view: KeyValueView,
+  { key, modRevision }: ValueVersion,
+): Uint8Array | null {
+  const [replaced] = view.scan({
+    start: historyKey(key, modRevision + 1),
+    end: historyKeyAfter(key),
+    limit: 1,
+  });
+  const newest = replaced?.value ?? view.get(latestKey(key));
+  if (newest === null) {
+    return null;
+  }
+  if (decodeHead(newest).modRevision === modRevision) {
+    return decodeRecord(recordOf(view, newest)).value;
+  }
+  let position = changeOf(newest);
+  while (position !== null && position.revision > modRevision) {
+    position = findChangeHead(view, position)?.replaced ?? null;
+  }
+  return position?.revision === modRevision && findChangeHead(view, position) !== null
+    ? decodeRecord(recordIn(changeAt(view, position))).value
+    : null;
+}

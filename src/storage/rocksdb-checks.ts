@@ -1,0 +1,265 @@
+import { Buffer } from "node:buffer";
+import { constants, existsSync } from "node:fs";
+import { open } from "node:fs/promises";
+import { crc32 } from "node:zlib";
+import { syncFolder } from "../utils/durable-file.ts";
+import { keptCopy } from "../utils/bytes.ts";
+import { errorText, isDiskFull } from "../utils/thrown.ts";
+import { COLUMN_NAMES, type ColumnName, valueKey } from "./key-layout.ts";
+import { type LogStore, readPlaces } from "./rocksdb-log.ts";
+import type {
+  CheckSteps,
+  DamagedValue,
+  RepairOutcome,
+  StoreChecks,
+  ValueOwner,
+} from "./store-checks.ts";
+import type { LogBounds } from "./store-state.ts";
+import { TableSums } from "./table-sums.ts";
+import { StorageError, type StorageSpace } from "./types.ts";
+import { type DamageReport, isValueDamaged, valueIdOf } from "./values/damage-reports.ts";
+import { nextNamedFile, rangeOfFile, rowsInUse } from "./values/referring-rows.ts";
+import { headOfRow } from "./values/split-row.ts";
+import type { ValuePlace } from "./values/value-place.ts";
+
+/** The rows that one step reads, which takes about a millisecond. */
+const ROWS_PER_STEP = 512;
+/** The values that are looked up together. */
+const VALUES_PER_LOOKUP = 128;
+/** A step ends once it has read this many bytes of values. */
+const VALUE_BYTES_PER_STEP: number = 1024 * 1024;
+/** This key is above all keys of every column. */
+const AFTER_ALL_KEYS = Buffer.alloc(8, 0xff);
+
+export interface RocksDbChecksDependencies extends LogStore {
+  readonly incompleteFiles: readonly number[];
+  /** @throws StorageError CLOSED. */
+  readonly readableLog: () => LogBounds;
+  readonly space: () => StorageSpace;
+}
+
+/**
+ * Checks a store on RocksDB, and repairs its value files.
+ *
+ * A repair overwrites the damaged bytes in place. It therefore needs no space and no write to the
+ * database, and the log, the rows and all open views can read the value again at once. A crash can
+ * only leave the value damaged, as it was before.
+ */
+export class RocksDbChecks implements StoreChecks {
+  readonly #path: string;
+  readonly #dependencies: RocksDbChecksDependencies;
+  readonly #tables: TableSums;
+
+  constructor({ path }: { readonly path: string }, dependencies: RocksDbChecksDependencies) {
+    this.#path = path;
+    this.#dependencies = dependencies;
+    this.#tables = new TableSums({ path });
+  }
+
+  observe(listener: () => void): void {
+    this.#dependencies.files.damage.observe(listener);
+  }
+
+  takeReports(count: number): readonly DamagedValue[] | null {
+    const reports = this.#dependencies.files.damage.take(count);
+    if (reports.length === 0) {
+      return null;
+    }
+    return reports.flatMap((report) => {
+      const owner = this.#ownerOf(report);
+      return owner === null ? [] : [{ ...report.place, id: valueIdOf(report.place), owner }];
+    });
+  }
+
+  incompleteFiles(): readonly number[] {
+    return this.#dependencies.incompleteFiles;
+  }
+
+  isStillDamaged(value: DamagedValue): boolean {
+    const index = value.owner.kind === "entry" ? value.owner.index : null;
+    return (
+      this.#ownerOf({ place: value, index }) !== null && !this.#dependencies.files.isWhole(value)
+    );
+  }
+
+  async repair(value: DamagedValue, copy: Uint8Array): Promise<RepairOutcome> {
+    const { files, space } = this.#dependencies;
+    if (copy.byteLength !== value.length || crc32(copy) !== value.checksum) {
+      return "wrongCopy";
+    }
+    if (!this.isStillDamaged(value)) {
+      return "unneeded";
+    }
+    const end = value.offset + value.length;
+    const { freeBytes, marginBytes } = space();
+    if (end > (files.sizes.get(value.file) ?? 0) && freeBytes < marginBytes / 2) {
+      return "noSpace";
+    }
+    try {
+      await this.#overwrite(value, copy);
+    } catch (error) {
+      if (isDiskFull(error)) {
+        return "noSpace";
+      }
+      throw this.#notKept(value, errorText(error));
+    }
+    // If the file was collected meanwhile, the write has created it again. It is then collected a
+    // second time.
+    files.grew(value.file, Math.max(end, files.sizes.get(value.file) ?? 0));
+    files.reopen(value.file);
+    if (this.isStillDamaged(value)) {
+      throw this.#notKept(value, "it is still damaged after it was written again");
+    }
+    return "repaired";
+  }
+
+  async *checkFile(file: number): CheckSteps {
+    const { db, files, readableLog } = this.#dependencies;
+    const { generation } = readableLog();
+    const range = rangeOfFile(file, generation);
+    files.reopen(file);
+    for (let { start } = range; ; ) {
+      const found = db.query({ ...range, start }, { limit: VALUES_PER_LOOKUP });
+      const last = found.at(-1);
+      if (last === undefined) {
+        return;
+      }
+      start = keyAfter(last.key);
+      const rows = rowsInUse(db, generation, found);
+      yield* this.#checkValues(rows.map(({ place }) => ({ place, index: null })));
+    }
+  }
+
+  async *scrub(): CheckSteps {
+    const { db, files, readableLog } = this.#dependencies;
+    yield* this.#tables.verify();
+    for (const column of COLUMN_NAMES) {
+      yield* this.#checkRows(column);
+    }
+    yield* this.#checkLogValues();
+    const next = (first: number): number | null =>
+      nextNamedFile(db, readableLog().generation, first);
+    // Later files are left out, or a scrub would never end under heavy writes. The collector checks
+    // each value that it moves there.
+    const isEarlier = files.existingNow();
+    for (let file = next(0); file !== null; file = next(file + 1)) {
+      if (isEarlier(file)) {
+        yield* this.checkFile(file);
+      }
+    }
+  }
+
+  prepareScrub(): CheckSteps {
+    return this.#tables.learn();
+  }
+
+  /** RocksDB verifies the checksum of each block that it reads from a file. */
+  async *#checkRows(column: ColumnName): CheckSteps {
+    const { db } = this.#dependencies;
+    for (let start: Uint8Array = Buffer.of(0); ; ) {
+      // The blocks that clients use must stay in the cache.
+      const options = { reverse: false, fillCache: false };
+      const cursor = db.openCursor({ column, start, end: AFTER_ALL_KEYS }, options);
+      let bytes = 0;
+      try {
+        const rows = cursor.next(ROWS_PER_STEP);
+        const last = rows.at(-1);
+        // The log grows at its end, so a short page means that the scrub has caught up with it.
+        if (last === undefined || (column === "log" && cursor.next(1).length === 0)) {
+          return;
+        }
+        start = keyAfter(last.key);
+        bytes = rows.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
+      } finally {
+        cursor.close();
+      }
+      yield bytes;
+    }
+  }
+
+  async *#checkLogValues(): CheckSteps {
+    const { db, readableLog } = this.#dependencies;
+    const lastAtStart = readableLog().lastIndex;
+    for (let next = 0; ; ) {
+      const { generation, firstIndex, lastIndex } = readableLog();
+      const low = Math.max(next, firstIndex);
+      next = Math.min(low + VALUES_PER_LOOKUP, lastAtStart + 1, lastIndex + 1);
+      if (low >= next) {
+        return;
+      }
+      yield* this.#checkValues([...readPlaces(db, generation, { low, high: next })]);
+    }
+  }
+
+  /**
+   * A file may be collected while this reads it. The report of such a read is dropped later, since
+   * nothing refers to its place any more.
+   */
+  async *#checkValues(values: readonly DamageReport[]): CheckSteps {
+    const { files } = this.#dependencies;
+    let bytes = 0;
+    for (const value of values) {
+      try {
+        await files.readInBackground(Buffer.allocUnsafe(value.place.length), value.place);
+      } catch (error) {
+        if (!isValueDamaged(error)) {
+          throw error;
+        }
+        files.damage.add(value);
+      }
+      bytes += value.place.length;
+      if (bytes >= VALUE_BYTES_PER_STEP) {
+        yield bytes;
+        bytes = 0;
+      }
+    }
+    yield bytes;
+  }
+
+  /** Returns null if nothing refers to the place any more. */
+  #ownerOf({ place, index }: DamageReport): ValueOwner | null {
+    const { db, readableLog } = this.#dependencies;
+    const { generation, firstIndex, lastIndex } = readableLog();
+    const id = valueIdOf(place);
+    if (index !== null) {
+      const isInLog = index >= firstIndex && index <= lastIndex;
+      const [found] = isInLog ? readPlaces(db, generation, { low: index, high: index + 1 }) : [];
+      return found !== undefined && valueIdOf(found.place) === id ? { kind: "entry", index } : null;
+    }
+    const start = valueKey(generation, place);
+    const end = valueKey(generation, { file: place.file, offset: place.offset + 1 });
+    const named = db.query({ column: "state", start, end }, { limit: VALUES_PER_LOOKUP });
+    const used = rowsInUse(db, generation, named).find((row) => valueIdOf(row.place) === id);
+    return used === undefined
+      ? null
+      : { kind: "row", key: keptCopy(used.key), head: keptCopy(headOfRow(used.row)) };
+  }
+
+  async #overwrite({ file, offset }: ValuePlace, copy: Uint8Array): Promise<void> {
+    const path = this.#dependencies.files.pathOf(file);
+    const isNew = !existsSync(path);
+    {
+      await using handle = await open(path, constants.O_WRONLY | constants.O_CREAT, 0o600);
+      for (let done = 0; done < copy.byteLength; ) {
+        const written = await handle.write(copy, done, copy.byteLength - done, offset + done);
+        done += written.bytesWritten;
+      }
+      await handle.datasync();
+    }
+    if (isNew) {
+      await syncFolder(this.#path);
+    }
+  }
+
+  #notKept({ file, offset }: ValuePlace, reason: string): StorageError {
+    const path = this.#dependencies.files.pathOf(file);
+    return new StorageError(
+      `the damaged value at ${offset} of ${path} cannot be repaired; replace this member by a new one on an empty volume (${reason})`,
+      { code: "CORRUPTION", file: path, index: null },
+    );
+  }
+}
+
+function keyAfter(key: Uint8Array): Uint8Array {
+  return Buffer.concat([key, Buffer.of(0)]);
+}

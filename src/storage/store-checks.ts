@@ -1,0 +1,69 @@
+import type { LogIndex } from "../raft/types.ts";
+
+/** The row or log entry that a large value belongs to. */
+export type ValueOwner =
+  /** The value is the end of the state machine's row, and `head` is the rest of that row. */
+  | { readonly kind: "row"; readonly key: Uint8Array; readonly head: Uint8Array }
+  /** The value is the data of a log entry. */
+  | { readonly kind: "entry"; readonly index: LogIndex };
+
+/** A large value whose bytes are missing or do not match their checksum. */
+export interface DamagedValue {
+  /** The `valueId` of the errors that reads of this value fail with. */
+  readonly id: string;
+  readonly owner: ValueOwner;
+  /** The number of the value file. Damage rarely affects only one value of a file. */
+  readonly file: number;
+  readonly offset: number;
+  readonly length: number;
+  readonly checksum: number;
+}
+
+export type RepairOutcome =
+  | "repaired"
+  /** The copy does not match the stored checksum, so nothing was written. */
+  | "wrongCopy"
+  /** The value is intact again, or nothing refers to it any more. */
+  | "unneeded"
+  /** The value's file would have to grow, and the volume has no space for that. */
+  | "noSpace";
+
+/**
+ * Short steps that read and verify data. Each step yields the number of bytes that it has read.
+ * Nothing is held open between two steps, so the caller may pause for any time. Damaged values are
+ * reported like those that any other read finds.
+ *
+ * A step throws StorageError CORRUPTION if it finds damage that cannot be repaired.
+ */
+export type CheckSteps = AsyncGenerator<number, void, void>;
+
+/** How a store's damage is found and repaired. All methods may be called at any time. */
+export interface StoreChecks {
+  /** Sets the function that is called whenever a read meets a damaged value. */
+  observe(listener: () => void): void;
+  /**
+   * Returns up to `count` values that reads have found damaged since the last call, including those
+   * found while the store was opened. Returns null once no report is left.
+   */
+  takeReports(count: number): readonly DamagedValue[] | null;
+  /** The value files that rows refer to, but that were missing or too short at the start. */
+  incompleteFiles(): readonly number[];
+  /** False if the value is intact again, or nothing refers to it any more. */
+  isStillDamaged(value: DamagedValue): boolean;
+  /**
+   * Checks `copy` against the stored checksum, and writes it over the damaged bytes. The value is
+   * durable and readable when this resolves with `repaired`.
+   *
+   * @throws StorageError CORRUPTION if the disk does not keep the copy.
+   */
+  repair(value: DamagedValue, copy: Uint8Array): Promise<RepairOutcome>;
+  /** Checks the values of one file that rows refer to. */
+  checkFile(file: number): CheckSteps;
+  /** Checks all data that the store has when the first step begins. */
+  scrub(): CheckSteps;
+  /**
+   * Prepares later scrubs. It should be run to its end every few seconds, and usually has nothing
+   * to do.
+   */
+  prepareScrub(): CheckSteps;
+}
