@@ -70,7 +70,10 @@ async function createStore(state: State, keys: number): Promise<StoredKv> {
   return kv;
 }
 
-function range(kv: StoredKv, request: Partial<KvRangeRequest>): number {
+function range(
+  kv: StoredKv,
+  request: Partial<KvRangeRequest> & Pick<KvRangeRequest, "key">,
+): number {
   const result = kv.machine.range({ ...KV_RANGE_DEFAULTS, ...request });
   if (result.kind === "rejected") {
     throw new Error(result.message);

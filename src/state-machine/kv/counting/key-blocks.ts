@@ -17,6 +17,9 @@ export interface BlockOfRange extends KeyBlock {
   readonly isWhole: boolean;
 }
 
+/** With more blocks than this, empty ones are joined to any neighbour, so that memory has a limit. */
+const SEPARATE_BLOCKS_MAX = 32_768;
+
 /**
  * Divides all possible keys into blocks of neighbours, each with the number of its rows. An object
  * never changes.
@@ -132,13 +135,20 @@ export class KeyBlocksBuilder {
     this.#counts.push(count);
   }
 
-  /** Joins the new block to the last one if both together have at most `countMax` rows. */
+  /**
+   * Joins the new block to the last one if both together have at most `countMax` rows. An empty block
+   * stays apart from one with rows: it may be full of tombstones, which a reader of the neighbouring
+   * keys would have to cross, because blocks are read as a whole.
+   */
   addOrJoin(
     start: string,
     { count, countMax }: { readonly count: number; readonly countMax: number },
   ): void {
-    const joined = (this.#counts.at(-1) ?? UNKNOWN) + count;
-    if (joined <= countMax) {
+    const last = this.#counts.at(-1) ?? UNKNOWN;
+    const joined = last + count;
+    const staysApart =
+      (last === 0) !== (count === 0) && this.#source.counts.length <= SEPARATE_BLOCKS_MAX;
+    if (joined <= countMax && !staysApart) {
       this.#counts[this.#counts.length - 1] = joined;
     } else {
       this.add(start, count);

@@ -8,6 +8,8 @@ import {
 } from "../../../../src/state-machine/kv/rows/large-deletions.ts";
 import type { KvTxnCommand } from "../../../../src/state-machine/kv/commands/operations.ts";
 import { KV_RANGE_DEFAULTS } from "../../../../src/state-machine/kv/commands/query.ts";
+import { latestKey } from "../../../../src/state-machine/kv/rows/layout.ts";
+import type { ScanRange } from "../../../../src/utils/key-value.ts";
 import { StoredKv } from "../../../support/stored-kv.ts";
 import { ALL, KvDriver, put, remove } from "./kv-driver.ts";
 
@@ -95,6 +97,37 @@ describe("counted keys", () => {
     expect(first).toMatchObject({ count: KEYS - 1 });
     expect(next).toEqual(first);
     expect(started.store.rowsScanned).toBeLessThanOrEqual(BLOCK_KEYS);
+  });
+
+  it("do not scan a deleted range to list or count its neighbours", async () => {
+    await kv.apply(put("a/1"), put("z/1"));
+    const deleted = { key: Buffer.from("k"), rangeEnd: Buffer.from("l") };
+    const counted = { revision: kv.machine.revision(), keys: KEYS };
+    await kv.done({ type: "deleteLargeRange", ...deleted, counted });
+    while (!kv.machine.compaction().isSwept) {
+      await kv.done({ type: "sweep" });
+    }
+    while (kv.machine.countKeys());
+    const middle = latestKey(Buffer.from(name(KEYS / 2)));
+    const open = kv.store.view.bind(kv.store);
+    const crossings: ScanRange[] = [];
+    kv.store.view = () => {
+      const view = open();
+      const scan: typeof view.scan = (range) => {
+        const endsAfter = range.end === null || middle.compare(range.end) < 0;
+        crossings.push(...(endsAfter && middle.compare(range.start) >= 0 ? [range] : []));
+        return view.scan(range);
+      };
+      return { ...view, scan };
+    };
+
+    for (const prefix of ["a", "z", "a", "z"]) {
+      const bounds = { key: Buffer.from(`${prefix}/`), rangeEnd: Buffer.from(`${prefix}0`) };
+      expect(kv.shown(bounds)).toHaveLength(1);
+      expect(kv.range({ ...bounds, countOnly: true })).toMatchObject({ count: 1 });
+    }
+
+    expect(crossings).toEqual([]);
   });
 
   it("stay right while keys come and go between the questions", async () => {
