@@ -115,7 +115,7 @@ export async function unlessInterrupted<T>(
         `${name} ended with an error that is not retryable: ${error.message}`,
       );
     }
-    stage.tally.optional(`${name} ended: ${error.message.replaceAll(/\d{3,}/g, "N")}`).add();
+    stage.tally.optional(`${name} ended: ${error.message.replaceAll(/\d+/g, "N")}`).add();
     return null;
   }
 }

@@ -38,7 +38,7 @@ export class Stage {
   readonly acknowledged: WriteLog = new WriteLog();
   readonly tally: Tally = new Tally();
   readonly labels: Labels;
-  readonly keeper: MembershipKeeper;
+  readonly #keeper: MembershipKeeper;
   readonly #dependencies: StageDependencies;
   readonly #startedMs = performance.now();
   #lastTurn: Promise<unknown> = Promise.resolve();
@@ -49,7 +49,7 @@ export class Stage {
     this.cluster = dependencies.cluster;
     this.#dependencies = dependencies;
     this.labels = new Labels(this.random("labels"));
-    this.keeper = new MembershipKeeper(dependencies);
+    this.#keeper = new MembershipKeeper(dependencies);
   }
 
   /** A sequence of its own for each label. */
@@ -126,7 +126,7 @@ export class Stage {
 
   /** Takes the operator's next step. Returns true if each place is a voter, and no other node. */
   async keepMembers(): Promise<boolean> {
-    const step = this.#lastStep.then(async () => await this.keeper.step());
+    const step = this.#lastStep.then(async () => await this.#keeper.step());
     this.#lastStep = step;
     return await step;
   }

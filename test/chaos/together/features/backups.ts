@@ -21,7 +21,7 @@ export function backups(stage: Stage): Feature {
     const { code, stdout, stderr } = await startRaftctl(args, stage.raftctl).ended;
     if (code !== 0) {
       stage.tally.optional(`backups failed with exit code ${code}`).add();
-      stage.say(`a backup failed: ${stderr.trim()}`);
+      stage.say(`a backup failed: ${stderr.trim().split("\n").at(-1)}`);
       return false;
     }
     const { revision } = JSON.parse(stdout) as { readonly revision: number };

@@ -22,8 +22,5 @@ export function lostVolumes(stage: Stage): Feature {
         await pause(random.between(40_000, 90_000), signal);
       }
     },
-    finish: async () => {
-      stage.tally.optional("members replaced").add(stage.keeper.result.replaced);
-    },
   };
 }

@@ -4,7 +4,7 @@ import type { Feature } from "../feature.ts";
 import { at, CompactedError, unlessInterrupted, watchAll } from "../readers.ts";
 import type { Stage } from "../stage.ts";
 
-const RECONNECT_MS = 50;
+const RECONNECT_MS = 100;
 
 /**
  * Fills the chronicle from a watch of all keys, which continues at another member after each break.

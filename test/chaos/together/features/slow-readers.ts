@@ -45,9 +45,9 @@ const READS: Readonly<Record<string, Read>> = {
 export function slowReaders(stage: Stage): Feature {
   const readers = Object.entries(READS).map(([kind, read]) => {
     const random = stage.random(`slow ${kind}`);
-    const slowed = stage.tally.required(`${kind}s read slowly`);
-    const stalled = stage.tally.required(`${kind}s not read for a while`);
-    const completed = stage.tally.required(`slow ${kind}s completed and checked`);
+    const slowed = stage.tally.required(`${kind}: read slowly`);
+    const stalled = stage.tally.required(`${kind}: not read for a while`);
+    const completed = stage.tally.required(`${kind}: read to the end and checked`);
     return async (signal: AbortSignal): Promise<void> => {
       while (!signal.aborted) {
         const stalls = stalled.count < slowed.count;
