@@ -95,7 +95,7 @@ export async function readSnapshot(options: StreamOptions): Promise<void> {
 }
 
 /**
- * Returns null if the stream ended in a way after which a client tries again, and counts the reason.
+ * Returns null if the stream ended with an error that a client retries, and counts the reason.
  *
  * @throws ChaosViolation for any other error of the stream.
  */
