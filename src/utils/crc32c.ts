@@ -11,9 +11,9 @@ const FOLDED_BYTES_MIN: number = 32 * 1024;
 
 /**
  * x^209 + x^144 + x^54 + x^39 + x^14 + 1 is a multiple of the polynomial, and so is its 64th power.
- * So the checksum stays the same if a word of 64 bits is replaced by zero, after it was added to the
- * words that come 65, 155, 170, 195 and 209 places later. That needs no tables, and is about three
- * times as fast.
+ * So the checksum stays the same if a word of 64 bits is replaced by zero, after it was added to
+ * the words that come 65, 155, 170, 195 and 209 places later. That needs no tables, and is about
+ * twice as fast.
  */
 const FOLD_WORDS = 209;
 const FOLD_BYTES: number = FOLD_WORDS * 8;

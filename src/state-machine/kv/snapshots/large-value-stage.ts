@@ -38,8 +38,8 @@ type Put = Extract<KeyValueWrite, { readonly op: "put" }>;
  *
  * A row of LATEST is never split: counts would read its value, and the record cache would copy it
  * before its tail is read. If such a row has a large record, the record moves to a row of CHANGES
- * and leaves a reference, as on a member that applied the log. That is only possible once its change
- * is swept, because watches and sweeps would otherwise take the new row for a change.
+ * and leaves a reference, as on a member that applied the log. That is only possible once its
+ * change is swept, because watches and sweeps would otherwise take the new row for a change.
  */
 export class LargeValueStage implements StateStage {
   readonly #stage: StateStage;

@@ -15,7 +15,7 @@ import {
 } from "./snapshot-format.ts";
 
 /** Other work may run after this many steps without a chunk. A step reads about a page of rows. */
-const STEPS_PER_PAUSE = 4;
+const STEPS_PER_PAUSE = 2;
 /** A reader that must not wait long gets a chunk after this many steps, even an empty one. */
 const STEPS_PER_CHUNK_MAX = 32;
 
@@ -55,7 +55,7 @@ export function* snapshotChunks(
     if (reader !== undefined && silentSteps >= STEPS_PER_CHUNK_MAX) {
       silentSteps = 0;
       yield stream.takeChunk();
-    } else if (silentSteps % STEPS_PER_PAUSE === STEPS_PER_PAUSE - 1) {
+    } else if (silentSteps > 0 && silentSteps % STEPS_PER_PAUSE === 0) {
       yield null;
     }
   }
