@@ -27,15 +27,16 @@ export class RepairWait {
    * @throws that error, if it has another cause or the value is not repaired in time.
    */
   async waitOrThrow(error: unknown): Promise<void> {
-    if (!isValueDamaged(error)) {
+    const { access, clock } = this.#dependencies;
+    const repairs = isValueDamaged(error) ? runningKv(access).machine.repairs : null;
+    if (repairs === null) {
       throw error;
     }
-    const { access, clock } = this.#dependencies;
     // Half of the client's time is left for another member.
     this.#endMs ??= clock.now() + Math.min(WAIT_MS_MAX, (this.#deadlineMs - clock.now()) / 2);
     const leftMs = this.#endMs - clock.now();
     const { promise, resolve } = createDeferred<boolean>();
-    using _waiting = runningKv(access).machine.repairs?.observe(error, resolve);
+    using _waiting = repairs.observe(error, resolve);
     using _timer = clock.after(leftMs, () => resolve(false));
     if (leftMs <= 0 || !(await promise)) {
       throw error;

@@ -143,7 +143,13 @@ describe("large values", () => {
     await handle.close();
     expect(() => get(storage, "damaged")).toThrow("do not match their checksum");
     await storage.close();
-    await expect(open(folder)).rejects.toMatchObject({ detail: { code: "CORRUPTION" } });
+    const again = await open(folder);
+    const [{ owner } = { owner: null }] = again.checks.takeReports(10) ?? [];
+    const index = owner?.kind === "entry" ? owner.index : 0;
+    expect(again.entries(index, index + 2, Infinity)).toEqual({ kind: "damaged" });
+    expect(again.entries(index + 1, index + 2, Infinity)).toMatchObject({ kind: "entries" });
+    expect(() => get(again, "damaged")).toThrow("do not match their checksum");
+    await again.close();
   });
 
   it("that are overwritten give their space back, and open views keep theirs", async () => {
