@@ -12,8 +12,8 @@ interface Mark {
 }
 
 /**
- * Log indexes at which somebody wants to see the applied state. A batch of committed entries ends at
- * each of them, so that all members can look at the same state without an entry in the log.
+ * Log indexes at which somebody wants to see the applied state. A batch of committed entries ends
+ * at each of them, so that all members can look at the same state without an entry in the log.
  */
 export class StateMarks {
   readonly #marks = new Set<Mark>();

@@ -4,9 +4,9 @@ import { StorageError, type Storage, type StorageErrorCode } from "../storage/ty
 import { type KeyValueView, postponeTails } from "../utils/key-value.ts";
 
 /**
- * Three errors concern only the reader. `CLOSED` means that the store closed while the reader was at
- * work, and `READER_ENDED` that the store ended the reader to free space. The store itself reports
- * `VALUE_DAMAGED` for repair.
+ * Three errors concern only the reader. `CLOSED` means that the store closed while the reader was
+ * at work, and `READER_ENDED` that the store ended the reader to free space. The store itself
+ * reports `VALUE_DAMAGED` for repair.
  */
 const HARMLESS: readonly StorageErrorCode[] = ["CLOSED", "READER_ENDED", "VALUE_DAMAGED"];
 

@@ -1,12 +1,7 @@
 import { Registry } from "prom-client";
 import { planClusterRecovery } from "../core/cluster-recovery.ts";
 import { DivergedError } from "../raft/index.ts";
-import {
-  type IdentityAssignment,
-  type Storage,
-  StorageError,
-  type StoreIdentity,
-} from "../storage/types.ts";
+import type { IdentityAssignment, Storage, StoreIdentity } from "../storage/types.ts";
 import type { HistoryBounds } from "../state-machine/kv/history-window.ts";
 import { SessionMetrics } from "../state-machine/sessions/session-metrics.ts";
 import { TransportMetrics } from "../transport/transport-metrics.ts";
@@ -14,7 +9,7 @@ import type { Introduction, PeerPlace } from "../transport/types.ts";
 import { NodeTls } from "../tls/node-tls.ts";
 import type { OutgoingSecurity } from "../tls/secure-socket.ts";
 import type { TlsPolicy } from "../tls/policy.ts";
-import { type Clock, yieldToIo } from "../utils/clock.ts";
+import type { Clock } from "../utils/clock.ts";
 import { parseHostPort } from "../utils/host-port.ts";
 import type { Logger } from "../utils/logger.ts";
 import { NodeMetrics } from "../core/node-metrics.ts";
@@ -33,7 +28,6 @@ import type {
   RecoveryRequest,
 } from "../api/process-control.ts";
 import type { ServiceHost } from "../api/service-host.ts";
-import { WatchHubs } from "../api/watch/watch-hubs.ts";
 import { CallMetrics } from "../grpc/call-metrics.ts";
 import type { AbandonedClusters } from "./abandoned-clusters.ts";
 import { AssignedNode } from "./assigned-node.ts";
@@ -46,7 +40,7 @@ import {
   lastTermOf,
   refuseRestored,
 } from "./identity-checks.ts";
-import { corruptionIn, forOnlyVoter } from "./integrity/damage-report.ts";
+import { corruptionIn, endedRepairWait, forOnlyVoter } from "./integrity/damage-report.ts";
 import { IntegrityNotes } from "./integrity/integrity-notes.ts";
 import { Integrity } from "./integrity/integrity.ts";
 import { memberPeers } from "./integrity/member-peers.ts";
@@ -62,13 +56,14 @@ import { type NodeCondition, Readiness, runningCondition } from "./readiness.ts"
 import { ABANDONED, checkGivingUp, whyNotRecovered } from "./recovery-refusal.ts";
 import { quotaBytesOf, spaceShortageOf } from "./space-status.ts";
 import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
-import { ProcessMetrics } from "./process-metrics.ts";
+import { createProcessMetrics, createWatchHubs } from "./service-parts.ts";
 
 /** A node with more committed entries still to apply is not ready for clients. */
 const READY_APPLY_LAG_ENTRIES_MAX = 1000;
-/** Like that of proposals, from the 30 % that the memory plan leaves free. */
-const WATCH_MEMORY_SHARE = 0.125;
-/** Also from there: for requests until they are answered, and as much for streams. */
+/**
+ * Requests take this share until they are answered, and streams take as much. It comes from the 30
+ * % that the memory plan leaves free.
+ */
 const REQUESTS_MEMORY_SHARE = 0.1;
 const REQUESTS_BYTES_MAX = 64 * 1024 * 1024;
 
@@ -473,33 +468,14 @@ export class NodeProcess implements ProcessControl {
       rangeBytes: memory.rangeBytes,
       requestBytesMax: this.#options.limits.requestBytesMax,
     });
-    const watchBytesMax = memory.limitBytes * WATCH_MEMORY_SHARE;
-    const watchHubs = new WatchHubs(
-      {
-        historyBytesMax: watchBytesMax * 0.2,
-        messagesBytesMax: watchBytesMax * 0.2,
-        watchesBytesMax: watchBytesMax * 0.6,
-        fragmentBytesMax: shares.keyAnswerBytesMax,
-        progressIntervalMs: this.#options.watchProgressMs,
-      },
-      { clock, yieldToIo },
-    );
-    const metrics = new ProcessMetrics({
+    const watchHubs = createWatchHubs({ ...this.#options, ...shares, memory }, { clock });
+    const metrics = createProcessMetrics({
       registry,
-      storageUsage: () => this.#storage.usage(),
-      storageSpace: () => this.#storage.space?.(),
-      quotaBytes: () => quotaBytesOf(this.#storage),
-      alarms: () => ({
-        NOSPACE: spaceShortageOf(this.#storage) !== null,
-        CORRUPT: this.#divergence !== null,
-      }),
-      certificateExpiresAtMs: () => this.#tls.status().credentials?.expiresAtMs,
-      leaseCount: () => this.#assigned?.kv?.leases().size,
-      revisions: () => {
-        const kv = this.#assigned?.kv;
-        return kv ? { latest: kv.revision(), compacted: kv.compaction().revision } : undefined;
-      },
-      watchCounts: () => watchHubs.counts,
+      storage: this.#storage,
+      kv: () => this.#assigned?.kv ?? null,
+      hasDiverged: () => this.#divergence !== null,
+      tls: this.#tls,
+      watchHubs,
       version,
     });
     const releases = new ReleaseOfAll(() => this.#assigned?.node.status().formats ?? null);
@@ -791,10 +767,4 @@ export class NodeProcess implements ProcessControl {
     await this.#storage.close();
     await this.#ports.close();
   }
-}
-
-/** True if the run loop has stopped only because it was waiting for a repair when repairs ended. */
-function endedRepairWait(error: unknown): boolean {
-  const cause = error instanceof Error ? error.cause : null;
-  return cause instanceof StorageError && cause.code === "CLOSED";
 }

@@ -5,17 +5,14 @@ import { type CrashPointHook, NO_CRASH_POINTS } from "../utils/crash-point.ts";
 import { FORMAT_VERSION_FIRST, FORMAT_VERSION_VALUE_FILES } from "../utils/format-versions.ts";
 import type { KeyValueView, KeyValueWrite, RowRead, RowsRequest } from "../utils/key-value.ts";
 import { type Logger, SILENT_LOGGER } from "../utils/logger.ts";
-import { type BatchWriter, ThreadBatchWriter } from "./batch-writer.ts";
+import type { BatchWriter } from "./batch-writer.ts";
 import type { StorageCrashPoint } from "./crash-points.ts";
-import { EntryWindow } from "./entry-window.ts";
+import type { EntryWindow } from "./entry-window.ts";
 import { COLUMN_NAMES, type ColumnName, rowKey, rowRange } from "./key-layout.ts";
-import { makeRoomToOpen } from "./full-start.ts";
-import { HeldLogs } from "./held-logs.ts";
+import type { HeldLogs } from "./held-logs.ts";
 import { findReadFailure, limitEntries } from "./log-bounds.ts";
-import { LogSizes } from "./log-sizes.ts";
-import { MEMORY_BUDGET_BYTES_MIN, shareMemory } from "./memory-budget.ts";
-import { findParallelism } from "./merges.ts";
-import { bytesOf, type KeyRange, RocksDb, type WriteOperation } from "./rocksdb-binding.ts";
+import type { LogSizes } from "./log-sizes.ts";
+import { bytesOf, type KeyRange, type RocksDb, type WriteOperation } from "./rocksdb-binding.ts";
 import { RocksDbChecks } from "./rocksdb-checks.ts";
 import {
   appendOperations,
@@ -25,6 +22,7 @@ import {
   replaceOperations,
   truncateOperations,
 } from "./rocksdb-log.ts";
+import { type OpenStore, openStore } from "./rocksdb-open.ts";
 import type {
   RocksDbStorageDependencies,
   RocksDbStorageOptions,
@@ -32,19 +30,12 @@ import type {
 } from "./rocksdb-options.ts";
 import { ReaderWatch } from "./readers/reader-watch.ts";
 import { isReclaimWorthIt, RECLAIM_PAUSE_MS } from "./reclaim-rule.ts";
-import { readStoreState, recordOperations } from "./rocksdb-records.ts";
-import {
-  createStore,
-  cutTornEntries,
-  deleteLeftovers,
-  generationRanges,
-  readLog,
-} from "./rocksdb-recovery.ts";
+import { recordOperations } from "./rocksdb-records.ts";
+import { generationRanges } from "./rocksdb-recovery.ts";
 import { FrozenState, RocksDbStateView } from "./rocksdb-state-view.ts";
 import { createClosedError, createIdentityConflict } from "./storage-errors.ts";
-import { SpaceWatch } from "./space-watch.ts";
+import type { SpaceWatch } from "./space-watch.ts";
 import type { StoreChecks } from "./store-checks.ts";
-import { fileSystemBytes, prepareFolder } from "./store-folder.ts";
 import {
   type Filling,
   isFilled,
@@ -74,11 +65,8 @@ import type {
   StorageUsage,
   StoreIdentity,
 } from "./types.ts";
-import { allWritten, type AppendedValues, LargeValues } from "./values/large-values.ts";
-import { findIncompleteFiles, rangeOfFile } from "./values/referring-rows.ts";
+import { allWritten, type AppendedValues, type LargeValues } from "./values/large-values.ts";
 import { rowOperations, wholeRows } from "./values/split-row.ts";
-import { readClaim } from "./volume-claim.ts";
-import { WorkerBatchWriter } from "./worker-batch-writer.ts";
 import { WriteLatch } from "./write-latch.ts";
 
 /**
@@ -86,19 +74,6 @@ import { WriteLatch } from "./write-latch.ts";
  * been merged since stay on disk with it, and a full volume would wait for their space.
  */
 const FROZEN_KEPT_MS = 1000;
-
-interface OpenStore {
-  readonly db: RocksDb;
-  readonly writer: BatchWriter;
-  readonly state: StoreState;
-  readonly termRuns: TermRuns;
-  readonly window: EntryWindow;
-  readonly sizes: LogSizes;
-  readonly heldLogs: HeldLogs;
-  readonly spaceWatch: SpaceWatch;
-  readonly values: LargeValues;
-  readonly incompleteFiles: readonly number[];
-}
 
 /**
  * The durable Storage, on one RocksDB database. Almost everything that the algorithm reads is in
@@ -179,67 +154,7 @@ export class RocksDbStorage implements Storage {
     options: RocksDbStorageOptions,
     dependencies: RocksDbStorageDependencies = {},
   ): Promise<RocksDbStorage> {
-    const { path, persistIn, memoryBudgetBytes } = options;
-    assert(
-      memoryBudgetBytes >= MEMORY_BUDGET_BYTES_MIN,
-      "memoryBudgetBytes must be at least {}, found {}",
-      MEMORY_BUDGET_BYTES_MIN,
-      memoryBudgetBytes,
-    );
-    await prepareFolder(path, { ...dependencies, logger: dependencies.logger ?? SILENT_LOGGER });
-    const diskBytesMax = options.diskBytesMax ?? Infinity;
-    const volumeBytes = Math.min(diskBytesMax, await fileSystemBytes(path));
-    const spaceWatch = await SpaceWatch.start(
-      { path, diskBytesMax, volumeBytes, claimBytes: await readClaim(path) },
-      { logger: dependencies.logger ?? SILENT_LOGGER },
-    );
-    const columns = shareMemory(memoryBudgetBytes, spaceWatch.space);
-    const parallelism = findParallelism(columns, spaceWatch.space);
-    const deletedFiles = await makeRoomToOpen(
-      { path, columns },
-      { ...dependencies, logger: dependencies.logger ?? SILENT_LOGGER, spaceWatch },
-    );
-    const db = await RocksDb.open({ path, columns, parallelism }, dependencies);
-    try {
-      const values = new LargeValues({ ...options, volumeBytes }, { db });
-      const { files } = values;
-      const state = await cutTornEntries({ db, files }, readStoreState(db) ?? createStore(db), {
-        logger: dependencies.logger ?? SILENT_LOGGER,
-      });
-      for (const file of deletedFiles) {
-        db.deleteRange(rangeOfFile(file, state.log.generation));
-      }
-      const window = new EntryWindow({ bytesMax: options.windowBytesMax });
-      const sizes = new LogSizes();
-      const termRuns = readLog({ db, files }, state, { window, sizes, values });
-      const incompleteFiles = findIncompleteFiles({ db, files }, state.log.generation);
-      const heldLogs = new HeldLogs({ columns });
-      for (const column of deleteLeftovers(db, state)) {
-        for (const batch of heldLogs.flushBatches(column)) {
-          db.write(batch, { sync: false });
-        }
-      }
-      values.removeUnreferenced(state.log);
-      const writer =
-        persistIn === "thread"
-          ? new ThreadBatchWriter({ db })
-          : await WorkerBatchWriter.start({ db, path });
-      return new RocksDbStorage(options, dependencies, {
-        db,
-        writer,
-        state,
-        termRuns,
-        window,
-        sizes,
-        heldLogs,
-        spaceWatch,
-        values,
-        incompleteFiles,
-      });
-    } catch (error) {
-      await db.close();
-      throw error;
-    }
+    return new RocksDbStorage(options, dependencies, await openStore(options, dependencies));
   }
 
   identity(): StoreIdentity {

@@ -29,6 +29,12 @@ export function corruptionIn(error: unknown): StorageError | null {
   return error instanceof Error ? corruptionIn(error.cause) : null;
 }
 
+/** True if the run loop has stopped only because it was waiting for a repair when repairs ended. */
+export function endedRepairWait(error: unknown): boolean {
+  const cause = error instanceof Error ? error.cause : null;
+  return cause instanceof StorageError && cause.code === "CLOSED";
+}
+
 /** Corrects the advice in a message about damage, for a member that nobody can replace. */
 export function forOnlyVoter(sentence: string): string {
   return sentence.replace(REPLACEMENT_ADVICE, ADVICE_FOR_ONLY_VOTER);

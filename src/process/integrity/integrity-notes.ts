@@ -29,7 +29,9 @@ export interface Notes {
   readonly repairedValues: number;
   readonly lastScrub: Scrub | null;
   readonly lastComparison: Comparison | null;
-  /** The index at which a majority of the voters had another state, or null if that never was so. */
+  /**
+   * The index at which a majority of the voters had another state, or null if that never was so.
+   */
   readonly outvotedAt: LogIndex | null;
 }
 

@@ -351,7 +351,9 @@ export class Integrity implements IntegrityPort {
     return this.#secondsOverdue(this.#notes.current.lastScrub?.finishedAtSeconds);
   }
 
-  /** A time far in the future means that the clock was set back. It must not postpone all checks. */
+  /**
+   * A time far in the future means that the clock was set back. It must not postpone all checks.
+   */
   #secondsOverdue(lastSeconds: number | undefined): number {
     const { intervalSeconds } = this.#schedule;
     const now = unixSeconds();

@@ -22,8 +22,8 @@ const RETRY_MS_MAX = 30_000;
 /** A value that this member cannot go on without is asked for at least this often. */
 const NEEDED_RETRY_MS_MAX = 1000;
 /**
- * A peer that is ahead may have removed a value that this member is about to remove, too. So a value
- * counts as lost only after no peer has had a copy for this long.
+ * A peer that is ahead may have removed a value that this member is about to remove, too. So a
+ * value counts as lost only after no peer has had a copy for this long.
  */
 const LOST_AFTER_MS = 2000;
 /** After this time, a member gives up a needed value that all other members have removed. */

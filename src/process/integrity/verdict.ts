@@ -18,7 +18,9 @@ export function outcomeOf({ members }: Round): Comparison["outcome"] {
   return isIncomplete ? "incomplete" : "equal";
 }
 
-/** The members that must stop serving: in both rounds, a majority of all voters had another hash. */
+/**
+ * The members that must stop serving: in both rounds, a majority of all voters had another hash.
+ */
 export function outvotedInBoth(first: Round, second: Round): readonly NodeId[] {
   const before = outvotedIn(first);
   return outvotedIn(second).filter((nodeId) => before.includes(nodeId));

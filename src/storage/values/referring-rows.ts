@@ -44,7 +44,9 @@ export function rowsInUse(
   });
 }
 
-/** The lowest number from `first` on of a file that a `valueKey` names, or null if there is none. */
+/**
+ * The lowest number from `first` on of a file that a `valueKey` names, or null if there is none.
+ */
 export function nextNamedFile(db: RocksDb, generation: number, first: number): number | null {
   const start = valueKey(generation, { file: first, offset: 0 });
   const end = valueKey(generation, { file: FILE_NUMBER_MAX, offset: 0 });

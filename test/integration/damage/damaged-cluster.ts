@@ -57,7 +57,9 @@ export class DamagedCluster {
     return await this.call(nodeId, "Put", etcdserverpb.PutRequest.encode(request).finish());
   }
 
-  /** Gives each key the value of its name, and waits until all running members have applied that. */
+  /**
+   * Gives each key the value of its name, and waits until all running members have applied that.
+   */
   async write(keys: readonly string[], version: string = ""): Promise<void> {
     for (const key of keys) {
       await this.members.until(`${key} is written`, async () => {

@@ -311,10 +311,15 @@ describe("large values", () => {
     await storage.writeBatch({ ...NOTHING, entries: [entryWith(1, randomBytes(VALUE_BYTES))] });
     await storage.writeBatch({ ...NOTHING, entries: [entryWith(2, Buffer.from("small"))] });
     await storage.close();
-    await truncate(join(folder, FIRST_FILE), 100);
-    await expect(open(folder)).rejects.toThrow(`${FIRST_FILE} is damaged`);
-    await rm(join(folder, FIRST_FILE));
-    await expect(open(folder)).rejects.toThrow(`${FIRST_FILE} is missing`);
+    const file = join(folder, FIRST_FILE);
+    for (const damage of [() => truncate(file, 100), () => rm(file)]) {
+      await damage();
+      const again = await open(folder);
+      expect(again.lastIndex()).toBe(2);
+      expect(again.entries(1, 3, Infinity)).toEqual({ kind: "damaged" });
+      expect(again.checks.takeReports(10)).toMatchObject([{ owner: { kind: "entry", index: 1 } }]);
+      await again.close();
+    }
   });
 
   it("are read by a tool that opens the store without writing any", async () => {

@@ -139,10 +139,16 @@ describe("the services of a node", () => {
     expect(namesOf(admin)).toEqual([
       "etcdserverpb.KV",
       "raft.v1.Admin",
+      "raft.v1.Checks",
       "raft.v1.Client",
       "raft.v1.ManagedUsers",
     ]);
-    expect(namesOf(peer)).toEqual(["raft.v1.Leases", "raft.v1.Transport", "raft.v1.Volumes"]);
+    expect(namesOf(peer)).toEqual([
+      "raft.v1.Leases",
+      "raft.v1.MemberChecks",
+      "raft.v1.Transport",
+      "raft.v1.Volumes",
+    ]);
   });
 
   it("have none of etcd's for clients where a user's state machine runs", () => {

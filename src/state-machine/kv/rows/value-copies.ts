@@ -5,11 +5,9 @@ import {
   decodeHistoryKey,
   historyKey,
   historyKeyAfter,
-  keyOfLatest,
   latestKey,
   TABLE_CHANGES,
   TABLE_HISTORY,
-  TABLE_LATEST,
 } from "./layout.ts";
 import { findChangeHead, recordIn, changeAt, recordOf } from "./record-rows.ts";
 import { changeOf, decodeHead, decodeRecord } from "./stored-record.ts";
@@ -30,8 +28,6 @@ export interface ValueVersion {
  */
 export function versionOfRow(row: KeyValue): ValueVersion {
   switch (row.key[0]) {
-    case TABLE_LATEST:
-      return { key: keyOfLatest(row.key), modRevision: decodeHead(row.value).modRevision };
     case TABLE_HISTORY:
       return { key: decodeHistoryKey(row.key).key, modRevision: decodeHead(row.value).modRevision };
     case TABLE_CHANGES: {

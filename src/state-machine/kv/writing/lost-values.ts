@@ -24,8 +24,8 @@ export function refuseLostValues(
 ): ProposalRefusal | null {
   const reads = valueReads(command);
   const isLatest = ({ key, modRevision }: ValueVersion): boolean => {
-    const row = view.scan({ ...rowBounds(key), limit: 1, areHeadsEnough: true })[0];
-    return row !== undefined && decodeHead(row.value).modRevision === modRevision;
+    const row = view.get(latestKey(key));
+    return row !== null && decodeHead(row).modRevision === modRevision;
   };
   const isNeeded = lost.some((version) =>
     reads.some((read) => contains(read, version.key) && (read.isOfPast || isLatest(version))),
@@ -68,8 +68,4 @@ function valueReads(command: KvCommand | KvTxnOperation): readonly ValueRead[] {
 
 function contains({ start, end }: KeyBounds, key: Uint8Array): boolean {
   return compareBytes(key, start) >= 0 && (end === null || compareBytes(key, end) < 0);
-}
-
-function rowBounds(key: Uint8Array): KeyBounds {
-  return keyBounds({ key: latestKey(key), rangeEnd: Buffer.alloc(0) });
 }

@@ -1,0 +1,67 @@
+import type { Registry } from "prom-client";
+import { WatchHubs } from "../api/watch/watch-hubs.ts";
+import type { KvStateMachine } from "../state-machine/kv/kv-state-machine.ts";
+import type { Storage } from "../storage/types.ts";
+import type { NodeTls } from "../tls/node-tls.ts";
+import { type Clock, yieldToIo } from "../utils/clock.ts";
+import type { MemoryPlan } from "./memory-plan.ts";
+import { ProcessMetrics } from "./process-metrics.ts";
+import { quotaBytesOf, spaceShortageOf } from "./space-status.ts";
+
+// These functions create the parts that the services of a node process share.
+
+/** Watches take this share of the memory limit, from the 30 % that the memory plan leaves free. */
+const WATCH_MEMORY_SHARE = 0.125;
+
+export function createWatchHubs(
+  options: {
+    readonly memory: MemoryPlan;
+    readonly keyAnswerBytesMax: number;
+    readonly watchProgressMs: number;
+  },
+  { clock }: { readonly clock: Clock },
+): WatchHubs {
+  const watchBytesMax = options.memory.limitBytes * WATCH_MEMORY_SHARE;
+  return new WatchHubs(
+    {
+      historyBytesMax: watchBytesMax * 0.2,
+      messagesBytesMax: watchBytesMax * 0.2,
+      watchesBytesMax: watchBytesMax * 0.6,
+      fragmentBytesMax: options.keyAnswerBytesMax,
+      progressIntervalMs: options.watchProgressMs,
+    },
+    { clock, yieldToIo },
+  );
+}
+
+export function createProcessMetrics(dependencies: {
+  readonly registry: Registry;
+  readonly storage: Storage;
+  readonly kv: () => KvStateMachine | null;
+  readonly hasDiverged: () => boolean;
+  readonly tls: Pick<NodeTls, "status">;
+  readonly watchHubs: WatchHubs;
+  readonly version: string;
+}): ProcessMetrics {
+  const { registry, storage, kv, hasDiverged, tls, watchHubs, version } = dependencies;
+  return new ProcessMetrics({
+    registry,
+    storageUsage: () => storage.usage(),
+    storageSpace: () => storage.space?.(),
+    quotaBytes: () => quotaBytesOf(storage),
+    alarms: () => ({
+      NOSPACE: spaceShortageOf(storage) !== null,
+      CORRUPT: hasDiverged(),
+    }),
+    certificateExpiresAtMs: () => tls.status().credentials?.expiresAtMs,
+    leaseCount: () => kv()?.leases().size,
+    revisions: () => {
+      const machine = kv();
+      return machine
+        ? { latest: machine.revision(), compacted: machine.compaction().revision }
+        : undefined;
+    },
+    watchCounts: () => watchHubs.counts,
+    version,
+  });
+}
