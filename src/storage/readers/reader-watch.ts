@@ -10,6 +10,8 @@ const LOOK_EVERY_MS = 1000;
 const PATIENCE_MS = 2000;
 /** Writes wait this long for a reader that is about to finish, such as a backup. */
 const SPARED_MS_MAX = 120_000;
+/** The speed of a reader that began more recently than this says little about it. */
+const JUDGED_AFTER_MS = 5000;
 /** A reader's speed is measured over this many looks. */
 const SPEED_LOOKS = 10;
 
@@ -43,7 +45,8 @@ export class ReaderWatch {
   #readingTables: Promise<void> | null = null;
   #hasWarned = false;
   #lookedAtMs = -Infinity;
-  #shortSinceMs: number | null = null;
+  /** Since when writes have been refused although ending readers would help. */
+  #blockedSinceMs: number | null = null;
   #endedAtMs = -Infinity;
 
   constructor({ path }: { readonly path: string }, dependencies: ReaderWatchDependencies) {
@@ -54,18 +57,23 @@ export class ReaderWatch {
   /** The single writer calls this between its writes. It never waits for the disk. */
   look(space: StorageSpace): void {
     const now = performance.now();
-    this.#shortSinceMs = space.isShort ? (this.#shortSinceMs ?? now) : null;
     if (now - this.#lookedAtMs < LOOK_EVERY_MS) {
       return;
     }
     this.#lookedAtMs = now;
     this.#follow(space, now);
-    if (this.#shortSinceMs === null) {
+    if (space.isShort) {
+      this.#dependencies.readers.renewCurrent();
+    }
+    const held = space.isShort ? this.#heldSpace() : [];
+    if (!space.isShort || chooseReaders(held, { space, isSpared: () => false }).size === 0) {
+      this.#blockedSinceMs = null;
       return;
     }
-    this.#dependencies.readers.renewCurrent();
-    if (now - Math.max(this.#shortSinceMs, this.#endedAtMs) >= PATIENCE_MS) {
-      this.#endReaders(space, isCritical(space) ? 0 : this.#shortSinceMs + SPARED_MS_MAX - now);
+    this.#blockedSinceMs ??= now;
+    if (now - Math.max(this.#blockedSinceMs, this.#endedAtMs) >= PATIENCE_MS) {
+      const waitMs = isCritical(space) ? 0 : this.#blockedSinceMs + SPARED_MS_MAX - now;
+      this.#endReaders(held, { space, waitMs });
     }
   }
 
@@ -118,12 +126,17 @@ export class ReaderWatch {
   }
 
   /** Spares the readers that will probably finish within `waitMs`. */
-  #endReaders(space: StorageSpace, waitMs: number): void {
-    const chosen = chooseReaders(this.#heldSpace(), {
+  #endReaders(
+    held: readonly HeldSpace<Reader>[],
+    facts: { readonly space: StorageSpace; readonly waitMs: number },
+  ): void {
+    const { space, waitMs } = facts;
+    const chosen = chooseReaders(held, {
       space,
       isSpared: (reader) => {
         const watched = this.#watched.get(reader);
-        return watched === undefined || willFinish(watched, waitMs);
+        const isNew = performance.now() - reader.openedAtMs < JUDGED_AFTER_MS;
+        return watched === undefined || (isNew && waitMs > 0) || willFinish(watched, waitMs);
       },
     });
     for (const [reader, heldBytes] of chosen) {

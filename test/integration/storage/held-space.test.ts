@@ -28,6 +28,7 @@ import {
 } from "../../support/value-store.ts";
 
 // The volume has 256 MiB. Writes are refused below 32 MiB of free space, and resume at 40 MiB.
+// Flushing memtables takes up to 7 MiB for a while, so the tests free that much more than needed.
 const VOLUME_BYTES = 256 * MEBIBYTE;
 const VALUE = randomBytes(VALUE_BYTES);
 const TURN_MS = 500;
@@ -146,7 +147,7 @@ describe("a reader", () => {
   });
 
   it("is ended on a nearly full volume if it holds back the most, without reading again", async () => {
-    const [few, many] = [keysOf("few", 1), keysOf("many", 14)];
+    const [few, many] = [keysOf("few", 1), keysOf("many", 20)];
     await write(few);
     const small = storage.stateView();
     await remove(few);
@@ -171,7 +172,7 @@ describe("a reader", () => {
     expect(toEtcdStatus(error)).toMatchObject({
       code: RPC_CODE.UNAVAILABLE,
       message: expect.stringMatching(
-        /read was ended because the volume is nearly full.* kept 14 MiB/,
+        /read was ended because the volume is nearly full.* kept 20 MiB/,
       ),
     });
     expect(failed).not.toHaveBeenCalled();
@@ -192,17 +193,27 @@ describe("a reader", () => {
   });
 
   it("is spared while it reads fast, but for two minutes at most", async () => {
-    const keys = keysOf("key", 14);
+    const keys = keysOf("key", 20);
     await write(keys);
+    await leaveFree(30);
+    // The time during which the volume was full of live data does not count.
+    await turns(1);
+    nowMs += 600_000;
     const view = storage.stateView();
     await remove(keys);
-    await leaveFree(30);
-    const shortAtMs = nowMs;
-    const read = (): void => void (isEnded(view) || hasValues(view, keys.slice(0, 200)));
+    const blockedAtMs = nowMs;
+    // It reads 6 MB a second until it has read as much as the volume holds, and little after that.
+    let readBytes = 0;
+    const read = (): void => {
+      const count = readBytes < VOLUME_BYTES ? 200 : 1;
+      for (const key of isEnded(view) ? [] : keys.slice(0, count)) {
+        readBytes += view.get(Buffer.from(key))?.length ?? 0;
+      }
+    };
     await turnUntil(() => isEnded(view), read);
 
-    expect(nowMs - shortAtMs).toBeGreaterThanOrEqual(120_000);
-    expect(nowMs - shortAtMs).toBeLessThan(125_000);
+    expect(nowMs - blockedAtMs).toBeGreaterThanOrEqual(120_000);
+    expect(nowMs - blockedAtMs).toBeLessThan(140_000);
     view.close();
   });
 
@@ -228,7 +239,7 @@ describe("a reader", () => {
   });
 
   it("of the current rows is never ended, and does not hold up the collector", async () => {
-    const keys = keysOf("key", 16);
+    const keys = keysOf("key", 26);
     await write(keys);
     await remove(threeQuartersOf(keys));
     const view = storage.stateView();
@@ -288,7 +299,7 @@ describe("the collector", () => {
   });
 
   it("makes a volume writable again that a stalled reader keeps full of partly used files", async () => {
-    const keys = keysOf("key", 16);
+    const keys = keysOf("key", 26);
     await write(keys);
     const view = storage.stateView();
     await remove(threeQuartersOf(keys));
