@@ -45,6 +45,7 @@ export interface NodeHarnessOptions {
   readonly random?: (bound: number) => number;
   readonly prepareMachine?: (machine: EchoStateMachine) => void;
   readonly logger?: Logger;
+  readonly whyUntrusted?: () => Error | null;
 }
 
 /** A single voter on its own disk, or on that of an earlier run. */
@@ -102,6 +103,7 @@ export async function createNode(options: NodeHarnessOptions = {}): Promise<Node
         }),
       logger: options.logger ?? SILENT_LOGGER,
       metrics: new NodeMetrics({ registry }),
+      whyUntrusted: options.whyUntrusted ?? (() => null),
       crashPoint: (name) => {
         crashPoints.push(name);
         options.crashPoint?.(name);

@@ -1,0 +1,133 @@
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { Registry } from "prom-client";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { IntegrityNotes } from "../../../../src/process/integrity/integrity-notes.ts";
+import { Integrity } from "../../../../src/process/integrity/integrity.ts";
+import type { StoreChecks } from "../../../../src/storage/store-checks.ts";
+import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
+import { createNode, turn } from "../../../support/node-harness.ts";
+
+const MIB = 1024 * 1024;
+const INTERVAL_SECONDS = 100;
+const STORED_MIB = 10;
+
+let dataDir: string;
+
+beforeEach(async () => {
+  dataDir = await mkdtemp(join(tmpdir(), "raft-integrity-"));
+  vi.useFakeTimers({ toFake: ["Date"] });
+});
+
+afterEach(async () => {
+  vi.useRealTimers();
+  await rm(dataDir, { recursive: true, force: true });
+});
+
+/** Starts the checks of a member whose scrub has one step for each stored mebibyte. */
+async function startMember(intervalSeconds: number = INTERVAL_SECONDS) {
+  const { node, storage, clock } = await createNode();
+  const seen = { scrubs: 0, readMib: 0 };
+  const checks: StoreChecks = {
+    observe: () => undefined,
+    takeReports: () => null,
+    incompleteFiles: () => [],
+    isStillDamaged: () => false,
+    repair: async () => "unneeded",
+    async *checkFile() {},
+    async *prepareScrub() {},
+    async *scrub() {
+      seen.scrubs += 1;
+      for (let step = 0; step < STORED_MIB; step += 1) {
+        seen.readMib += 1;
+        yield MIB;
+      }
+    },
+  };
+  const integrity = new Integrity(
+    { intervalSeconds, bytesPerSecond: MIB },
+    {
+      storage: Object.assign(storage, { checks }),
+      notes: new IntegrityNotes({ dataDir }, { logger: SILENT_LOGGER }),
+      peers: () => new Map(),
+      running: () => ({ node, kv: null }),
+      withdraw: () => undefined,
+      changed: () => undefined,
+      registry: new Registry(),
+      clock,
+      logger: SILENT_LOGGER,
+    },
+  );
+  integrity.start({ node, kv: null });
+  const pass = async (seconds: number): Promise<void> => {
+    for (let second = 0; second < seconds; second += 1) {
+      await turn();
+      vi.setSystemTime(Date.now() + 1000);
+      clock.advance(1000);
+    }
+    await turn();
+  };
+  const untilScrubbed = async (): Promise<void> => {
+    for (
+      let second = 0;
+      second < 2 * INTERVAL_SECONDS && !integrity.status().lastScrub;
+      second += 1
+    ) {
+      await pass(1);
+    }
+  };
+  return { integrity, seen, pass, untilScrubbed };
+}
+
+describe("regular scrubs", () => {
+  it("run once in each interval, and a restart neither repeats nor postpones one", async () => {
+    const first = await startMember();
+    await first.untilScrubbed();
+    await first.pass(INTERVAL_SECONDS / 2);
+    await first.integrity.close();
+    expect(first.seen.scrubs).toBe(1);
+
+    const second = await startMember();
+    expect(second.integrity.status().lastScrub).toMatchObject({ passed: true });
+    await second.pass(INTERVAL_SECONDS / 2 - 5);
+    expect(second.seen.scrubs).toBe(0);
+    await second.pass(10);
+    expect(second.seen.scrubs).toBe(1);
+    await second.integrity.close();
+  });
+
+  it("are not postponed by a clock that was set back", async () => {
+    const { integrity, seen, pass, untilScrubbed } = await startMember();
+    await untilScrubbed();
+
+    vi.setSystemTime(Date.now() - 365 * 86_400_000);
+    await pass(5);
+
+    expect(seen.scrubs).toBe(2);
+    await integrity.close();
+  });
+
+  it("can be turned off, and a requested scrub keeps to its rate", async () => {
+    const { integrity, seen, pass } = await startMember(0);
+    await pass(3 * INTERVAL_SECONDS);
+    expect(seen.scrubs).toBe(0);
+
+    integrity.startScrub("a");
+    await pass(4);
+    expect(seen.readMib).toBe(5);
+
+    // A second caller wants all data to be read after its own request, and both get that result.
+    integrity.startScrub("a");
+    integrity.startScrub("b");
+    await pass(STORED_MIB + 1);
+    integrity.startScrub("b");
+    await pass(1);
+    expect(seen).toEqual({ scrubs: 2, readMib: 5 + STORED_MIB });
+    expect(integrity.status().lastScrub).toMatchObject({
+      ids: ["a", "b"],
+      bytesRead: STORED_MIB * MIB,
+    });
+    await integrity.close();
+  });
+});
