@@ -17,7 +17,9 @@ export interface BlockOfRange extends KeyBlock {
   readonly isWhole: boolean;
 }
 
-/** With more blocks than this, empty ones are joined to any neighbour, so that memory has a limit. */
+/**
+ * With more blocks than this, empty ones are joined to any neighbour, so that memory has a limit.
+ */
 const SEPARATE_BLOCKS_MAX = 32_768;
 
 /**
@@ -136,9 +138,9 @@ export class KeyBlocksBuilder {
   }
 
   /**
-   * Joins the new block to the last one if both together have at most `countMax` rows. An empty block
-   * stays apart from one with rows: it may be full of tombstones, which a reader of the neighbouring
-   * keys would have to cross, because blocks are read as a whole.
+   * Joins the new block to the last one if both together have at most `countMax` rows. An empty
+   * block stays apart from one with rows: it may be full of tombstones, which a reader of the
+   * neighbouring keys would have to cross, because blocks are read as a whole.
    */
   addOrJoin(
     start: string,

@@ -124,8 +124,8 @@ export class BatchRecords implements LatestRecords {
   }
 
   /**
-   * The existing keys of a range, in order; null if there are more than a command may delete. Values
-   * are read only if the command returns them, so that a damaged value can be deleted.
+   * The existing keys of a range, in order; null if there are more than a command may delete.
+   * Values are read only if the command returns them, so that a damaged value can be deleted.
    */
   toDelete(range: KvDeleteRangeCommand): readonly LiveRow[] | null {
     if (range.rangeEnd.length === 0) {
