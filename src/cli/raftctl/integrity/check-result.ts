@@ -57,7 +57,7 @@ export function resultOf(facts: CheckFacts): CheckResult {
     result: worstOf(members, comparison),
     members,
     comparison,
-    comparisonProblem: compared.kind === "failed" ? compared.why : "",
+    comparisonProblem: compared.kind === "finished" ? "" : compared.why,
   };
 }
 

@@ -22,7 +22,8 @@ const RETRY = { minMs: 500, spreadMs: 1000 };
 
 export type ComparisonOutcome =
   | { readonly kind: "finished"; readonly comparison: NodeComparison }
-  | { readonly kind: "failed"; readonly why: string };
+  /** A comparison that is "stalled" still runs, so starting another one would not help. */
+  | { readonly kind: "failed" | "stalled"; readonly why: string };
 
 /**
  * Has one of the members compare the hashes of all. It tries again, preferably with another member,
@@ -48,7 +49,7 @@ export async function compareMembers(
       return outcome ?? { kind: "failed", why: "no member that answers can run a comparison" };
     }
     tried.add(coordinator);
-    outcome = await compareAt(coordinator, { oldIds: idsIn(answers), run, report });
+    outcome = await compareAt(coordinator, { answers, run, report });
     const obstacle = obstacleOf(outcome, expected);
     if (obstacle === null || attempt === ATTEMPTS_MAX) {
       return outcome;
@@ -60,8 +61,8 @@ export async function compareMembers(
 
 /** Returns null if the outcome is final. */
 function obstacleOf(outcome: ComparisonOutcome, expected: ReadonlySet<number>): string | null {
-  if (outcome.kind === "failed") {
-    return outcome.why;
+  if (outcome.kind !== "finished") {
+    return outcome.kind === "failed" ? outcome.why : null;
   }
   const { members, outcome: result } = outcome.comparison;
   const missing = members.find(({ nodeId, hash }) => hash === null && expected.has(nodeId));
@@ -102,12 +103,16 @@ function idsIn(answers: readonly NodeAnswer[]): ReadonlySet<string> {
 async function compareAt(
   endpoint: AdminEndpoint,
   parts: {
-    readonly oldIds: ReadonlySet<string>;
+    /** What all members said just before. */
+    readonly answers: readonly NodeAnswer[];
     readonly run: CheckRun;
     readonly report: ReportProgress;
   },
 ): Promise<ComparisonOutcome> {
-  const { oldIds, run, report } = parts;
+  const { answers, run, report } = parts;
+  const oldIds = idsIn(answers);
+  const silent = answers.flatMap((each) => (each.status === null ? [each.endpoint.name] : []));
+  const awaited = `the members' hashes${silent.length === 0 ? "" : ` (no answer from ${silent.join(", ")})`}`;
   report(`starting at ${endpoint.name}`);
   const id = randomUUID();
   const refusal = await startCheck(endpoint, { method: START_COMPARISON, id }, run);
@@ -136,12 +141,12 @@ async function compareAt(
       scrub && running.bytesHashed === 0
         ? [`waiting for another scrub of ${endpoint.name}`, percentOf(scrub)]
         : [
-            `waiting for the members' hashes${isConfirming ? " to confirm a difference" : ""}`,
+            `waiting for ${awaited}${isConfirming ? " to confirm a difference" : ""}`,
             `${endpoint.name} has hashed ${bytesText(running.bytesHashed)}`,
           ];
     report(phase, detail);
     if (!(await polling.next(`${running.round} ${running.bytesHashed} ${scrub?.bytesRead}`))) {
-      return { kind: "failed", why: `raftctl ${polling.gaveUp(phase)}` };
+      return { kind: "stalled", why: `raftctl ${polling.gaveUp(phase)}` };
     }
   }
 }

@@ -5,7 +5,7 @@ import { KUBECTL_OPTIONS } from "../commands.ts";
 import { isInKubernetes } from "../in-kubernetes.ts";
 import { quotedBytes } from "../printable.ts";
 import { differenceSentence, newestComparison, stillDiffers } from "./differences.ts";
-import { type ComparisonView, countOf, damageSummary, type DamageView } from "../integrity-view.ts";
+import { type ComparisonView, damageSummary, type DamageView } from "../integrity-view.ts";
 
 type Asking = Pick<CommandContext, "command" | "invocation">;
 
@@ -109,7 +109,7 @@ function restoreAdvice(
   const which =
     keys.length === 0
       ? ""
-      : ` It has the ${countOf(keys.length, "listed value")} if its revision is ${revision} or higher.`;
+      : ` It has good copies for the listed keys if its revision is ${revision} or higher.`;
   return [
     `The backup to restore is the newest one.${which} To see the backups, run ${list}`,
     "Do not replace this member or delete its volume: that does not bring the values back.",

@@ -153,6 +153,18 @@ describe("check", () => {
     });
   });
 
+  it("gives up on a comparison that waits for a silent member, and names that member", async () => {
+    const members = await threeMembers();
+    members[0].onComparison = (id) => (members[0].integrity.runningComparison = { ids: [id] });
+    members[2].isAway = true;
+
+    const { code, comparisonProblem, notes } = await checkOf(members, "--timeout=2");
+
+    expect(code).toBe(69);
+    expect(comparisonProblem).toContain("waiting for the members' hashes (no answer from m2)");
+    expect(notes).not.toContain("trying again");
+  });
+
   it("stops at Ctrl-C, and says that the checks go on", async () => {
     const only = await ScriptedMember.start(1, 1);
     const stop = new AbortController();
