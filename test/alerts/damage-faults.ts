@@ -1,6 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { open, readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { call, START_SCRUB } from "../../src/operator/facts/admin-client.ts";
+import { WAIT_MAX_MS } from "../support/patience.ts";
 import { RaftCluster } from "../support/raft-cluster.ts";
 import { closing, type Fault } from "./member-faults.ts";
 
@@ -32,12 +34,12 @@ export const DAMAGE_FAULTS: readonly Fault[] = [
       await scene.follow("alone", alone);
       await scene.expectAlerts("alone", { ours: ["RaftValuesDamaged"] });
 
-      await alone.kill(1, "SIGTERM");
-      for (const manifest of await filesOf(alone, /^MANIFEST-/)) {
-        await overwrite(manifest, 10);
+      for (const table of await filesOf(alone, /\.sst$/)) {
+        await overwrite(table, 10);
       }
-      await alone.start(1);
-      await scene.follow("alone", alone);
+      const { addresses, token } = alone.node(1);
+      const limits = { deadlineMs: WAIT_MAX_MS, signal: new AbortController().signal };
+      await call({ address: addresses.admin, token }, START_SCRUB, { id: "alerts" }, limits);
       await scene.expectAlerts("alone", { ours: ["RaftDatabaseDamaged"] });
     },
   },
@@ -45,7 +47,7 @@ export const DAMAGE_FAULTS: readonly Fault[] = [
 
 /** Writes a value, damages the copy of node 1, and reads it there so that the node notices. */
 async function storeDamagedValue(cluster: RaftCluster): Promise<void> {
-  const value = randomBytes(8192).toString("hex");
+  const value = randomBytes(4096).toString("hex");
   await cluster.put(1, "large", value);
   for (const nodeId of cluster.nodes.keys()) {
     await cluster.until(
