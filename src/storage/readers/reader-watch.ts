@@ -14,6 +14,8 @@ const SPARED_MS_MAX = 120_000;
 const JUDGED_AFTER_MS = 5000;
 /** A reader's speed is measured over this many looks. */
 const SPEED_LOOKS = 10;
+/** Decisions use the most free space that this many looks have seen. */
+const FREE_SPACE_LOOKS = 10;
 
 interface Progress {
   readonly atMs: number;
@@ -48,6 +50,8 @@ export class ReaderWatch {
   /** Since when writes have been refused although ending readers would help. */
   #blockedSinceMs: number | null = null;
   #endedAtMs = -Infinity;
+  /** The free space at the most recent looks since the volume became short. */
+  #recentFreeBytes: readonly number[] = [];
 
   constructor({ path }: { readonly path: string }, dependencies: ReaderWatchDependencies) {
     this.#dependencies = dependencies;
@@ -55,12 +59,13 @@ export class ReaderWatch {
   }
 
   /** The single writer calls this between its writes. It never waits for the disk. */
-  look(space: StorageSpace): void {
+  look(measured: StorageSpace): void {
     const now = performance.now();
     if (now - this.#lookedAtMs < LOOK_EVERY_MS) {
       return;
     }
     this.#lookedAtMs = now;
+    const space = this.#withoutDips(measured);
     this.#follow(space, now);
     if (space.isShort) {
       this.#dependencies.readers.renewCurrent();
@@ -79,6 +84,13 @@ export class ReaderWatch {
 
   async close(): Promise<void> {
     await this.#readingTables;
+  }
+
+  /** Flushing memtables takes much of the margin for a moment, which must not end a reader. */
+  #withoutDips(space: StorageSpace): StorageSpace {
+    const recent = [...this.#recentFreeBytes, space.freeBytes].slice(-FREE_SPACE_LOOKS);
+    this.#recentFreeBytes = space.isShort ? recent : [];
+    return space.isShort ? { ...space, freeBytes: Math.max(...recent) } : space;
   }
 
   #follow(space: StorageSpace, now: number): void {
