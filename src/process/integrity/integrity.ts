@@ -2,11 +2,13 @@ import { randomInt } from "node:crypto";
 import type { Registry } from "prom-client";
 import type {
   CheckSchedule,
+  Comparison,
   ComparisonReport,
   HashAnswer,
   IntegrityPort,
   IntegrityStatus,
   MemberChecks,
+  MemberHash,
   Scrub,
   ValueCopy,
   WantedValue,
@@ -325,14 +327,20 @@ export class Integrity implements IntegrityPort {
     if (this.#secondsOverdue(lastScrub?.finishedAtSeconds) > 0) {
       this.#scrubber?.start(null);
     }
-    const hasPeers = this.#dependencies.storage.memberBook().members.length > 1;
-    if (
-      node.isLeader() &&
-      hasPeers &&
-      this.#secondsOverdue(lastComparison?.finishedAtSeconds) > 0
-    ) {
+    if (node.isLeader() && this.#isComparisonDue(lastComparison)) {
       this.#comparer.start(null);
     }
+  }
+
+  /** A difference must not be reported for another day after the odd member has been removed. */
+  #isComparisonDue(last: Comparison | null): boolean {
+    const { members } = this.#dependencies.storage.memberBook();
+    const isRemoved = ({ nodeId }: MemberHash): boolean =>
+      !members.some((member) => member.nodeId === nodeId);
+    return (
+      (last?.outcome === "different" && last.members.some(isRemoved)) ||
+      (members.length > 1 && this.#secondsOverdue(last?.finishedAtSeconds) > 0)
+    );
   }
 
   /** The voters take turns, because the most suitable one may be damaged, too. */

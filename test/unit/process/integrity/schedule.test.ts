@@ -7,7 +7,7 @@ import { IntegrityNotes } from "../../../../src/process/integrity/integrity-note
 import { Integrity } from "../../../../src/process/integrity/integrity.ts";
 import type { StoreChecks } from "../../../../src/storage/store-checks.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
-import { createNode, turn } from "../../../support/node-harness.ts";
+import { createNode, elect, turn } from "../../../support/node-harness.ts";
 
 const MIB = 1024 * 1024;
 const INTERVAL_SECONDS = 100;
@@ -27,7 +27,8 @@ afterEach(async () => {
 
 /** Starts the checks of a member whose scrub has one step for each stored mebibyte. */
 async function startMember(intervalSeconds: number = INTERVAL_SECONDS) {
-  const { node, storage, clock } = await createNode();
+  const harness = await createNode();
+  const { node, storage, clock } = harness;
   const seen = { scrubs: 0, readMib: 0 };
   const checks: StoreChecks = {
     observe: () => undefined,
@@ -77,7 +78,7 @@ async function startMember(intervalSeconds: number = INTERVAL_SECONDS) {
       await pass(1);
     }
   };
-  return { integrity, seen, pass, untilScrubbed };
+  return { integrity, seen, pass, untilScrubbed, harness };
 }
 
 describe("regular scrubs", () => {
@@ -129,5 +130,31 @@ describe("regular scrubs", () => {
       bytesRead: STORED_MIB * MIB,
     });
     await integrity.close();
+  });
+});
+
+describe("a difference between members", () => {
+  it("is checked again as soon as one of them has been removed", async () => {
+    const { integrity, pass, harness } = await startMember(1_000_000);
+    const running = harness.node.run();
+    await elect(harness);
+    const members = [1, 2].map((nodeId) => ({ nodeId, hash: `0${nodeId}`, problem: "" }));
+    const finishedAtSeconds = Math.floor(Date.now() / 1000);
+    const comparison = {
+      ids: [],
+      finishedAtSeconds,
+      outcome: "different",
+      index: 1,
+      members,
+    } as const;
+    await integrity.report({ comparison, outvotedNodeIds: [] });
+
+    await pass(60);
+
+    expect(integrity.status().lastComparison).toMatchObject({
+      outcome: "equal",
+      members: [{ nodeId: 1 }],
+    });
+    await Promise.all([integrity.close(), harness.node.close(), running]);
   });
 });
