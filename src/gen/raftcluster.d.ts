@@ -87,7 +87,7 @@ export interface SpecFields {
     readonly retentionPolicy: {
       /** When the RaftCluster is deleted. A cluster of the same name that is created later adopts retained volumes. */
       readonly whenDeleted: "Retain" | "Delete";
-      /** When the member is removed by scaling in, or because its volume is damaged. With Retain, the operator does not replace a damaged member by itself. */
+      /** When the member is removed by scaling in, or because its volume is damaged. With Retain, the operator does not replace a damaged member by itself, except in a local cluster, where it renames the folder. */
       readonly whenScaled: "Retain" | "Delete";
     };
   };

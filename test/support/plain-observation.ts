@@ -12,6 +12,7 @@ export const PLAIN_HOST: Omit<HostObservation, "cluster" | "workload" | "pods" |
   orphaned: false,
   encryptsByDefault: false,
   makesBackups: false,
+  setsVolumesAside: false,
   isCurrent: null,
 };
 

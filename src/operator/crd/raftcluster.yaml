@@ -273,7 +273,7 @@ spec:
                           enum: [Retain, Delete]
                           default: Retain
                         whenScaled:
-                          description: When the member is removed by scaling in, or because its volume is damaged. With Retain, the operator does not replace a damaged member by itself.
+                          description: When the member is removed by scaling in, or because its volume is damaged. With Retain, the operator does not replace a damaged member by itself, except in a local cluster, where it renames the folder.
                           type: string
                           enum: [Retain, Delete]
                           default: Delete

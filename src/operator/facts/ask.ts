@@ -26,6 +26,7 @@ export interface ClusterObservation
     | "authCommand"
     | "encryptsByDefault"
     | "makesBackups"
+    | "setsVolumesAside"
   > {
   /** By ordinal, ascending. */
   readonly pods: readonly ObservedPod[];

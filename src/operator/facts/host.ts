@@ -152,6 +152,8 @@ export interface HostObservation {
   readonly encryptsByDefault: boolean;
   /** Whether `spec.backup` has an effect. */
   readonly makesBackups: boolean;
+  /** Whether a retained volume can be renamed, so that its ordinal gets an empty one (local). */
+  readonly setsVolumesAside: boolean;
   /**
    * Whether the facts that are not watched are still as they were read; null if there are none.
    */
@@ -225,7 +227,8 @@ export interface Host {
   ): Promise<void>;
   /**
    * Deletes a volume that is in use, and the pod with this uid, so that the workload starts another
-   * pod on an empty volume. Objects with other uids stay. Does not wait for the pod to end.
+   * pod on an empty volume. A host that sets volumes aside does that instead, if the spec retains
+   * them. Objects with other uids stay. Does not wait for the pod to end.
    */
   discardVolume(
     cluster: RaftCluster,

@@ -187,6 +187,7 @@ export class KubernetesHost implements Host {
       workload,
       encryptsByDefault: true,
       makesBackups: true,
+      setsVolumesAside: false,
       scaleCommand: `kubectl scale raft ${key.name} --namespace ${key.namespace} --replicas=N`,
       authCommand: `kubectl patch raft ${key.name} --namespace ${key.namespace} --type=merge --patch '{"spec": {"auth": {"mode": "MODE"}}}'`,
       pods: pods.items

@@ -180,6 +180,7 @@ export class LocalHost implements Host {
       isCurrent: null,
       encryptsByDefault: false,
       makesBackups: false,
+      setsVolumesAside: true,
       workload: this.#observeWorkload(state, resource),
       scaleCommand: `raftctl local scale ${key.name} --namespace ${key.namespace} --dir ${resolve(this.#options.root)} --replicas N`,
       authCommand: `raftctl local up --dir ${resolve(this.#options.root)} -f FILE, with another spec.auth.mode in the file`,
@@ -291,10 +292,17 @@ export class LocalHost implements Host {
     const { pods } = await this.#store.read();
     signal.throwIfAborted();
     const user = pods.find(({ volumeUid }) => volumeUid === uid);
+    const discard = async (): Promise<void> => {
+      if (cluster.spec.storage.retentionPolicy.whenScaled === "Delete") {
+        await this.#volumes.delete({ ordinal, uid });
+      } else if ((await this.#volumes.uid(ordinal)) === uid) {
+        await this.#keepVolume({ ordinal, uid });
+      }
+    };
     if (user === undefined) {
-      await this.#volumes.delete({ ordinal, uid });
+      await discard();
     } else {
-      this.#pods.stop(user.uid, graceMsOf(cluster), () => this.#volumes.delete({ ordinal, uid }));
+      this.#pods.stop(user.uid, graceMsOf(cluster), discard);
     }
   }
 
@@ -399,10 +407,7 @@ export class LocalHost implements Host {
    * Renames the volume of a removed member, which never comes back. The next member with this
    * ordinal needs an empty volume.
    */
-  async #setAside(
-    { metadata, spec, status }: RaftCluster,
-    pods: readonly PodRecord[],
-  ): Promise<void> {
+  async #setAside({ spec, status }: RaftCluster, pods: readonly PodRecord[]): Promise<void> {
     const operation = status?.operation;
     const isKept = spec.storage.retentionPolicy.whenScaled === "Retain";
     if (operation?.type !== "AddMember" || !isKept) {
@@ -417,12 +422,22 @@ export class LocalHost implements Host {
     if (uid === null || !isEarlier) {
       return;
     }
+    await this.#keepVolume({ ordinal, uid });
+  }
+
+  async #keepVolume({
+    ordinal,
+    uid,
+  }: {
+    readonly ordinal: number;
+    readonly uid: string;
+  }): Promise<void> {
     const path = await this.#volumes.setAside({ ordinal, uid });
     this.#dependencies.event({
       type: "Normal",
       reason: "VolumeSetAside",
       action: "Observe",
-      message: `the volume of an earlier ${metadata.name}-${ordinal} is kept in ${path}`,
+      message: `the volume of an earlier ${this.#options.key.name}-${ordinal} is kept in ${path}`,
     });
   }
 

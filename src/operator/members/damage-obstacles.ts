@@ -34,7 +34,7 @@ export function obstacleToReplacing(
   if (view.spec.paused) {
     return delay("spec.paused is false");
   }
-  if (view.spec.storage.retentionPolicy.whenScaled === "Retain" && !isSurplus) {
+  if (!view.mayDiscardVolumes && !isSurplus) {
     return refusal(
       `spec.storage.retentionPolicy.whenScaled is Retain, so the operator deletes no volume: set it to Delete, or ${byHand}`,
     );

@@ -58,6 +58,8 @@ export class MembershipView {
   readonly spec: RaftClusterSpec;
   readonly generation: number;
   readonly resourceVersion: string;
+  /** False if the spec retains volumes, and a retained volume would keep its ordinal. */
+  readonly mayDiscardVolumes: boolean;
   /**
    * Describes a difference between the members' states that is not resolved; null if there is none.
    */
@@ -92,6 +94,9 @@ export class MembershipView {
     this.spec = cluster.spec;
     this.generation = cluster.metadata.generation;
     this.resourceVersion = cluster.metadata.resourceVersion;
+    this.mayDiscardVolumes =
+      cluster.spec.storage.retentionPolicy.whenScaled === "Delete" ||
+      facts.observation.setsVolumesAside;
     this.difference = differenceSentence(facts.observation, facts.assessment.members);
     this.operation =
       status.operation === undefined || status.operation.type === "Bootstrap"

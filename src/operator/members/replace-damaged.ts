@@ -191,11 +191,7 @@ function areOutdated(results: readonly NodeScrub[], request: ScrubRequest, nowMs
 function giveUpVolume(view: MembershipView, operation: RemoveMemberOperation): MembershipDecision {
   const { nodeID, ordinal, volumeUID } = operation;
   const volume = view.volumeAt(ordinal);
-  if (
-    volume === null ||
-    volume.uid !== volumeUID ||
-    view.spec.storage.retentionPolicy.whenScaled === "Retain"
-  ) {
+  if (volume === null || volume.uid !== volumeUID || !view.mayDiscardVolumes) {
     return cleanUpAfterRemoval(view, operation);
   }
   const risk = volume.terminating ? null : riskToLastCopy(view, nodeID);
@@ -225,6 +221,6 @@ function giveUpVolume(view: MembershipView, operation: RemoveMemberOperation): M
   return actIn(
     "DeletingVolume",
     { kind: "discardVolume", ordinal, uid, name, podUid: pod?.uid ?? null, because },
-    `deleting the volume ${name}: ${because}`,
+    `giving up the volume ${name}: ${because}`,
   );
 }

@@ -160,7 +160,7 @@ async function execute(
           type: "Normal",
           reason: "DeletingVolume",
           action: "DeleteVolume",
-          message: `deleting ${step.name}: ${step.because}`,
+          message: `${step.kind === "discardVolume" ? "giving up" : "deleting"} ${step.name}: ${step.because}`,
         },
       ]);
       return step.kind === "discardVolume"
