@@ -294,7 +294,7 @@ export class ValueRepair implements ValueRepairs {
       if (checks.isStillDamaged(one.value)) {
         answers.set(one, new Map());
       } else {
-        this.#pending.delete(one.value.id);
+        this.#finish(one);
       }
     }
     const asked = [...answers.keys()];
@@ -323,7 +323,7 @@ export class ValueRepair implements ValueRepairs {
           const answer = answers.has(one) ? await this.#useCopy(one, copies[at], failure) : null;
           if (answer === "repaired" || answer === "unneeded") {
             answers.delete(one);
-            this.#pending.delete(one.value.id);
+            this.#finish(one);
             repairedCount += answer === "repaired" ? 1 : 0;
           } else if (answer !== null) {
             answers.get(one)?.set(nodeId, answer);
@@ -342,6 +342,16 @@ export class ValueRepair implements ValueRepairs {
       }
       this.#lost = null;
       changed(repairedCount);
+    }
+  }
+
+  /** Those who wait are told at once, because a step that admits new reports does not tell them. */
+  #finish({ value: { id } }: PendingValue): void {
+    const observers = this.#observers.get(id) ?? [];
+    this.#pending.delete(id);
+    this.#observers.delete(id);
+    for (const settled of observers) {
+      settled(true);
     }
   }
 
