@@ -2,13 +2,14 @@ import { AFTER_ALL_KEYS } from "../../src/api/watch/range-tree.ts";
 import { isPending, type Watch, WatchHub } from "../../src/api/watch/watch-hub.ts";
 import { etcdserverpb } from "../../src/gen/proto.js";
 import type { KvStateMachine } from "../../src/state-machine/kv/kv-state-machine.ts";
+import { isValueDamaged } from "../../src/storage/values/damage-reports.ts";
 import type { Life } from "./life.ts";
 import type { Simulation } from "./simulation.ts";
 
 /** So little that most events are read from the store. */
 const HISTORY_BYTES = 2000;
 const MESSAGES_BYTES = 1024 * 1024;
-/** How soon a client tries again at a member that waits for its state. */
+/** How soon a client tries again at a member that waits for its state or for a repair. */
 const RETRY_MS = 1000;
 
 /**
@@ -59,11 +60,11 @@ export class ChangeWatch {
   #read(life: Life, parts: { readonly hub: WatchHub; readonly watch: Watch }): void {
     const { hub, watch } = parts;
     while (isPending(watch) && !life.isDead && this.#simulation.losses === 0) {
-      if (life.storage.isStateMissing()) {
+      const answer = life.storage.isStateMissing() ? null : readUnlessDamaged(hub, watch);
+      if (answer === null) {
         life.clock.after(RETRY_MS, () => this.#read(life, parts));
         return;
       }
-      const answer = hub.read(watch, Number.POSITIVE_INFINITY);
       if (answer.kind === "compacted") {
         watch.next = { revision: answer.firstRevision, sub: 0 };
         this.#next.set(life.process.place, answer.firstRevision);
@@ -105,5 +106,16 @@ export class ChangeWatch {
     }
     this.#events.set(revision, events);
     this.#next.set(place, revision + 1);
+  }
+}
+
+function readUnlessDamaged(hub: WatchHub, watch: Watch): ReturnType<WatchHub["read"]> | null {
+  try {
+    return hub.read(watch, Number.POSITIVE_INFINITY);
+  } catch (error) {
+    if (isValueDamaged(error)) {
+      return null;
+    }
+    throw error;
   }
 }

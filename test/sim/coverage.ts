@@ -39,6 +39,11 @@ export const COUNTERS = [
   "statesGivenUp",
   "repetitions",
   "rulesSwitches",
+  "valuesDamaged",
+  "valuesRepaired",
+  "damagedReads",
+  "stuckReplaced",
+  "comparisons",
 ] as const;
 
 export type Counter = (typeof COUNTERS)[number];
@@ -98,6 +103,12 @@ const REQUIRED_OF_PROFILE: Readonly<Partial<Record<Profile, Requirements>>> = {
     ["setBacks", 100],
     ["repetitions", 3000],
     ["rulesSwitches", 200],
+  ],
+  damage: [
+    ["valuesRepaired", 3000],
+    ["damagedReads", 200],
+    ["comparisons", 2000],
+    ["snapshotInstalls", 100],
   ],
 };
 

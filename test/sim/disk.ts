@@ -28,9 +28,12 @@ import type {
   RowRead,
   RowsRequest,
 } from "../../src/utils/key-value.ts";
+import { assert } from "../../src/utils/assert.ts";
 import { FORMAT_VERSIONS } from "../../src/utils/format-versions.ts";
 import { OrderedRows } from "../../src/utils/ordered-rows.ts";
 import type { Random } from "../support/random.ts";
+import { SimChecks } from "./damage/sim-checks.ts";
+import { VolumeDamage } from "./damage/volume-damage.ts";
 
 /** Far above what a simulated write takes. */
 const MARGIN_BYTES = 2 ** 40;
@@ -74,6 +77,7 @@ export interface StorageObserver {
 export class SimVolume {
   readonly storeId: string;
   readonly isSmall: boolean;
+  readonly damage: VolumeDamage = new VolumeDamage();
   readonly #options: SimVolumeOptions;
   readonly #random: Random;
   #disk = new MemoryDisk();
@@ -159,7 +163,19 @@ export class SimVolume {
       { disk: this.#disk, storeId: this.storeId },
       { beforeWrite: async ({ sync }) => await this.#write(user, sync) },
     );
-    return new SimStorage(inner, { user, observer, isSmall: this.isSmall });
+    const disk = this.#disk;
+    const image = (): MemoryImage => {
+      assert(disk.image !== null, "a disk has an image once it is open");
+      return disk.image;
+    };
+    const { damage, isSmall } = this;
+    const checks = new SimChecks({
+      damage,
+      image,
+      isFull: () => this.health === "full",
+      access: () => user.sleep(this.#options.syncMeanUs * this.slowness),
+    });
+    return new SimStorage(inner, { user, observer, isSmall, checks });
   }
 
   /** The process has died. Returns how many unsynced writes are gone. */
@@ -184,6 +200,7 @@ export class SimVolume {
     if (durable !== null) {
       this.#disk.write(durable, { sync: true });
     }
+    this.damage.crashed(durable);
     return unsyncedCount - unsyncedKept;
   }
 
@@ -206,7 +223,9 @@ export class SimVolume {
 
 /** A process's view of its volume; nothing is written any more once the process is dead. */
 export class SimStorage implements Storage {
+  /** Reads of this store meet no damage. */
   readonly inner: MemoryStorage;
+  readonly checks: SimChecks;
   readonly #user: VolumeUser;
   readonly #observer: StorageObserver;
   readonly #isSmall: boolean;
@@ -218,10 +237,12 @@ export class SimStorage implements Storage {
       readonly user: VolumeUser;
       readonly observer: StorageObserver;
       readonly isSmall: boolean;
+      readonly checks: SimChecks;
     },
   ) {
     this.#isSmall = dependencies.isSmall;
     this.inner = inner;
+    this.checks = dependencies.checks;
     this.#user = dependencies.user;
     this.#observer = dependencies.observer;
   }
@@ -233,7 +254,7 @@ export class SimStorage implements Storage {
     return this.inner.initialState();
   }
   entries(low: LogIndex, high: LogIndex, maxBytes: number): EntriesResult {
-    return this.inner.entries(low, high, maxBytes);
+    return this.checks.checkEntries(this.inner.entries(low, high, maxBytes));
   }
   term(index: LogIndex): TermResult {
     return this.inner.term(index);
@@ -257,7 +278,7 @@ export class SimStorage implements Storage {
     return this.inner.readRows(request);
   }
   stateView(): KeyValueView & { readonly appliedIndex: LogIndex } {
-    return this.inner.stateView();
+    return this.checks.checkView(this.inner.stateView());
   }
   logSizes(): LogSizesView {
     return this.inner.logSizes();
@@ -304,6 +325,7 @@ export class SimStorage implements Storage {
   async apply(operations: ApplyOperations): Promise<void> {
     this.#observer.applying(operations);
     await this.#write(() => this.inner.apply(operations));
+    this.checks.noteWrites(operations.stateWrites);
     this.#observer.applied(operations);
   }
 
@@ -322,7 +344,10 @@ export class SimStorage implements Storage {
     this.#staged.add(staged.generation);
     return {
       generation: staged.generation,
-      write: (writes: readonly KeyValueWrite[]) => this.#write(() => staged.write(writes)),
+      write: (writes: readonly KeyValueWrite[]) => {
+        this.checks.noteWrites(writes, staged.generation);
+        return this.#write(() => staged.write(writes));
+      },
       discard: async () => {
         await this.#write(() => staged.discard());
         this.#staged.delete(staged.generation);

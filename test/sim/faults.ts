@@ -4,6 +4,7 @@ import { StorageError } from "../../src/storage/types.ts";
 import { assertNever } from "../../src/utils/assert.ts";
 import type { Random } from "../support/random.ts";
 import { Ambushes, OCCASIONS } from "./ambush.ts";
+import type { DamageDriver } from "./damage/damage-driver.ts";
 import type { History } from "./history.ts";
 import type { MembershipDriver } from "./membership.ts";
 import type { Life, SimProcess } from "./node.ts";
@@ -19,6 +20,7 @@ export class Nemesis {
   readonly #simulation: Simulation;
   readonly #membership: MembershipDriver;
   readonly #restorer: Restorer;
+  readonly #damage: DamageDriver | null;
   readonly #skipped: ReadonlySet<number>;
   readonly #times: Random;
   readonly #ambushes: Ambushes;
@@ -32,11 +34,13 @@ export class Nemesis {
       readonly simulation: Simulation;
       readonly membership: MembershipDriver;
       readonly history: History;
+      readonly damage: DamageDriver | null;
     },
   ) {
     this.#restorer = new Restorer(dependencies);
     this.#simulation = dependencies.simulation;
     this.#membership = dependencies.membership;
+    this.#damage = dependencies.damage;
     this.#skipped = new Set(options.skipped);
     this.#times = dependencies.simulation.world.random("fault-times");
     this.#ambushes = new Ambushes(dependencies);
@@ -130,6 +134,8 @@ export class Nemesis {
         );
       case "setBackOne":
         return this.#restorer.setBackOne(random, (process) => this.#restartLater(process, random));
+      case "flipBit":
+        return this.#damage?.flip(random) ?? null;
       default:
         return assertNever(kind);
     }

@@ -22,6 +22,7 @@ import {
   type StoreIdentity,
 } from "../../src/storage/types.ts";
 import { type Logger, SILENT_LOGGER } from "../../src/utils/logger.ts";
+import { MemberIntegrity } from "./damage/member-integrity.ts";
 import type { SimProcess } from "./node.ts";
 import type { SimStorage, SimVolume, StorageObserver, VolumeUser } from "./disk.ts";
 import { createTraceLogger } from "./trace-logger.ts";
@@ -66,6 +67,8 @@ export class Life implements Scheduler, VolumeUser, StorageObserver {
   readonly volume: SimVolume;
   readonly storage: SimStorage;
   readonly clock: SimClock;
+  /** Null in a run without damage. */
+  readonly integrity: MemberIntegrity | null;
   readonly #simulation: Simulation;
   #parts: AssignedParts | null = null;
   #isDead = false;
@@ -94,6 +97,8 @@ export class Life implements Scheduler, VolumeUser, StorageObserver {
       { rate: 1 + (random.unit() * 2 - 1) * drift, startMs: random.below(1_000_000) },
       { world: simulation.world, scheduler: this },
     );
+    this.integrity =
+      simulation.options.damage === null ? null : new MemberIntegrity(this, { simulation });
   }
 
   get isDead(): boolean {
@@ -150,6 +155,7 @@ export class Life implements Scheduler, VolumeUser, StorageObserver {
         () => undefined,
         (error: unknown) => this.#fail(error),
       );
+      this.integrity?.repair.start();
       this.followAbandonment();
     }
   }

@@ -126,7 +126,7 @@ export class Administrator implements MembershipDriver {
     const lost = this.#findLost();
     if (lost !== null && (this.#isCalm || !this.#isQuiet || this.#random.chance(50))) {
       this.#replaceLost(lead, lost);
-    } else if (!this.#isCalm) {
+    } else if (!this.#isCalm && this.#simulation.options.damage === null) {
       this.#doSomething(lead);
     }
   }

@@ -1,4 +1,5 @@
 import { RaftError } from "../../src/core/errors.ts";
+import { isValueDamaged } from "../../src/storage/values/damage-reports.ts";
 import type { Random } from "../support/random.ts";
 import type { AssignedParts, Life } from "./node.ts";
 import type { Simulation } from "./simulation.ts";
@@ -68,6 +69,9 @@ export class NodeCalls {
           (error: unknown) => {
             if (error instanceof RaftError) {
               settle(outcomeOf(error));
+            } else if (isValueDamaged(error)) {
+              life.integrity?.readFailed(error);
+              settle({ kind: "refused", reason: "a value is damaged" });
             } else if (!life.isDead) {
               reject(error instanceof Error ? error : new Error("a call failed", { cause: error }));
             }

@@ -32,6 +32,7 @@ export const FAULT_KINDS = [
   "leaveBehind",
   "setBack",
   "setBackOne",
+  "flipBit",
 ] as const;
 
 export type FaultKind = (typeof FAULT_KINDS)[number];
@@ -62,6 +63,13 @@ export interface ClientOptions {
   readonly valueBytesMax: number;
   /** Percent of the clients that repeat requests of unknown outcome in a session. */
   readonly sessionPercent: number;
+}
+
+export interface DamageOptions {
+  /** True if only one member at a time has damaged values. */
+  readonly isOneAtATime: boolean;
+  /** The member whose hashes are wrong, if there is one. */
+  readonly deviantId: number | null;
 }
 
 /** Everything that a seed draws. */
@@ -101,6 +109,8 @@ export interface SimOptions {
   readonly leases: boolean;
   /** True: one more client changes what users may do, and writes on their behalf. */
   readonly users: boolean;
+  /** Null unless large values are damaged, and the members repair, scrub and compare them. */
+  readonly damage: DamageOptions | null;
   readonly faultWeights: Readonly<Record<FaultKind, number>>;
   /** Between two faults, on average; infinity: none. */
   readonly faultMeanUs: number;
@@ -206,6 +216,7 @@ export function drawOptions(seed: number): SimOptions {
       ]),
     leases: new Random(seed).fork("leases").chance(15),
     users: new Random(seed).fork("users").chance(15),
+    damage: null,
     faultWeights: drawFaultWeights(random),
     faultMeanUs: tickUs * random.pick([1, 3, 8, 20]),
     membershipMeanUs: tickUs * random.pick([3, 6, 12, 40]),
@@ -213,10 +224,10 @@ export function drawOptions(seed: number): SimOptions {
 }
 
 /**
- * What Raft promises of logs and elections does not hold after these: a run with them has checks of
- * its own.
+ * Raft assumes that a disk keeps what was written to it. These faults break that assumption, so a
+ * run with them has checks of its own.
  */
-const ONLY_BY_PROFILE = { setBack: 0, setBackOne: 0 } as const;
+const ONLY_BY_PROFILE = { setBack: 0, setBackOne: 0, flipBit: 0 } as const;
 
 /**
  * A seed leaves some kinds out and has much of others: what always comes together hides what only

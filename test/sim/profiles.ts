@@ -1,5 +1,6 @@
 import { assertNever } from "../../src/utils/assert.ts";
 import { SESSION_LIMITS } from "../../src/state-machine/sessions/session-table.ts";
+import { LARGE_VALUE_BYTES } from "../../src/utils/key-value.ts";
 import { Random } from "../support/random.ts";
 import { drawOptions, type FaultKind, NO_FAULTS, type SimOptions } from "./options.ts";
 
@@ -12,6 +13,8 @@ import { drawOptions, type FaultKind, NO_FAULTS, type SimOptions } from "./optio
  * - `restored`: volumes are restored to older copies.
  * - `rows`: a row-based state machine, whose clients have sessions and whose rules change. No seed
  *   draws it.
+ * - `damage`: large values are damaged and repaired, and the members compare their states. No seed
+ *   draws it.
  */
 export const PROFILES = [
   "any",
@@ -22,6 +25,7 @@ export const PROFILES = [
   "members",
   "restored",
   "rows",
+  "damage",
 ] as const;
 
 export type Profile = (typeof PROFILES)[number];
@@ -72,6 +76,8 @@ function applyProfile(profile: Profile, options: SimOptions, random: Random): Si
       return restoreVolumes(options, random);
     case "rows":
       return runRows(options, random);
+    case "damage":
+      return damageValues(options, random);
     default:
       return assertNever(profile);
   }
@@ -204,6 +210,62 @@ function runRows(options: SimOptions, random: Random): SimOptions {
       upgrade: random.pick([2, 10]),
       setBackOne: voters === 1 ? 0 : random.pick([0, 8]),
     },
+  };
+}
+
+/** Bits flip in large values, among the other faults. Members change only to replace stuck ones. */
+function damageValues(options: SimOptions, random: Random): SimOptions {
+  // The repair counts in seconds, so shorter ticks would only add idle steps.
+  const tickMs = 100;
+  const tickUs = tickMs * 1000;
+  const scale = tickMs / options.tickMs;
+  const voters = random.pick([3, 3, 3, 5]);
+  const removesValues = random.chance(50);
+  const logRetainEntries = removesValues ? random.pick([2, 20]) : 10_000;
+  return {
+    ...options,
+    voters,
+    operator: false,
+    tickMs,
+    damage: {
+      isOneAtATime: removesValues,
+      deviantId: random.chance(25) ? random.between(1, voters) : null,
+    },
+    logRetainEntries,
+    logRetainBytes: logRetainEntries * 10_000,
+    compacts: removesValues,
+    network: {
+      ...options.network,
+      delayMeanUs: tickUs * random.pick([0.01, 0.05, 0.2]),
+      lossPercent: Math.min(options.network.lossPercent, 5),
+    },
+    disk: { ...options.disk, syncMeanUs: options.disk.syncMeanUs * scale },
+    turnMeanUs: options.turnMeanUs * scale,
+    clients: {
+      ...options.clients,
+      count: random.between(2, 4),
+      thinkMeanUs: tickUs * random.pick([0.2, 1]),
+      timeoutMs: options.clients.timeoutMs * scale,
+      // A session keeps no result with more than one large value.
+      keysPerGroup: options.clients.sessionPercent > 0 ? 1 : options.clients.keysPerGroup,
+      valueBytesMax: 2.5 * LARGE_VALUE_BYTES,
+    },
+    faultWeights: onlyFaults({
+      flipBit: 100,
+      crash: 4,
+      crashAtPoint: 2,
+      powerFailure: 1,
+      pause: 2,
+      partition: 2,
+      isolate: 3,
+      clog: 2,
+      lossBurst: 1,
+      fullDisk: 1,
+      transfer: 2,
+      compact: removesValues ? 2 : 0,
+    }),
+    faultMeanUs: tickUs * random.pick([1, 3]),
+    membershipMeanUs: tickUs * 6,
   };
 }
 

@@ -2,6 +2,7 @@ import { StateMachineError } from "../../src/state-machine/errors.ts";
 import type { ClientLoop } from "./client-loop.ts";
 import { createClients } from "./clients.ts";
 import type { CoverageCounts } from "./coverage.ts";
+import { DamageDriver } from "./damage/damage-driver.ts";
 import { Nemesis } from "./faults.ts";
 import { History } from "./history.ts";
 import { Liveness } from "./liveness.ts";
@@ -63,6 +64,7 @@ class Run {
   readonly #world: World;
   readonly #simulation: Simulation;
   readonly #membership: MembershipDriver;
+  readonly #damage: DamageDriver | null;
   readonly #nemesis: Nemesis;
   readonly #history: History;
   readonly #clients: readonly ClientLoop[];
@@ -79,12 +81,16 @@ class Run {
     const simulation = new Simulation(options, { world: this.#world });
     this.#simulation = simulation;
     this.#membership = createMembership(simulation);
+    this.#damage =
+      options.damage === null
+        ? null
+        : new DamageDriver({ simulation, membership: this.#membership });
     this.#history = new History(options.clients);
     // Writes that only lost members had are gone.
     simulation.onSuccession(() => this.#history.beginAnew());
     this.#nemesis = new Nemesis(
       { skipped: description.skippedFaults ?? [] },
-      { simulation, membership: this.#membership, history: this.#history },
+      { simulation, membership: this.#membership, history: this.#history, damage: this.#damage },
     );
     this.#clients = createClients(
       { skipped: description.skippedClients ?? [] },
@@ -142,6 +148,7 @@ class Run {
     this.#world.trace.emit({ kind: "phase", name: "under faults" });
     this.#membership.begin();
     this.#nemesis.start();
+    this.#damage?.start();
     for (const client of this.#clients) {
       client.start();
     }
@@ -156,10 +163,12 @@ class Run {
       return;
     }
     this.#membership.calm();
+    this.#damage?.calm();
     for (const client of this.#clients) {
       client.stop();
     }
-    if (this.#liveness.beginMajority()) {
+    // The only good copy of a damaged value may be outside of the majority.
+    if (this.#damage === null && this.#liveness.beginMajority()) {
       this.#await("available", this.#liveness.availableWithinUs, () =>
         this.#liveness.findUnavailable(),
       );
@@ -168,9 +177,23 @@ class Run {
       return;
     }
     this.#liveness.beginAll();
-    this.#await("converged", this.#liveness.convergedWithinUs, () =>
-      this.#liveness.findUnconverged(),
-    );
+    const damage = this.#damage;
+    const findUnconverged = (): string | null => this.#liveness.findUnconverged();
+    const goals: readonly (readonly [string, () => string | null])[] =
+      damage === null
+        ? [["converged", findUnconverged]]
+        : [
+            ["damage-repaired", () => damage.findUnrepaired()],
+            ["converged", findUnconverged],
+            ["damage-repaired", () => damage.findUnscrubbed()],
+            ["comparison-ends", () => damage.findUncompared()],
+            ["converged", findUnconverged],
+          ];
+    for (const [check, findLack] of goals) {
+      if (this.#world.violation === null) {
+        this.#await(check, this.#liveness.convergedWithinUs, findLack);
+      }
+    }
   }
 
   #lookBack(): void {

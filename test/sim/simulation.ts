@@ -9,6 +9,8 @@ import type { Configurations } from "./checks/configurations.ts";
 import type { Ledger } from "./checks/ledger.ts";
 import { createLogChecks, type LogChecks } from "./checks/log-checks.ts";
 import { Coverage } from "./coverage.ts";
+import { createDamageApplication } from "./damage/damage-application.ts";
+import { DamageWatch } from "./damage/damage-watch.ts";
 import { type SimStorage, SimVolume } from "./disk.ts";
 import { LeaseWatch } from "./lease-client.ts";
 import { SimNetwork } from "./network.ts";
@@ -35,6 +37,7 @@ export class Simulation {
   readonly abandonment: Abandonment = new Abandonment({ simulation: this });
   readonly leases: LeaseWatch = new LeaseWatch({ simulation: this });
   readonly watch: ChangeWatch = new ChangeWatch({ simulation: this });
+  readonly damage: DamageWatch;
   readonly application: Application;
   readonly effects: Effects = new Effects({ simulation: this });
   readonly processes: readonly SimProcess[];
@@ -58,10 +61,8 @@ export class Simulation {
   constructor(options: SimOptions, dependencies: { readonly world: World }) {
     this.options = options;
     this.world = dependencies.world;
-    this.application =
-      options.stateMachine === "rows"
-        ? createRowApplication(options)
-        : createKvApplication(options);
+    this.damage = new DamageWatch({ simulation: this });
+    this.application = createApplication(options);
     this.network = new SimNetwork(options.network, { simulation: this });
     this.processes = Array.from(
       { length: PLACES_MAX },
@@ -260,4 +261,11 @@ export class Simulation {
       .map((process) => process.peerAddress(process.place + 1));
     return initialClusterState(...members);
   }
+}
+
+function createApplication(options: SimOptions): Application {
+  if (options.stateMachine === "rows") {
+    return createRowApplication(options);
+  }
+  return options.damage === null ? createKvApplication(options) : createDamageApplication(options);
 }

@@ -1,3 +1,4 @@
+import { StorageError } from "../../src/storage/types.ts";
 import { endChunks } from "../../src/transport/chunks.ts";
 import type { PeerAddress, SnapshotTransfer } from "../../src/transport/types.ts";
 import type { Random } from "../support/random.ts";
@@ -123,14 +124,19 @@ export class SnapshotCarrier {
     readonly signal: AbortSignal;
   }): AsyncGenerator<Uint8Array, void, void> {
     const { sender, peer, chunks, read, signal } = transfer;
-    for await (const chunk of chunks) {
-      await this.#pass(sender, peer);
-      signal.throwIfAborted();
-      if (this.#isCut()) {
-        throw new Error("the transfer was cut");
+    try {
+      for await (const chunk of chunks) {
+        await this.#pass(sender, peer);
+        signal.throwIfAborted();
+        if (this.#isCut()) {
+          throw new Error("the transfer was cut");
+        }
+        read.push(chunk);
+        yield chunk;
       }
-      read.push(chunk);
-      yield chunk;
+    } catch (error) {
+      // The receiver sees a broken stream. It would take a StorageError for one of its own store.
+      throw error instanceof StorageError ? new Error("the sender has ended the transfer") : error;
     }
   }
 

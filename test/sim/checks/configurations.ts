@@ -270,7 +270,7 @@ export class Configurations implements Check {
 function findConfChange(life: Life, low: LogIndex, high: LogIndex): Entry | null {
   const read =
     low < high && low >= life.storage.firstIndex()
-      ? life.storage.entries(low, high, Number.MAX_SAFE_INTEGER)
+      ? life.storage.inner.entries(low, high, Number.MAX_SAFE_INTEGER)
       : null;
   return read?.kind === "entries"
     ? (read.entries.find(({ type }) => type !== "normal") ?? null)

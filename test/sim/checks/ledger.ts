@@ -288,6 +288,6 @@ function termOf(life: Life): Term {
 }
 
 function readEntry(life: Life, index: LogIndex): Entry | null {
-  const read = life.storage.entries(index, index + 1, 0);
+  const read = life.storage.inner.entries(index, index + 1, 0);
   return read.kind === "entries" ? (read.entries[0] ?? null) : null;
 }

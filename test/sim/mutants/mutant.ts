@@ -43,16 +43,13 @@ export class MutantError extends Error {
   override readonly name = "MutantError";
 }
 
-export const MUTANTS_FILE: string = join(import.meta.dirname, "mutants.yaml");
+const MUTANT_FILES: readonly string[] = ["mutants.yaml", "damage.yaml"].map((name) =>
+  join(import.meta.dirname, name),
+);
 
 /** @throws MutantError naming the mutant and the field. */
-export function readMutants(path: string = MUTANTS_FILE): readonly Mutant[] {
-  const document: unknown = parse(readFileSync(path, "utf8"));
-  const list = fieldOf(document, "mutants");
-  if (!Array.isArray(list)) {
-    throw new MutantError(`${path} must hold a list "mutants"`);
-  }
-  const mutants = list.map((value: unknown, at) => checkMutant(value, at));
+export function readMutants(path?: string): readonly Mutant[] {
+  const mutants = (path === undefined ? MUTANT_FILES : [path]).flatMap(readMutantFile);
   const names = new Set<string>();
   for (const { name } of mutants) {
     if (names.has(name)) {
@@ -61,6 +58,15 @@ export function readMutants(path: string = MUTANTS_FILE): readonly Mutant[] {
     names.add(name);
   }
   return mutants;
+}
+
+function readMutantFile(path: string): readonly Mutant[] {
+  const document: unknown = parse(readFileSync(path, "utf8"));
+  const list = fieldOf(document, "mutants");
+  if (!Array.isArray(list)) {
+    throw new MutantError(`${path} must hold a list "mutants"`);
+  }
+  return list.map((value: unknown, at) => checkMutant(value, at));
 }
 
 function checkMutant(value: unknown, at: number): Mutant {

@@ -29,6 +29,7 @@ describe("the list of mutants", () => {
         "transport",
         "operator",
         "sessions",
+        "damage",
       ]),
     );
   });
