@@ -6,6 +6,7 @@ import { syncFolder } from "../utils/durable-file.ts";
 import { keptCopy } from "../utils/bytes.ts";
 import { errorText, isDiskFull } from "../utils/thrown.ts";
 import { COLUMN_NAMES, type ColumnName, valueKey } from "./key-layout.ts";
+import { checkFilesForRestart } from "./restart-check.ts";
 import { type LogStore, readPlaces } from "./rocksdb-log.ts";
 import type {
   CheckSteps,
@@ -132,6 +133,7 @@ export class RocksDbChecks implements StoreChecks {
 
   async *scrub(): CheckSteps {
     const { db, files, readableLog } = this.#dependencies;
+    await checkFilesForRestart(this.#path);
     yield* this.#tables.verify();
     for (const column of COLUMN_NAMES) {
       yield* this.#checkRows(column);

@@ -122,7 +122,11 @@ export function noGoodCopySentence(facts: ConditionFacts): string | null {
     ...(hasMore ? ["and more (see raftctl status)"] : []),
   ].join(", ");
   const revision = Math.max(0, ...keys.map(({ modRevision }) => modRevision));
-  return `no member has a good copy of values that are damaged on ${podNames(damaged)}; their keys are ${list}. All other data is served. Overwrite or delete these keys, or restore ${backupFor(facts.observation, revision)}`;
+  // Members that need such a value to apply their log are unready, and accept no more writes.
+  const advice = damaged.some(({ member }) => member.ready)
+    ? "All other data is served. Overwrite or delete these keys, or restore"
+    : "If these members stay unready, they cannot apply their log without the values: restore";
+  return `no member has a good copy of values that are damaged on ${podNames(damaged)}; their keys are ${list}. ${advice} ${backupFor(facts.observation, revision)}`;
 }
 
 function membersDifferSentence({ observation, assessment }: ConditionFacts): string | null {

@@ -77,10 +77,11 @@ export class ValueRepair implements ValueRepairs {
   #neededId: string | null = null;
   /** Files whose other values are still to be checked, because damage rarely comes alone. */
   readonly #suspects: Set<number>;
+  readonly #rememberedFiles: ReadonlySet<number>;
   /** Files with damaged values that did not fit into `#pending`. */
   readonly #postponed = new Set<number>();
   #checking: { readonly file: number; readonly steps: CheckSteps } | null = null;
-  #lost: readonly ValueVersion[] | null = null;
+  #unrepaired: readonly ValueVersion[] | null = null;
   #isBusy = true;
   readonly #wakeUp = new WakeUp();
   readonly #closing = new AbortController();
@@ -92,6 +93,7 @@ export class ValueRepair implements ValueRepairs {
     dependencies: ValueRepairDependencies,
   ) {
     this.#dependencies = dependencies;
+    this.#rememberedFiles = new Set(suspectFiles);
     this.#suspects = new Set([...suspectFiles, ...dependencies.checks.incompleteFiles()]);
   }
 
@@ -141,11 +143,14 @@ export class ValueRepair implements ValueRepairs {
     this.#wakeUp.ring();
   }
 
-  lostValues(): readonly ValueVersion[] {
-    this.#lost ??= [...this.#pending.values()].flatMap(({ wanted, isLost }) =>
-      isLost && wanted.kind === "version" ? [wanted] : [],
+  unrepairedValues(): readonly ValueVersion[] {
+    // An earlier process may have failed to repair the values of a file that it remembered.
+    this.#unrepaired ??= [...this.#pending.values()].flatMap(({ wanted, value, attempts }) =>
+      wanted.kind === "version" && (attempts > 0 || this.#rememberedFiles.has(value.file))
+        ? [wanted]
+        : [],
     );
-    return this.#lost;
+    return this.#unrepaired;
   }
 
   whenRepaired(error: unknown): Promise<void> | null {
@@ -259,6 +264,7 @@ export class ValueRepair implements ValueRepairs {
       }
     }
     if (isChanged) {
+      this.#unrepaired = null;
       changed(0);
     }
     return reports !== null;
@@ -340,7 +346,7 @@ export class ValueRepair implements ValueRepairs {
           repairedCount,
         });
       }
-      this.#lost = null;
+      this.#unrepaired = null;
       changed(repairedCount);
     }
   }
@@ -390,10 +396,12 @@ export class ValueRepair implements ValueRepairs {
       }
       return;
     }
-    const wasLost = one.isLost;
-    one.isLost = isMissing && (answers.length === 0 || missingMs >= LOST_AFTER_MS);
-    if (one.isLost && !wasLost && this.lostValues().length === 0) {
-      logger.error("no member has a good copy of a damaged value", { id: one.value.id });
+    // A lost value stays lost while a peer is away, because that peer has already said so.
+    if (!one.isLost && isMissing && (answers.length === 0 || missingMs >= LOST_AFTER_MS)) {
+      if (![...this.#pending.values()].some(({ isLost }) => isLost)) {
+        logger.error("no member has a good copy of a damaged value", { id: one.value.id });
+      }
+      one.isLost = true;
     }
     const isRemovedByAll = answers.length > 0 && answers.every((answer) => answer === "absent");
     if (isNeeded && isRemovedByAll && missingMs >= GIVE_UP_AFTER_MS) {

@@ -91,8 +91,8 @@ export interface ValueRepairs {
    * the read should be repeated, and with false if no member has a good copy.
    */
   observe(error: unknown, settled: (isRepaired: boolean) => void): Disposable;
-  /** The damaged values of which no member has a good copy. */
-  lostValues(): readonly ValueVersion[];
+  /** The damaged values for which no member that could be reached had a good copy. */
+  unrepairedValues(): readonly ValueVersion[];
 }
 
 /**
@@ -282,7 +282,7 @@ export class KvStateMachine implements StateMachine {
   }
 
   #refuseLostValues(command: KvCommand): ProposalRefusal | null {
-    const lost = this.repairs?.lostValues() ?? [];
+    const lost = this.repairs?.unrepairedValues() ?? [];
     return lost.length === 0
       ? null
       : this.#read((view) => refuseLostValues(command, { lost, view }));

@@ -2,7 +2,7 @@ import { Buffer } from "node:buffer";
 import { open, readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { ByteReader } from "../../utils/bytes.ts";
-import { BLOCK_BYTES, PARTS, readRecord } from "../wal-records.ts";
+import { BLOCK_BYTES, HEADER_BYTES, PARTS, readRecord } from "../wal-records.ts";
 
 const TABLE_FILE = /^(\d+)\.sst$/;
 
@@ -23,6 +23,10 @@ export interface Tables {
   readonly live: ReadonlySet<number>;
   /** The files that were merged into others but are still on disk, with their sizes. */
   readonly obsolete: ReadonlyMap<number, number>;
+  /** The live files that are not in the folder. RocksDB may have deleted them a moment ago. */
+  readonly missing: readonly number[];
+  /** The first record of the manifest that fails its check. RocksDB may still be writing it. */
+  readonly unreadable: { readonly manifest: string; readonly offset: number } | null;
 }
 
 /**
@@ -57,20 +61,28 @@ export class TableFiles {
     const { size } = await stat(join(this.#path, manifest));
     const names = await readdir(this.#path);
     const onDisk = new Set(names.map((name) => Number(TABLE_FILE.exec(name)?.[1])));
-    await this.#readEdits({ size, onDisk });
+    const offset = await this.#readEdits({ size, onDisk });
     for (const number of this.#obsolete.keys()) {
       if (!onDisk.has(number)) {
         this.#obsolete.delete(number);
       }
     }
-    return { live: new Set(this.#live.keys()), obsolete: new Map(this.#obsolete) };
+    return {
+      live: new Set(this.#live.keys()),
+      obsolete: new Map(this.#obsolete),
+      missing: [...this.#live.keys()].filter((number) => !onDisk.has(number)),
+      unreadable: offset === null ? null : { manifest, offset },
+    };
   }
 
-  /** The manifest has the same blocks and records as the write-ahead log. */
+  /**
+   * The manifest has the same blocks and records as the write-ahead log. Returns the offset of the
+   * first record that fails its check, or null if there is none.
+   */
   async #readEdits(facts: {
     readonly size: number;
     readonly onDisk: ReadonlySet<number>;
-  }): Promise<void> {
+  }): Promise<number | null> {
     await using handle = await open(join(this.#path, this.#manifest), "r");
     let parts: Uint8Array[] = [];
     let at = this.#offset % BLOCK_BYTES;
@@ -82,6 +94,7 @@ export class TableFiles {
         record !== null;
         record = readRecord(block, record.end)
       ) {
+        at = record.end;
         parts.push(block.subarray(record.payloadStart, record.end));
         if (PARTS[record.type] === "full" || PARTS[record.type] === "last") {
           this.#apply(Buffer.concat(parts), facts.onDisk);
@@ -89,8 +102,12 @@ export class TableFiles {
           this.#offset = start + record.end;
         }
       }
+      if (at + HEADER_BYTES <= block.length) {
+        return start + at;
+      }
       at = 0;
     }
+    return null;
   }
 
   #apply(edit: Uint8Array, onDisk: ReadonlySet<number>): void {

@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import { close, constants, fdatasync, open, writev } from "node:fs";
+import { close, closeSync, constants, fdatasync, fstatSync, open, writev } from "node:fs";
 import { dirname } from "node:path";
 import process from "node:process";
 import { promisify } from "node:util";
@@ -25,6 +25,8 @@ interface StreamFile {
   readonly number: number;
   /** Resolves once the file exists, also after a power failure. */
   readonly descriptor: Promise<number>;
+  /** The descriptor again, once it is known. */
+  opened: number | null;
   size: number;
 }
 
@@ -64,6 +66,7 @@ export class ValueStream {
     readonly places: readonly ValuePlace[];
     readonly durable: Promise<void>;
   } {
+    this.#leaveDeletedFile();
     const file = this.#file ?? this.#begin();
     const start = file.size;
     const places = values.map((value) => {
@@ -112,6 +115,7 @@ export class ValueStream {
   ): Promise<void> {
     try {
       const descriptor = await file.descriptor;
+      file.opened = descriptor;
       await writeAll(descriptor, values, start);
       if (this.#syncsEachAppend && !WRITES_ARE_SYNCED) {
         await syncValues(descriptor);
@@ -145,6 +149,18 @@ export class ValueStream {
     }
   }
 
+  /**
+   * Writes to a file that somebody has deleted would succeed, but a restart would lose them. The
+   * values that the file already had are repaired like those of any missing file.
+   */
+  #leaveDeletedFile(): void {
+    const opened = this.#file?.opened ?? null;
+    if (opened !== null && fstatSync(opened).nlink === 0) {
+      this.#file = null;
+      closeSync(opened);
+    }
+  }
+
   #begin(): StreamFile {
     const number = this.#files.create();
     const path = this.#files.pathOf(number);
@@ -153,7 +169,7 @@ export class ValueStream {
       await syncFolder(dirname(path));
       return opened;
     });
-    return { number, descriptor, size: 0 };
+    return { number, descriptor, opened: null, size: 0 };
   }
 }
 

@@ -164,6 +164,27 @@ describe("a damaged value in a cluster of three", () => {
     ]);
   });
 
+  it("keeps writes that would need it out of the log if all members have the same damage", async () => {
+    const cluster = await DamagedCluster.start(3);
+    await cluster.write(["lost"]);
+    for (const nodeId of ALL) {
+      await cluster.damage(nodeId, "lost");
+    }
+    await cluster.scrub(1);
+    await cluster.untilDamage(1, "NoGoodCopy");
+
+    // The next attempts get no answer from this member, which must not make the value look
+    // repairable.
+    await cluster.members.kill(3);
+    await cluster.scrub(1);
+
+    expect((await cluster.integrity(1)).damage?.kind).toBe("NoGoodCopy");
+    expect(await cluster.put(1, { key: Buffer.from("lost"), prevKv: true })).toMatchObject({
+      code: RPC_CODE.FAILED_PRECONDITION,
+    });
+    await cluster.write(["other"]);
+  });
+
   it("stops a member that needs it after all others have removed it", async () => {
     const cluster = await DamagedCluster.start(3);
     await cluster.write(["gone"]);

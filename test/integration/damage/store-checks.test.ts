@@ -1,4 +1,4 @@
-import { mkdtemp, rm } from "node:fs/promises";
+import { mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
@@ -85,3 +85,55 @@ it("a repair accepts only the right bytes, and a view that was open before can r
   expect(rowOf(VALUE).equals(view.get(Buffer.from("key 0"))!)).toBe(true);
   view.close();
 });
+
+it("new values do not go to a file that somebody has deleted", async () => {
+  await putAll(storage, { keys: ["before"], value: VALUE });
+  await rm(join(folder, (await filesIn(folder)).at(-1)!));
+
+  await putAll(storage, { keys: ["after"], value: VALUE });
+  await storage.close();
+  storage = await open(folder);
+
+  expect(get(storage, "after").equals(rowOf(VALUE))).toBe(true);
+  expect(() => get(storage, "before")).toThrow("in a file that is missing");
+});
+
+it.each([
+  ["a deleted table file", /\.sst$/, rm, /\d+\.sst is missing/],
+  ["a deleted write-ahead log", /\.log$/, rm, /the write-ahead log in .* is missing/],
+  [
+    "a flipped bit in the manifest",
+    /^MANIFEST/,
+    (file: string) => flipBit(file, 20),
+    /MANIFEST-\d+ is damaged at offset 0/,
+  ],
+  [
+    "a flipped bit in the write-ahead log",
+    /\.log$/,
+    (file: string) => flipBit(file, 20),
+    /\.log is damaged at offset 0/,
+  ],
+])(
+  "a scrub finds %s, which only the next start would notice",
+  async (_, names, damage, message) => {
+    const scrub = async (): Promise<number> => {
+      let bytes = 0;
+      for await (const step of storage.checks.scrub()) {
+        bytes += step;
+      }
+      return bytes;
+    };
+    await putAll(storage, { keys: ["a"], value: VALUE });
+    await putAll(storage, { keys: ["b"], value: VALUE });
+    expect(await scrub()).toBeGreaterThan(3 * VALUE_BYTES);
+
+    for (const name of (await readdir(folder)).filter((one) => names.test(one))) {
+      await damage(join(folder, name));
+    }
+
+    await expect(scrub()).rejects.toMatchObject({
+      code: "CORRUPTION",
+      message: expect.stringMatching(message),
+    });
+  },
+);

@@ -15,7 +15,7 @@ interface ValueRead extends KeyBounds {
 }
 
 /**
- * Refuses a command that may need a damaged value of which no member has a good copy. Once such a
+ * Refuses a command that may need a damaged value which could not be repaired. Once such a
  * command is in the log, it can be neither applied nor skipped, and all writes after it would wait.
  */
 export function refuseLostValues(
@@ -34,7 +34,7 @@ export function refuseLostValues(
     ? {
         code: "FAILED_PRECONDITION",
         message:
-          "etcdserver: this request would read a damaged value of which no member has a good copy: overwrite or delete the key without reading its value, or restore a backup; raftctl status lists the damaged keys",
+          "etcdserver: this request would read a damaged value for which no good copy was found: raftctl status lists the damaged keys and says what to do",
       }
     : null;
 }

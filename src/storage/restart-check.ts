@@ -1,0 +1,60 @@
+import { readdir } from "node:fs/promises";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { errorCode, errorText } from "../utils/thrown.ts";
+import { TableFiles } from "./readers/table-files.ts";
+import { StorageError } from "./types.ts";
+import { checkWriteAheadLog } from "./wal-check.ts";
+
+/** RocksDB changes its files meanwhile, so a problem counts only if it is the same this often. */
+const LOOKS = 3;
+const PAUSE_MS = 1000;
+const ADVICE = "replace this member by a new one on an empty volume, or restore the volume";
+
+/**
+ * Checks the files of an open database that only the next start would need: the manifest, the
+ * write-ahead log, and the names of the table files. A running database notices no damage in these,
+ * because it keeps them open and does not read them again.
+ *
+ * @throws StorageError CORRUPTION.
+ */
+export async function checkFilesForRestart(path: string): Promise<void> {
+  const problem = await findProblem(path);
+  if (problem === null) {
+    return;
+  }
+  for (let look = 1; look < LOOKS; look += 1) {
+    await sleep(PAUSE_MS);
+    if ((await findProblem(path)) !== problem) {
+      return;
+    }
+  }
+  throw new StorageError(problem, { code: "CORRUPTION", file: null, index: null });
+}
+
+async function findProblem(path: string): Promise<string | null> {
+  try {
+    const { missing, unreadable } = await new TableFiles(path).read();
+    if (unreadable !== null) {
+      return `${join(path, unreadable.manifest)} is damaged at offset ${unreadable.offset}; ${ADVICE}`;
+    }
+    if (missing.length > 0) {
+      const name = `${String(Math.min(...missing)).padStart(6, "0")}.sst`;
+      return `${join(path, name)} is missing; ${ADVICE}`;
+    }
+    if (!(await readdir(path)).some((name) => name.endsWith(".log"))) {
+      return `the write-ahead log in ${path} is missing; ${ADVICE}`;
+    }
+    await checkWriteAheadLog(path);
+    return null;
+  } catch (error) {
+    if (error instanceof StorageError && error.code === "CORRUPTION") {
+      return error.message;
+    }
+    const cause = error instanceof StorageError ? error.cause : error;
+    if (errorCode(cause) === "ENOENT" || errorCode(cause) === "EIO") {
+      return `a file of the database cannot be read; ${ADVICE} (${errorText(cause)})`;
+    }
+    throw error;
+  }
+}
