@@ -266,7 +266,7 @@ export class EventHistory {
           break;
         }
         if (event.encoded(query) === null && isWanted(event)) {
-          this.#measure(page, event, () => event.encode(reader.records(event), forms));
+          this.#measure(page, event, () => event.encode(reader.records(event, forms), forms));
         }
       }
       return null;

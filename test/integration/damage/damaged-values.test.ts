@@ -241,6 +241,13 @@ describe("a damaged value on a single member", () => {
       code: RPC_CODE.FAILED_PRECONDITION,
     });
     await cluster.write(["bad"], " again");
+    const watch = WatchClient.connect(cluster.members.node(1).addresses.client, {
+      hasOwnConnection: true,
+    });
+    watch.create({ key: "bad", startRevision: 3 });
+    await watch.receive();
+    expect((await watch.receive())?.events[0]?.kv?.value).toEqual(valueOf("bad again"));
+    await watch.leave();
     expect((await cluster.put(1, { key, prevKv: true })).kind).toBe("answered");
     const { revision } = await cluster.members.node(1).status();
     const compaction = etcdserverpb.CompactionRequest.encode({ revision, physical: true });

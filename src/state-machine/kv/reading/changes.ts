@@ -9,7 +9,13 @@ import {
 } from "../rows/change-rows.ts";
 import type { Compaction } from "../rows/compaction.ts";
 import { scanPages } from "../rows/pages.ts";
-import { findChange, followTogether, recordValidAt, replacedRecord } from "../rows/record-rows.ts";
+import {
+  findChange,
+  followTogether,
+  recordValidAt,
+  replacedHead,
+  replacedRecord,
+} from "../rows/record-rows.ts";
 import { decodeHead } from "../rows/stored-record.ts";
 
 /** A page ends with the revision that reaches one of these limits. */
@@ -162,13 +168,19 @@ export class ChangeReader {
   /**
    * Null for a put that a deletion in the same transaction has undone: its record was never
    * visible, so it is not stored. Only listeners are told of it.
+   *
+   * Without `withPrevious`, the previous record may lack its value. That saves a read, and a
+   * damaged value does not stop a watch that would not show it.
    */
-  records({ revision, sub, kind, key }: KeyChange): ChangeRecords | null {
+  records(
+    { revision, sub, kind, key }: KeyChange,
+    { withPrevious }: { readonly withPrevious: boolean } = { withPrevious: true },
+  ): ChangeRecords | null {
     const change = findChange(this.#view, { revision, sub });
     // As in etcd, nothing of before the compaction is shown.
     const previous = (): Uint8Array | null =>
       change !== null && revision > this.#compactedRevision
-        ? replacedRecord(this.#view, change)
+        ? (withPrevious ? replacedRecord : replacedHead)(this.#view, change)
         : null;
     if (kind === "delete") {
       return { record: null, previous: previous() };

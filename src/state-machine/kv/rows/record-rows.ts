@@ -6,6 +6,7 @@ import {
   type ChangeRow,
   decodeChange,
 } from "./change-rows.ts";
+import { keyAfter } from "./key-bounds.ts";
 import { corruptRow, historyKey, historyKeyAfter, latestKey } from "./layout.ts";
 import { PAGE_BYTES_MAX } from "./pages.ts";
 import { decodeHead, isReference, changeOf } from "./stored-record.ts";
@@ -108,6 +109,23 @@ export function replacedRecord(view: KeyValueView, change: ChangeRow): Uint8Arra
   }
   const row = change.hasHistory ? view.get(historyKey(change.key, change.revision)) : null;
   return row === null ? null : recordOf(view, row);
+}
+
+/** Like `replacedRecord`, but it reads no large value, so only the result's head is valid. */
+export function replacedHead(view: KeyValueView, change: ChangeRow): Uint8Array | null {
+  if (change.replaced === null && !change.hasHistory) {
+    return null;
+  }
+  const start =
+    change.replaced === null ? historyKey(change.key, change.revision) : changeKey(change.replaced);
+  const [row] = view.scan({ start, end: keyAfter(start), limit: 1, areHeadsEnough: true });
+  if (change.replaced === null) {
+    return row?.value ?? null;
+  }
+  if (row === undefined) {
+    throw corruptRow(`change ${change.replaced.revision}/${change.replaced.sub} is missing`);
+  }
+  return recordIn(decodeChange(row));
 }
 
 /** Null if sweeps have removed it. */
