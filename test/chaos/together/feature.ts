@@ -5,6 +5,11 @@ import type { Stage } from "./stage.ts";
  * same time. A method reports a fault of the product by throwing a ChaosViolation.
  */
 export interface Feature {
+  /**
+   * True if the feature interrupts the others. If a run takes longer than planned, such a feature
+   * stops once its own counters are above zero, so that the others can complete theirs.
+   */
+  readonly isDisruptive?: boolean;
   /** Runs before any fault, in the order of the list of features. */
   prepare?(): Promise<void>;
   /** Runs in the background, from when all features are prepared until all have finished. */

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Random } from "../../support/random.ts";
 import type { RaftctlOptions } from "../../support/raftctl-child.ts";
-import { areAllReady, describeMembers, WHOLE_WITHIN_MS } from "../checks.ts";
+import { describeMembers, WHOLE_WITHIN_MS } from "../checks.ts";
 import type { ChaosCluster } from "../members.ts";
 import { MembershipKeeper } from "../membership.ts";
 import type { ClientDependencies } from "../roaming-client.ts";
@@ -129,12 +129,6 @@ export class Stage {
     const step = this.#lastStep.then(async () => await this.#keeper.step());
     this.#lastStep = step;
     return await step;
-  }
-
-  async untilWhole(): Promise<void> {
-    await this.until("all members are ready voters", async () => {
-      return (await this.keepMembers()) && (await areAllReady(this.cluster));
-    });
   }
 
   /** Waits until the chronicle has this revision. */

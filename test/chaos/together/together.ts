@@ -8,12 +8,15 @@ import { mountSmallDisk, type SmallDisk } from "../small-disk.ts";
 import { ChaosViolation } from "../violation.ts";
 import type { Feature } from "./feature.ts";
 import { BASIC_FEATURES, FEATURES } from "./features.ts";
+import { untilWhole } from "./operator.ts";
 import { Stage } from "./stage.ts";
 
+/** Small enough to be filled in seconds, and large enough for the live data and the margin. */
 export const VOLUME_MIB = 96;
 /** How much longer than planned a run may take on a busy machine, to exercise every feature. */
 const EXTRA_SECONDS_MAX = 900;
 const LOOK_MS = 500;
+const REPORT_MISSING_MS = 60_000;
 const NODE_ARGUMENTS = [
   "--memory-limit-mb=512",
   // A short log makes members that were down need a snapshot, and leaves the volume to the values.
@@ -98,6 +101,14 @@ export async function runTogether(
   return stage.tally.counts;
 }
 
+interface Part {
+  readonly feature: Feature;
+  /** The names of the required counters that the feature has declared. */
+  readonly counters: readonly string[];
+  /** Ends the feature's `run`. */
+  readonly over: AbortController;
+}
+
 /** The first failure ends all features, and is thrown once they have stopped. */
 async function perform(
   stage: Stage,
@@ -105,28 +116,31 @@ async function perform(
   { failed, fail }: { readonly failed: AbortSignal; readonly fail: (error: unknown) => void },
 ): Promise<void> {
   const chosen = Object.entries(FEATURES).filter(([name]) => !options.without.includes(name));
-  const features: readonly Feature[] = [
-    ...chosen.flatMap(([, creators]) => creators),
-    ...BASIC_FEATURES,
-  ].map((create) => create(stage));
-  const [runOver, serviceOver] = [new AbortController(), new AbortController()];
-  const running = AbortSignal.any([failed, runOver.signal]);
+  const parts = [...chosen.flatMap(([, creators]) => creators), ...BASIC_FEATURES].map(
+    (create): Part => {
+      const before = stage.tally.missing.length;
+      const feature = create(stage);
+      return { feature, counters: stage.tally.missing.slice(before), over: new AbortController() };
+    },
+  );
+  const features = parts.map(({ feature }) => feature);
+  const serviceOver = new AbortController();
   const serving = AbortSignal.any([failed, serviceOver.signal]);
   const services: (Promise<void> | undefined)[] = [];
   try {
-    await stage.untilWhole();
+    await untilWhole(stage);
     for (const feature of features) {
       await feature.prepare?.();
     }
     services.push(...features.map((feature) => feature.serve?.(serving).catch(fail)));
     stage.say(`${options.members} voters are up, and all features begin`);
     await Promise.all([
-      ...features.map(async (feature) => await feature.run?.(running).catch(fail)),
-      untilExercised(stage, options.seconds, failed)
-        .catch(fail)
-        .finally(() => runOver.abort()),
+      ...parts.map(async ({ feature, over }) => {
+        await feature.run?.(AbortSignal.any([failed, over.signal])).catch(fail);
+      }),
+      endOnceExercised(stage, parts, { seconds: options.seconds, failed }).catch(fail),
     ]);
-    await stage.untilWhole();
+    await untilWhole(stage);
     stage.say("all faults are over, and all members are back");
     for (const feature of features) {
       failed.throwIfAborted();
@@ -140,15 +154,31 @@ async function perform(
   failed.throwIfAborted();
 }
 
-async function untilExercised(stage: Stage, seconds: number, failed: AbortSignal): Promise<void> {
+async function endOnceExercised(
+  stage: Stage,
+  parts: readonly Part[],
+  { seconds, failed }: { readonly seconds: number; readonly failed: AbortSignal },
+): Promise<void> {
   await pause(seconds * 1000, failed);
   const untilMs = performance.now() + EXTRA_SECONDS_MAX * 1000;
-  if (stage.tally.missing.length > 0 && !failed.aborted) {
-    stage.say(`the run goes on until it has had: ${stage.tally.missing.join("; ")}`);
-  }
-  while (stage.tally.missing.length > 0 && !failed.aborted) {
+  let reportAtMs = 0;
+  while (!failed.aborted) {
+    const { missing } = stage.tally;
+    for (const { feature, counters, over } of parts) {
+      const isDone = !counters.some((name) => missing.includes(name));
+      if (missing.length === 0 || (isDone && feature.isDisruptive === true)) {
+        over.abort();
+      }
+    }
+    if (missing.length === 0) {
+      return;
+    }
     if (performance.now() > untilMs) {
-      throw new ChaosViolation(`the run had none of these: ${stage.tally.missing.join("; ")}`);
+      throw new ChaosViolation(`the run had none of these: ${missing.join("; ")}`);
+    }
+    if (performance.now() > reportAtMs) {
+      reportAtMs = performance.now() + REPORT_MISSING_MS;
+      stage.say(`the run goes on until it has had: ${missing.join("; ")}`);
     }
     await pause(LOOK_MS, failed);
   }

@@ -3,14 +3,8 @@ import { basename } from "node:path";
 import { pause } from "../../faults.ts";
 import { ChaosViolation } from "../../violation.ts";
 import type { Feature } from "../feature.ts";
-import {
-  dataFiles,
-  flipBit,
-  hasPermanentDamage,
-  scrub,
-  unlessDeleted,
-  untilScrubPasses,
-} from "../integrity.ts";
+import { dataFiles, flipBit, hasPermanentDamage, scrub, unlessDeleted } from "../integrity.ts";
+import { replaceVolume, untilOthersPassScrub, untilWhole } from "../operator.ts";
 import type { Stage } from "../stage.ts";
 
 /** A smaller table file has little besides its index and properties. */
@@ -45,7 +39,7 @@ export function damagedTables(stage: Stage): Feature {
   };
 
   const damageAndReplace = async (): Promise<void> => {
-    await stage.untilWhole();
+    await untilWhole(stage);
     const place = random.pick(cluster.places);
     const path = await damage(place);
     if (path === null) {
@@ -62,9 +56,7 @@ export function damagedTables(stage: Stage): Feature {
       throw new ChaosViolation(`a scrub missed the damage in ${path}`, cluster.logLines(place));
     }
     await restart(place);
-    for (const other of cluster.places.filter((other) => other !== place)) {
-      await untilScrubPasses(stage, other);
-    }
+    await untilOthersPassScrub(stage, place);
     const status = await stage.until("the damaged member answers", () => cluster.status(place));
     if (status.ready || !hasPermanentDamage(status)) {
       throw new ChaosViolation(
@@ -72,13 +64,13 @@ export function damagedTables(stage: Stage): Feature {
         cluster.logLines(place),
       );
     }
-    await cluster.changeVolume(place);
-    await cluster.startNode(place);
+    await replaceVolume(stage, place);
     replaced.add();
     stage.say(`the damaged member at place ${place} is being replaced`);
   };
 
   return {
+    isDisruptive: true,
     run: async (signal) => {
       await pause(random.between(15_000, 30_000), signal);
       while (!signal.aborted) {

@@ -61,9 +61,10 @@ export function damagedValues(stage: Stage): Feature {
         for (const place of cluster.places) {
           await damageOne(place, revision);
         }
-        if (random.chance(50)) {
-          const check = { method: "StartScrub", id: randomUUID() } as const;
-          await startCheck(stage, random.pick(cluster.places), check);
+        const place = random.pick(cluster.places);
+        // A second request would make a running scrub start over.
+        if (random.chance(50) && !(await cluster.status(place))?.integrity?.runningScrub) {
+          await startCheck(stage, place, { method: "StartScrub", id: randomUUID() });
         }
       }
     },

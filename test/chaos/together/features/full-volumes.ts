@@ -1,5 +1,6 @@
 import { pause } from "../../faults.ts";
 import type { Feature } from "../feature.ts";
+import { untilWhole } from "../operator.ts";
 import { OwnerClient } from "../owner-client.ts";
 import { at, readSnapshot, readState, trickle, unlessInterrupted } from "../readers.ts";
 import type { Stage } from "../stage.ts";
@@ -20,7 +21,7 @@ export function fullVolumes(stage: Stage): Feature {
   const resumed = stage.tally.required("writes resumed after full volumes");
 
   const fill = async (client: OwnerClient, signal: AbortSignal): Promise<void> => {
-    await stage.untilWhole();
+    await untilWhole(stage);
     let count = 0;
     await stage.until("a write is refused for lack of space", async () => {
       let outcomes: readonly string[] = [];
@@ -35,7 +36,7 @@ export function fullVolumes(stage: Stage): Feature {
       const place = random.pick(cluster.places);
       await cluster.kill(place);
       await cluster.startNode(place);
-      await stage.untilWhole();
+      await untilWhole(stage);
       started.add();
       stage.say(`the volumes are full after ${count} puts, and place ${place} has started again`);
     }
@@ -61,6 +62,7 @@ export function fullVolumes(stage: Stage): Feature {
   };
 
   return {
+    isDisruptive: true,
     run: async (signal) => {
       using client = new OwnerClient(stage, random);
       await pause(random.between(5000, 20_000), signal);

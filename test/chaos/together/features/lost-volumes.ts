@@ -1,5 +1,6 @@
 import { pause } from "../../faults.ts";
 import type { Feature } from "../feature.ts";
+import { replaceVolume, untilWhole } from "../operator.ts";
 import type { Stage } from "../stage.ts";
 
 /** A member loses its volume. Other faults go on while a new member receives the state. */
@@ -8,14 +9,14 @@ export function lostVolumes(stage: Stage): Feature {
   const random = stage.random("lost volumes");
   const lost = stage.tally.required("volumes lost");
   return {
+    isDisruptive: true,
     run: async (signal) => {
       await pause(random.between(3000, 15_000), signal);
       while (!signal.aborted) {
         await stage.inTurn(signal, async () => {
-          await stage.untilWhole();
+          await untilWhole(stage);
           const place = random.pick(cluster.places);
-          await cluster.changeVolume(place);
-          await cluster.startNode(place);
+          await replaceVolume(stage, place);
           lost.add();
           stage.say(`place ${place} has lost its volume`);
         });

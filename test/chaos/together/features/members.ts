@@ -1,6 +1,7 @@
 import { checkNodes, compareStates } from "../../checks.ts";
 import { pause } from "../../faults.ts";
 import type { Feature } from "../feature.ts";
+import { untilWhole } from "../operator.ts";
 import { OwnerClient } from "../owner-client.ts";
 import { at, readState, unlessInterrupted } from "../readers.ts";
 import type { Stage } from "../stage.ts";
@@ -25,7 +26,7 @@ export function members(stage: Stage): Feature {
     finish: async () => {
       await Promise.all(cluster.places.map(async (place) => await cluster.kill(place)));
       await Promise.all(cluster.places.map(async (place) => await cluster.startNode(place)));
-      await stage.untilWhole();
+      await untilWhole(stage);
       using client = new OwnerClient(stage, stage.random("members"));
       await client.mustPut("last", VALUE_BYTES_MAX);
       for (const place of cluster.places) {
