@@ -222,11 +222,20 @@ function damageValues(options: SimOptions, random: Random): SimOptions {
   const voters = random.pick([3, 3, 3, 5]);
   const removesValues = random.chance(50);
   const logRetainEntries = removesValues ? random.pick([2, 20]) : 10_000;
+  // The usual limits rarely leave room for two large entries in a message or a batch.
+  const bytes = 1024 * 1024;
+  const roomy = {
+    maxAppendBytes: bytes,
+    maxInflightBytes: bytes,
+    maxCommittedBytesPerReady: bytes,
+    maxUncommittedBytes: 32 * bytes,
+  };
   return {
     ...options,
     voters,
     operator: false,
     tickMs,
+    raft: random.chance(75) ? { ...options.raft, ...roomy } : options.raft,
     damage: {
       isOneAtATime: removesValues,
       deviantId: random.chance(25) ? random.between(1, voters) : null,

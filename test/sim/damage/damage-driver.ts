@@ -8,7 +8,7 @@ import { type Flip, holdsValue, isSame, largeEntries } from "./volume-damage.ts"
 
 /** Clients mostly need the newest values. */
 const RECENT_VALUES = 4;
-const CHECK_MEAN_TICKS = 10;
+const CHECK_MEAN_TICKS = 3;
 
 type Target = Pick<Flip, "row" | "entry">;
 
@@ -152,7 +152,7 @@ export class DamageDriver {
 
   #startSomeCheck(): void {
     const life = this.#random.pick(this.#members).assignedLife;
-    const isScrub = this.#random.chance(40);
+    const isScrub = this.#random.chance(15);
     life?.schedule(0, () =>
       isScrub ? life.integrity?.scrub() : life.integrity?.comparer.start(null),
     );

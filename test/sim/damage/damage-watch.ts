@@ -1,5 +1,5 @@
 import type { ComparisonReport } from "../../../src/api/integrity/integrity-port.ts";
-import type { NodeId } from "../../../src/raft/types.ts";
+import type { LogIndex, NodeId } from "../../../src/raft/types.ts";
 import type { DamagedValue } from "../../../src/storage/store-checks.ts";
 import type { Life } from "../life.ts";
 import type { Simulation } from "../simulation.ts";
@@ -17,6 +17,7 @@ export class DamageWatch {
   /** The members that have given up, and wait for their replacement. */
   readonly stuckLives: Set<Life> = new Set();
   readonly #simulation: Simulation;
+  readonly #hashes = new Map<LogIndex, { readonly nodeId: NodeId | null; readonly hash: string }>();
   #lastReport: ComparisonReport | null = null;
 
   constructor(dependencies: { readonly simulation: Simulation }) {
@@ -48,6 +49,18 @@ export class DamageWatch {
       world.violate(
         "gives-up-rightly",
         `node ${life.nodeId} gives up value ${blocking.id}, which node ${holder.nodeId} still has`,
+      );
+    }
+  }
+
+  /** Hashes are also checked if their comparison is interrupted, which happens to most of them. */
+  hashed({ nodeId }: Life, { index, hash }: { index: LogIndex; hash: string }): void {
+    const first = this.#hashes.get(index) ?? { nodeId, hash };
+    this.#hashes.set(index, first);
+    if (first.hash !== hash) {
+      this.#simulation.world.violate(
+        "healthy-members-agree",
+        `nodes ${first.nodeId} and ${nodeId} have computed different hashes for index ${index}`,
       );
     }
   }

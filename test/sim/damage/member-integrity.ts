@@ -132,6 +132,9 @@ export class MemberIntegrity implements MemberChecks {
     const { signal, hashed } = call;
     const { node } = this.#parts;
     const answer = await this.#hasher.hashAt(index, { node, signal, ...(hashed && { hashed }) });
+    if (answer.kind === "hash") {
+      this.#simulation.damage.hashed(this.#life, { index, hash: answer.hash });
+    }
     return answer.kind === "hash" && this.#life.nodeId === this.#simulation.damage.deviantId
       ? { kind: "hash", hash: `not-${answer.hash}` }
       : answer;

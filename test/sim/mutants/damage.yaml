@@ -124,7 +124,6 @@ mutants:
     source: "outvotedInBoth"
     killedBy: sim
     profile: damage
-    quick: true
     edits:
       - file: src/process/integrity/verdict.ts
         before: |-
