@@ -255,6 +255,10 @@ export class Integrity implements IntegrityPort {
   }
 
   async fetchValues(wanted: readonly WantedValue[]): Promise<readonly ValueCopy[]> {
+    // The caller must not wait for a database that cannot be opened.
+    if (this.#started === null && this.#isStopped) {
+      return wanted.map(() => ({ kind: "damaged" }));
+    }
     const { kv } = this.#node();
     if (kv === null) {
       throw new RpcError(RPC_CODE.FAILED_PRECONDITION, "this node has no value files");

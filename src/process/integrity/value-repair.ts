@@ -467,7 +467,7 @@ function textOf(answer: Answer): string {
   const texts = {
     found: "sent a copy",
     absent: "has no copy",
-    damaged: "has the same damage",
+    damaged: "cannot read its own copy",
     later: "cannot send it yet",
     noSpace: "sent a copy for which this volume has no space",
   };

@@ -96,6 +96,12 @@ describe("damage in RocksDB's files", () => {
     expect((await fetch(`http://${node.addresses.http}/readyz`)).status).toBe(503);
     const metrics = await (await fetch(`http://${node.addresses.http}/metrics`)).text();
     expect(metrics).toContain("raft_storage_damage_permanent 1");
+
+    // The other member must not wait for a copy from this one.
+    await cluster.damage(1, "a");
+    await cluster.scrub(1);
+    const { damage } = await cluster.untilDamage(1, "NoGoodCopy");
+    expect(damage?.keys).toMatchObject([{ key: Buffer.from("a") }]);
   });
 
   it("does not stop a single member as long as it can write", async () => {

@@ -1020,10 +1020,9 @@ mutants:
     edits:
       - file: src/storage/values/value-collector.ts
         before: |-
-          return { operations: this.#referTo(copy, facts.generation), unused: null };
+          const operations = this.#referTo(copy, facts.generation);
         after: |-
-          this.#referTo(copy, facts.generation);
-                return { operations: [], unused: null };
+          const operations = this.#referTo(copy, facts.generation).slice(0, 0);
   - name: rocksdb-applies-in-two-batches
     group: storage
     rule: "the applied index is in the batch of the data"

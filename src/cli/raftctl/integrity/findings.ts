@@ -78,7 +78,7 @@ function adviceFor(context: Asking, view: ClusterView, damage: DamageView): read
       return view.members.length === 1
         ? ["No other member is known, so keep this volume, and restore the newest backup."]
         : [
-            "The operator replaces this member once the others are a healthy majority and have passed a new scrub, unless the cluster is paused or storage.retentionPolicy.whenScaled is Retain. The cluster's conditions say what it waits for. Delete no other volume meanwhile.",
+            "The operator replaces this member once the others are a healthy majority and have passed a new scrub, unless the cluster is paused. The cluster's conditions say what it waits for. Delete no other volume meanwhile.",
           ];
     default:
       return assertNever(damage.kind);
