@@ -96,7 +96,8 @@ function settingsOf(
     tlsPolicy: spec.paused ? undefined : status?.tls?.policy,
     historyBounds: hasNewSettings ? historyBoundsOf(cluster) : undefined,
     historyBoundsAreDefault: !isCompactionAsked(spec),
-    // Also sent while the spec has no such field, so that removing the field restores the defaults.
+    // The schedule is sent even without this field, so that removing the field restores the
+    // defaults.
     checkSchedule: spec.paused
       ? undefined
       : {

@@ -351,7 +351,7 @@ export class ValueRepair implements ValueRepairs {
     }
   }
 
-  /** Those who wait are told at once, because a step that admits new reports does not tell them. */
+  /** Waiting reads are told at once, because a step that admits new reports does not tell them. */
   #finish({ value: { id } }: PendingValue): void {
     const observers = this.#observers.get(id) ?? [];
     this.#pending.delete(id);
