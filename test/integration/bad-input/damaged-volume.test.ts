@@ -1,12 +1,15 @@
 import { copyFile, readFile, readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { raft } from "../../../src/gen/proto.js";
 import { RECORD_REFERENCE, REVISION_KEY } from "../../../src/state-machine/kv/rows/layout.ts";
 import { generationKey, raftKey, rowKey } from "../../../src/storage/key-layout.ts";
 import { decodeLogBounds } from "../../../src/storage/record-codec.ts";
 import type { RocksDb } from "../../../src/storage/rocksdb-binding.ts";
 import { ENTRY_VERSION } from "../../../src/storage/entry-codec.ts";
 import { crc32c } from "../../../src/utils/crc32c.ts";
+import { eventually } from "../../support/eventually.ts";
+import type { RaftNodeProcess } from "../../support/raft-node-process.ts";
 import {
   AcknowledgedPuts,
   CODE,
@@ -22,6 +25,9 @@ import {
 /** EX_IOERR and EX_CONFIG of cli/exit-codes.ts. */
 const STORAGE_FAILED = 74;
 const CONFIGURATION = 78;
+/** Each of these volumes belongs to a single member, which cannot be replaced. */
+const ADVICE =
+  "this is the only voting member, so do not delete its volume: restore the newest backup into a new cluster, or restore the volume";
 
 async function filesOf(folder: string, suffix: string): Promise<readonly string[]> {
   const names = await readdir(dataFolder(folder));
@@ -80,20 +86,19 @@ describe("bytes flipped on disk", () => {
 
     expect(code).toBe(STORAGE_FAILED);
     expect(sentence).toMatch(
-      new RegExp(
-        `^the write-ahead log ${wal} is damaged at offset \\d+: .*replace this member by a new one on an empty volume, or restore the volume$`,
-      ),
+      new RegExp(`^the write-ahead log ${wal} is damaged at offset \\d+: .*${ADVICE}$`),
     );
     await copyFile(join(folder, "sound"), wal);
     const node = await ServingNode.startLeading(folder);
     expect(await puts.lostOn(node)).toEqual([]);
   });
 
-  it("in a table file stop the node with its name, at the start or at the first read; they are never served", async () => {
+  it("in a table file are reported with its name, at the start or at the first read; they are never served", async () => {
     const { folder, puts } = await writeVolume();
     await flushVolume(folder);
     const tables = await filesOf(folder, ".sst");
-    const codes: (number | null)[] = [];
+    // There is one for each column: the Raft state, the log and the state machine.
+    expect(tables).toHaveLength(3);
 
     for (const table of tables) {
       const sound = await readFile(table);
@@ -104,36 +109,41 @@ describe("bytes flipped on disk", () => {
       const isLeading =
         node !== null &&
         (await Promise.race([node.leading().then(() => true), spawned.exited.then(() => false)]));
-      if (isLeading) {
-        await readDamaged({ node, puts });
-      }
-      const { code, sentence } = await failureOf(spawned);
-      codes.push(code);
-      expect(sentence).toContain(
-        `${table} is damaged; replace this member by a new one on an empty volume, or restore the volume`,
-      );
+      const sentence = isLeading ? await readDamaged({ node, puts }) : await stopOf(spawned);
+      expect(sentence).toContain(`${table} is damaged; ${ADVICE}`);
       await writeFile(table, sound);
     }
 
-    // One for each column: Raft state, log, state machine.
-    expect(codes).toEqual([STORAGE_FAILED, STORAGE_FAILED, STORAGE_FAILED]);
     const node = await ServingNode.startLeading(folder);
     expect(await puts.lostOn(node)).toEqual([]);
     expect((await node.put("after", "1")).code).toBe(CODE.ok);
   });
 
+  async function stopOf(spawned: RaftNodeProcess): Promise<string> {
+    const { code, sentence } = await failureOf(spawned);
+    expect(code).toBe(STORAGE_FAILED);
+    return sentence;
+  }
+
   /**
-   * Rows of the state machine are read when someone asks for them. The first that cannot be read
-   * ends the node.
+   * Rows of the state machine are read only when someone asks for them. A single member refuses the
+   * reads that meet the damage and keeps running. Returns how its status describes the damage.
    */
   async function readDamaged(volume: {
     readonly node: ServingNode;
     readonly puts: AcknowledgedPuts;
-  }): Promise<void> {
+  }): Promise<string> {
     const { node, puts } = volume;
     const { lost, refused } = await puts.readOn(node);
     expect(lost).toEqual([]);
     expect(refused.length).toBeGreaterThan(0);
+    const description = await eventually(async () => {
+      const damage = (await node.status()).integrity?.damage;
+      expect(damage?.kind).toBe(raft.v1.Damage.Kind.PERMANENT);
+      return damage?.description ?? "";
+    });
+    await node.end("SIGKILL");
+    return description;
   }
 });
 
