@@ -22,6 +22,8 @@ const SLACK_MICROSECONDS = 300;
 const REPEATS = 10;
 /** Other threads and the garbage collector only ever add time, so the best round counts. */
 const ROUNDS_MAX = 12;
+/** The snapshot of a compacted store is a short operation, so it is repeated about as often. */
+const SNAPSHOT_BYTES_MIN = 4096;
 
 const NEIGHBOUR_LEASE = 1;
 const BULK_LEASE = 2;
@@ -198,11 +200,13 @@ describe.each(STATES)("the work in a store whose many keys are %s", (state) => {
     const measure = async (kv: StoredKv): Promise<number> => {
       let bytes = 0;
       const total = await cpuMicroseconds(async () => {
-        bytes = await snapshotBytes(kv);
+        while (bytes < SNAPSHOT_BYTES_MIN) {
+          bytes += await snapshotBytes(kv);
+        }
       });
       return total / bytes;
     };
-    await expectNoGrowth(measure, { slack: 0, roundsMax: 4 });
+    await expectNoGrowth(measure, { slack: 0, roundsMax: ROUNDS_MAX });
   });
 
   it("does not grow for a sweep of a few changes", async () => {
