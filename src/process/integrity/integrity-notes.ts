@@ -1,14 +1,16 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
+import { readFileSync, renameSync, writeFileSync } from "node:fs";
+import { writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
 import type { Comparison, Scrub } from "../../api/integrity/integrity-port.ts";
 import type { LogIndex, NodeId } from "../../raft/types.ts";
-import { writeDurably } from "../../utils/durable-file.ts";
+import { syncFile, syncFolder } from "../../utils/durable-file.ts";
 import { integerAt, isRecord, listAt, textAt, valueAt } from "../../utils/json.ts";
 import type { Logger } from "../../utils/logger.ts";
 import { errorCode, errorText } from "../../utils/thrown.ts";
 
 /** RocksDB ignores files with unknown names, and so does every release. */
 const FILE_NAME = "integrity.json";
+const FILE_MODE = 0o660;
 
 /** The ids of a volume, for a process that cannot open the database to read them. */
 export interface NotedMember {
@@ -44,6 +46,7 @@ export class IntegrityNotes {
   #notes: Notes;
   #storedText: string;
   #writing: Promise<void> = Promise.resolve();
+  #verdictCount = 0;
 
   constructor({ dataDir }: { readonly dataDir: string }, { logger }: { readonly logger: Logger }) {
     this.#path = join(dataDir, FILE_NAME);
@@ -65,6 +68,26 @@ export class IntegrityNotes {
     this.#writing = this.#writing.then(() => this.#store());
   }
 
+  /**
+   * Like `update`, for a verdict that ends this member's service. It is stored before this returns,
+   * so a member that is killed right after it has reported the verdict still remembers it. This
+   * blocks the thread, which is acceptable because it happens at most once for each verdict.
+   */
+  recordVerdict(verdict: Pick<Notes, "permanent"> | Pick<Notes, "outvotedAt">): void {
+    this.#verdictCount += 1;
+    this.update(verdict);
+    const temporary = `${this.#path}.verdict.tmp`;
+    try {
+      writeFileSync(temporary, `${JSON.stringify(this.#notes)}\n`, {
+        mode: FILE_MODE,
+        flush: true,
+      });
+      renameSync(temporary, this.#path);
+    } catch (error) {
+      this.#warnNotStored(error);
+    }
+  }
+
   /** Resolves once all changes are stored, or could not be. */
   async settled(): Promise<void> {
     await this.#writing;
@@ -75,15 +98,27 @@ export class IntegrityNotes {
     if (text === this.#storedText) {
       return;
     }
+    const verdictCount = this.#verdictCount;
+    const temporary = `${this.#path}.tmp`;
     try {
-      await writeDurably(this.#path, `${text}\n`, 0o660);
-      this.#storedText = text;
+      await writeFile(temporary, `${text}\n`, { mode: FILE_MODE });
+      await syncFile(temporary);
+      // Older notes must not replace a verdict, so nothing may run between the check and the rename.
+      if (verdictCount === this.#verdictCount) {
+        renameSync(temporary, this.#path);
+        await syncFolder(dirname(this.#path));
+        this.#storedText = text;
+      }
     } catch (error) {
-      this.#logger.warn("the results of the checks cannot be stored", {
-        path: this.#path,
-        error: errorText(error),
-      });
+      this.#warnNotStored(error);
     }
+  }
+
+  #warnNotStored(error: unknown): void {
+    this.#logger.warn("the results of the checks cannot be stored", {
+      path: this.#path,
+      error: errorText(error),
+    });
   }
 
   /** Notes that cannot be read are dropped: the next checks find the same damage again. */

@@ -198,7 +198,7 @@ export class Integrity implements IntegrityPort {
   noteDamage(sentence: string): void {
     if (this.#notes.current.permanent === null) {
       this.#dependencies.logger.error("this member has damage that it cannot repair", { sentence });
-      this.#notes.update({ permanent: { sentence, foundAt: unixSeconds() } });
+      this.#notes.recordVerdict({ permanent: { sentence, foundAt: unixSeconds() } });
       this.#dependencies.changed();
     }
   }
@@ -284,8 +284,10 @@ export class Integrity implements IntegrityPort {
     logger[level]("the states of the members were compared", { ...comparison, outvotedNodeIds });
     // The snapshots of a custom state machine may differ although its states are the same.
     const isOutvoted = kv !== null && outvotedNodeIds.includes(node.position().nodeId);
-    const outvotedAt = this.outvotedAt ?? (isOutvoted ? comparison.index : null);
-    this.#notes.update({ lastComparison: comparison, outvotedAt });
+    this.#notes.update({ lastComparison: comparison });
+    if (isOutvoted && this.outvotedAt === null) {
+      this.#notes.recordVerdict({ outvotedAt: comparison.index });
+    }
     changed();
     await this.#notes.settled();
   }
