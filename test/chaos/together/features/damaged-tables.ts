@@ -28,6 +28,9 @@ export function damagedTables(stage: Stage): Feature {
   /** Returns the path of the damaged file, or null if the member has none that is suitable. */
   const damage = async (place: number): Promise<string | null> => {
     const paths = await dataFiles(stage, place, ".sst");
+    // A member learns the checksum of a new file after some seconds, or by a scrub. Until then,
+    // RocksDB's cache can hide damage in that file.
+    await scrub(stage, place);
     for (const path of random.take(paths, paths.length)) {
       const size = (await unlessDeleted(stat(path)))?.size ?? 0;
       // The data blocks are at the start of the file.
