@@ -103,7 +103,7 @@ export class IntegrityNotes {
     try {
       await writeFile(temporary, `${text}\n`, { mode: FILE_MODE });
       await syncFile(temporary);
-      // Older notes must not replace a verdict, so nothing may run between the check and the rename.
+      // The rename is synchronous, so that older notes can never replace a verdict.
       if (verdictCount === this.#verdictCount) {
         renameSync(temporary, this.#path);
         await syncFolder(dirname(this.#path));
