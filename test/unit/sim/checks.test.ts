@@ -47,6 +47,10 @@ function node(facts: NodeFacts): Life {
   return {
     nodeId: facts.nodeId,
     storage: {
+      /** The checks read entries from here, to bypass simulated damage. */
+      get inner(): unknown {
+        return this;
+      },
       initialState: () => ({ hardState, confState: facts.confState ?? VOTERS }),
       memberBook: () => facts.memberBook ?? FIRST_BOOK,
       appliedIndex: () => facts.applied ?? 1,
