@@ -28,7 +28,7 @@ const IGNORED_READ_MS_MAX = 10;
 /** A range of stored keys. Each byte is one character, so the strings sort like the keys. */
 export interface Span {
   readonly start: string;
-  /** Exclusive. */
+  /** The range ends before this key. */
   readonly end: string;
 }
 

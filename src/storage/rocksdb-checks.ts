@@ -34,7 +34,7 @@ const AFTER_ALL_KEYS = Buffer.alloc(8, 0xff);
 
 export interface RocksDbChecksDependencies extends LogStore {
   readonly incompleteFiles: readonly number[];
-  /** @throws StorageError CLOSED. */
+  /** This function throws a StorageError with the code CLOSED once the store is closed. */
   readonly readableLog: () => LogBounds;
   readonly space: () => StorageSpace;
 }

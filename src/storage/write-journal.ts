@@ -22,7 +22,7 @@ const NO_KEY = new Uint8Array(0);
 
 interface Bounds {
   readonly start: Uint8Array;
-  /** Exclusive. */
+  /** The range ends before this key. */
   readonly end: Uint8Array;
 }
 

@@ -160,7 +160,7 @@ export type SnapshotPart =
 /** Field numbers of raft.v1.SendSnapshotRequest. */
 const SNAPSHOT_MESSAGE = 2;
 const SNAPSHOT_CHUNK = 3;
-/** Field numbers of raft.v1.SnapshotChunk. */
+/** These constants are the field numbers of the message raft.v1.SnapshotChunk. */
 const CHUNK_NUMBER = 1;
 const CHUNK_DATA = 2;
 const CHUNK_CRC32C = 3;

@@ -123,7 +123,7 @@ export function fromCopyMessage({ kind, data }: raft.v1.ValueCopy.$Properties): 
   return { kind: kind === COPY_KINDS.damaged ? "damaged" : "later" };
 }
 
-/** @throws RpcError INVALID_ARGUMENT. */
+/** This function throws an RpcError with INVALID_ARGUMENT if the schedule is not valid. */
 export function checkSchedule(
   message: raft.v1.CheckSchedule.$Properties | null | undefined,
 ): CheckSchedule | null {
