@@ -46,6 +46,7 @@ async function startMember(intervalSeconds: number = INTERVAL_SECONDS) {
       }
     },
   };
+  const registry = new Registry();
   const integrity = new Integrity(
     { intervalSeconds, bytesPerSecond: MIB },
     {
@@ -55,7 +56,7 @@ async function startMember(intervalSeconds: number = INTERVAL_SECONDS) {
       running: () => ({ node, kv: null }),
       withdraw: () => undefined,
       changed: () => undefined,
-      registry: new Registry(),
+      registry,
       clock,
       logger: SILENT_LOGGER,
     },
@@ -78,7 +79,7 @@ async function startMember(intervalSeconds: number = INTERVAL_SECONDS) {
       await pass(1);
     }
   };
-  return { integrity, seen, pass, untilScrubbed, harness };
+  return { integrity, seen, pass, untilScrubbed, harness, registry };
 }
 
 describe("regular scrubs", () => {
@@ -110,9 +111,10 @@ describe("regular scrubs", () => {
   });
 
   it("can be turned off, and a requested scrub keeps to its rate", async () => {
-    const { integrity, seen, pass } = await startMember(0);
+    const { integrity, seen, pass, registry } = await startMember(0);
     await pass(3 * INTERVAL_SECONDS);
     expect(seen.scrubs).toBe(0);
+    expect(await registry.metrics()).toContain("\nraft_scrub_overdue_seconds 0\n");
 
     integrity.startScrub("a");
     await pass(4);
