@@ -9,6 +9,7 @@ import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { NodeStatus } from "../../node.ts";
 import type { LogIndex, NodeId } from "../../raft/types.ts";
 import type { Clock } from "../../utils/clock.ts";
+import { createDeferred } from "../../utils/deferred.ts";
 import type { Logger } from "../../utils/logger.ts";
 import { onAbort } from "../../utils/on-abort.ts";
 import { errorText } from "../../utils/thrown.ts";
@@ -25,7 +26,6 @@ const LEAD_ENTRIES_MIN = 8;
 /** The attempts to get a hash from every member, and to tell every member the result. */
 const ATTEMPTS_MAX = 3;
 const RETRY_MS = 2000;
-const POLL_MS = 100;
 
 export interface ComparerDependencies {
   readonly status: () => Pick<NodeStatus, "nodeId" | "lastIndex" | "confState">;
@@ -33,8 +33,11 @@ export interface ComparerDependencies {
   readonly hashAt: (index: LogIndex, call: HashCall) => Promise<HashAnswer>;
   /** Takes the result for this member, after the others have been told. */
   readonly report: (report: ComparisonReport) => Promise<void>;
-  /** A comparison waits for the scrub, whose repairs may be needed to read the state. */
-  readonly isScrubbing: () => boolean;
+  /**
+   * A comparison waits for the running scrub, whose repairs may be needed to read the state. It
+   * does not wait for a scrub that is requested later, because such requests may never stop.
+   */
+  readonly whenScrubEnds: () => Promise<void>;
   readonly failed: (error: unknown) => void;
   readonly clock: Clock;
   readonly unixSeconds: () => number;
@@ -80,11 +83,9 @@ export class Comparer {
   }
 
   async #compare(ids: readonly string[], signal: AbortSignal): Promise<void> {
-    const { isScrubbing, peers, report, clock, unixSeconds } = this.#dependencies;
+    const { peers, report, unixSeconds } = this.#dependencies;
     this.#progress = { round: 1, bytesHashed: 0 };
-    while (isScrubbing()) {
-      await pause(clock, POLL_MS, signal);
-    }
+    await this.#waitForScrub(signal);
     const first = await this.#round(signal);
     let last = first;
     let outvotedNodeIds: readonly NodeId[] = [];
@@ -102,6 +103,13 @@ export class Comparer {
     await Promise.all([...peers().keys()].map((nodeId) => this.#tell(nodeId, result, signal)));
     signal.throwIfAborted();
     await report(result);
+  }
+
+  async #waitForScrub(signal: AbortSignal): Promise<void> {
+    const aborted = createDeferred<void>();
+    using _listening = onAbort(signal, () => aborted.resolve());
+    await Promise.race([this.#dependencies.whenScrubEnds(), aborted.promise]);
+    signal.throwIfAborted();
   }
 
   async #round(signal: AbortSignal): Promise<Round> {

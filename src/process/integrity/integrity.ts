@@ -98,7 +98,7 @@ export class Integrity implements IntegrityPort {
       status: () => this.#node().node.status(),
       hashAt: (index, call) => this.hashAt(index, call),
       report: (report) => this.report(report),
-      isScrubbing: () => (this.#scrubber?.running ?? null) !== null,
+      whenScrubEnds: async () => await this.#scrubber?.whenScrubEnds(),
     });
     const { checks } = storage;
     if (checks === undefined) {

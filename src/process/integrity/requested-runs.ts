@@ -32,6 +32,11 @@ export class RequestedRuns {
     return this.#current?.ids ?? null;
   }
 
+  /** Resolves when the running check has ended, or when a request has made it start over. */
+  async whenRunEnds(): Promise<void> {
+    await this.#current?.ended;
+  }
+
   /** `id` is null for a regular check, which never interrupts another. */
   start(id: string | null): void {
     const before = this.#current;

@@ -54,7 +54,12 @@ export class Scrubber {
     this.#scrubs.start(id);
   }
 
-  /** Should be called every few seconds. */
+  /** Resolves when the running scrub has ended, or when a request has made it start over. */
+  async whenScrubEnds(): Promise<void> {
+    await this.#scrubs.whenRunEnds();
+  }
+
+  /** Learns the checksums of new files, which later scrubs verify. Call it every few seconds. */
   prepare(): void {
     this.#preparations.start(null);
   }

@@ -87,7 +87,7 @@ export class MemberIntegrity implements MemberChecks {
       status: () => this.#parts.node.status(),
       hashAt: (index, call) => this.hashAt(index, call),
       report: (report) => this.report(report),
-      isScrubbing: () => this.#scrubber.running !== null,
+      whenScrubEnds: () => this.#scrubber.whenScrubEnds(),
     });
   }
 

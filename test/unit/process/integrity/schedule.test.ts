@@ -135,6 +135,41 @@ describe("regular scrubs", () => {
   });
 });
 
+describe("a comparison", () => {
+  it("waits for the running scrub", async () => {
+    const { integrity, pass, harness } = await startMember(0);
+    const running = harness.node.run();
+    await elect(harness);
+    integrity.startScrub("scrub");
+    integrity.startComparison("comparison");
+
+    await pass(STORED_MIB / 2);
+    expect(integrity.status().lastComparison).toBeNull();
+    await pass(2 * STORED_MIB);
+    expect(integrity.status().lastComparison).toMatchObject({ outcome: "equal" });
+    await Promise.all([integrity.close(), harness.node.close(), running]);
+  });
+
+  it("ends although new requests keep restarting the scrub", async () => {
+    const { integrity, pass, harness } = await startMember(0);
+    const running = harness.node.run();
+    await elect(harness);
+    integrity.startScrub("first");
+    integrity.startComparison("comparison");
+
+    for (let request = 0; request < 5; request += 1) {
+      await pass(STORED_MIB / 2);
+      integrity.startScrub(`request ${request}`);
+    }
+
+    expect(integrity.status()).toMatchObject({
+      lastScrub: null,
+      lastComparison: { ids: ["comparison"], outcome: "equal" },
+    });
+    await Promise.all([integrity.close(), harness.node.close(), running]);
+  });
+});
+
 describe("a difference between members", () => {
   it("is checked again as soon as one of them has been removed", async () => {
     const { integrity, pass, harness } = await startMember(1_000_000);
