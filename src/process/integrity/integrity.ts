@@ -74,6 +74,8 @@ export class Integrity implements IntegrityPort {
   #isRepairingAtStart = false;
   #isStopped = false;
   #handOverCount = 0;
+  /** When this process last met permanent damage. The notes only have the first time. */
+  #damageSeenAtSeconds = 0;
 
   constructor(options: CheckSchedule, dependencies: IntegrityDependencies) {
     const { storage, notes, registry } = dependencies;
@@ -196,6 +198,7 @@ export class Integrity implements IntegrityPort {
 
   /** Remembers damage that cannot be repaired on this volume. */
   noteDamage(sentence: string): void {
+    this.#damageSeenAtSeconds = unixSeconds();
     if (this.#notes.current.permanent === null) {
       this.#dependencies.logger.error("this member has damage that it cannot repair", { sentence });
       this.#notes.recordVerdict({ permanent: { sentence, foundAt: unixSeconds() } });
@@ -385,7 +388,8 @@ export class Integrity implements IntegrityPort {
 
   /**
    * A scrub that passes after damage was found shows that the damage is gone. For example, the
-   * storage system may have returned wrong data only for a while.
+   * storage system may have returned wrong data only for a while. That does not hold if a read has
+   * met damage during the scrub, because a scrub does not read every block of RocksDB's files.
    */
   #scrubFinished(scrub: Scrub): void {
     const { logger, changed } = this.#dependencies;
@@ -394,7 +398,7 @@ export class Integrity implements IntegrityPort {
       permanent !== null &&
       scrub.passed &&
       !this.#isStopped &&
-      scrub.startedAtSeconds > permanent.foundAt;
+      scrub.startedAtSeconds > Math.max(permanent.foundAt, this.#damageSeenAtSeconds);
     logger[scrub.passed ? "info" : "warn"]("the scrub has ended", { ...scrub });
     this.#notes.update({ lastScrub: scrub, ...(isCleared ? { permanent: null } : {}) });
     if (isCleared) {

@@ -135,6 +135,28 @@ describe("regular scrubs", () => {
   });
 });
 
+describe("permanent damage", () => {
+  it("is forgotten only after a scrub during which no read has met it again", async () => {
+    const { integrity, pass } = await startMember(0);
+    integrity.noteDamage("a block is damaged");
+    await pass(2);
+
+    integrity.startScrub("first");
+    await pass(2);
+    integrity.noteDamage("a block is damaged");
+    await pass(2 * STORED_MIB);
+    expect(integrity.status()).toMatchObject({
+      lastScrub: { ids: ["first"], passed: true },
+      damage: { kind: "permanent" },
+    });
+
+    integrity.startScrub("second");
+    await pass(2 * STORED_MIB);
+    expect(integrity.status().damage).toBeNull();
+    await integrity.close();
+  });
+});
+
 describe("a comparison", () => {
   it("waits for the running scrub", async () => {
     const { integrity, pass, harness } = await startMember(0);
