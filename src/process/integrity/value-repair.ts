@@ -445,7 +445,15 @@ export class ValueRepair implements ValueRepairs {
       return false;
     }
     const checking = (this.#checking ??= { file, steps: checks.checkFile(file) });
-    if ((await checking.steps.next()).done === true) {
+    const step = await checking.steps.next().catch((error: unknown) => {
+      // A generator that has thrown is done, so the file needs a new check. It goes to the end of
+      // the queue, so that it cannot block the other files.
+      this.#checking = null;
+      this.#suspects.delete(checking.file);
+      this.#suspects.add(checking.file);
+      throw error;
+    });
+    if (step.done === true) {
       this.#checking = null;
       this.#suspects.delete(checking.file);
       changed(0);
