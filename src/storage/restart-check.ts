@@ -3,13 +3,13 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { errorCode, errorText } from "../utils/thrown.ts";
 import { TableFiles } from "./readers/table-files.ts";
+import { REPLACE_OR_RESTORE_ADVICE } from "./storage-errors.ts";
 import { StorageError } from "./types.ts";
 import { checkWriteAheadLog } from "./wal-check.ts";
 
 /** RocksDB changes its files meanwhile, so a problem counts only if it is the same this often. */
 const LOOKS = 3;
 const PAUSE_MS = 1000;
-const ADVICE = "replace this member by a new one on an empty volume, or restore the volume";
 
 /**
  * Checks the files of an open database that only the next start would need: the manifest, the
@@ -36,14 +36,14 @@ async function findProblem(path: string): Promise<string | null> {
   try {
     const { missing, unreadable } = await new TableFiles(path).read();
     if (unreadable !== null) {
-      return `${join(path, unreadable.manifest)} is damaged at offset ${unreadable.offset}; ${ADVICE}`;
+      return `${join(path, unreadable.manifest)} is damaged at offset ${unreadable.offset}; ${REPLACE_OR_RESTORE_ADVICE}`;
     }
     if (missing.length > 0) {
       const name = `${String(Math.min(...missing)).padStart(6, "0")}.sst`;
-      return `${join(path, name)} is missing; ${ADVICE}`;
+      return `${join(path, name)} is missing; ${REPLACE_OR_RESTORE_ADVICE}`;
     }
     if (!(await readdir(path)).some((name) => name.endsWith(".log"))) {
-      return `the write-ahead log in ${path} is missing; ${ADVICE}`;
+      return `the write-ahead log in ${path} is missing; ${REPLACE_OR_RESTORE_ADVICE}`;
     }
     await checkWriteAheadLog(path);
     return null;
@@ -53,7 +53,7 @@ async function findProblem(path: string): Promise<string | null> {
     }
     const cause = error instanceof StorageError ? error.cause : error;
     if (errorCode(cause) === "ENOENT" || errorCode(cause) === "EIO") {
-      return `a file of the database cannot be read; ${ADVICE} (${errorText(cause)})`;
+      return `a file of the database cannot be read; ${REPLACE_OR_RESTORE_ADVICE} (${errorText(cause)})`;
     }
     throw error;
   }

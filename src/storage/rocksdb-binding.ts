@@ -12,7 +12,7 @@ import {
   type NativeBinding,
   type NativeRow,
 } from "./rocksdb-native.ts";
-import { createClosedError } from "./storage-errors.ts";
+import { createClosedError, REPLACE_OR_RESTORE_ADVICE } from "./storage-errors.ts";
 import { SyncedSequence } from "./sync-mark.ts";
 import { StorageError, type StorageErrorDetail } from "./types.ts";
 import { WriteJournal } from "./write-journal.ts";
@@ -50,7 +50,7 @@ function translate(
     case "LEVEL_CORRUPTION": {
       const file = DATA_FILE.exec(text)?.[0] ?? null;
       return new StorageError(
-        `${where}: ${file ?? "a file"} is damaged; replace this member by a new one on an empty volume, or restore the volume (${text})`,
+        `${where}: ${file ?? "a file"} is damaged; ${REPLACE_OR_RESTORE_ADVICE} (${text})`,
         { code: "CORRUPTION", file, index: null },
         { cause: error },
       );

@@ -8,6 +8,7 @@ import { errorText, isDiskFull } from "../utils/thrown.ts";
 import { COLUMN_NAMES, type ColumnName, valueKey } from "./key-layout.ts";
 import { checkFilesForRestart } from "./restart-check.ts";
 import { type LogStore, readPlaces } from "./rocksdb-log.ts";
+import { REPLACE_ADVICE } from "./storage-errors.ts";
 import type {
   CheckSteps,
   DamagedValue,
@@ -256,7 +257,7 @@ export class RocksDbChecks implements StoreChecks {
   #notKept({ file, offset }: ValuePlace, reason: string): StorageError {
     const path = this.#dependencies.files.pathOf(file);
     return new StorageError(
-      `the damaged value at ${offset} of ${path} cannot be repaired; replace this member by a new one on an empty volume (${reason})`,
+      `the damaged value at ${offset} of ${path} cannot be repaired; ${REPLACE_ADVICE} (${reason})`,
       { code: "CORRUPTION", file: path, index: null },
     );
   }

@@ -1,5 +1,12 @@
 import { type IdentityAssignment, StorageError, type StoreIdentity } from "./types.ts";
 
+/**
+ * The advice in errors about damage that cannot be repaired. The process replaces exactly these
+ * words for the only voter of a cluster, whose volume must not be deleted.
+ */
+export const REPLACE_ADVICE = "replace this member by a new one on an empty volume";
+export const REPLACE_OR_RESTORE_ADVICE: string = `${REPLACE_ADVICE}, or restore the volume`;
+
 export function createClosedError(): StorageError {
   return new StorageError("the store is closed: open it again before use", { code: "CLOSED" });
 }

@@ -5,6 +5,7 @@ import { errorCode, errorText, isDiskFull } from "../utils/thrown.ts";
 import { DISK_FULL } from "./full-volume.ts";
 import { RocksDb } from "./rocksdb-binding.ts";
 import type { ImportBinding } from "./rocksdb-native.ts";
+import { REPLACE_OR_RESTORE_ADVICE } from "./storage-errors.ts";
 import { StorageError } from "./types.ts";
 import { checkWriteAheadLog, cutWriteAheadLog } from "./wal-check.ts";
 
@@ -46,7 +47,7 @@ export async function prepareFolder(
   if (!names.includes(CURRENT_FILE) && data.length > 0) {
     const file = join(path, CURRENT_FILE);
     throw new StorageError(
-      `the file ${file} is missing and ${data.length} data files are there: RocksDB would start an empty database over them; replace this member by a new one on an empty volume, or restore the volume`,
+      `the file ${file} is missing and ${data.length} data files are there: RocksDB would start an empty database over them; ${REPLACE_OR_RESTORE_ADVICE}`,
       { code: "CORRUPTION", file, index: null },
     );
   }

@@ -3,6 +3,7 @@ import { type FileHandle, open, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import { errorCode, errorText } from "../utils/thrown.ts";
+import { REPLACE_OR_RESTORE_ADVICE } from "./storage-errors.ts";
 import type { CheckSteps } from "./store-checks.ts";
 import { StorageError } from "./types.ts";
 
@@ -114,9 +115,10 @@ export class TableSums {
 
   #damaged(name: string, reason: string): StorageError {
     const file = join(this.#path, name);
-    return new StorageError(
-      `${file} is damaged; replace this member by a new one on an empty volume, or restore the volume (${reason})`,
-      { code: "CORRUPTION", file, index: null },
-    );
+    return new StorageError(`${file} is damaged; ${REPLACE_OR_RESTORE_ADVICE} (${reason})`, {
+      code: "CORRUPTION",
+      file,
+      index: null,
+    });
   }
 }

@@ -1,12 +1,12 @@
 import type { Damage } from "../../api/integrity/integrity-port.ts";
+import { REPLACE_ADVICE, REPLACE_OR_RESTORE_ADVICE } from "../../storage/storage-errors.ts";
 import { StorageError } from "../../storage/types.ts";
 import type { Notes } from "./integrity-notes.ts";
 import type { PendingValue } from "./value-repair.ts";
 
 const KEYS_MAX = 100;
-/** The store's messages advise this, because the store does not know the other members. */
-const REPLACEMENT_ADVICE =
-  /replace this member by a new one on an empty volume(, or restore the volume)?/;
+/** The store always advises a replacement, because it does not know the other members. */
+const REPLACEMENT_ADVICE = new RegExp(`${REPLACE_OR_RESTORE_ADVICE}|${REPLACE_ADVICE}`);
 const ADVICE_FOR_ONLY_VOTER =
   "this is the only voting member, so do not delete its volume: restore the newest backup into a new cluster, or restore the volume";
 

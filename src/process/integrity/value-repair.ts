@@ -2,7 +2,7 @@ import type { MemberChecks, ValueCopy, WantedValue } from "../../api/integrity/i
 import type { LogIndex, NodeId } from "../../raft/types.ts";
 import type { ValueRepairs } from "../../state-machine/kv/kv-state-machine.ts";
 import { type ValueVersion, versionOfRow } from "../../state-machine/kv/rows/value-copies.ts";
-import { createClosedError } from "../../storage/storage-errors.ts";
+import { createClosedError, REPLACE_ADVICE } from "../../storage/storage-errors.ts";
 import type { CheckSteps, DamagedValue, StoreChecks } from "../../storage/store-checks.ts";
 import { StorageError } from "../../storage/types.ts";
 import type { Clock } from "../../utils/clock.ts";
@@ -406,7 +406,7 @@ export class ValueRepair implements ValueRepairs {
     const isRemovedByAll = answers.length > 0 && answers.every((answer) => answer === "absent");
     if (isNeeded && isRemovedByAll && missingMs >= GIVE_UP_AFTER_MS) {
       stuck(
-        "this member needs a damaged value to apply its log, and the other members have already removed that value; replace this member by a new one on an empty volume",
+        `this member needs a damaged value to apply its log, and the other members have already removed that value; ${REPLACE_ADVICE}`,
       );
     }
   }
