@@ -2,7 +2,14 @@ import { Buffer } from "node:buffer";
 import { EMPTY_BYTES, type LogIndex } from "../raft/types.ts";
 import type { KeyValue, RowRead, RowsRequest, ScanRange } from "../utils/key-value.ts";
 import { type Gap, Gaps } from "./gaps.ts";
-import { fromRowKey, generationKey, rowKey, rowsEnd, stateRecordKey } from "./key-layout.ts";
+import {
+  fromRowKey,
+  generationKey,
+  keyAfter,
+  rowKey,
+  rowsEnd,
+  stateRecordKey,
+} from "./key-layout.ts";
 import { createRecordCorruption, decodeApplied } from "./record-codec.ts";
 import type { KeyRange, RocksDb, RocksDbCursor, StoredRow } from "./rocksdb-binding.ts";
 import { createClosedError } from "./storage-errors.ts";
@@ -392,14 +399,6 @@ function isSlowAgain(cursor: RocksDbCursor, start: Uint8Array): boolean {
 
 function stateRange(start: Uint8Array, end: Uint8Array): KeyRange {
   return { column: "state", start, end };
-}
-
-/** The first possible key above `key`. */
-function keyAfter(key: Uint8Array): Uint8Array {
-  const after = Buffer.allocUnsafe(key.length + 1);
-  after.set(key);
-  after[key.length] = 0;
-  return after;
 }
 
 /** True if no other key is possible between the two. */

@@ -152,3 +152,11 @@ function prefixed(generation: number, kind: number, key: Uint8Array): Uint8Array
   stored.set(key, ROW_PREFIX_BYTES);
   return stored;
 }
+
+/** Returns the first possible key above `key`. */
+export function keyAfter(key: Uint8Array): Uint8Array {
+  const after = Buffer.allocUnsafe(key.length + 1);
+  after.set(key);
+  after[key.length] = 0;
+  return after;
+}

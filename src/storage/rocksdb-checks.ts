@@ -5,7 +5,7 @@ import { crc32 } from "node:zlib";
 import { syncFolder } from "../utils/durable-file.ts";
 import { keptCopy } from "../utils/bytes.ts";
 import { errorText, isDiskFull } from "../utils/thrown.ts";
-import { COLUMN_NAMES, type ColumnName, valueKey } from "./key-layout.ts";
+import { COLUMN_NAMES, type ColumnName, keyAfter, valueKey } from "./key-layout.ts";
 import { checkFilesForRestart } from "./restart-check.ts";
 import { type LogStore, readPlaces } from "./rocksdb-log.ts";
 import { REPLACE_ADVICE } from "./storage-errors.ts";
@@ -261,8 +261,4 @@ export class RocksDbChecks implements StoreChecks {
       { code: "CORRUPTION", file: path, index: null },
     );
   }
-}
-
-function keyAfter(key: Uint8Array): Uint8Array {
-  return Buffer.concat([key, Buffer.of(0)]);
 }

@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import { toError } from "../../utils/thrown.ts";
-import { fromValueKey, rowKey, valueKey } from "../key-layout.ts";
+import { fromValueKey, keyAfter, rowKey, valueKey } from "../key-layout.ts";
 import type { OpenReaders, Reader } from "../readers/open-readers.ts";
 import type { KeyRange, RocksDb, WriteOperation } from "../rocksdb-binding.ts";
 import type { StorageSpace } from "../types.ts";
@@ -243,7 +243,7 @@ export class ValueCollector {
     }
     const end = fromValueKey(first.key).offset + COPIED_BYTES_MAX;
     const found = all.filter(({ key }) => fromValueKey(key).offset < end);
-    rewriting.next = Buffer.concat([(found.at(-1) ?? first).key, Buffer.of(0)]);
+    rewriting.next = keyAfter((found.at(-1) ?? first).key);
     const rows = rowsInUse(this.#db, generation, found);
     if (rows.length > 0 && !this.#mayCopy(rewriting, { rows, space })) {
       this.#rewriting = null;
