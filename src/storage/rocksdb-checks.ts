@@ -4,7 +4,7 @@ import { open } from "node:fs/promises";
 import { crc32 } from "node:zlib";
 import { syncFolder } from "../utils/durable-file.ts";
 import { keptCopy } from "../utils/bytes.ts";
-import { errorText, isDiskFull } from "../utils/thrown.ts";
+import { errorCode, errorText, isDiskFull } from "../utils/thrown.ts";
 import { COLUMN_NAMES, type ColumnName, keyAfter, valueKey } from "./key-layout.ts";
 import { checkFilesForRestart } from "./restart-check.ts";
 import { type LogStore, readPlaces } from "./rocksdb-log.ts";
@@ -32,6 +32,8 @@ const VALUES_PER_LOOKUP = 128;
 const VALUE_BYTES_PER_STEP: number = 1024 * 1024;
 /** This key is above all keys of every column. */
 const AFTER_ALL_KEYS = Buffer.alloc(8, 0xff);
+/** A repair that fails for lack of file descriptors or memory is repeated later. */
+const SHORTAGE_CODES: ReadonlySet<unknown> = new Set(["EMFILE", "ENFILE", "ENOMEM"]);
 
 export interface RocksDbChecksDependencies extends LogStore {
   readonly incompleteFiles: readonly number[];
@@ -103,7 +105,7 @@ export class RocksDbChecks implements StoreChecks {
       if (isDiskFull(error)) {
         return "noSpace";
       }
-      throw this.#notKept(value, errorText(error));
+      throw SHORTAGE_CODES.has(errorCode(error)) ? error : this.#notKept(value, errorText(error));
     }
     // If the file was collected meanwhile, the write has created it again. It is then collected a
     // second time.

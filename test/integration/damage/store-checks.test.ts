@@ -1,7 +1,7 @@
-import { mkdtemp, readdir, rm } from "node:fs/promises";
+import { type FileHandle, mkdtemp, open as openFile, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, it } from "vitest";
+import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import type { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
 import type { DamagedValue } from "../../../src/storage/store-checks.ts";
 import { NOTHING } from "../../compliance/storage.ts";
@@ -84,6 +84,20 @@ it("a repair accepts only the right bytes, and a view that was open before can r
 
   expect(rowOf(VALUE).equals(view.get(Buffer.from("key 0"))!)).toBe(true);
   view.close();
+});
+
+it.each([
+  ["ENOMEM", "ENOMEM"],
+  ["EIO", "CORRUPTION"],
+])("a repair whose write fails with %s throws %s", async (code, thrownCode) => {
+  const damaged = await collectUntilReported();
+  await using handle = await openFile(join(folder, FIRST_FILE));
+  using write = vi.spyOn(Object.getPrototypeOf(handle) as FileHandle, "write");
+  write.mockRejectedValueOnce(Object.assign(new Error(code), { code }));
+
+  await expect(storage.checks.repair(damaged, VALUE)).rejects.toMatchObject({ code: thrownCode });
+
+  expect(await storage.checks.repair(damaged, VALUE)).toBe("repaired");
 });
 
 it("new values do not go to a file that somebody has deleted", async () => {
