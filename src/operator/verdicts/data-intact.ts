@@ -121,12 +121,14 @@ export function noGoodCopySentence(facts: ConditionFacts): string | null {
     ...names.slice(0, KEYS_MAX),
     ...(hasMore ? ["and more (see raftctl status)"] : []),
   ].join(", ");
+  // A damaged log entry has no key.
+  const which = names.length === 0 ? "" : `; their keys are ${list}`;
   const revision = Math.max(0, ...keys.map(({ modRevision }) => modRevision));
   // Members that need such a value to apply their log are unready, and accept no more writes.
   const advice = damaged.some(({ member }) => member.ready)
     ? "All other data is served. Overwrite or delete these keys, or restore"
     : "If these members stay unready, they cannot apply their log without the values: restore";
-  return `no member has a good copy of values that are damaged on ${podNames(damaged)}; their keys are ${list}. ${advice} ${backupFor(facts.observation, revision)}`;
+  return `no member has a good copy of values that are damaged on ${podNames(damaged)}${which}. ${advice} ${backupFor(facts.observation, revision)}`;
 }
 
 function membersDifferSentence({ observation, assessment }: ConditionFacts): string | null {

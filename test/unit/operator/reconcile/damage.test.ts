@@ -435,6 +435,15 @@ describe("damaged values", () => {
       expect(world.message("DataIntact")).toContain(advice);
     },
   );
+
+  it("without a good copy are reported without keys if they are log entries", async () => {
+    const world = await start(1);
+    damage(world, 0, { kind: "NoGoodCopy", values: 1, keys: [] });
+
+    await settle(world);
+
+    expect(world.message("DataIntact")).toContain("values that are damaged on demo-0. ");
+  });
 });
 
 describe("the checks of a cluster", () => {
