@@ -75,9 +75,14 @@ function describeLoss(lost: readonly Readonly<PendingValue>[], { blocking }: Dam
     0,
   );
   const backup = revision === 0 ? "the newest backup" : `a backup of revision ${revision} or later`;
+  const removedBy = blocking?.removedBy ?? null;
+  const restore =
+    removedBy === null
+      ? `Restore ${backup} into a new cluster.`
+      : `Node ${removedBy} no longer needs that value and has a newer state. Save that state with raftctl snapshot save --serializable at node ${removedBy}, and restore it into a new cluster.`;
   const advice =
     blocking?.isLost === true
-      ? `The next log entry needs such a value, so this member applies no more writes. Restore ${backup} into a new cluster.`
+      ? `The next log entry needs such a value, so this member applies no more writes. ${restore}`
       : `All other keys can be used. To get the values back, restore ${backup}. To give them up, overwrite or delete their keys, and then compact. Until then, no new backup can be made.`;
   return `${damagedValues(lost.length)}, and no member has a good copy. ${advice}`;
 }

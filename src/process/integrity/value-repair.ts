@@ -57,7 +57,10 @@ export interface PendingValue {
   dueAtMs: number;
   /** Since when every peer has answered without a good copy, or null if some have not. */
   missingSinceMs: number | null;
+  /** True once every peer has confirmed that it has no good copy. */
   isLost: boolean;
+  /** A peer that has already removed this version of a key, and so has a newer state. */
+  removedBy: NodeId | null;
   /** Why the last attempt has failed. */
   problem: string;
 }
@@ -258,7 +261,13 @@ export class ValueRepair implements ValueRepairs {
           this.#suspects.add(file);
         }
         const now = clock.now();
-        const fresh = { attempts: 0, missingSinceMs: null, isLost: false, problem: "" };
+        const fresh = {
+          attempts: 0,
+          missingSinceMs: null,
+          isLost: false,
+          removedBy: null,
+          problem: "",
+        };
         this.#pending.set(value.id, { value, wanted, foundAtMs: now, dueAtMs: now, ...fresh });
         isChanged = true;
       }
@@ -383,6 +392,10 @@ export class ValueRepair implements ValueRepairs {
     const isNeeded = this.#isNeeded(one);
     one.attempts += 1;
     one.problem = [...ofPeers].map(([id, answer]) => `node ${id} ${textOf(answer)}`).join(", ");
+    // A peer that lacks a log entry may never have received it, so that proves nothing.
+    if (one.wanted.kind === "version") {
+      one.removedBy = [...ofPeers].find(([, answer]) => answer === "absent")?.[0] ?? one.removedBy;
+    }
     one.missingSinceMs = isMissing ? (one.missingSinceMs ?? now) : null;
     const missingMs = now - (one.missingSinceMs ?? now);
     const delayMsMax = isNeeded || (isMissing && !one.isLost) ? NEEDED_RETRY_MS_MAX : RETRY_MS_MAX;
@@ -403,6 +416,7 @@ export class ValueRepair implements ValueRepairs {
       }
       one.isLost = true;
     }
+    // A peer that is away, or that cannot read its copy now, may still send a good copy later.
     const isRemovedByAll = answers.length > 0 && answers.every((answer) => answer === "absent");
     if (isNeeded && isRemovedByAll && missingMs >= GIVE_UP_AFTER_MS) {
       stuck(

@@ -1,8 +1,11 @@
 import { setImmediate } from "node:timers/promises";
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import type { ValueCopy } from "../../../../src/api/integrity/integrity-port.ts";
+import { describeDamage } from "../../../../src/process/integrity/damage-report.ts";
 import { ValueRepair } from "../../../../src/process/integrity/value-repair.ts";
-import type { StoreChecks } from "../../../../src/storage/store-checks.ts";
+import { changeKey, changeValue } from "../../../../src/state-machine/kv/rows/change-rows.ts";
+import type { DamagedValue, StoreChecks } from "../../../../src/storage/store-checks.ts";
+import { StorageError } from "../../../../src/storage/types.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 import { ManualClock } from "../../../support/manual-clock.ts";
 
@@ -79,4 +82,61 @@ it("repeats the check of a file that has failed, and checks the other files mean
   await pass(5);
   expect({ checked, files: repair.damagedFiles }).toEqual({ checked: [2, 1], files: [] });
   await repair.close();
+});
+
+describe("a member that needs a damaged value which node 3 has removed", () => {
+  function startBlocked(answerOfNode2: () => ValueCopy) {
+    const place = { file: 1, offset: 0, length: 1, checksum: 0 };
+    const key = changeKey({ revision: 5, sub: 0 });
+    const head = changeValue("put", Buffer.from("key"));
+    const reports: DamagedValue[] = [{ ...place, id: "1", owner: { kind: "row", key, head } }];
+    const started = startRepair({
+      checks: { takeReports: () => (reports.length === 0 ? null : reports.splice(0)) },
+      answers: [answerOfNode2, () => ({ kind: "absent" })],
+    });
+    const error = new StorageError("damaged", { code: "VALUE_DAMAGED", valueId: "1" });
+    return { ...started, repaired: started.repair.whenRepaired(error) };
+  }
+
+  it("keeps asking node 2 whose copy is damaged, and advises saving node 3's state", async () => {
+    let answer: ValueCopy = { kind: "damaged" };
+    const { repair, failures, pass, repaired } = startBlocked(() => answer);
+
+    await pass(30);
+
+    const damage = describeDamage({
+      permanent: null,
+      pending: [...repair.pending.values()],
+      blocking: repair.blocking,
+      isOnlyVoter: false,
+      stopped: false,
+      unixSecondsOf: () => 0,
+    });
+    expect(damage?.kind).toBe("noGoodCopy");
+    expect(damage?.description).toContain("snapshot save --serializable at node 3");
+    answer = { kind: "found", data: Uint8Array.of(0) };
+    await pass(2);
+    await repaired;
+    expect(failures).toEqual([]);
+    await repair.close();
+  });
+
+  it("waits for node 2 while it is away, because it may have the last good copy", async () => {
+    let isAway = true;
+    const { repair, failures, pass, repaired } = startBlocked(() => {
+      if (isAway) {
+        throw new Error("connection refused");
+      }
+      return { kind: "found", data: Uint8Array.of(0) };
+    });
+
+    await pass(30);
+
+    expect(repair.blocking?.isLost).toBe(false);
+    isAway = false;
+    await pass(2);
+    await repaired;
+    expect(failures).toEqual([]);
+    await repair.close();
+  });
 });
