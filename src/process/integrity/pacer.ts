@@ -1,7 +1,5 @@
+import { pause as pauseUntilAborted } from "../../utils/call-deadline.ts";
 import type { Clock } from "../../utils/clock.ts";
-import { createDeferred } from "../../utils/deferred.ts";
-import { onAbort } from "../../utils/on-abort.ts";
-import { toError } from "../../utils/thrown.ts";
 
 /**
  * A pause is at least this many times as long as the step before it. Steps take longer on a busy
@@ -13,11 +11,8 @@ const BUSY_PAUSE_MS_MAX = 250;
 
 /** Resolves after the delay. Rejects with the signal's reason. */
 export async function pause(clock: Clock, delayMs: number, signal: AbortSignal): Promise<void> {
+  await pauseUntilAborted(delayMs, { clock, signal });
   signal.throwIfAborted();
-  const { promise, resolve, reject } = createDeferred<void>();
-  using _timer = clock.after(delayMs, () => resolve());
-  using _listening = onAbort(signal, () => reject(toError(signal.reason)));
-  await promise;
 }
 
 /** Passes on the steps of a check, with pauses that limit its rate and its share of the time. */
