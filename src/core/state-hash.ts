@@ -101,9 +101,9 @@ export async function hashState(
       hash.update(chunk);
     }
   } catch (cause) {
-    const isPassing =
+    const isTransient =
       cause instanceof StorageError && ["READER_ENDED", "VALUE_DAMAGED"].includes(cause.code);
-    throw signal.aborted || isPassing ? cause : createUnreadable(cause);
+    throw signal.aborted || isTransient ? cause : createUnreadable(cause);
   }
   return new Uint8Array(hash.digest());
 }

@@ -61,8 +61,8 @@ import { createProcessMetrics, createWatchHubs } from "./service-parts.ts";
 /** A node with more committed entries still to apply is not ready for clients. */
 const READY_APPLY_LAG_ENTRIES_MAX = 1000;
 /**
- * Requests take this share until they are answered, and streams take as much. It comes from the 30
- * % that the memory plan leaves free.
+ * The share of the memory limit for requests that are not answered yet. Streams get as much again.
+ * Both come from the 30% that the memory plan leaves free.
  */
 const REQUESTS_MEMORY_SHARE = 0.1;
 const REQUESTS_BYTES_MAX = 64 * 1024 * 1024;

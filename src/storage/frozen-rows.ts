@@ -62,7 +62,7 @@ export class FrozenRows {
   readonly #generation: number;
   /** The frozen iterator has all writes up to this position of the journal, and perhaps more. */
   readonly #position: number;
-  /** It goes forward. Opening one in reverse would cross all tombstones after the last row. */
+  /** This cursor goes forward. Opening a reverse one would cross all tombstones after the rows. */
   readonly #frozen: RocksDbCursor;
   readonly #end: Uint8Array;
   #gaps: Gaps;

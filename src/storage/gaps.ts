@@ -17,7 +17,10 @@ const LONG_CROSSING_MS = 0.5;
  * as crossing 100 tombstones.
  */
 const BOUNDED_SCAN_MS = 0.03;
-/** For example, a million tombstones make the next 62,500 scans use bounds. */
+/**
+ * One scan uses an iterator with bounds for every so many deletions. For example, a million
+ * tombstones make the next 62,500 scans use bounds.
+ */
 const DELETIONS_PER_BOUNDED_SCAN = 16;
 const BOUNDED_SCANS_MAX = 100_000;
 

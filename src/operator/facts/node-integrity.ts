@@ -1,6 +1,9 @@
 import { Buffer } from "node:buffer";
 import { raft } from "../../gen/proto.js";
 
+// The node has similar types in `api/integrity/integrity-port.ts`. The operator does not import
+// them, because it knows nodes of any release only through their RPCs.
+
 const v1 = raft.v1;
 
 /** What a node knows about the integrity of its data. `integrity.proto` describes the fields. */

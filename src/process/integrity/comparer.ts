@@ -162,7 +162,12 @@ export class Comparer {
           const problem = `it had already applied index ${answer.appliedIndex}`;
           return { nodeId, hash: "", problem, isWorthRetrying: true };
         } catch (error) {
-          return { nodeId, hash: "", problem: errorText(error), isWorthRetrying: isPassing(error) };
+          return {
+            nodeId,
+            hash: "",
+            problem: errorText(error),
+            isWorthRetrying: isTransient(error),
+          };
         }
       };
       const answers = await Promise.all([
@@ -197,6 +202,6 @@ export class Comparer {
   }
 }
 
-function isPassing(error: unknown): boolean {
+function isTransient(error: unknown): boolean {
   return error instanceof RpcError && error.code === RPC_CODE.UNAVAILABLE;
 }

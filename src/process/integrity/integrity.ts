@@ -65,7 +65,7 @@ export class Integrity implements IntegrityPort {
   readonly #metrics: IntegrityMetrics;
   readonly #hasher: StateHasher;
   readonly #comparer: Comparer;
-  /** These two are null if the store has no data that can be damaged. */
+  /** The repair and the scrubber are null if the store has no data that can be damaged. */
   readonly #repair: ValueRepair | null = null;
   readonly #scrubber: Scrubber | null = null;
   #schedule: CheckSchedule;
@@ -303,7 +303,10 @@ export class Integrity implements IntegrityPort {
     return this.#started;
   }
 
-  /** The folder may have been emptied except for the notes, or have begun a new cluster. */
+  /**
+   * Drops notes that describe another member. The data folder may have been emptied except for the
+   * notes, or this member may have begun a new cluster in a recovery.
+   */
   #forgetOtherMember(): void {
     const identity = this.#dependencies.storage.identity();
     const { member } = this.#notes.current;
@@ -320,6 +323,7 @@ export class Integrity implements IntegrityPort {
     if (started === null || this.#isStopped || this.outvotedAt !== null) {
       return;
     }
+    // This stores the notes if an earlier attempt has failed, for example on a full volume.
     this.#notes.update({});
     const { node } = started;
     if (this.isUnfit && node.isLeader()) {
@@ -352,7 +356,10 @@ export class Integrity implements IntegrityPort {
     );
   }
 
-  /** The voters take turns, because the most suitable one may be damaged, too. */
+  /**
+   * Transfers the leadership of this damaged member. Each attempt chooses the next voter, because
+   * the most suitable one may be damaged, too.
+   */
   #handOver(node: RaftNode): void {
     const { clock, logger } = this.#dependencies;
     const { nodeId: ownId, confState } = node.status();
@@ -369,7 +376,8 @@ export class Integrity implements IntegrityPort {
   }
 
   /**
-   * A time far in the future means that the clock was set back. It must not postpone all checks.
+   * Returns for how long a check has been due, given when it last ended. A time far in the future
+   * means that the clock was set back. It also counts as overdue, or it would postpone all checks.
    */
   #secondsOverdue(lastSeconds: number | undefined): number {
     const { intervalSeconds } = this.#schedule;

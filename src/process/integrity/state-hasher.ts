@@ -62,7 +62,8 @@ export class StateHasher {
       return { kind: "hash", hash: Buffer.from(hash).toString("hex") };
     } catch (error) {
       signal.throwIfAborted();
-      // The usual causes pass: a value is being repaired, or a short volume has ended the reader.
+      // The usual causes are transient: a value is being repaired, or the reader was ended because
+      // the volume is short of space.
       const cause = error instanceof Error ? (error.cause ?? error) : error;
       throw new RpcError(RPC_CODE.UNAVAILABLE, errorText(cause), { cause: error });
     } finally {

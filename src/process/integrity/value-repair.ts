@@ -12,7 +12,10 @@ import { errorText } from "../../utils/thrown.ts";
 import { WakeUp } from "../../utils/wake-up.ts";
 import { pause } from "./pacer.ts";
 
-/** This limits the memory. Further values are looked for again once half of these are gone. */
+/**
+ * The most damaged values that are tracked at once, which limits the memory. Files with further
+ * damage are checked again once half of these values are gone.
+ */
 const PENDING_MAX = 20_000;
 /** Each repair costs a sync, and a value that an entry needs may have to wait for one batch. */
 const BATCH_VALUES_MAX = 32;

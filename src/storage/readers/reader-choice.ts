@@ -3,7 +3,7 @@ import { resumeBytesOf } from "../space-watch.ts";
 
 /** Deletions are refused with less than this share of the margin free. */
 const CRITICAL_SHARE = 9 / 16;
-/** On such a volume, it is worth ending readers to free this share of the margin. */
+/** While deletions are refused, readers are ended even to free only this share of the margin. */
 const CRITICAL_GAIN_SHARE = 1 / 16;
 
 /** Space that becomes free once all of its holders have finished. */

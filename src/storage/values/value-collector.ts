@@ -18,7 +18,7 @@ const LOOKED_AT_PER_FILE = 4;
 const SAMPLES = 64;
 /** A file with less in use is rewritten, which frees more than it writes. */
 const USED_SHARE_MIN = 0.5;
-/** The same on a volume that is short of space. */
+/** On a volume that is short of space, a file is rewritten if less than this share is in use. */
 const USED_SHARE_MIN_SHORT = 0.9;
 /** Rows that one step looks at. */
 const ROWS_PER_STEP = 256;

@@ -106,7 +106,7 @@ async function runChecks(
 }
 
 interface Members {
-  /** It also has the members of the configuration for which no endpoint is known. */
+  /** The view also has the members of the configuration for which no endpoint is known. */
   readonly view: ClusterView;
   readonly answers: readonly NodeAnswer[];
 }
