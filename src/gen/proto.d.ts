@@ -20699,6 +20699,9 @@ export namespace raft {
             /** SendSnapshotRequest end. */
             end?: (raft.v1.SnapshotEnd.$Properties|null);
 
+            /** SendSnapshotRequest omitsHash. */
+            omitsHash: boolean;
+
             /** SendSnapshotRequest request. */
             request?: ("hello"|"message"|"chunk"|"end");
 
@@ -20753,6 +20756,9 @@ export namespace raft {
                 /** SendSnapshotRequest end */
                 end?: (raft.v1.SnapshotEnd.$Properties|null);
 
+                /** SendSnapshotRequest omitsHash */
+                omitsHash?: (boolean|null);
+
                 /** SendSnapshotRequest request */
                 request?: ("hello"|"message"|"chunk"|"end");
 
@@ -20766,6 +20772,7 @@ export namespace raft {
               message?: eraftpb.Message.$Shape|null;
               chunk?: raft.v1.SnapshotChunk.$Shape|null;
               end?: raft.v1.SnapshotEnd.$Shape|null;
+              omitsHash?: boolean|null;
               $unknowns?: Uint8Array[];
             } & (
               ({ request?: undefined; hello?: null; message?: null; chunk?: null; end?: null }|{ request?: "hello"; hello: raft.v1.Hello.$Shape; message?: null; chunk?: null; end?: null }|{ request?: "message"; hello?: null; message: eraftpb.Message.$Shape; chunk?: null; end?: null }|{ request?: "chunk"; hello?: null; message?: null; chunk: raft.v1.SnapshotChunk.$Shape; end?: null }|{ request?: "end"; hello?: null; message?: null; chunk?: null; end: raft.v1.SnapshotEnd.$Shape })
@@ -20793,6 +20800,9 @@ export namespace raft {
 
             /** SendSnapshotResponse received. */
             received: number;
+
+            /** SendSnapshotResponse hashIsOptional. */
+            hashIsOptional: boolean;
 
             /**
              * Creates a new SendSnapshotResponse instance using the specified properties.
@@ -20835,6 +20845,9 @@ export namespace raft {
 
                 /** SendSnapshotResponse received */
                 received?: (number|null);
+
+                /** SendSnapshotResponse hashIsOptional */
+                hashIsOptional?: (boolean|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

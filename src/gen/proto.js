@@ -47894,6 +47894,7 @@ export const raft = $root.raft = (() => {
              * @property {eraftpb.Message.$Properties|null} [message] SendSnapshotRequest message
              * @property {raft.v1.SnapshotChunk.$Properties|null} [chunk] SendSnapshotRequest chunk
              * @property {raft.v1.SnapshotEnd.$Properties|null} [end] SendSnapshotRequest end
+             * @property {boolean|null} [omitsHash] SendSnapshotRequest omitsHash
              * @property {"hello"|"message"|"chunk"|"end"} [request] SendSnapshotRequest request
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
@@ -47913,6 +47914,7 @@ export const raft = $root.raft = (() => {
              *   message?: eraftpb.Message.$Shape|null;
              *   chunk?: raft.v1.SnapshotChunk.$Shape|null;
              *   end?: raft.v1.SnapshotEnd.$Shape|null;
+             *   omitsHash?: boolean|null;
              *   $unknowns?: Array.<Uint8Array>;
              * } & (
              *   ({ request?: undefined; hello?: null; message?: null; chunk?: null; end?: null }|{ request?: "hello"; hello: raft.v1.Hello.$Shape; message?: null; chunk?: null; end?: null }|{ request?: "message"; hello?: null; message: eraftpb.Message.$Shape; chunk?: null; end?: null }|{ request?: "chunk"; hello?: null; message?: null; chunk: raft.v1.SnapshotChunk.$Shape; end?: null }|{ request?: "end"; hello?: null; message?: null; chunk?: null; end: raft.v1.SnapshotEnd.$Shape })
@@ -47965,6 +47967,14 @@ export const raft = $root.raft = (() => {
              * @instance
              */
             SendSnapshotRequest.prototype.end = null;
+
+            /**
+             * SendSnapshotRequest omitsHash.
+             * @member {boolean} omitsHash
+             * @memberof raft.v1.SendSnapshotRequest
+             * @instance
+             */
+            SendSnapshotRequest.prototype.omitsHash = false;
 
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
@@ -48020,6 +48030,8 @@ export const raft = $root.raft = (() => {
                     $root.raft.v1.SnapshotChunk.encode(message.chunk, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
                 if (message.end != null && $Object.hasOwnProperty.call(message, "end"))
                     $root.raft.v1.SnapshotEnd.encode(message.end, writer.uint32(/* id 4, wireType 2 =*/34).fork(), _depth + 1).ldelim();
+                if (message.omitsHash != null && $Object.hasOwnProperty.call(message, "omitsHash") && message.omitsHash !== false)
+                    writer.uint32(/* id 5, wireType 0 =*/40).bool(message.omitsHash);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -48044,7 +48056,7 @@ export const raft = $root.raft = (() => {
                     _depth = 0;
                 if (_depth > $Reader.recursionLimit)
                     throw $Error("max depth exceeded");
-                let end, message;
+                let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
@@ -48092,6 +48104,15 @@ export const raft = $root.raft = (() => {
                             message.request = "end";
                             continue;
                         }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.omitsHash = value;
+                            else
+                                delete message.omitsHash;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -48132,6 +48153,7 @@ export const raft = $root.raft = (() => {
              * Properties of a SendSnapshotResponse.
              * @typedef {Object} raft.v1.SendSnapshotResponse.$Properties
              * @property {number|null} [received] SendSnapshotResponse received
+             * @property {boolean|null} [hashIsOptional] SendSnapshotResponse hashIsOptional
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -48172,6 +48194,14 @@ export const raft = $root.raft = (() => {
             SendSnapshotResponse.prototype.received = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
+             * SendSnapshotResponse hashIsOptional.
+             * @member {boolean} hashIsOptional
+             * @memberof raft.v1.SendSnapshotResponse
+             * @instance
+             */
+            SendSnapshotResponse.prototype.hashIsOptional = false;
+
+            /**
              * Creates a new SendSnapshotResponse instance using the specified properties.
              * @function create
              * @memberof raft.v1.SendSnapshotResponse
@@ -48205,6 +48235,8 @@ export const raft = $root.raft = (() => {
                     throw $Error("max depth exceeded");
                 if (message.received != null && $Object.hasOwnProperty.call(message, "received") && (typeof message.received === "object" ? message.received.low || message.received.high : message.received !== 0))
                     writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.received);
+                if (message.hashIsOptional != null && $Object.hasOwnProperty.call(message, "hashIsOptional") && message.hashIsOptional !== false)
+                    writer.uint32(/* id 2, wireType 0 =*/16).bool(message.hashIsOptional);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -48256,6 +48288,15 @@ export const raft = $root.raft = (() => {
                                 message.received = value;
                             else
                                 delete message.received;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.hashIsOptional = value;
+                            else
+                                delete message.hashIsOptional;
                             continue;
                         }
                     }

@@ -9,6 +9,7 @@ import {
 import { SlabPool } from "../grpc/http2/slab-pool.ts";
 import { RPC_CODE } from "../grpc/rpc-error.ts";
 import { type OutgoingSecurity, secureSocket } from "../tls/secure-socket.ts";
+import { totalBytes } from "../utils/bytes.ts";
 import { type HostPort, parseHostPort } from "../utils/host-port.ts";
 import { SystemClock } from "../utils/clock.ts";
 import { toError } from "../utils/thrown.ts";
@@ -164,8 +165,8 @@ class Http2PeerCall implements PeerCall, ClientStreamListener {
     return this.#socket.remoteAddress ?? null;
   }
 
-  write(bytes: Uint8Array, written: () => void): void {
-    this.#stream.write([messagePrefix(bytes), bytes], written);
+  write(pieces: readonly Uint8Array[], written: () => void): void {
+    this.#stream.write([messagePrefix({ byteLength: totalBytes(pieces) }), ...pieces], written);
   }
 
   end(): void {

@@ -14,10 +14,10 @@ export interface PeerCall {
   /** The IP address that the call is connected to; null before it is. */
   readonly remoteHost: string | null;
   /**
-   * `written` is called when the connection has taken the bytes, which its flow control may delay.
-   * It is not called if the call ends first.
+   * Sends one request, which consists of these pieces. `written` is called when the connection has
+   * taken them, which its flow control may delay. It is not called if the call ends first.
    */
-  write(bytes: Uint8Array, written: () => void): void;
+  write(pieces: readonly Uint8Array[], written: () => void): void;
   /** Nothing more will be written; the peer may still respond. */
   end(): void;
   /** Ends the call and its connection at once; `ended` follows. Idempotent. */

@@ -267,7 +267,7 @@ export class PeerLink {
       },
     );
     this.#state = { name: "opening", call, address, lastHost };
-    call.write(encodeMessagesHello(createHello(this.#options.peer)), () => undefined);
+    call.write([encodeMessagesHello(createHello(this.#options.peer))], () => undefined);
   }
 
   #isCurrent(call: PeerCall): boolean {
@@ -429,7 +429,7 @@ export class PeerLink {
     this.#isSentSinceWatch = true;
     this.#sentAtMs[this.#frameNumber % TIMED_FRAMES] = this.#dependencies.clock.now();
     this.#dependencies.metrics.framesSent(bytes.length);
-    call.write(bytes, () => {
+    call.write([bytes], () => {
       if (this.#isCurrent(call)) {
         this.#framesInFlight -= 1;
         this.#bytesInFlight -= bytes.length;

@@ -11,28 +11,41 @@ import {
 import { malformed, TransportError } from "./transport-error.ts";
 import { SNAPSHOT_CHUNK_BYTES_MAX } from "./types.ts";
 
+interface Hashing {
+  /** Whether the end marker has a SHA-256 of all chunks, which older releases require. */
+  readonly isHashed: boolean;
+}
+
 /** Counts chunks and bytes, which both ends of a snapshot must agree on. */
 class SnapshotTally {
-  readonly #hash: Hash = createHash("sha256");
+  readonly #hash: Hash | null;
   chunks = 0;
   bytes = 0;
 
+  constructor({ isHashed }: Hashing) {
+    this.#hash = isHashed ? createHash("sha256") : null;
+  }
+
   add(data: Uint8Array): void {
-    this.#hash.update(data);
+    this.#hash?.update(data);
     this.chunks += 1;
     this.bytes += data.length;
   }
 
   sha256(): Uint8Array {
-    return this.#hash.digest();
+    return this.#hash?.digest() ?? new Uint8Array(0);
   }
 }
 
 /**
  * The requests that carry a snapshot: each chunk with its number and checksum, then an end marker.
+ * Each request is yielded as the pieces that it consists of.
  */
-export async function* encodeChunks(chunks: AsyncIterable<Uint8Array>): AsyncIterable<Uint8Array> {
-  const tally = new SnapshotTally();
+export async function* encodeChunks(
+  chunks: AsyncIterable<Uint8Array>,
+  hashing: Hashing,
+): AsyncIterable<readonly Uint8Array[]> {
+  const tally = new SnapshotTally(hashing);
   for await (const data of chunks) {
     if (data.length > SNAPSHOT_CHUNK_BYTES_MAX) {
       throw new TransportError(
@@ -44,7 +57,7 @@ export async function* encodeChunks(chunks: AsyncIterable<Uint8Array>): AsyncIte
     yield encodeSnapshotChunk({ number: tally.chunks, data, crc32c: checksumToSend(data) });
   }
   const { chunks: count, bytes } = tally;
-  yield encodeSnapshotEnd({ chunks: count, bytes, sha256: tally.sha256() });
+  yield [encodeSnapshotEnd({ chunks: count, bytes, sha256: tally.sha256() })];
 }
 
 /**
@@ -53,10 +66,11 @@ export async function* encodeChunks(chunks: AsyncIterable<Uint8Array>): AsyncIte
  */
 export class ChunkReader implements AsyncIterable<Uint8Array> {
   readonly #requests: PeerRequests;
-  readonly #tally = new SnapshotTally();
+  readonly #tally: SnapshotTally;
   #isComplete = false;
 
-  constructor(dependencies: { readonly requests: PeerRequests }) {
+  constructor(hashing: Hashing, dependencies: { readonly requests: PeerRequests }) {
+    this.#tally = new SnapshotTally(hashing);
     this.#requests = dependencies.requests;
   }
 

@@ -1,4 +1,5 @@
 import type { NodeId } from "../raft/index.ts";
+import { totalBytes } from "../utils/bytes.ts";
 import type { Clock } from "../utils/clock.ts";
 import { createDeferred } from "../utils/deferred.ts";
 import type { Logger } from "../utils/logger.ts";
@@ -9,7 +10,7 @@ import type { Hello } from "./hello.ts";
 import { sizeMessage } from "./message-codec.ts";
 import type { PeerCall, PeerDialer } from "./peer-dialer.ts";
 import { encodeChunks } from "./snapshot-chunks.ts";
-import { encodeSnapshotHello, encodeSnapshotMessage } from "./stream-codec.ts";
+import { encodeSnapshotHello, encodeSnapshotMessage, isHashOptional } from "./stream-codec.ts";
 import { TransportError } from "./transport-error.ts";
 import type { PeerMetrics } from "./transport-metrics.ts";
 import type { PeerAddress, SnapshotTransfer } from "./types.ts";
@@ -121,7 +122,8 @@ class OutgoingTransfer {
   readonly #dependencies: SnapshotSenderDependencies;
   readonly #call: PeerCall;
   readonly #watch: Disposable;
-  readonly #accepted = createDeferred<void>();
+  /** Resolves with the first response. */
+  readonly #accepted = createDeferred<Uint8Array>();
   readonly #ended = createDeferred<void>();
   readonly #abort = new AbortController();
   #movedAtMs: number;
@@ -142,27 +144,28 @@ class OutgoingTransfer {
     this.#call = dialer.open(
       { address: options.peer.address, method: "SendSnapshot" },
       {
-        answered: () => {
+        answered: (response) => {
           this.#movedAtMs = clock.now();
-          this.#accepted.resolve();
+          this.#accepted.resolve(response);
         },
         ended: (error) => this.#end(error),
       },
     );
     this.#watch = clock.every(options.silenceMaxMs / 4, () => this.#checkProgress());
-    this.#call.write(encodeSnapshotHello(createHello(options.peer)), () => undefined);
+    this.#call.write([encodeSnapshotHello(createHello(options.peer))], () => undefined);
   }
 
   /** Resolves with the number of bytes sent, once the peer has taken them all. */
   async run({ message, chunks }: SnapshotTransfer): Promise<number> {
-    await this.#accepted.promise;
-    await this.#write(encodeSnapshotMessage(sizeMessage(message)));
+    const hashing = { isHashed: !isHashOptional(await this.#accepted.promise) };
+    await this.#write([encodeSnapshotMessage(sizeMessage(message), hashing)]);
     const metrics = this.#dependencies.metrics(this.#peer.nodeId);
     let bytes = 0;
-    for await (const request of encodeChunks(chunks)) {
+    for await (const request of encodeChunks(chunks, hashing)) {
       await this.#write(request);
-      bytes += request.length;
-      metrics.snapshotBytes(request.length);
+      const requestBytes = totalBytes(request);
+      bytes += requestBytes;
+      metrics.snapshotBytes(requestBytes);
     }
     this.#call.end();
     await this.#ended.promise;
@@ -212,12 +215,12 @@ class OutgoingTransfer {
   /**
    * Resolves when the connection has taken the bytes, so that at most one request waits in memory.
    */
-  async #write(bytes: Uint8Array): Promise<void> {
+  async #write(pieces: readonly Uint8Array[]): Promise<void> {
     const { signal } = this.#abort;
     signal.throwIfAborted();
     const written = createDeferred<void>();
     using _listening = onAbort(signal, () => written.reject(toError(signal.reason)));
-    this.#call.write(bytes, () => {
+    this.#call.write(pieces, () => {
       this.#movedAtMs = this.#dependencies.clock.now();
       written.resolve();
     });

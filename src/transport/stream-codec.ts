@@ -142,8 +142,23 @@ export function decodeReceived(bytes: Uint8Array): number {
   return integer(decode(raft.v1.MessagesResponse, bytes).received, "number of what was received");
 }
 
+/** The first response to a snapshot's stream, which accepts its hello. */
+export function encodeSnapshotAccepted(): Uint8Array {
+  return raft.v1.SendSnapshotResponse.encode({ hashIsOptional: true }).finish();
+}
+
+/** Whether the receiver's first response allows an end marker without a SHA-256. */
+export function isHashOptional(accepted: Uint8Array): boolean {
+  return decode(raft.v1.SendSnapshotResponse, accepted).hashIsOptional ?? false;
+}
+
 export type SnapshotPart =
-  | { readonly kind: "message"; readonly message: MessageOf<"snapshot"> }
+  | {
+      readonly kind: "message";
+      readonly message: MessageOf<"snapshot">;
+      /** Whether the end marker will have a SHA-256 of all chunks. */
+      readonly isHashed: boolean;
+    }
   | {
       readonly kind: "chunk";
       readonly number: number;
@@ -160,33 +175,39 @@ export type SnapshotPart =
 /** Field numbers of raft.v1.SendSnapshotRequest. */
 const SNAPSHOT_MESSAGE = 2;
 const SNAPSHOT_CHUNK = 3;
+const SNAPSHOT_OMITS_HASH = 5;
 /** These constants are the field numbers of the message raft.v1.SnapshotChunk. */
 const CHUNK_NUMBER = 1;
 const CHUNK_DATA = 2;
 const CHUNK_CRC32C = 3;
 
-export function encodeSnapshotMessage(message: SizedMessage): Uint8Array {
-  const writer = new WireWriter(lengthFieldBytes(message.sizeBytes));
+export function encodeSnapshotMessage(
+  message: SizedMessage,
+  { isHashed }: { readonly isHashed: boolean } = { isHashed: true },
+): Uint8Array {
+  const omitsHash = isHashed ? 0 : 1;
+  const writer = new WireWriter(integerFieldBytes(omitsHash) + lengthFieldBytes(message.sizeBytes));
+  writer.integerField(SNAPSHOT_OMITS_HASH, omitsHash);
   writer.lengthPrefix(SNAPSHOT_MESSAGE, message.sizeBytes);
   writeMessage(writer, message);
   return writer.finish();
 }
 
+/** Returns the request in pieces, so that the data is not copied. */
 export function encodeSnapshotChunk(chunk: {
   readonly number: number;
   readonly data: Uint8Array;
   readonly crc32c: number;
-}): Uint8Array {
-  // The generated encoder would copy the data several times.
+}): readonly Uint8Array[] {
+  const { number, data } = chunk;
   const checksum = Buffer.of(CHUNK_CRC32C * 8 + FIXED32, 0, 0, 0, 0);
   checksum.writeUInt32LE(chunk.crc32c, 1);
-  const bytes = integerFieldBytes(chunk.number) + bytesFieldBytes(chunk.data) + checksum.length;
-  const writer = new WireWriter(lengthFieldBytes(bytes));
-  writer.lengthPrefix(SNAPSHOT_CHUNK, bytes);
-  writer.integerField(CHUNK_NUMBER, chunk.number);
-  writer.bytesField(CHUNK_DATA, chunk.data);
-  writer.encoded(checksum);
-  return writer.finish();
+  const bytes = integerFieldBytes(number) + lengthFieldBytes(data.length) + checksum.length;
+  const head = new WireWriter(lengthFieldBytes(bytes) - data.length - checksum.length);
+  head.lengthPrefix(SNAPSHOT_CHUNK, bytes);
+  head.integerField(CHUNK_NUMBER, number);
+  head.lengthPrefix(CHUNK_DATA, data.length);
+  return [head.finish(), data, checksum];
 }
 
 export function encodeSnapshotEnd(end: {
@@ -206,7 +227,8 @@ export function decodeSnapshotPart(bytes: Uint8Array): SnapshotPart {
       if (message.type !== "snapshot") {
         throw malformed("snapshot's message", `must be of type snapshot, found ${message.type}`);
       }
-      return { kind: "message", message };
+      const { omitsHash } = decode(raft.v1.SendSnapshotRequest, bytes);
+      return { kind: "message", message, isHashed: !omitsHash };
     }
     reader.skip();
   }

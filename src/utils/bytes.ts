@@ -360,3 +360,7 @@ export function keptCopy(bytes: Uint8Array): Buffer {
   copy.set(bytes);
   return copy;
 }
+
+export function totalBytes(pieces: readonly Uint8Array[]): number {
+  return pieces.reduce((bytes, { byteLength }) => bytes + byteLength, 0);
+}

@@ -12,6 +12,7 @@ import { Http2Dialer } from "../../src/transport/http2-dialer.ts";
 import type { PeerDialer } from "../../src/transport/peer-dialer.ts";
 import { SystemClock } from "../../src/utils/clock.ts";
 import { SILENT_LOGGER } from "../../src/utils/logger.ts";
+import { totalBytes } from "../../src/utils/bytes.ts";
 
 /** Of messages on one stream, each of which is answered. */
 export interface PeerLoad {
@@ -40,8 +41,9 @@ const NODE_HTTP2: PeerDialer = {
     });
     return {
       remoteHost: null,
-      write: (bytes, written) => {
-        stream.write(Buffer.concat([messagePrefix(bytes), bytes]), () => written());
+      write: (pieces, written) => {
+        const prefix = messagePrefix({ byteLength: totalBytes(pieces) });
+        stream.write(Buffer.concat([prefix, ...pieces]), () => written());
       },
       end: () => stream.end(),
       cancel: () => session.destroy(),
@@ -113,7 +115,7 @@ export function runPeerClient(dialer: PeerDialer, port: number): void {
     const send = (): void => {
       if (unsent > 0) {
         unsent -= 1;
-        call.write(message, () => undefined);
+        call.write([message], () => undefined);
       }
     };
     answered = () => {

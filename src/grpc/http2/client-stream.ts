@@ -1,4 +1,5 @@
 import type { Duplex } from "node:stream";
+import { totalBytes } from "../../utils/bytes.ts";
 import { toError } from "../../utils/thrown.ts";
 import { FrameOutput } from "./frame-output.ts";
 import { FrameReader } from "./frame-reader.ts";
@@ -92,8 +93,7 @@ export class ClientStream {
     if (this.#isClosed || this.#isEnding) {
       return;
     }
-    const leftBytes = pieces.reduce((bytes, piece) => bytes + piece.length, 0);
-    this.#queue.push({ pieces: [...pieces], written, leftBytes });
+    this.#queue.push({ pieces: [...pieces], written, leftBytes: totalBytes(pieces) });
     this.#pump();
     // It has its frame for itself, so there is nothing to wait for.
     this.#output.flush();

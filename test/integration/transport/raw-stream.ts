@@ -29,7 +29,7 @@ export class RawStream {
   }
 
   write(bytes: Uint8Array): this {
-    this.#call.write(bytes, () => undefined);
+    this.#call.write([bytes], () => undefined);
     return this;
   }
 

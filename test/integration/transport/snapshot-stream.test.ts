@@ -29,6 +29,10 @@ const INVALID_ARGUMENT = 3;
  */
 const SILENCE_MS = 1000;
 
+function encodeChunk(chunk: Parameters<typeof encodeSnapshotChunk>[0]): Uint8Array {
+  return Buffer.concat(encodeSnapshotChunk(chunk));
+}
+
 describe("a snapshot's stream", () => {
   let sender: GrpcPeer;
   let node: GrpcPeer;
@@ -269,13 +273,19 @@ describe("a snapshot's stream", () => {
     const message = encodeSnapshotMessage(sizeMessage(snapshotMessage()));
     const data = Uint8Array.of(1, 2, 3);
     const chunk = (number: number): Uint8Array =>
-      encodeSnapshotChunk({ number, data, crc32c: crc32c(data) });
+      encodeChunk({ number, data, crc32c: crc32c(data) });
     const sha256 = createHash("sha256").update(data).digest();
     const end = encodeSnapshotEnd({ chunks: 1, bytes: 3, sha256 });
 
-    it("is taken where it keeps them", async () => {
+    const unhashed = encodeSnapshotMessage(sizeMessage(snapshotMessage()), { isHashed: false });
+    const endWithoutHash = encodeSnapshotEnd({ chunks: 1, bytes: 3, sha256: new Uint8Array(0) });
+
+    it.each([
+      ["with a hash, as older releases send it", message, end],
+      ["without a hash, if its message says so", unhashed, endWithoutHash],
+    ])("is accepted %s", async (_, first, last) => {
       const stream = await openSnapshot(node).accepted();
-      stream.write(message).write(chunk(1)).write(end).end();
+      stream.write(first).write(chunk(1)).write(last).end();
       await untilReal(() => stream.outcome !== undefined);
 
       expect(stream.outcome).toBeNull();
@@ -296,12 +306,18 @@ describe("a snapshot's stream", () => {
         [message, chunk(1), encodeSnapshotEnd({ chunks: 1, bytes: 3, sha256: new Uint8Array(32) })],
         /with the hash in its end/,
       ],
+      ["its end lacks the hash", [message, chunk(1), endWithoutHash], /with the hash in its end/],
+      [
+        "it has no hash, and its last chunk is missing",
+        [unhashed, endWithoutHash],
+        /must be of 1 chunks and 3 bytes/,
+      ],
       ["a second message comes", [message, message], /holds a second message/],
       [
         "a chunk is larger than the bound",
         [
           message,
-          encodeSnapshotChunk({
+          encodeChunk({
             number: 1,
             data: new Uint8Array(SNAPSHOT_CHUNK_BYTES_MAX + 1),
             crc32c: crc32c(new Uint8Array(SNAPSHOT_CHUNK_BYTES_MAX + 1)),
@@ -311,7 +327,7 @@ describe("a snapshot's stream", () => {
       ],
       [
         "a checksum does not fit",
-        [message, encodeSnapshotChunk({ number: 1, data, crc32c: 1 })],
+        [message, encodeChunk({ number: 1, data, crc32c: 1 })],
         /was damaged in transit/,
       ],
     ])("is refused where %s", async (_, requests, sentence) => {

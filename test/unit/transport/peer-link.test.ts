@@ -48,8 +48,8 @@ class FakeCall implements PeerCall {
     this.listener = listener;
   }
 
-  write(bytes: Uint8Array, written: () => void): void {
-    this.written.push(bytes);
+  write(pieces: readonly Uint8Array[], written: () => void): void {
+    this.written.push(Buffer.concat(pieces));
     this.#taken.push(written);
   }
 
