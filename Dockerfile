@@ -35,7 +35,10 @@ COPY tsconfig.json tsconfig.build.json ./
 COPY scripts/build.mjs scripts/
 COPY src src
 RUN npm run --silent build
-RUN npm prune --omit=dev --ignore-scripts --no-audit --no-fund \
+ARG TARGETARCH
+# The packages are installed again, because the checksums' binary is in a package for each processor.
+RUN npm ci --omit=dev --ignore-scripts --no-audit --no-fund \
+      "--cpu=$(echo "${TARGETARCH:-$(dpkg --print-architecture)}" | sed s/amd64/x64/)" \
  # Sources and other platforms' binaries of RocksDB, 46 of 54 MB; the licenses stay.
  && find node_modules/rocksdb -type f ! -iname '*license*' ! -iname 'copying*' ! -path '*/prebuilds/linux-*' ! -name '*.js' ! -name package.json -delete \
  && find node_modules/rocksdb -type d -empty -delete \

@@ -34,6 +34,8 @@ const REPLACED = {
 export const PAGE_FOLDER = "";
 export const readPageFile = async (name) => Buffer.from(files[name], "base64");`,
   "cli/program-command": "export const programCommand = () => [process.execPath];",
+  "utils/native-checksums":
+    'export const NATIVE_CHECKSUMS = { kind: "missing", reason: "this is a single file" };',
   "storage/processor-check": `import { StorageError } from "./types.ts";
 export function checkProcessor() {
   throw new StorageError(${JSON.stringify(REFUSAL)}, { code: "UNSUPPORTED_PLATFORM", platform: process.platform });

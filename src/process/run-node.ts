@@ -2,6 +2,7 @@ import { totalmem } from "node:os";
 import { getHeapStatistics } from "node:v8";
 import { SystemClock } from "../utils/clock.ts";
 import { type Logger, createLogger } from "../utils/logger.ts";
+import { NATIVE_CHECKSUMS } from "../utils/native-checksums.ts";
 import { AdminToken } from "../api/admin-token.ts";
 import { createCrashPointHook } from "../utils/crash-point.ts";
 import { AbandonedClusters } from "./abandoned-clusters.ts";
@@ -122,6 +123,10 @@ async function startNode(options: NodeProcessOptions, logger: Logger): Promise<N
   crashPoint("after-open");
   const identity = storage.identity();
   logger.info("opened", { version, dataDir: options.dataDir, identity, memory });
+  if (NATIVE_CHECKSUMS.kind === "missing") {
+    const { reason } = NATIVE_CHECKSUMS;
+    logger.warn("checksums are slower, because @node-rs/crc32 cannot be loaded", { reason });
+  }
   const node = new NodeProcess(options, {
     storage,
     openError,

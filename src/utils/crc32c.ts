@@ -1,29 +1,13 @@
+import { NATIVE_CHECKSUMS } from "./native-checksums.ts";
+
 /** Castagnoli's polynomial, bits reversed. */
 const POLYNOMIAL = 0x82f63b78;
 const TABLE_ENTRIES = 256;
 /** Bytes processed in one step, with one table for each. */
 const SLICES = 8;
 const WORD_BYTES = 4;
-/** Below it, a view of words takes longer than it saves. */
+/** Below this size, a view of words or a native call takes longer than it saves. */
 const WORDS_BYTES_MIN = 128;
-/** From this size on, folding saves more than its fixed cost. */
-const FOLDED_BYTES_MIN: number = 32 * 1024;
-
-/**
- * x^209 + x^144 + x^54 + x^39 + x^14 + 1 is a multiple of the polynomial, and so is its 64th power.
- * So the checksum stays the same if a word of 64 bits is replaced by zero, after it was added to
- * the words that come 65, 155, 170, 195 and 209 places later. That needs no tables, and is about
- * twice as fast.
- */
-const FOLD_WORDS = 209;
-const FOLD_BYTES: number = FOLD_WORDS * 8;
-const BLOCK_BYTES: number = 16 * 1024;
-/** The last `FOLD_WORDS` folded words, followed by the block that is being folded. */
-const FOLDING = new BigInt64Array((FOLD_BYTES + BLOCK_BYTES) / 8);
-const FOLDING_BYTES = new Uint8Array(FOLDING.buffer);
-/** The last words of the input, into which all others are folded. */
-const REMAINDER = new BigInt64Array(FOLD_WORDS);
-const REMAINDER_BYTES = new Uint8Array(REMAINDER.buffer);
 
 /**
  * `SLICES` consecutive tables: table k has the effect of a byte that is followed by k more bytes.
@@ -56,16 +40,14 @@ export function crc32c(
   bytes: Uint8Array,
   { start = 0, end = bytes.length, seed = 0 }: { start?: number; end?: number; seed?: number } = {},
 ): number {
-  if (end - start >= FOLDED_BYTES_MIN) {
-    const foldedEnd = end - ((end - start) % 8);
-    const folded = addFolded(~seed, bytes.subarray(start, foldedEnd));
-    return ~addBytes(folded, bytes, { start: foldedEnd, end }) >>> 0;
-  }
-  const offset = bytes.byteOffset + start;
-  const beforeWords = -offset & (WORD_BYTES - 1);
   if (end - start < WORDS_BYTES_MIN) {
     return ~addBytes(~seed, bytes, { start, end }) >>> 0;
   }
+  if (NATIVE_CHECKSUMS.kind === "loaded") {
+    return NATIVE_CHECKSUMS.crc32c(bytes.subarray(start, end), seed);
+  }
+  const offset = bytes.byteOffset + start;
+  const beforeWords = -offset & (WORD_BYTES - 1);
   const wordsStart = start + beforeWords;
   const words = new Int32Array(
     bytes.buffer,
@@ -101,43 +83,6 @@ function multiply(left: number, right: number): number {
     shifted = (shifted & 1) === 0 ? shifted >>> 1 : (shifted >>> 1) ^ POLYNOMIAL;
   }
   return product;
-}
-
-/** `bytes` must be whole words of 64 bits, and more than `FOLD_WORDS` of them. */
-function addFolded(seed: number, bytes: Uint8Array): number {
-  const end = bytes.length - FOLD_BYTES;
-  FOLDING_BYTES.fill(0, 0, FOLD_BYTES);
-  for (let at = 0; at < end; at += BLOCK_BYTES) {
-    const block = bytes.subarray(at, Math.min(end, at + BLOCK_BYTES));
-    FOLDING_BYTES.set(block, FOLD_BYTES);
-    if (at === 0) {
-      FOLDING[FOLD_WORDS] = (FOLDING[FOLD_WORDS] ?? 0n) ^ BigInt(seed >>> 0);
-    }
-    fold(FOLDING, { start: FOLD_WORDS, end: FOLD_WORDS + block.length / 8 });
-    FOLDING_BYTES.copyWithin(0, block.length, block.length + FOLD_BYTES);
-  }
-  // The remainder receives the folded words, but its own words are not passed on.
-  FOLDING_BYTES.fill(0, FOLD_BYTES, 2 * FOLD_BYTES);
-  REMAINDER_BYTES.set(bytes.subarray(end));
-  fold(REMAINDER, { start: 0, end: FOLD_WORDS });
-  return addWords(0, new Int32Array(REMAINDER.buffer));
-}
-
-/** Adds to each of these words the earlier words of `FOLDING` that are folded into it. */
-function fold(
-  target: BigInt64Array,
-  { start, end }: { readonly start: number; readonly end: number },
-): void {
-  const words = FOLDING;
-  for (let at = start, from = 0; at < end; at += 1, from += 1) {
-    target[at] =
-      (target[at] ?? 0n) ^
-      (words[from] ?? 0n) ^
-      (words[from + 14] ?? 0n) ^
-      (words[from + 39] ?? 0n) ^
-      (words[from + 54] ?? 0n) ^
-      (words[from + 144] ?? 0n);
-  }
 }
 
 function addBytes(

@@ -3,7 +3,8 @@ import { close, closeSync, constants, fdatasync, fstatSync, open, writev } from 
 import { dirname } from "node:path";
 import process from "node:process";
 import { promisify } from "node:util";
-import { crc32 } from "node:zlib";
+import { totalBytes } from "../../utils/bytes.ts";
+import { crc32 } from "../../utils/crc32.ts";
 import { syncFolder } from "../../utils/durable-file.ts";
 import type { StorageError } from "../types.ts";
 import type { ValueFiles } from "./value-files.ts";
@@ -189,7 +190,7 @@ async function writeAll(
 ): Promise<void> {
   let rest = values;
   let at = start;
-  const end = start + values.reduce((bytes, { byteLength }) => bytes + byteLength, 0);
+  const end = start + totalBytes(values);
   while (at < end) {
     const written = await writeSome(descriptor, rest, at);
     at += written;
