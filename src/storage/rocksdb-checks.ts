@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import { constants, existsSync } from "node:fs";
 import { open } from "node:fs/promises";
-import { crc32 } from "node:zlib";
+import { crc32 } from "../utils/crc32.ts";
 import { syncFolder } from "../utils/durable-file.ts";
 import { keptCopy } from "../utils/bytes.ts";
 import { errorCode, errorText, isDiskFull } from "../utils/thrown.ts";
@@ -205,7 +205,8 @@ export class RocksDbChecks implements StoreChecks {
     let bytes = 0;
     for (const value of values) {
       try {
-        await files.readInBackground(Buffer.allocUnsafe(value.place.length), value.place);
+        const { place } = value;
+        await files.readInBackground([{ place, target: Buffer.allocUnsafe(place.length) }]);
       } catch (error) {
         if (!isValueDamaged(error)) {
           throw error;

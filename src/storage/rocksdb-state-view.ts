@@ -13,8 +13,15 @@ import type { OpenReaders, Reader } from "./readers/open-readers.ts";
 import type { LogStore } from "./rocksdb-log.ts";
 import type { StorageError } from "./types.ts";
 import type { FilePin } from "./values/file-pins.ts";
-import { placeOfRow, rowHead, wholeRow, wholeRows } from "./values/split-row.ts";
-import type { Tail } from "./values/tail-reader.ts";
+import {
+  placeOfRow,
+  rowHead,
+  sharedMemory,
+  type TailSource,
+  wholeRow,
+  wholeRows,
+} from "./values/split-row.ts";
+import type { Tail } from "./values/tail-runs.ts";
 import type { ValueFiles } from "./values/value-files.ts";
 
 /** Frozen rows together with the value files that they refer to. Several views share one. */
@@ -159,8 +166,12 @@ export class FrozenState implements Reader {
 
   scan(range: ScanRange, postponed: Tail[] | null): readonly KeyValue[] {
     const files = this.#files;
+    const source: TailSource =
+      range.mayShareMemory === true
+        ? { files, postponed, allocate: sharedMemory() }
+        : { files, postponed };
     const rows = this.#open().scan(range, (row) =>
-      range.areHeadsEnough === true ? rowHead(row, files) : wholeRow(row, { files, postponed }),
+      range.areHeadsEnough === true ? rowHead(row, files) : wholeRow(row, source),
     );
     for (const { key, value } of rows) {
       this.#readBytes += key.byteLength + value.byteLength;

@@ -70,6 +70,11 @@ export interface ScanRange {
   readonly bytesMax?: number;
   /** The caller does not need the tails of split values, so the store may leave them out. */
   readonly areHeadsEnough?: boolean;
+  /**
+   * Set this if the rows are dropped soon. They may then share their memory, which is cheaper to
+   * allocate and to collect, but each of them keeps all of it alive.
+   */
+  readonly mayShareMemory?: boolean;
 }
 
 /** What was read while the tails of split values were postponed. */

@@ -2,7 +2,7 @@ import { Buffer } from "node:buffer";
 import type { KeyValueWrite, RowRead } from "../../utils/key-value.ts";
 import { rowKey, valueKey } from "../key-layout.ts";
 import type { WriteOperation } from "../rocksdb-binding.ts";
-import type { Tail } from "./tail-reader.ts";
+import type { Tail } from "./tail-runs.ts";
 import type { ValueFiles } from "./value-files.ts";
 import { PLACE_BYTES, readPlace, type ValuePlace, writePlace } from "./value-place.ts";
 
@@ -14,6 +14,7 @@ import { PLACE_BYTES, readPlace, type ValuePlace, writePlace } from "./value-pla
 const MARK = 0xfe;
 const HEAD_AT: number = 1 + PLACE_BYTES;
 const NOTHING = Buffer.alloc(0);
+const SHARED_BLOCK_BYTES: number = 256 * 1024;
 
 function encodeSplitRow(head: Uint8Array, place: ValuePlace): Uint8Array {
   const row = Buffer.allocUnsafe(HEAD_AT + head.byteLength);
@@ -77,14 +78,29 @@ export interface TailSource {
   readonly files: ValueFiles;
   /** If there is such a list, tails are added to it instead of being read. */
   readonly postponed?: Tail[] | null;
+  /** Returns the memory for a whole row. By default each row has its own. */
+  readonly allocate?: (bytes: number) => Uint8Array;
+}
+
+/** Returns an `allocate` that cuts rows from larger blocks. */
+export function sharedMemory(): (bytes: number) => Uint8Array {
+  let rest: Uint8Array = NOTHING;
+  return (bytes) => {
+    const block =
+      bytes <= rest.length ? rest : Buffer.allocUnsafeSlow(Math.max(bytes, SHARED_BLOCK_BYTES));
+    rest = block.subarray(bytes);
+    return block.subarray(0, bytes);
+  };
 }
 
 /** The whole row. @throws StorageError VALUE_DAMAGED or READ_FAILED. */
 export function wholeRow(row: Uint8Array, source: TailSource): Uint8Array {
   const place = source.files.hasRows ? placeOfRow(row) : null;
-  return place === null
-    ? row
-    : join({ row, place }, Buffer.allocUnsafeSlow(wholeBytes(row, place)), source);
+  if (place === null) {
+    return row;
+  }
+  const bytes = wholeBytes(row, place);
+  return join({ row, place }, source.allocate?.(bytes) ?? Buffer.allocUnsafeSlow(bytes), source);
 }
 
 /**

@@ -1,3 +1,4 @@
+import { runsOf, type Tail, type TailRun } from "./tail-runs.ts";
 import type { ValuePlace } from "./value-place.ts";
 
 /** What it costs this thread to hand a read over to another one, on a virtual machine. */
@@ -16,22 +17,15 @@ const THREADS_DEFAULT = 4;
 /** For the two syncs that each write waits for. */
 const THREADS_KEPT_FREE = 2;
 
-/** The last bytes of a row. */
-export interface Tail {
-  readonly place: ValuePlace;
-  /** As long as the place. */
-  readonly target: Uint8Array;
-}
-
 /** Both check the bytes, and fail with a StorageError. */
 export interface TailFiles {
   readInto(target: Uint8Array, place: ValuePlace): void;
-  readInBackground(target: Uint8Array, place: ValuePlace): Promise<void>;
+  readInBackground(run: TailRun): Promise<void>;
 }
 
 interface Request {
-  readonly tails: readonly Tail[];
-  /** The first one that no thread has taken. */
+  readonly runs: readonly TailRun[];
+  /** The first run that no thread has taken. */
   next: number;
   readingCount: number;
   failure: { readonly error: unknown } | null;
@@ -48,7 +42,7 @@ export function readsMaxFor(environment: NodeJS.ProcessEnv): number {
 /**
  * Reads tails in this thread while they come from the page cache or a fast disk, which is the
  * cheapest way, and in other threads while they come from a slow one. Node.js cannot ask what is
- * cached, so the time that reads take decides.
+ * cached, so the time that reads take decides. Long runs of tails always go to other threads.
  */
 export class TailReader {
   readonly #readsMax: number;
@@ -76,15 +70,16 @@ export class TailReader {
    * @throws StorageError
    */
   read(tails: readonly Tail[]): Promise<void> | null {
-    for (const [next, tail] of tails.entries()) {
-      if (this.#handedOver > 0) {
-        this.#handedOver = Math.max(0, this.#handedOver - (tails.length - next));
+    const runs = runsOf(tails);
+    for (const [next, run] of runs.entries()) {
+      if (this.#handedOver > 0 || run.length > 1) {
+        this.#handedOver = Math.max(0, this.#handedOver - (runs.length - next));
         return new Promise((resolve, reject) => {
-          this.#waiting.add({ tails, next, readingCount: 0, failure: null, resolve, reject });
+          this.#waiting.add({ runs, next, readingCount: 0, failure: null, resolve, reject });
           this.#startReads();
         });
       }
-      this.#readNow(tail);
+      this.#readNow(run[0]);
     }
     return null;
   }
@@ -103,24 +98,24 @@ export class TailReader {
   #startReads(): void {
     // A request that is added again is visited again.
     for (const request of this.#waiting) {
-      const tail = request.tails[request.next];
-      if (this.#readingCount >= this.#readsMax || tail === undefined) {
+      const run = request.runs[request.next];
+      if (this.#readingCount >= this.#readsMax || run === undefined) {
         return;
       }
       request.next += 1;
       this.#waiting.delete(request);
-      if (request.next < request.tails.length) {
+      if (request.next < request.runs.length) {
         this.#waiting.add(request);
       }
-      void this.#readLater(tail, request);
+      void this.#readLater(run, request);
     }
   }
 
-  async #readLater({ target, place }: Tail, request: Request): Promise<void> {
+  async #readLater(run: TailRun, request: Request): Promise<void> {
     this.#readingCount += 1;
     request.readingCount += 1;
     try {
-      await this.#files.readInBackground(target, place);
+      await this.#files.readInBackground(run);
     } catch (error) {
       request.failure ??= { error };
       this.#waiting.delete(request);

@@ -1,8 +1,8 @@
 import { Buffer } from "node:buffer";
-import { close, openSync, read, readdirSync, readSync, statSync, unlinkSync } from "node:fs";
+import { close, openSync, readdirSync, readSync, readv, statSync, unlinkSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { basename, join } from "node:path";
-import { crc32 } from "node:zlib";
+import { crc32 } from "../../utils/crc32.ts";
 import { readOpenFilesMax } from "../../utils/connection-limit.ts";
 import { syncFolder } from "../../utils/durable-file.ts";
 import { errorCode, errorText, isDiskFull } from "../../utils/thrown.ts";
@@ -14,6 +14,7 @@ import { StorageError } from "../types.ts";
 import { type FilePin, FilePins } from "./file-pins.ts";
 import { DamageReports, valueIdOf } from "./damage-reports.ts";
 import { readsMaxFor, type TailFiles, TailReader } from "./tail-reader.ts";
+import { RUN_GAP_BYTES_MAX, type TailRun } from "./tail-runs.ts";
 import type { ValuePlace } from "./value-place.ts";
 
 /** RocksDB ignores files with unknown names. */
@@ -25,6 +26,8 @@ const OPEN_FILES_MAX = 1024;
 /** Of the files that the process may have open; connections and RocksDB need the others. */
 const OPEN_FILES_SHARE = 1 / 16;
 const PROCESS_FILES_USUAL = 1024;
+/** Receives bytes that nobody looks at, so all reads can share it. */
+const GAP = Buffer.allocUnsafeSlow(RUN_GAP_BYTES_MAX);
 
 interface KnownBytes {
   readonly start: number;
@@ -169,20 +172,34 @@ export class ValueFiles implements TailFiles {
   }
 
   /** @throws StorageError VALUE_DAMAGED, READ_FAILED or CLOSED. */
-  async readInBackground(target: Uint8Array, place: ValuePlace): Promise<void> {
+  async readInBackground(run: TailRun): Promise<void> {
     if (this.#isClosed) {
       throw createClosedError();
     }
+    const [{ place: first }] = run;
     let count: number;
     try {
-      const opened = this.#openFile(place.file);
+      const opened = this.#openFile(first.file);
       count = await opened.use<number>((done) =>
-        read(opened.descriptor, target, 0, place.length, place.offset, done),
+        readv(opened.descriptor, targetsOf(run), first.offset, done),
       );
     } catch (error) {
-      throw this.#readError(place, error);
+      if (run.length === 1) {
+        throw this.#readError(first, error);
+      }
+      count = 0;
     }
-    this.#check(target, { count, place });
+    for (const tail of run) {
+      const { target, place } = tail;
+      if (place.offset + place.length <= first.offset + count) {
+        this.#check(target, { count: place.length, place });
+      } else if (run.length === 1) {
+        throw this.#damaged(place);
+      } else {
+        // Only a read of a single value tells which one is lost, and why.
+        await this.readInBackground([tail]);
+      }
+    }
   }
 
   #check(bytes: Uint8Array, read: { readonly count: number; readonly place: ValuePlace }): void {
@@ -367,4 +384,14 @@ export class ValueFiles implements TailFiles {
     }
     return opened;
   }
+}
+
+/** The buffers for one read of the run, with `GAP` for the bytes between its tails. */
+function targetsOf(run: TailRun): Uint8Array[] {
+  let at = run[0].place.offset;
+  return run.flatMap(({ target, place }) => {
+    const gapBytes = place.offset - at;
+    at = place.offset + place.length;
+    return gapBytes === 0 ? [target] : [GAP.subarray(0, gapBytes), target];
+  });
 }

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { readsMaxFor, type Tail, TailReader } from "../../../src/storage/values/tail-reader.ts";
+import { readsMaxFor, TailReader } from "../../../src/storage/values/tail-reader.ts";
+import type { Tail, TailRun } from "../../../src/storage/values/tail-runs.ts";
 import { yieldToIo } from "../../../src/utils/clock.ts";
 
 /** Files whose reads take `takesMs` in this thread, and end in others when the test says so. */
@@ -17,10 +18,10 @@ class Disk {
         this.blockingCount += 1;
         this.#nowMs += this.takesMs;
       },
-      readInBackground: (_: Uint8Array, { file }: Tail["place"]): Promise<void> =>
+      readInBackground: ([{ place }]: TailRun): Promise<void> =>
         new Promise((resolve, reject) => {
           const end = (error?: Error): void => (error === undefined ? resolve() : reject(error));
-          this.running.push({ file, end });
+          this.running.push({ file: place.file, end });
         }),
     };
     this.reader = new TailReader({ readsMax }, { files, now: () => this.#nowMs });
@@ -93,6 +94,20 @@ describe("tails", () => {
     await reading;
     expect(disk.blockingCount).toBeLessThan(10);
     expect(disk.blockingCount + handedOver).toBe(70);
+  });
+
+  it("that follow each other in a file are read by one call in another thread", async () => {
+    const disk = new Disk(2);
+    const inOrder = Array.from({ length: 70 }, (_, at) => ({
+      place: { file: 2, offset: at * 16_100, length: 16_000, checksum: 0 },
+      target: new Uint8Array(0),
+    }));
+
+    const reading = disk.reader.read([...inOrder, ...tailsOf(1, 3)]);
+
+    expect(disk.blockingCount).toBe(3);
+    expect([await disk.endOne(), await disk.endOne()]).toEqual([2, undefined]);
+    await reading;
   });
 
   it("of a single key do not wait for those of a list", async () => {

@@ -13,7 +13,7 @@ export const PAGE_BYTES_MAX: number = 1024 * 1024;
  */
 export function* scanPages(
   view: KeyValueView,
-  bounds: Pick<ScanRange, "start" | "end" | "areHeadsEnough">,
+  bounds: Pick<ScanRange, "start" | "end" | "areHeadsEnough" | "mayShareMemory">,
   /** How many rows will probably be enough. */
   expected: number = PAGE_ROWS_MAX,
 ): Generator<readonly KeyValue[], void, void> {
@@ -31,12 +31,14 @@ export function* scanPages(
       return;
     }
     yield page;
-    if (page.length < limit && rowBytes(page) < PAGE_BYTES_MAX) {
+    const bytes = rowBytes(page);
+    if (page.length < limit && bytes < PAGE_BYTES_MAX) {
       return;
     }
     start = new Uint8Array(last.key.length + 1);
     start.set(last.key);
-    limit = PAGE_ROWS_MAX;
+    // The store reads ahead up to the limit, and discards the rows that do not fit into the page.
+    limit = Math.min(PAGE_ROWS_MAX, Math.ceil((page.length * PAGE_BYTES_MAX) / Math.max(1, bytes)));
   }
 }
 

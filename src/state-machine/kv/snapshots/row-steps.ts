@@ -36,9 +36,23 @@ export function* storedRowSteps(
   tables: { readonly start: number; readonly end: number | null } = { start: 0, end: null },
 ): RowSteps {
   const end = tables.end === null ? null : Uint8Array.of(tables.end);
-  const pages = scanPages(view, { start: Uint8Array.of(tables.start), end });
-  for (let page = yield* nextPage(view, pages); page !== null; ) {
-    yield page;
-    page = yield* nextPage(view, pages);
+  const pages = scanPages(view, { start: Uint8Array.of(tables.start), end, mayShareMemory: true });
+  let previous: readonly KeyValue[] | null = null;
+  for (;;) {
+    const { result: step, readTails } = postponeTails(view, () => pages.next());
+    // The disk reads this page while the previous one is sent.
+    const reading = readTails();
+    // The caller gets the failure below, unless it stops before.
+    reading?.catch(() => undefined);
+    if (previous !== null) {
+      yield previous;
+    }
+    if (reading !== null) {
+      yield reading;
+    }
+    if (step.done === true) {
+      return;
+    }
+    previous = step.value;
   }
 }
