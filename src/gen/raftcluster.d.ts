@@ -425,7 +425,7 @@ export interface SpecFields {
   };
   /** Regular backups. Each is a RaftBackup. */
   readonly backup?: {
-    /** When to make one, as five fields of cron. For example, "0 3 * * *" is every night at 3. */
+    /** When to make a backup, written like the schedule of a CronJob. For example, "0 3 * * *" is every night at 3, and "@every 6h" is every six hours. */
     readonly schedule: string;
     /** The time zone of the schedule, such as Europe/Berlin. If unset, UTC. */
     readonly timeZone?: string;
@@ -465,7 +465,7 @@ export interface SpecFields {
       /** How far back. Older snapshots and changes are deleted; the newest state always stays. */
       readonly days: number;
     };
-    /** When a Job restores the newest backup to a scratch volume and checks its hash, as five fields of cron. */
+    /** When a Job restores the newest backup to a scratch volume and checks its hash, written like the schedule of a CronJob. */
     readonly trialRestore?: string;
     /** Makes no backups for now, also no continuous one. */
     readonly suspend: boolean;
@@ -511,6 +511,8 @@ export interface SpecFields {
       readonly toRevision?: number;
       /** By how many revisions the new cluster begins later. Clients that saw newer revisions than the snapshot has then read again. */
       readonly bumpRevision?: number;
+      /** Set this to true if the file is a copy of an etcd's member/snap/db. Unlike a snapshot, such a copy does not end with a hash that could be checked. */
+      readonly skipHashCheck?: boolean;
     };
   };
   /** Pauses the operator for this cluster. Only the status is updated. */

@@ -1647,11 +1647,11 @@ export const RESOURCE_SCHEMA = {
       "schedule": {
        "type": "string",
        "minLength": 1,
-       "maxLength": 100,
+       "maxLength": 1024,
        "rules": [
         {
-         "rule": "self.matches('^[^ ]+( [^ ]+){4}$')",
-         "message": "spec.backup.schedule must have five fields: minute, hour, day of the month, month and day of the week",
+         "rule": "(self.matches('^([^ ]+( [^ ]+){4}|\\\\s*\\\\S+(\\\\s+\\\\S+){4}\\\\s*|@(hourly|daily|midnight|weekly|monthly|yearly|annually|every [^ ]+))$'))",
+         "message": "spec.backup.schedule must have five fields: minute, hour, day of the month, month and day of the week; or use @hourly, @daily, @midnight, @weekly, @monthly, @yearly, @annually or @every DURATION",
          "when": "always"
         }
        ]
@@ -1776,11 +1776,11 @@ export const RESOURCE_SCHEMA = {
       },
       "trialRestore": {
        "type": "string",
-       "maxLength": 100,
+       "maxLength": 1024,
        "rules": [
         {
-         "rule": "self.matches('^[^ ]+( [^ ]+){4}$')",
-         "message": "spec.backup.trialRestore must have five fields: minute, hour, day of the month, month and day of the week",
+         "rule": "(self.matches('^([^ ]+( [^ ]+){4}|\\\\s*\\\\S+(\\\\s+\\\\S+){4}\\\\s*|@(hourly|daily|midnight|weekly|monthly|yearly|annually|every [^ ]+))$'))",
+         "message": "spec.backup.trialRestore must have five fields: minute, hour, day of the month, month and day of the week; or use @hourly, @daily, @midnight, @weekly, @monthly, @yearly, @annually or @every DURATION",
          "when": "always"
         }
        ]
@@ -1938,6 +1938,9 @@ export const RESOURCE_SCHEMA = {
          "format": "int64",
          "minimum": 1,
          "maximum": 1000000000000
+        },
+        "skipHashCheck": {
+         "type": "boolean"
         }
        }
       }

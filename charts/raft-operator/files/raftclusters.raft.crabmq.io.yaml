@@ -755,13 +755,13 @@ spec:
                       message: "spec.backup has both continuous and keepDays: continuous.days decides what is kept"
                   properties:
                     schedule:
-                      description: When to make one, as five fields of cron. For example, "0 3 * * *" is every night at 3.
+                      description: When to make a backup, written like the schedule of a CronJob. For example, "0 3 * * *" is every night at 3, and "@every 6h" is every six hours.
                       type: string
                       minLength: 1
-                      maxLength: 100
+                      maxLength: 1024
                       x-kubernetes-validations:
-                        - rule: self.matches('^[^ ]+( [^ ]+){4}$')
-                          message: "spec.backup.schedule must have five fields: minute, hour, day of the month, month and day of the week"
+                        - rule: (self.matches('^([^ ]+( [^ ]+){4}|\\s*\\S+(\\s+\\S+){4}\\s*|@(hourly|daily|midnight|weekly|monthly|yearly|annually|every [^ ]+))$'))
+                          message: "spec.backup.schedule must have five fields: minute, hour, day of the month, month and day of the week; or use @hourly, @daily, @midnight, @weekly, @monthly, @yearly, @annually or @every DURATION"
                     timeZone:
                       description: The time zone of the schedule, such as Europe/Berlin. If unset, UTC.
                       type: string
@@ -857,12 +857,12 @@ spec:
                           maximum: 3650
                           default: 7
                     trialRestore:
-                      description: When a Job restores the newest backup to a scratch volume and checks its hash, as five fields of cron.
+                      description: When a Job restores the newest backup to a scratch volume and checks its hash, written like the schedule of a CronJob.
                       type: string
-                      maxLength: 100
+                      maxLength: 1024
                       x-kubernetes-validations:
-                        - rule: self.matches('^[^ ]+( [^ ]+){4}$')
-                          message: "spec.backup.trialRestore must have five fields: minute, hour, day of the month, month and day of the week"
+                        - rule: (self.matches('^([^ ]+( [^ ]+){4}|\\s*\\S+(\\s+\\S+){4}\\s*|@(hourly|daily|midnight|weekly|monthly|yearly|annually|every [^ ]+))$'))
+                          message: "spec.backup.trialRestore must have five fields: minute, hour, day of the month, month and day of the week; or use @hourly, @daily, @midnight, @weekly, @monthly, @yearly, @annually or @every DURATION"
                     suspend:
                       description: Makes no backups for now, also no continuous one.
                       type: boolean
@@ -913,6 +913,9 @@ spec:
                           format: int64
                           minimum: 1
                           maximum: 1000000000000
+                        skipHashCheck:
+                          description: Set this to true if the file is a copy of an etcd's member/snap/db. Unlike a snapshot, such a copy does not end with a hash that could be checked.
+                          type: boolean
                 paused:
                   description: Pauses the operator for this cluster. Only the status is updated.
                   type: boolean
@@ -1390,6 +1393,10 @@ spec:
                     oldestKept:
                       description: The oldest snapshot.
                       type: string
+                    targetRevision:
+                      description: While the cluster is being suspended, the revision that the archive has to reach before the members stop.
+                      type: integer
+                      format: int64
                     trialRestore:
                       description: The next trial restore.
                       type: object
@@ -1418,6 +1425,26 @@ spec:
                         message:
                           description: Why not.
                           type: string
+                earlierArchives:
+                  description: The folders that the continuous backup wrote to earlier, for example before a recovery. The newest comes last.
+                  type: array
+                  maxItems: 20
+                  x-kubernetes-list-type: atomic
+                  items:
+                    type: object
+                    required: [folder]
+                    properties:
+                      folder:
+                        description: Where the backups are.
+                        type: string
+                      recoverableFrom:
+                        description: The earliest time that could be restored when the folder was last used.
+                        type: string
+                        format: date-time
+                      recoverableUntil:
+                        description: The latest such time that the operator saw. The folder may reach about a minute further.
+                        type: string
+                        format: date-time
                 leader:
                   description: The member that leads.
                   type: object

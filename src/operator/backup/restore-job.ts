@@ -14,6 +14,8 @@ export interface RestoreSource {
   readonly toTime?: string | undefined;
   readonly toRevision?: number | undefined;
   readonly bumpRevision?: number | undefined;
+  /** The file is a copy of an etcd's database, which has no hash at its end. */
+  readonly skipHashCheck?: true;
 }
 
 /**
@@ -45,6 +47,7 @@ export function buildRestoreJob(
             ...(toTime === undefined ? [] : [`--to-time=${toTime}`]),
             ...(toRevision === undefined ? [] : [`--to-revision=${toRevision}`]),
             ...(bumpRevision === undefined ? [] : [`--bump-revision=${bumpRevision}`]),
+            ...(source.skipHashCheck === true ? ["--skip-hash-check"] : []),
           ],
           mounts: [{ name: DATA_VOLUME_NAME, mountPath: DATA_PATH }],
           volumes: [

@@ -143,9 +143,14 @@ async function findSource(
   client: KubeClient,
   signal: AbortSignal,
 ): Promise<RestoreSource> {
-  const { backupName, source, path, toTime, toRevision, bumpRevision } =
+  const { backupName, source, path, toTime, toRevision, bumpRevision, skipHashCheck } =
     spec.bootstrap?.restore ?? {};
-  const wanted = { toRevision, bumpRevision, ...(toTime === undefined ? {} : { toTime }) };
+  const wanted = {
+    toRevision,
+    bumpRevision,
+    ...(toTime === undefined ? {} : { toTime }),
+    ...(skipHashCheck === true ? { skipHashCheck } : {}),
+  };
   if (source !== undefined && path !== undefined) {
     return { destination: source, path, ...wanted };
   }

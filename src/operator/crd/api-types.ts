@@ -254,6 +254,8 @@ export interface ArchiveStatus {
   readonly gaps?: readonly { readonly from: string; readonly until?: string }[];
   /** Resources of backups before it are deleted. */
   readonly oldestKept?: string;
+  /** During a suspension, the revision that the archive has to reach before the members stop. */
+  readonly targetRevision?: number;
   readonly trialRestore?: {
     /** What `nextTime` was computed from. */
     readonly schedule: string;
@@ -266,6 +268,13 @@ export interface ArchiveStatus {
     readonly succeeded: boolean;
     readonly message: string;
   };
+}
+
+/** A folder that the continuous backup no longer writes to. */
+export interface EarlierArchive {
+  readonly folder: string;
+  readonly recoverableFrom?: string;
+  readonly recoverableUntil?: string;
 }
 
 export interface RaftClusterStatus {
@@ -304,6 +313,8 @@ export interface RaftClusterStatus {
   readonly backup?: BackupScheduleStatus;
   /** Written by the reconciler of archives, and by nothing else. */
   readonly archive?: ArchiveStatus;
+  /** Written by the reconciler of archives, too. The newest folder comes last. */
+  readonly earlierArchives?: readonly EarlierArchive[];
   readonly leader?: { readonly nodeID: string; readonly podName: string; readonly term: string };
   readonly members?: readonly MemberStatus[];
   readonly quorum?: {

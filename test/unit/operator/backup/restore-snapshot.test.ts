@@ -109,6 +109,16 @@ it("restores a second from a folder", async () => {
   ]);
 });
 
+it.each([true, false])("passes skipHashCheck: %s on to the Job", async (skipHashCheck) => {
+  await using world = await startRestoring();
+  const restore = { path: "etcd/db", skipHashCheck };
+  world.server.change("raftclusters", KEY.name, { spec: { bootstrap: { restore } } });
+
+  await errorOf(ensure(world));
+
+  expect(jobOf(world).args.includes("--skip-hash-check")).toBe(skipHashCheck);
+});
+
 it("does not try again with a wrong setting, as a backup does not", async () => {
   await using world = await startRestoring();
   await errorOf(ensure(world));
