@@ -22,6 +22,10 @@ export interface RaftBackupSpec {
       readonly credentialsSecretName?: string;
       /** A Secret with ca.crt, the CAs that sign the S3 server's certificate. */
       readonly authoritySecretName?: string;
+      /** Asks the server to encrypt each new object, as many bucket policies require. If unset, it is aws:kms when kmsKeyId is set, and otherwise the bucket's default applies. */
+      readonly serverSideEncryption?: "AES256" | "aws:kms" | "aws:kms:dsse";
+      /** The ID, ARN or alias of the KMS key with which the server encrypts new objects. If unset, the server chooses the key. */
+      readonly kmsKeyId?: string;
     };
     /** A volume of the same namespace. */
     readonly volume?: {
@@ -30,6 +34,11 @@ export interface RaftBackupSpec {
       /** A folder in the volume. Below it, each cluster has a folder of its own. */
       readonly path?: string;
     };
+  };
+  /** Encrypts the backup in the age format before it leaves the pod. Keep a copy of the key outside the Kubernetes cluster. */
+  readonly encryption?: {
+    /** A Secret whose entry `key` is the age identity that new files are encrypted to. The optional entry `recipients` lists additional public keys, and other entries, such as `old-key`, hold earlier identities for reading. */
+    readonly secretName: string;
   };
   /** The backup fails if it takes longer. */
   readonly timeoutSeconds: number;

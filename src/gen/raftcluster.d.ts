@@ -447,6 +447,10 @@ export interface SpecFields {
         readonly credentialsSecretName?: string;
         /** A Secret with ca.crt, the CAs that sign the S3 server's certificate. */
         readonly authoritySecretName?: string;
+        /** Asks the server to encrypt each new object, as many bucket policies require. If unset, it is aws:kms when kmsKeyId is set, and otherwise the bucket's default applies. */
+        readonly serverSideEncryption?: "AES256" | "aws:kms" | "aws:kms:dsse";
+        /** The ID, ARN or alias of the KMS key with which the server encrypts new objects. If unset, the server chooses the key. */
+        readonly kmsKeyId?: string;
       };
       /** A volume of the same namespace. */
       readonly volume?: {
@@ -455,6 +459,11 @@ export interface SpecFields {
         /** A folder in the volume. Below it, each cluster has a folder of its own. */
         readonly path?: string;
       };
+    };
+    /** Encrypts the scheduled backups and the continuous backup in the age format. Keep a copy of the key outside the Kubernetes cluster. */
+    readonly encryption?: {
+      /** A Secret whose entry `key` is the age identity that new files are encrypted to. The optional entry `recipients` lists additional public keys, and other entries, such as `old-key`, hold earlier identities for reading. */
+      readonly secretName: string;
     };
     /** Number of backups to keep, unless continuous is set. */
     readonly keep: number;
@@ -494,6 +503,10 @@ export interface SpecFields {
           readonly credentialsSecretName?: string;
           /** A Secret with ca.crt, the CAs that sign the S3 server's certificate. */
           readonly authoritySecretName?: string;
+          /** Asks the server to encrypt each new object, as many bucket policies require. If unset, it is aws:kms when kmsKeyId is set, and otherwise the bucket's default applies. */
+          readonly serverSideEncryption?: "AES256" | "aws:kms" | "aws:kms:dsse";
+          /** The ID, ARN or alias of the KMS key with which the server encrypts new objects. If unset, the server chooses the key. */
+          readonly kmsKeyId?: string;
         };
         /** A volume of the same namespace. */
         readonly volume?: {
@@ -502,6 +515,11 @@ export interface SpecFields {
           /** A folder in the volume. Below it, each cluster has a folder of its own. */
           readonly path?: string;
         };
+      };
+      /** The keys that decrypt the backup. If unset and backupName is set, the Secret of that RaftBackup is used. */
+      readonly encryption?: {
+        /** A Secret with age identities, in the entry `key` and in any other entries, such as `old-key`. */
+        readonly secretName: string;
       };
       /** The snapshot in this place, as the key of an object or the path in the volume. With a slash at its end, a cluster's folder, from which the snapshot and the changes after it are chosen. */
       readonly path?: string;

@@ -1676,6 +1676,13 @@ export const RESOURCE_SCHEMA = {
          "required": [
           "bucket"
          ],
+         "rules": [
+          {
+           "rule": "!has(self.kmsKeyId) || !has(self.serverSideEncryption) || self.serverSideEncryption != 'AES256'",
+           "message": "cannot have kmsKeyId together with serverSideEncryption AES256: use aws:kms",
+           "when": "always"
+          }
+         ],
          "properties": {
           "bucket": {
            "type": "string",
@@ -1720,6 +1727,19 @@ export const RESOURCE_SCHEMA = {
            "type": "string",
            "minLength": 1,
            "maxLength": 253
+          },
+          "serverSideEncryption": {
+           "type": "string",
+           "enum": [
+            "AES256",
+            "aws:kms",
+            "aws:kms:dsse"
+           ]
+          },
+          "kmsKeyId": {
+           "type": "string",
+           "minLength": 1,
+           "maxLength": 2048
           }
          }
         },
@@ -1746,6 +1766,19 @@ export const RESOURCE_SCHEMA = {
            ]
           }
          }
+        }
+       }
+      },
+      "encryption": {
+       "type": "object",
+       "required": [
+        "secretName"
+       ],
+       "properties": {
+        "secretName": {
+         "type": "string",
+         "minLength": 1,
+         "maxLength": 253
         }
        }
       },
@@ -1839,6 +1872,13 @@ export const RESOURCE_SCHEMA = {
            "required": [
             "bucket"
            ],
+           "rules": [
+            {
+             "rule": "!has(self.kmsKeyId) || !has(self.serverSideEncryption) || self.serverSideEncryption != 'AES256'",
+             "message": "cannot have kmsKeyId together with serverSideEncryption AES256: use aws:kms",
+             "when": "always"
+            }
+           ],
            "properties": {
             "bucket": {
              "type": "string",
@@ -1883,6 +1923,19 @@ export const RESOURCE_SCHEMA = {
              "type": "string",
              "minLength": 1,
              "maxLength": 253
+            },
+            "serverSideEncryption": {
+             "type": "string",
+             "enum": [
+              "AES256",
+              "aws:kms",
+              "aws:kms:dsse"
+             ]
+            },
+            "kmsKeyId": {
+             "type": "string",
+             "minLength": 1,
+             "maxLength": 2048
             }
            }
           },
@@ -1909,6 +1962,19 @@ export const RESOURCE_SCHEMA = {
              ]
             }
            }
+          }
+         }
+        },
+        "encryption": {
+         "type": "object",
+         "required": [
+          "secretName"
+         ],
+         "properties": {
+          "secretName": {
+           "type": "string",
+           "minLength": 1,
+           "maxLength": 253
           }
          }
         },

@@ -88,6 +88,9 @@ spec:
                       description: A bucket of AWS, or of another server that speaks S3.
                       type: object
                       required: [bucket]
+                      x-kubernetes-validations:
+                        - rule: "!has(self.kmsKeyId) || !has(self.serverSideEncryption) || self.serverSideEncryption != 'AES256'"
+                          message: "cannot have kmsKeyId together with serverSideEncryption AES256: use aws:kms"
                       properties:
                         bucket:
                           description: The bucket, which must exist.
@@ -125,6 +128,15 @@ spec:
                           type: string
                           minLength: 1
                           maxLength: 253
+                        serverSideEncryption:
+                          description: Asks the server to encrypt each new object, as many bucket policies require. If unset, it is aws:kms when kmsKeyId is set, and otherwise the bucket's default applies.
+                          type: string
+                          enum: [AES256, "aws:kms", "aws:kms:dsse"]
+                        kmsKeyId:
+                          description: The ID, ARN or alias of the KMS key with which the server encrypts new objects. If unset, the server chooses the key.
+                          type: string
+                          minLength: 1
+                          maxLength: 2048
                     volume:
                       description: A volume of the same namespace.
                       type: object
@@ -142,6 +154,16 @@ spec:
                           x-kubernetes-validations:
                             - rule: "!self.matches('(^|/)[.][.](/|$)')"
                               message: "must be a path inside of it, without .."
+                encryption:
+                  description: Encrypts the backup in the age format before it leaves the pod. Keep a copy of the key outside the Kubernetes cluster.
+                  type: object
+                  required: [secretName]
+                  properties:
+                    secretName:
+                      description: A Secret whose entry `key` is the age identity that new files are encrypted to. The optional entry `recipients` lists additional public keys, and other entries, such as `old-key`, hold earlier identities for reading.
+                      type: string
+                      minLength: 1
+                      maxLength: 253
                 timeoutSeconds:
                   description: The backup fails if it takes longer.
                   type: integer
