@@ -45,7 +45,8 @@ export function planSchedule(
   }
   const known = before?.schedule === text ? Date.parse(before.nextTime ?? "") : Number.NaN;
   const isDue = known <= nowMs && backups.every(hasEnded);
-  const next = isDue || Number.isNaN(known) ? nextTime(schedule, nowMs) : { ms: known };
+  const next =
+    isDue || Number.isNaN(known) ? nextTime(schedule, nowMs, isDue ? known : nowMs) : { ms: known };
   if ("problem" in next) {
     return { dueMs: null, outdated, status: { schedule: text, ...last, message: next.problem } };
   }

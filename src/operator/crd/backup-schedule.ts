@@ -1,6 +1,7 @@
 import { Cron } from "croner";
 import { errorText } from "../../utils/thrown.ts";
 import type { RaftClusterSpec } from "./api-types.ts";
+import { CronError, type CronSchedule, nextCronTime, parseCron } from "./cron.ts";
 
 export type Schedule = NonNullable<RaftClusterSpec["backup"]>;
 
@@ -12,8 +13,13 @@ export function scheduleProblem(schedule: Schedule, nowMs: number): string | nul
 
 type NextTime = { readonly ms: number } | { readonly problem: string };
 
-export function nextTime({ schedule, timeZone }: Schedule, afterMs: number): NextTime {
-  return nextRun({ field: "schedule", schedule, timeZone }, afterMs);
+/** `lastDueMs` keeps the rhythm of `@every`, even if the last backup started late. */
+export function nextTime(
+  { schedule, timeZone }: Schedule,
+  afterMs: number,
+  lastDueMs: number = afterMs,
+): NextTime {
+  return nextRun({ field: "schedule", schedule, timeZone, lastDueMs }, afterMs);
 }
 
 /** Null if no trial restores are asked for. */
@@ -31,19 +37,51 @@ function nextRun(
     readonly field: string;
     readonly schedule: string;
     readonly timeZone: string | undefined;
+    readonly lastDueMs?: number;
   },
   afterMs: number,
 ): NextTime {
-  const { field, schedule, timeZone = "UTC" } = cron;
+  const { field, schedule, timeZone = "UTC", lastDueMs = afterMs } = cron;
   try {
-    const next = new Cron(schedule, { timezone: timeZone }).nextRun(new Date(afterMs));
+    const next = nextMs(schedule, { timeZone, afterMs, lastDueMs });
     return next === null
       ? { problem: `spec.backup.${field} never comes, found ${JSON.stringify(schedule)}` }
-      : { ms: next.getTime() };
+      : { ms: next };
   } catch (error) {
     const given = `${JSON.stringify(schedule)} in ${JSON.stringify(timeZone)}`;
     return {
       problem: `spec.backup.${field} or timeZone is wrong, found ${given}: ${errorText(error)}`,
     };
+  }
+}
+
+/** @throws if the schedule or the time zone is wrong. */
+function nextMs(
+  text: string,
+  time: { readonly timeZone: string; readonly afterMs: number; readonly lastDueMs: number },
+): number | null {
+  const { timeZone, afterMs, lastDueMs } = time;
+  let schedule: CronSchedule;
+  try {
+    schedule = parseCron(text);
+  } catch (error) {
+    if (!(error instanceof CronError)) {
+      throw error;
+    }
+    return extendedSchedule(text, timeZone, error).nextRun(new Date(afterMs))?.getTime() ?? null;
+  }
+  const lateMs = schedule.kind === "interval" ? (afterMs - lastDueMs) % schedule.ms : 0;
+  return nextCronTime(schedule, { timeZone, afterMs: afterMs - lateMs });
+}
+
+/**
+ * Released versions also accept what a CronJob refuses, such as 7 for Sunday, `L` for the last day
+ * of a month and `MON#1` for its first Monday. These schedules keep their meaning.
+ */
+function extendedSchedule(text: string, timezone: string, refusal: CronError): Cron {
+  try {
+    return new Cron(text, { timezone });
+  } catch (error) {
+    throw new CronError(refusal.message, { cause: error });
   }
 }

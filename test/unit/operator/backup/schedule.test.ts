@@ -72,6 +72,16 @@ describe("spec.backup", () => {
     expect("nextTime" in (found.status ?? {})).toBe("nextTime" in status);
   });
 
+  it("keeps the rhythm of @every when a backup starts late", async () => {
+    const world = await startAt("2026-03-10T02:00:00Z", { schedule: "@every 90m" });
+    expect((await world.schedule()).status).toMatchObject({ nextTime: "2026-03-10T03:30:00Z" });
+
+    world.nowMs = Date.parse("2026-03-10T05:10:00Z");
+
+    expect((await world.schedule()).status).toMatchObject({ nextTime: "2026-03-10T06:30:00Z" });
+    expect(world.backupNames).toEqual(["demo-202603100330"]);
+  });
+
   it("makes no backup of a suspended cluster", async () => {
     const world = await startAt("2026-03-10T02:00:00Z");
     await world.schedule();
