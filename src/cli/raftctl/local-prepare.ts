@@ -21,7 +21,7 @@ import { hintLine } from "./context.ts";
 import type { CommandContext } from "./context.ts";
 import { namespaceOf, requireName, rootFolder } from "./local-clusters.ts";
 import { announceShrinking } from "./local-shrinking.ts";
-import { readManifest } from "./manifest-file.ts";
+import { type ManifestFile, readManifest } from "./manifest-file.ts";
 import { errorCode } from "../../utils/thrown.ts";
 
 /** The default name of a new cluster. */
@@ -31,10 +31,8 @@ const OWN_IMAGE = /(^|\/)raftcluster([:@]|$)/;
 
 interface Wanted {
   readonly key: ClusterKey;
-  /** The contents of the manifest; null if the cluster should stay as it was. */
-  readonly written: JsonObject | null;
-  /** The manifest's image; null if it names none. */
-  readonly image: string | null;
+  /** Null if the cluster should stay as it was. */
+  readonly manifest: ManifestFile | null;
   /** Reports why an existing cluster refuses a field, with the manifest's line. */
   readonly refuse: (error: unknown) => never;
 }
@@ -53,7 +51,8 @@ export async function prepareCluster(
   const { command, environment, signal } = context;
   const root = rootFolder(command, environment);
   const stateMachine = await stateMachineOf(context);
-  const { key, written, image, refuse } = await wantedOf(context);
+  const { key, manifest, refuse } = await wantedOf(context);
+  const written = manifest?.written ?? null;
   const folder = clusterFolder(root, key);
   const holder = await runLock(folder).holder();
   const stop = hintLine(context, `local stop ${key.name}`);
@@ -70,12 +69,6 @@ export async function prepareCluster(
   const store = new LocalStore({ folder });
   const before = await store.read();
   await checkStateMachine({ key, folder, before, stateMachine });
-  const runsKeys = (stateMachine ?? before.stateMachine) === undefined;
-  if (runsKeys && image !== null && !OWN_IMAGE.test(image)) {
-    context.terminal.note(
-      `spec.image ${image} is for Kubernetes: here the members run this program's own node, which keeps keys and values; for a state machine of your own add --state-machine=MODULE`,
-    );
-  }
   const isNew = before.resource === null;
   if (isNew && (await isRestoreUnfinished(localVolumes(folder).dataFolder(0)))) {
     const again = hintLine(context, `snapshot restore FILE ${key.name}`);
@@ -83,6 +76,11 @@ export async function prepareCluster(
       `the restore of a snapshot to ${key.name} was not finished: run it again (${again}), or give the new cluster another name`,
       EXIT_CODE.configuration,
     );
+  }
+  if (manifest !== null) {
+    const runsKeys = (stateMachine ?? before.stateMachine) === undefined;
+    const hasTls = before.resource?.status?.tls !== undefined;
+    await checkFields(context, manifest, { folder, key, runsKeys, hasTls });
   }
   if (written !== null || isNew) {
     const document = written ?? (await newDocument(context, { key, folder, before }));
@@ -104,6 +102,52 @@ export async function prepareCluster(
     }
   }
   return { root, key };
+}
+
+/**
+ * Tells the user about each field of the manifest that has no effect here.
+ *
+ * @throws CliError if the cluster would start empty although the manifest asks for a restore.
+ */
+async function checkFields(
+  context: CommandContext,
+  { spec, notes, placeOf }: ManifestFile,
+  cluster: {
+    readonly folder: string;
+    readonly key: ClusterKey;
+    readonly runsKeys: boolean;
+    readonly hasTls: boolean;
+  },
+): Promise<void> {
+  const { terminal } = context;
+  const { folder, key, runsKeys, hasTls } = cluster;
+  if (spec.bootstrap?.restore !== undefined) {
+    const field = "spec.bootstrap.restore";
+    if (!(await hasVolumes(folder, key))) {
+      const restore = hintLine(context, `snapshot restore FILE ${key.name}`);
+      throw new CliError(
+        `${placeOf(field)}: ${field} works only on Kubernetes, so ${key.name} would start empty: run ${restore} first, and then this command again`,
+        EXIT_CODE.configuration,
+      );
+    }
+    terminal.note(`${field} restores nothing: ${key.name} keeps the data that it already has`);
+  }
+  if (spec.image !== undefined) {
+    const what = runsKeys ? "this program's own node" : "the module of --state-machine";
+    const advice =
+      runsKeys && !OWN_IMAGE.test(spec.image)
+        ? ", which keeps keys and values; for a state machine of your own add --state-machine=MODULE"
+        : "";
+    terminal.note(
+      `spec.image ${spec.image} is for Kubernetes: here the members run ${what}${advice}`,
+    );
+  }
+  if ((spec.auth?.certificates ?? []).length > 0 && spec.tls === undefined && !hasTls) {
+    terminal.note("a local cluster ignores spec.auth.certificates unless spec.tls is set, too");
+  }
+  for (const note of notes) {
+    terminal.note(note);
+  }
 }
 
 /** Runs first, so that no change is announced that is then refused. */
@@ -130,23 +174,21 @@ async function wantedOf(context: CommandContext): Promise<Wanted> {
     requireName("NAME", name ?? NAME_DEFAULT);
     return {
       key: { namespace: namespaceOf(command), name: name ?? NAME_DEFAULT },
-      written: null,
-      image: null,
+      manifest: null,
       refuse: (error) => {
         throw error;
       },
     };
   }
   const manifest = await readManifest(file, { terminal, signal, cluster: name });
-  const { metadata, spec, written, refuse } = manifest;
+  const { metadata, refuse } = manifest;
   const namespace = command.values.get("namespace");
   if (namespace !== undefined && namespace !== metadata.namespace) {
     throw usage(
       `the manifest is for namespace ${metadata.namespace}, but --namespace is ${namespace}: omit the option`,
     );
   }
-  const { image = null } = spec;
-  return { key: { namespace: metadata.namespace, name: metadata.name }, written, image, refuse };
+  return { key: { namespace: metadata.namespace, name: metadata.name }, manifest, refuse };
 }
 
 /**

@@ -11,6 +11,7 @@ import { EXIT_CODE } from "../exit-codes.ts";
 import { readDocuments } from "../yaml/documents.ts";
 import { decodeText, YamlError } from "../yaml/source-text.ts";
 import { CliError } from "./cli-error.ts";
+import { localUsesOf, notesAbout } from "./local-fields.ts";
 import { findResources, sourceOf } from "./manifest-resources.ts";
 import type { Resource } from "./manifest-resources.ts";
 import { explainProblem } from "./manifest-problems.ts";
@@ -28,6 +29,10 @@ interface ManifestInput {
 export interface ManifestFile extends RaftClusterManifest {
   /** The resource as written, without defaults, so that missing fields stay unchanged. */
   readonly written: JsonObject;
+  /** Returns the file and line of a field, as in `demo.yaml:7`. */
+  readonly placeOf: (field: string) => string;
+  /** Sentences about the fields that have no effect on a local cluster. */
+  readonly notes: readonly string[];
   /**
    * Throws an existing cluster's refusal of a field with the file's name and line; other errors are
    * thrown unchanged.
@@ -63,15 +68,19 @@ export async function readManifest(path: string, input: ManifestInput): Promise<
     );
   }
   const { manifest } = result;
-  if (manifest.spec.tls?.issuerRef !== undefined) {
-    throw new CliError(
-      `${name}:${sourceOf(resource, "spec.tls.issuerRef").line}: spec.tls.issuerRef needs cert-manager, which only runs on Kubernetes: leave it out, and the cluster creates its own certificates`,
-      EXIT_CODE.configuration,
-    );
+  const written = isJsonObject(resource.value) ? resource.value : {};
+  const placeOf = (field: string): string => `${name}:${sourceOf(resource, field).line}`;
+  const fields = localUsesOf(written["spec"]);
+  for (const { path: field, use } of fields) {
+    if (use.kind === "refused") {
+      throw new CliError(`${placeOf(field)}: ${field} ${use.why}`, EXIT_CODE.configuration);
+    }
   }
   return {
     ...manifest,
-    written: isJsonObject(resource.value) ? resource.value : {},
+    written,
+    placeOf,
+    notes: notesAbout(fields),
     refuse: (error) => {
       const field =
         error instanceof HostError && error.detail.code === "INVALID" ? error.detail.what : "";
@@ -79,7 +88,7 @@ export async function readManifest(path: string, input: ManifestInput): Promise<
         throw error;
       }
       throw new CliError(
-        `${name}:${sourceOf(resource, field).line}: ${error.message}; the cluster ${manifest.metadata.name} exists: keep what it has, or give a new cluster another name`,
+        `${placeOf(field)}: ${error.message}; the cluster ${manifest.metadata.name} exists: keep what it has, or give a new cluster another name`,
         EXIT_CODE.configuration,
         { cause: error },
       );

@@ -27,7 +27,7 @@ import { certificateFolder, LocalCertificates } from "./local-certificates.ts";
 import { LocalStore, nextVersion } from "./local-store.ts";
 import { LocalPods } from "./local-pods.ts";
 import type { LocalState, LocalTemplate, PodRecord } from "./local-store.ts";
-import { buildTemplate, diskLimitIn } from "./local-template.ts";
+import { buildTemplate, unhashedArguments } from "./local-template.ts";
 import { LocalVolumes } from "./local-volumes.ts";
 import { claimedPorts } from "./port-claims.ts";
 import { choosePorts } from "./ports.ts";
@@ -604,7 +604,8 @@ function requireSame(state: LocalState, seen: RaftCluster): RaftCluster {
 }
 
 function outdatedBy(has: LocalTemplate, wanted: LocalTemplate): "spec" | "operatorDefaults" {
-  const isSame = has.inputHash === wanted.inputHash && diskLimitIn(has) === diskLimitIn(wanted);
+  const isSame =
+    has.inputHash === wanted.inputHash && unhashedArguments(has) === unhashedArguments(wanted);
   return isSame ? "operatorDefaults" : "spec";
 }
 

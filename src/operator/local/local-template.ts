@@ -1,3 +1,4 @@
+import { RESOURCE_SCHEMA, type Schema } from "../../gen/raftcluster.js";
 import type { RaftCluster, RaftClusterSpec } from "../crd/api-types.ts";
 import { hasCertificates } from "../crd/api-types.ts";
 import { specArguments } from "../crd/node-arguments.ts";
@@ -49,9 +50,16 @@ function diskLimit({ storage }: RaftClusterSpec): readonly string[] {
 }
 
 /**
- * The limit in a node's arguments; undefined if there is none. It is not in the input hash, because
- * nodes of earlier versions would be restarted for that.
+ * The arguments that follow from the spec but are not in the input hash, because adding them would
+ * restart the nodes of earlier versions. A change of one of them must restart the nodes, too.
  */
-export function diskLimitIn({ args }: LocalTemplate): string | undefined {
-  return args.find((argument) => argument.startsWith(DISK_LIMIT));
+export function unhashedArguments({ args }: LocalTemplate): string {
+  const options = fieldsOf(fieldsOf(fieldsOf(RESOURCE_SCHEMA)["spec"])["options"]);
+  const names = [...Object.keys(options), "shutdown-grace-ms"].map((name) => `--${name}=`);
+  const prefixes = [DISK_LIMIT, ...names];
+  return args.filter((argument) => prefixes.some((one) => argument.startsWith(one))).join(" ");
+}
+
+function fieldsOf(schema: Schema | undefined): Readonly<Record<string, Schema>> {
+  return (schema?.type === "object" ? schema.properties : undefined) ?? {};
 }

@@ -1,4 +1,4 @@
-import { readdir, writeFile } from "node:fs/promises";
+import { appendFile, readdir, writeFile } from "node:fs/promises";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -74,6 +74,21 @@ describe("a local cluster in the background", () => {
     expect(larger.stdout, larger.stderr).toBe("it has 2 members\n");
     const kept = (await readdir(volumes)).filter((name) => name.startsWith("kept-1-"));
     expect(kept).toHaveLength(1);
+  });
+
+  it("keeps its data under a manifest with a restore, and names the ignored fields", async () => {
+    const raftctl = await RaftctlProcess.create(RETAIN);
+    await raftctl.run("local", "up", "-f", raftctl.manifest, ...DETACHED);
+    await raftctl.run("kv", "put", "a", "1");
+    const more = "  bootstrap: { restore: { backupName: nightly } }\n  networkPolicy: {}\n";
+    await appendFile(raftctl.manifest, more);
+
+    const up = await raftctl.run("local", "up", "-f", raftctl.manifest, ...DETACHED);
+
+    expect(up.code, up.stderr).toBe(0);
+    expect(up.stderr).toContain("spec.bootstrap.restore restores nothing: it keeps the data");
+    expect(up.stderr).toContain("a local cluster ignores spec.networkPolicy");
+    expect((await raftctl.run("kv", "get", "a", "--raw")).stdout).toBe("1");
   });
 
   it("leaves its port to a program that took it, and says where it is instead", async () => {

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { buildTemplate } from "../../../../src/operator/local/local-template.ts";
+import { buildTemplate, unhashedArguments } from "../../../../src/operator/local/local-template.ts";
 import { MINIMAL_SPEC } from "../crd/sample-cluster.ts";
 
 it("restarts no node of the first release, and each node for a limit of connections", () => {
@@ -22,3 +22,13 @@ it("restarts each node once for its certificates", () => {
   const required = { client: "Require", clientCertificates: "None", peers: "Require" } as const;
   expect(buildTemplate({ ...cluster, status: { tls: { policy: required } } })).toEqual(after);
 });
+
+it.each([{ options: { "request-timeout-ms": 500 } }, { terminationGracePeriodSeconds: 10 }])(
+  "restarts each node for %o",
+  (change) => {
+    const before = buildTemplate({ spec: MINIMAL_SPEC });
+    const after = buildTemplate({ spec: { ...MINIMAL_SPEC, ...change } });
+
+    expect(unhashedArguments(after)).not.toBe(unhashedArguments(before));
+  },
+);

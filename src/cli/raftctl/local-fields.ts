@@ -1,0 +1,104 @@
+import { isJsonObject, within } from "../../operator/crd/schema.ts";
+
+/** What `local up` does with a field of the spec. */
+export type LocalUse =
+  | { readonly kind: "applies" }
+  /** The cluster runs without it, and a note says so. */
+  | { readonly kind: "noted"; readonly why: string }
+  /** The cluster would not be what the manifest asks for. `why` continues the field's name. */
+  | { readonly kind: "refused"; readonly why: string }
+  /** `prepareCluster` refuses or notes it, depending on the cluster that exists. */
+  | { readonly kind: "depends" };
+
+const APPLIES: LocalUse = { kind: "applies" };
+const NO_PODS = noted("it has processes and folders instead of pods and volume claims");
+const NO_SERVICES = noted("its members listen only on 127.0.0.1");
+const NO_RAFT_USERS = noted("it has no RaftUser resources");
+
+function noted(why: string): LocalUse {
+  return { kind: "noted", why };
+}
+
+function applying(parent: string, names: string): readonly (readonly [string, LocalUse])[] {
+  return names.split(" ").map((name) => [`${parent}.${name}`, APPLIES]);
+}
+
+/**
+ * Every field of the CRD's spec. The entry with the longest matching path counts. An entry that
+ * applies names a single value, except for `spec.options`, so that a new field needs a decision.
+ */
+export const LOCAL_USES: ReadonlyMap<string, LocalUse> = new Map([
+  ...applying("spec", "replicas terminationGracePeriodSeconds logLevel connectionsMax"),
+  ...applying("spec", "paused suspend options"),
+  ...applying("spec.storage", "size retentionPolicy.whenDeleted retentionPolicy.whenScaled"),
+  ...applying("spec.resources", "limits.memory"),
+  ...applying("spec.raft", "tickMs electionTicks heartbeatTicks"),
+  ...applying("spec.membership", "promotionMaxLagEntries joinTimeoutSeconds"),
+  ...applying("spec.compaction", "maxAgeSeconds maxRevisions"),
+  ...applying("spec.integrityChecks", "intervalSeconds bytesPerSecond"),
+  ...applying("spec.tls", "secretName additionalNames peers.enabled"),
+  ...applying("spec.tls.client", "mode certificates authoritySecretName"),
+  ...applying("spec.auth", "mode"),
+  ...applying("spec.auth.defaultLimits", "storage watches callsPerSecond"),
+  ["spec.image", { kind: "depends" }],
+  ["spec.bootstrap.restore", { kind: "depends" }],
+  ["spec.auth.certificates", { kind: "depends" }],
+  ["spec.imagePullPolicy", NO_PODS],
+  ["spec.imagePullSecrets", NO_PODS],
+  ["spec.storage.storageClassName", NO_PODS],
+  ["spec.resources.requests", NO_PODS],
+  ["spec.resources.limits", NO_PODS],
+  ["spec.podTemplate", NO_PODS],
+  ["spec.podDisruptionBudget", NO_PODS],
+  ["spec.env", NO_PODS],
+  ["spec.clientService", NO_SERVICES],
+  ["spec.networkPolicy", NO_SERVICES],
+  ["spec.auth.namespaceSelector", NO_RAFT_USERS],
+  ["spec.auth.maxLimits", NO_RAFT_USERS],
+  ["spec.membership.runAbandonedMembers", noted("its abandoned members always run")],
+  ["spec.backup", noted("use raftctl snapshot save or raftctl archive for its backups")],
+  [
+    "spec.tls.issuerRef",
+    {
+      kind: "refused",
+      why: "needs cert-manager, which only runs on Kubernetes: leave it out, and the cluster creates its own certificates",
+    },
+  ],
+]);
+
+export interface FieldUse {
+  readonly path: string;
+  readonly use: LocalUse;
+}
+
+/** Classifies the fields of a valid spec as the user wrote it, so without defaults. */
+export function localUsesOf(spec: unknown): readonly FieldUse[] {
+  return usesBelow(spec, "spec", undefined);
+}
+
+function usesBelow(value: unknown, path: string, outer: LocalUse | undefined): readonly FieldUse[] {
+  if (value === null || value === undefined) {
+    return [];
+  }
+  const use = LOCAL_USES.get(path) ?? outer;
+  const hasInner = [...LOCAL_USES.keys()].some((known) => known.startsWith(`${path}.`));
+  if (hasInner && isJsonObject(value)) {
+    return Object.entries(value).flatMap(([name, inner]) =>
+      usesBelow(inner, within(path, name), use),
+    );
+  }
+  return [{ path, use: use ?? noted("this version does not support that locally") }];
+}
+
+/** One sentence for each reason why some of these fields have no effect. */
+export function notesAbout(fields: readonly FieldUse[]): readonly string[] {
+  const pathsByReason = new Map<string, readonly string[]>();
+  for (const { path, use } of fields) {
+    if (use.kind === "noted") {
+      pathsByReason.set(use.why, [...(pathsByReason.get(use.why) ?? []), path]);
+    }
+  }
+  return [...pathsByReason].map(
+    ([why, paths]) => `a local cluster ignores ${paths.join(", ")}: ${why}`,
+  );
+}
