@@ -1,40 +1,68 @@
 import type { TimelineText } from "../../backup/archive/timeline.ts";
-import { folderOf, type RaftBackup, toRaftBackup } from "../../operator/backup/raft-backup.ts";
+import { type RaftBackup, toRaftBackup } from "../../operator/backup/raft-backup.ts";
 import type { RaftCluster } from "../../operator/crd/api-types.ts";
 import { integerAt, listAt, textAt, valueAt } from "../../utils/json.ts";
 import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
+import {
+  currentFolder,
+  type EarlierFolder,
+  earlierFolders,
+  type FolderAccess,
+  folderOfBackup,
+  nameOf,
+} from "./backup-folders.ts";
+import { CliError } from "./cli-error.ts";
 import { type CommandContext, kubectlLine } from "./context.ts";
 import { KubernetesClusters } from "./kubernetes-clusters.ts";
 import { table } from "./terminal.ts";
 import { timelineLines } from "./timeline-lines.ts";
 
-/** From the resources alone, so it needs no credentials for the bucket. */
+/** As in the CRD. */
+const NAME_LENGTH_MAX = 40;
+
+/** What the resources tell about the backups of one cluster name. */
+interface KnownBackups {
+  readonly name: string;
+  readonly namespace: string;
+  /** Null if the cluster was deleted. */
+  readonly cluster: RaftCluster | null;
+  /** The oldest comes first. */
+  readonly backups: readonly RaftBackup[];
+  readonly timeline: TimelineText;
+  readonly earlier: readonly EarlierFolder[];
+}
+
+/** A value for `spec.bootstrap.restore`. */
+type Restore =
+  | (FolderAccess & { readonly toTime: string })
+  | FolderAccess
+  | ({ readonly backupName: string } & Pick<FolderAccess, "encryption">);
+
+/** Reads only Kubernetes resources, so it needs no credentials for the bucket. */
 export async function clusterBackups(
   context: CommandContext,
   name: string | null,
 ): Promise<ExitCode> {
-  const { command, terminal, clock, signal } = context;
-  const clusters = new KubernetesClusters(command, { clock });
-  const cluster = await clusters.read(name, signal);
-  const backups = (await clusters.backups(signal))
-    .filter((backup) => textAt(backup, "spec", "clusterName") === cluster.metadata.name)
-    .map(toRaftBackup)
-    .toSorted((left, right) => createdAt(left).localeCompare(createdAt(right)));
+  const { command, terminal } = context;
+  const known = await findBackups(context, name);
+  const { cluster, backups, timeline, earlier } = known;
   const archive = valueAt(cluster, "status", "archive");
-  const timeline = timelineIn(archive);
-  const restore = restoreOf(cluster, { timeline, backups });
+  const restore = newestRestore(known);
   if (command.flags.has("json")) {
     const listed = backups.map(({ metadata, status }) => ({ name: metadata.name, ...status }));
-    terminal.out(JSON.stringify({ ...timeline, archive: archive ?? null, backups: listed }));
+    const more = { archive: archive ?? null, backups: listed, earlierFolders: earlier, restore };
+    terminal.out(JSON.stringify({ ...timeline, ...more }));
   } else {
     const message = textAt(archive, "message") ?? "";
+    const what =
+      restore !== null && "toTime" in restore ? "one of these seconds" : "the newest one";
     const sections = [
+      cluster === null ? [`There is no RaftCluster ${known.name}, but its backups remain.`] : [],
       timeline.periods.length === 0 ? [] : timelineLines(timeline),
       message === "" ? [] : [`${textAt(archive, "reason") ?? "archive"}: ${message}`],
       backups.length === 0 ? [] : backupLines(backups),
-      restore === null
-        ? [`${cluster.metadata.name} has no complete backup: set spec.backup`]
-        : restoreLines(context, cluster, restore),
+      restore === null ? [whyNoBackup(known)] : restoreLines(context, known, { what, restore }),
+      ...earlierSections(context, known),
     ];
     const lines = sections
       .filter(({ length }) => length > 0)
@@ -43,7 +71,32 @@ export async function clusterBackups(
       terminal.out(line);
     }
   }
-  return restore === null ? EXIT_CODE.failure : EXIT_CODE.ok;
+  return restore === null && earlier.length === 0 ? EXIT_CODE.failure : EXIT_CODE.ok;
+}
+
+/** @throws CliError if there is neither a cluster nor a RaftBackup for this name. */
+async function findBackups(
+  { command, clock, signal }: CommandContext,
+  given: string | null,
+): Promise<KnownBackups> {
+  const clusters = new KubernetesClusters(command, { clock });
+  const all = await clusters.backups(signal);
+  const backupsOf = (name: string | null): readonly RaftBackup[] =>
+    all
+      .filter((backup) => textAt(backup, "spec", "clusterName") === name)
+      .map(toRaftBackup)
+      .toSorted((left, right) => createdAt(left).localeCompare(createdAt(right)));
+  const cluster = await clusters.read(given, signal).catch((error: unknown) => {
+    if (error instanceof CliError && backupsOf(given).length > 0) {
+      return null;
+    }
+    throw error;
+  });
+  const name = cluster?.metadata.name ?? given ?? "";
+  const backups = backupsOf(name);
+  const timeline = timelineIn(valueAt(cluster, "status", "archive"));
+  const earlier = earlierFolders(cluster, backups);
+  return { name, namespace: clusters.namespace, cluster, backups, timeline, earlier };
 }
 
 function createdAt({ metadata }: RaftBackup): string {
@@ -78,45 +131,99 @@ function backupLines(backups: readonly RaftBackup[]): readonly string[] {
   ]);
 }
 
-/** `spec.bootstrap.restore` for the newest state; null if there is none. */
-function restoreOf(
-  { metadata, spec, status }: RaftCluster,
-  found: { readonly timeline: TimelineText; readonly backups: readonly RaftBackup[] },
-): Readonly<Record<string, unknown>> | null {
-  const toTime = found.timeline.periods.at(-1)?.until;
-  const source = spec.backup?.destination;
-  if (toTime !== undefined && source !== undefined && status?.clusterID !== undefined) {
-    const path = folderOf(source, { ...metadata, clusterID: status.clusterID });
-    // The path has the prefix.
-    const { prefix: _prefix, ...s3 } = source.s3 ?? {};
-    return { source: { s3 }, path, toTime };
+/** Null if the present cluster has no backup. Earlier folders have manifests of their own. */
+function newestRestore({ cluster, backups, timeline, earlier }: KnownBackups): Restore | null {
+  const toTime = timeline.periods.at(-1)?.until;
+  const current = cluster === null ? null : currentFolder(cluster);
+  // For a moment after a recovery, the status still describes the folder of the abandoned cluster.
+  const archived = cluster?.status?.archive?.folder;
+  if (
+    toTime !== undefined &&
+    current !== null &&
+    nameOf(current) === (archived ?? nameOf(current))
+  ) {
+    return { ...current, toTime };
   }
-  const newest = found.backups.findLast((backup) => backup.status?.phase === "Complete");
-  return newest === undefined ? null : { backupName: newest.metadata.name };
+  const newest = backups.findLast((backup) => {
+    const folder = folderOfBackup(backup);
+    const isEarlier = folder !== null && earlier.some((one) => one.folder === nameOf(folder));
+    return backup.status?.phase === "Complete" && !isEarlier;
+  });
+  if (newest === undefined) {
+    return null;
+  }
+  const { encryption } = newest.spec;
+  return { backupName: newest.metadata.name, ...(encryption && { encryption }) };
+}
+
+function whyNoBackup({ name, cluster, earlier }: KnownBackups): string {
+  if (cluster === null) {
+    return earlier.length === 0 ? "None of them is complete." : "They are in the folders below.";
+  }
+  const { spec, status } = cluster;
+  const none = `${name} has no complete backup${earlier.length === 0 ? "" : " of its own"}`;
+  if (spec.backup === undefined) {
+    return `${none}: set spec.backup`;
+  }
+  const { message, nextTime } = status?.backup ?? {};
+  const due = nextTime === undefined ? "" : `: the next one is due at ${nextTime}`;
+  return `${none} yet${message === undefined ? due : `: ${message}`}`;
+}
+
+/** Folders that are read with the same settings share one manifest. */
+function earlierSections(
+  context: CommandContext,
+  known: KnownBackups,
+): readonly (readonly string[])[] {
+  const { earlier } = known;
+  const settingsOf = ({ restore }: EarlierFolder): string =>
+    JSON.stringify({ ...restore, path: "" });
+  const newest = new Map(earlier.map((one) => [settingsOf(one), one]));
+  const rows = earlier.map(({ folder, until, knownFrom }) => [folder, until ?? "?", knownFrom]);
+  return [
+    rows.length === 0 ? [] : table([["EARLIER FOLDER", "REACHES AT LEAST", "KNOWN FROM"], ...rows]),
+    unknownFoldersLines(known),
+    ...[...newest.values()].map(({ folder, restore }) =>
+      restoreLines(context, known, { what: `the newest state in ${folder}`, restore }),
+    ),
+    newest.size < earlier.length ? ["For another of these folders, change the path."] : [],
+  ];
+}
+
+/** A cluster that was deleted and created again may have left folders that no resource names. */
+function unknownFoldersLines(known: KnownBackups): readonly string[] {
+  const current = known.cluster === null ? null : currentFolder(known.cluster);
+  if (current === null || (known.earlier.length === 0 && newestRestore(known) !== null)) {
+    return [];
+  }
+  const parent = nameOf(current).replace(/[^/]+\/$/, "");
+  return [`Deleted clusters of this name may have left other folders in ${parent}`];
 }
 
 function restoreLines(
   context: CommandContext,
-  { metadata: { name, namespace }, spec }: RaftCluster,
-  restore: Readonly<Record<string, unknown>>,
+  { name, namespace, cluster }: KnownBackups,
+  { what, restore }: { readonly what: string; readonly restore: Restore },
 ): readonly string[] {
-  const { replicas, storage, image, tls, auth } = spec;
-  const kept = Object.entries({ replicas, storage, image, tls, auth });
-  const fields = (entries: readonly (readonly [string, unknown])[], indent: string): string[] =>
-    entries
+  const { replicas, storage, image, tls, auth } = cluster?.spec ?? {};
+  // With 0 replicas, the new cluster would be suspended too.
+  const kept = { replicas: replicas === 0 ? undefined : replicas, storage, image, tls, auth };
+  const fields = (values: object, indent: string): string[] =>
+    Object.entries(values)
       .filter(([, value]) => value !== undefined)
       .map(([field, value]) => `${indent}${field}: ${JSON.stringify(value)}`);
+  const suffix = "-back";
   return [
-    `To restore ${"toTime" in restore ? "one of these seconds" : "the newest one"} as a new cluster:`,
+    `To restore ${what} as a new cluster:`,
     `${kubectlLine(context, { words: "create -f -", namespace })} <<'END'`,
     "apiVersion: raft.crabmq.io/v1alpha1",
     "kind: RaftCluster",
-    `metadata: { name: ${name}-back }`,
+    `metadata: { name: ${name.slice(0, NAME_LENGTH_MAX - suffix.length)}${suffix} }`,
     "spec:",
     ...fields(kept, "  "),
     "  bootstrap:",
     "    restore:",
-    ...fields(Object.entries(restore), "      "),
+    ...fields(restore, "      "),
     "END",
   ];
 }

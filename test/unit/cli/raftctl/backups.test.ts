@@ -86,3 +86,91 @@ it("shows what a cluster in Kubernetes has, with the manifest that restores it",
   expect(text).toMatch(/demo-first .* Complete +7/);
   expect(restore).toEqual({ source: { s3: S3 }, path: "all/default/demo/c1/", toTime: until });
 });
+
+const ENCRYPTION = { secretName: "age" };
+const KMS = { ...S3, endpoint: "https://s3.test", serverSideEncryption: "aws:kms", kmsKeyId: "k" };
+const NIGHTLY = { schedule: "0 3 * * *", destination: { s3: { ...KMS, prefix: "all" } } };
+const OLD = "all/default/demo/old/";
+
+async function startWith(spec: object, status: object): Promise<FakeApiServer> {
+  const server = await startServer();
+  server.create("raftclusters", raftCluster("demo"));
+  server.change("raftclusters", "demo", { spec });
+  server.change("raftclusters", "demo", { status: { clusterID: "new", ...status } }, "status");
+  return server;
+}
+
+function addOldBackup(server: FakeApiServer): void {
+  const { destination } = NIGHTLY;
+  const spec = { clusterName: "demo", destination, encryption: ENCRYPTION, timeoutSeconds: 60 };
+  const location = `s3://b/${OLD}1.snapshot`;
+  const status = { phase: "Complete", location, completedAt: "2026-03-10T03:00:00Z" };
+  server.create("raftbackups", { metadata: { name: "demo-old" }, spec });
+  server.change("raftbackups", "demo-old", { status }, "status");
+}
+
+const ENCRYPTED = { backup: { ...NIGHTLY, encryption: ENCRYPTION } };
+const RESTORE_OLD = { source: { s3: KMS }, path: OLD, encryption: ENCRYPTION };
+
+it.each([
+  ["a recovery", ENCRYPTED, { abandoned: { clusterIDs: ["old"], volumes: [] } }],
+  ["its archive has moved", ENCRYPTED, { earlierArchives: [{ folder: `s3://b/${OLD}` }] }],
+  ["a restore of a folder", { backup: NIGHTLY, bootstrap: { restore: RESTORE_OLD } }, {}],
+  [
+    "a restore of a file",
+    { backup: NIGHTLY, bootstrap: { restore: { ...RESTORE_OLD, path: `${OLD}1.snapshot` } } },
+    {},
+  ],
+])("lists a cluster's earlier folder after %s", async (_what, spec, status) => {
+  await startWith(spec, status);
+
+  const { text, restore } = await shown();
+
+  expect(text).toMatch(new RegExp(`EARLIER FOLDER.*\ns3://b/${OLD} `));
+  expect(text).not.toContain("set spec.backup");
+  expect(restore).toEqual(RESTORE_OLD);
+});
+
+it("finds the folder of a deleted cluster by its RaftBackups", async () => {
+  const server = await startWith({ backup: NIGHTLY }, {});
+  addOldBackup(server);
+  expect((await shown()).restore).toEqual(RESTORE_OLD);
+
+  server.remove("raftclusters", "demo");
+
+  expect((await shown()).restore).toEqual(RESTORE_OLD);
+  expect(await runRaftctl("backups", "dem", "--kubernetes")).toEqual([
+    1,
+    expect.stringContaining("no RaftCluster dem "),
+  ]);
+});
+
+it("lists a folder once, with the latest time that is known, beside the current one", async () => {
+  const [from, until] = ["2026-03-11T02:00:01Z", "2026-03-11T14:31:59Z"];
+  const server = await startWith(ENCRYPTED, {
+    abandoned: { clusterIDs: ["old"], volumes: [] },
+    earlierArchives: [{ folder: `s3://b/${OLD}`, recoverableUntil: "2026-03-10T09:00:00Z" }],
+    archive: { periods: [{ from, until, fromRevision: 7, untilRevision: 90 }] },
+  });
+  addOldBackup(server);
+
+  const [, json] = await runRaftctl("backups", "demo", "--kubernetes", "--json");
+
+  expect(JSON.parse(json)).toMatchObject({
+    restore: { ...RESTORE_OLD, path: "all/default/demo/new/", toTime: until },
+    earlierFolders: [{ until: "2026-03-10T09:00:00Z", restore: RESTORE_OLD }],
+  });
+});
+
+it("says when the first backup is due, and takes no foreign folder for an earlier one", async () => {
+  const restore = { ...RESTORE_OLD, path: "all/default/other/old/" };
+  const backup = { nextTime: "2026-03-11T03:00:00Z" };
+  await startWith({ backup: NIGHTLY, bootstrap: { restore } }, { backup });
+
+  expect(await runRaftctl("backups", "demo", "--kubernetes")).toEqual([
+    1,
+    `demo has no complete backup yet: the next one is due at ${backup.nextTime}
+
+Deleted clusters of this name may have left other folders in s3://b/all/default/demo/`,
+  ]);
+});

@@ -1,0 +1,139 @@
+import { type Destination, folderOf, type RaftBackup } from "../../operator/backup/raft-backup.ts";
+import type { RaftCluster } from "../../operator/crd/api-types.ts";
+
+/** The fields of `spec.bootstrap.restore` that say where a folder is and how it is read. */
+export interface FolderAccess {
+  readonly source: Destination;
+  /** Ends with a slash, and includes the destination's prefix. */
+  readonly path: string;
+  readonly encryption?: { readonly secretName: string };
+}
+
+/** A folder with the backups of an earlier cluster of the same name, or at an earlier place. */
+export interface EarlierFolder {
+  /** `s3://BUCKET/PATH`, or `volume CLAIM: PATH`. */
+  readonly folder: string;
+  readonly knownFrom: "status" | "RaftBackup" | "recovery" | "restore";
+  /** The folder is known to reach at least this time; null if no time is known. */
+  readonly until: string | null;
+  readonly restore: FolderAccess;
+}
+
+interface Settings {
+  readonly destination: Destination;
+  readonly encryption?: FolderAccess["encryption"] | undefined;
+}
+
+/** The folder that new backups go to; null without `spec.backup` or before the cluster exists. */
+export function currentFolder({ metadata, spec, status }: RaftCluster): FolderAccess | null {
+  const clusterID = status?.clusterID;
+  return spec.backup === undefined || clusterID === undefined
+    ? null
+    : accessTo(spec.backup, folderOf(spec.backup.destination, { ...metadata, clusterID }));
+}
+
+/** The folder that a complete backup is in; null for any other backup. */
+export function folderOfBackup({ spec, status }: RaftBackup): FolderAccess | null {
+  const location = status?.phase === "Complete" ? status.location : undefined;
+  return location === undefined ? null : accessTo(spec, parentOf(splitLocation(location).path));
+}
+
+export function nameOf({ source: { s3, volume }, path }: FolderAccess): string {
+  return s3 === undefined ? `volume ${volume?.claimName}: ${path}` : `s3://${s3.bucket}/${path}`;
+}
+
+/**
+ * Collects the earlier folders that the resources mention, the newest last. `backups` are those of
+ * this cluster name, the oldest first. They outlive a deleted cluster, unlike its status.
+ */
+export function earlierFolders(
+  cluster: RaftCluster | null,
+  backups: readonly RaftBackup[],
+): readonly EarlierFolder[] {
+  const mentions = [
+    ...(cluster === null ? [] : mentionedBy(cluster, backups)),
+    ...backups.flatMap((backup) => {
+      const access = folderOfBackup(backup);
+      const isCurrent = access?.path.endsWith(`/${cluster?.status?.clusterID}/`);
+      return access === null || isCurrent === true
+        ? []
+        : [mention(access, "RaftBackup", backup.status?.completedAt)];
+    }),
+  ];
+  const found = new Map<string, EarlierFolder>();
+  // A later mention has the better settings: a RaftBackup tells how its file was really written.
+  for (const next of mentions) {
+    const known = found.get(next.folder);
+    const encryption = next.restore.encryption ?? known?.restore.encryption;
+    const restore = { ...next.restore, ...(encryption && { encryption }) };
+    const reachesFurther = known !== undefined && (known.until ?? "") > (next.until ?? "");
+    found.set(next.folder, { ...(reachesFurther ? known : next), restore });
+  }
+  const current = cluster === null ? null : currentFolder(cluster);
+  return [...found.values()]
+    .filter(({ folder }) => current === null || folder !== nameOf(current))
+    .toSorted((one, other) => (one.until ?? "").localeCompare(other.until ?? ""));
+}
+
+function mentionedBy(
+  { metadata, spec, status }: RaftCluster,
+  backups: readonly RaftBackup[],
+): readonly EarlierFolder[] {
+  const { backup } = spec;
+  const { source, path = "", encryption } = spec.bootstrap?.restore ?? {};
+  const restoredFrom = source === undefined ? [] : [{ destination: source, encryption }];
+  const settings: readonly Settings[] = [
+    ...(backup === undefined ? [] : [backup]),
+    ...backups.map((one) => one.spec).toReversed(),
+    ...restoredFrom,
+  ];
+  const archived = (status?.earlierArchives ?? []).map(({ folder, recoverableUntil }) => {
+    const { bucket = "", path: key } = splitLocation(folder);
+    const known = settings.find(({ destination }) => destination.s3?.bucket === bucket);
+    const access = accessTo(known ?? { destination: { s3: { bucket } } }, key);
+    return mention(access, "status", recoverableUntil);
+  });
+  const abandoned = (status?.abandoned?.clusterIDs ?? []).flatMap((clusterID) => {
+    const isRecorded = archived.some(({ folder }) => folder.endsWith(`/${clusterID}/`));
+    if (backup === undefined || isRecorded) {
+      return [];
+    }
+    const key = folderOf(backup.destination, { ...metadata, clusterID });
+    return [mention(accessTo(backup, key), "recovery")];
+  });
+  // A cluster may also begin with an uploaded file, or with the backup of another cluster.
+  const parts = parentOf(path).split("/");
+  const isOwn = parts.at(-4) === metadata.namespace && parts.at(-3) === metadata.name;
+  const restored = restoredFrom.map((one) => mention(accessTo(one, parentOf(path)), "restore"));
+  return [...abandoned, ...archived, ...(isOwn ? restored : [])];
+}
+
+function mention(
+  restore: FolderAccess,
+  knownFrom: EarlierFolder["knownFrom"],
+  until?: string,
+): EarlierFolder {
+  return { folder: nameOf(restore), knownFrom, until: until ?? null, restore };
+}
+
+function accessTo({ destination, encryption }: Settings, path: string): FolderAccess {
+  return { source: withoutPrefix(destination), path, ...(encryption && { encryption }) };
+}
+
+function withoutPrefix({ s3, volume }: Destination): Destination {
+  if (s3 !== undefined) {
+    const { prefix: _inPath, ...bucket } = s3;
+    return { s3: bucket };
+  }
+  return volume === undefined ? {} : { volume: { claimName: volume.claimName } };
+}
+
+function splitLocation(location: string): { readonly bucket?: string; readonly path: string } {
+  const [, bucket, path = ""] = /^s3:\/\/([^/]+)\/(.*)$/.exec(location) ?? [];
+  return bucket === undefined ? { path: location } : { bucket, path };
+}
+
+/** A path that already ends with a slash stays as it is. */
+function parentOf(path: string): string {
+  return path.slice(0, path.lastIndexOf("/") + 1);
+}
