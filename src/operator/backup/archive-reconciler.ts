@@ -2,9 +2,11 @@ import { isDeepStrictEqual } from "node:util";
 import {
   type ArchiveStatus,
   type ClusterEvent,
+  type EarlierArchive,
   isSuspended,
   type RaftCluster,
 } from "../crd/api-types.ts";
+import { suspensionStage } from "../crd/archive-suspension.ts";
 import type { Schedule } from "../crd/backup-schedule.ts";
 import type { ClusterKey } from "../crd/names.ts";
 import type { EventSubject } from "../kube/event-recorder.ts";
@@ -20,6 +22,7 @@ import {
   deleteArchive,
   keepArchive,
 } from "./keep-archive.ts";
+import { judgeLastUploads } from "./last-uploads.ts";
 import { folderOf } from "./raft-backup.ts";
 import { keepTrial, type TrialStatus } from "./trial-restore.ts";
 
@@ -27,6 +30,10 @@ import { keepTrial, type TrialStatus } from "./trial-restore.ts";
 const STEADY_MS = 60_000;
 const CHANGING_MS = 5000;
 const TROUBLED_MS = 15_000;
+/** The suspension of the cluster waits for these looks. */
+const SUSPENDING_MS = 1000;
+/** As in the CRD. */
+const EARLIER_ARCHIVES_MAX = 20;
 
 export interface ArchiveReconcilerDependencies extends Omit<ArchiveDependencies, "objects"> {
   readonly events: { record(subject: EventSubject, event: ClusterEvent): void };
@@ -66,19 +73,48 @@ export class ArchiveReconciler implements Reconciler {
     if (isAsked && target === null) {
       return { requeueAfterMs: CHANGING_MS };
     }
-    const { trialRestore, lastTrialRestore, ...before } = cluster.status?.archive ?? {};
-    const report = await this.#keepArchive(cluster, { target, before }, signal);
+    const {
+      trialRestore,
+      lastTrialRestore,
+      targetRevision: _onlyWhileCatchingUp,
+      ...before
+    } = cluster.status?.archive ?? {};
+    const seen = await this.#keepArchive(cluster, { target, before }, signal);
+    const { report, events } = this.#judge(cluster, { before, seen });
     const kept = {
       ...(trialRestore && { trialRestore }),
       ...(lastTrialRestore && { lastTrialRestore }),
     };
     const trial = paused ? kept : await this.#keepTrial(cluster, { target, report }, signal);
     await this.#write(cluster, { ...report, ...trial }, signal);
-    for (const event of archiveEvents(before, report)) {
+    for (const event of events) {
       this.#dependencies.events.record(cluster, event);
     }
     await this.#endTrial(cluster, trial, signal);
+    if (suspensionStage(cluster) !== null) {
+      // Also after the last stage, because only the next look stops the pod.
+      return { requeueAfterMs: SUSPENDING_MS };
+    }
     return { requeueAfterMs: isAsked ? nextLookMs({ ...report, ...trial }) : null };
+  }
+
+  /** Turns what the pod says into the next status and its events. */
+  #judge(
+    cluster: RaftCluster,
+    { before, seen }: { readonly before: ArchiveReport; readonly seen: ArchiveReport },
+  ): { readonly report: ArchiveReport; readonly events: readonly ClusterEvent[] } {
+    const stage = suspensionStage(cluster);
+    if (stage !== null && seen.folder === before.folder) {
+      const last = judgeLastUploads(cluster, { stage, seen, nowMs: this.#dependencies.nowMs() });
+      // The pod loses its cluster now, which is no reason for a warning. A new gap still is one.
+      const gaps = archiveEvents(before, { ...seen, reason: "Archiving" });
+      return { report: last.report, events: [...gaps, ...last.events] };
+    }
+    const { progress: _notInStatus, ...report } = seen;
+    // The message tells how the last uploads have ended.
+    const stays = before.reason === "Suspended" && report.reason === "Suspended";
+    const isSame = stays && before.folder === report.folder;
+    return { report: isSame ? before : report, events: archiveEvents(before, report) };
   }
 
   async #keepArchive(
@@ -96,14 +132,18 @@ export class ArchiveReconciler implements Reconciler {
     }
     // The folder is recorded first, because only the status shows that a Deployment may exist.
     if (before.folder !== target.folder) {
-      const starting = {
-        folder: target.folder,
-        reason: "Starting",
-        message: "its pod is starting",
-      };
-      return cluster.spec.paused ? before : starting;
+      const state = target.isSuspended
+        ? { reason: "Suspended", message: "the cluster or its backups are suspended" }
+        : { reason: "Starting", message: "its pod is starting" };
+      return cluster.spec.paused ? before : { folder: target.folder, ...state };
     }
-    const wanted = { ...target, destination: target.schedule.destination, days };
+    const isStopped = target.isSuspended && suspensionStage(cluster) === null;
+    const wanted = {
+      ...target,
+      isSuspended: isStopped,
+      destination: target.schedule.destination,
+      days,
+    };
     return await keepArchive(cluster, { wanted, before }, this.#dependencies, signal);
   }
 
@@ -154,10 +194,28 @@ export class ArchiveReconciler implements Reconciler {
     if (isDeepStrictEqual(archive, before)) {
       return;
     }
-    const next = { ...rest, ...(Object.keys(archive).length === 0 ? {} : { archive }) };
+    const next = {
+      ...rest,
+      ...(Object.keys(archive).length === 0 ? {} : { archive }),
+      ...(before.folder !== archive.folder && withEarlier(rest.earlierArchives, before, archive)),
+    };
     const ref = { kind: RAFT_CLUSTERS, namespace: metadata.namespace, name: metadata.name };
     await this.#dependencies.client.replaceStatus(ref, { metadata, status: next }, signal);
   }
+}
+
+/** Remembers the folder that the archive leaves, if anything in it can be restored. */
+function withEarlier(
+  known: readonly EarlierArchive[] | undefined,
+  { folder, recoverableFrom, recoverableUntil }: ArchiveStatus,
+  now: ArchiveStatus,
+): { readonly earlierArchives?: readonly EarlierArchive[] } {
+  if (folder === undefined || recoverableFrom === undefined || recoverableUntil === undefined) {
+    return {};
+  }
+  const others = (known ?? []).filter((one) => ![folder, now.folder].includes(one.folder));
+  const all = [...others, { folder, recoverableFrom, recoverableUntil }];
+  return { earlierArchives: all.slice(-EARLIER_ARCHIVES_MAX) };
 }
 
 /** Null until the cluster is made. */

@@ -9,7 +9,16 @@ const ANSWER_BYTES_MAX = 64 * 1024;
 const PERIODS_MAX = 20;
 
 /** What the pod of an archive says at `/status`. Fields that it does not know yet are absent. */
-export type ArchiveReport = Omit<ArchiveStatus, "trialRestore" | "lastTrialRestore">;
+export type ArchiveReport = Omit<ArchiveStatus, "trialRestore" | "lastTrialRestore"> & {
+  /** Only for the decision whether a suspension has to wait. It is not written to the status. */
+  readonly progress?: {
+    /** The last revision that can be restored. */
+    readonly revision: number;
+    /** The last revision that the cluster has reported to the pod. */
+    readonly clusterRevision: number;
+    readonly bufferedBytes: number;
+  };
+};
 
 /** `address` is `host:port`. Null if the pod does not answer, or not with a report. */
 export async function askArchive(
@@ -51,7 +60,12 @@ export function reportOf(answer: unknown): ArchiveReport | null {
   if (folder === null || reason === null) {
     return null;
   }
-  const report = { folder, reason, message: textAt(answer, "message") ?? "" };
+  const report = {
+    folder,
+    reason,
+    message: textAt(answer, "message") ?? "",
+    ...progressIn(answer),
+  };
   const recoverableFrom = timeAt(answer, "recoverableFrom");
   const recoverableUntil = timeAt(answer, "recoverableUntil");
   if (recoverableFrom === null || recoverableUntil === null) {
@@ -76,6 +90,13 @@ export function reportOf(answer: unknown): ArchiveReport | null {
     gaps: gaps.slice(-PERIODS_MAX),
     ...(oldestKept === null ? {} : { oldestKept }),
   };
+}
+
+function progressIn(answer: unknown): Pick<ArchiveReport, "progress"> {
+  const clusterRevision = integerAt(answer, "clusterRevision");
+  const revision = integerAt(answer, "revision") ?? 0;
+  const bufferedBytes = integerAt(answer, "bufferedBytes") ?? 0;
+  return clusterRevision === null ? {} : { progress: { revision, clusterRevision, bufferedBytes } };
 }
 
 function timeAt(value: unknown, field: string): string | null {

@@ -1,6 +1,6 @@
 import type { RaftCluster } from "../crd/api-types.ts";
 import { followJob } from "./follow-job.ts";
-import { toRaftBackup } from "./raft-backup.ts";
+import { hasEnded, toRaftBackup } from "./raft-backup.ts";
 import { buildRestoreJob, type RestoreSource } from "./restore-job.ts";
 import { HostError } from "../crd/host-error.ts";
 import {
@@ -17,11 +17,17 @@ import { listClaims } from "../kubernetes/claims.ts";
 import { isOwned, type OwnedObjects } from "../kubernetes/owned-objects.ts";
 
 const LOOK_EVERY_MS = 2000;
+/** A new pod may wait this long for its volume or a Kubernetes node before that is a problem. */
+const START_MAX_MS = 120_000;
+/** What Kubernetes says about a pod that starts normally, for example while it pulls an image. */
+const STARTING = new Set(["Pending", "ContainerCreating", "PodInitializing"]);
 
 interface Dependencies {
   readonly client: KubeClient;
   readonly objects: OwnedObjects;
   readonly image: string;
+  /** Unix time in milliseconds. */
+  readonly nowMs: number;
 }
 
 /**
@@ -129,13 +135,23 @@ async function fillVolume(
       throw invalid(
         `the snapshot ${source.path} cannot be restored: ${outcome.message}; correct spec.bootstrap.restore, or delete the Job ${name} to try again`,
       );
-    default:
-      throw new HostError(
-        `restoring the snapshot ${source.path} to ${claim}${outcome?.problem ? `: ${outcome.problem}` : ""}`,
-        { code: "UNAVAILABLE", retryAfterMs: LOOK_EVERY_MS },
-        { progress: "Restoring" },
-      );
+    default: {
+      const problem = outcome?.problem ?? null;
+      const message = `restoring the snapshot ${source.path} to ${claim}${problem === null ? "" : `: ${problem}`}`;
+      const ageMs = facts.nowMs - Date.parse(job?.metadata.creationTimestamp ?? "");
+      const isStuck = problem !== null && !STARTING.has(problem) && ageMs >= START_MAX_MS;
+      throw isStuck || outcome?.state === "retrying"
+        ? new HostError(message, NOT_YET)
+        : inProgress(message);
+    }
   }
+}
+
+const NOT_YET = { code: "UNAVAILABLE", retryAfterMs: LOOK_EVERY_MS } as const;
+
+/** The conditions report this as progress, and not as a failed step. */
+function inProgress(message: string): HostError {
+  return new HostError(message, NOT_YET, { progress: "Restoring" });
 }
 
 async function findSource(
@@ -157,6 +173,9 @@ async function findSource(
   const name = backupName ?? "";
   const found = await client.get({ kind: RAFT_BACKUPS, namespace, name }, signal);
   const backup = found === null ? null : toRaftBackup(found);
+  if (backup !== null && !hasEnded(backup)) {
+    throw inProgress(`waiting for the RaftBackup ${name} to complete`);
+  }
   if (backup?.status?.phase !== "Complete" || backup.status.location === undefined) {
     const state = backup === null ? "does not exist" : "is not complete";
     throw invalid(`the RaftBackup ${name} of spec.bootstrap.restore.backupName ${state}`);

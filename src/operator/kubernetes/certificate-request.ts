@@ -8,7 +8,7 @@ import { issuedSecretName } from "../crd/names.ts";
 import type { KubeClient } from "../kube/kube-client.ts";
 import { CERTIFICATES } from "../kube/kube-kinds.ts";
 import { conditionOf, type KubeObject } from "../kube/kube-object.ts";
-import type { OwnedObjects } from "./owned-objects.ts";
+import { isOurs, type OwnedObjects } from "./owned-objects.ts";
 
 /**
  * Writes the Certificate that cert-manager acts on, if it differs. Returns why there is no
@@ -27,6 +27,9 @@ export async function requestCertificate(
     const hasCommonName = found === null || !isIssuedWithoutCommonName(found, request);
     const manifest = buildCertificate(cluster, { ...request, hasCommonName });
     if (found !== null && isDeepStrictEqual(valueAt(found, "spec"), manifest.spec)) {
+      if (isOurs(cluster, found)) {
+        await objects.adopt(cluster, { kind: CERTIFICATES, found }, signal);
+      }
       return problemOf(found);
     }
     await objects.apply(cluster, { kind: CERTIFICATES, manifest }, signal);

@@ -37,7 +37,7 @@ export class CertificateSecrets implements CertificateStore {
 
   async write(cluster: RaftCluster, files: StoredCertificates, signal: AbortSignal): Promise<void> {
     const manifest = buildTlsSecret(cluster, files);
-    await this.#objects.apply(cluster, { kind: SECRETS, manifest }, signal);
+    await this.#objects.apply(cluster, { kind: SECRETS, manifest, keepsOwners: true }, signal);
   }
 
   async readCa(cluster: RaftCluster, signal: AbortSignal): Promise<KeyPair | null> {
@@ -51,7 +51,7 @@ export class CertificateSecrets implements CertificateStore {
 
   async writeCa(cluster: RaftCluster, ca: KeyPair, signal: AbortSignal): Promise<void> {
     const manifest = buildCaSecret(cluster, ca);
-    await this.#objects.apply(cluster, { kind: SECRETS, manifest }, signal);
+    await this.#objects.apply(cluster, { kind: SECRETS, manifest, keepsOwners: true }, signal);
   }
 
   async readOwn(
@@ -69,7 +69,7 @@ export class CertificateSecrets implements CertificateStore {
     signal: AbortSignal,
   ): Promise<void> {
     const manifest = buildCertificateSecret(cluster, name, files);
-    await this.#objects.apply(cluster, { kind: SECRETS, manifest }, signal);
+    await this.#objects.apply(cluster, { kind: SECRETS, manifest, keepsOwners: true }, signal);
   }
 
   async readIssued(
@@ -99,7 +99,12 @@ export class CertificateSecrets implements CertificateStore {
     return decoded(await this.#client.get({ kind: SECRETS, namespace, name }, signal));
   }
 
-  /** @throws HostError INVALID if somebody else created it. */
+  /**
+   * A valid certificate is not written for weeks, so a Secret that has lost its owner gets it back
+   * when it is read.
+   *
+   * @throws HostError INVALID if somebody else created it.
+   */
   async #readData(
     cluster: RaftCluster,
     name: string,
@@ -109,6 +114,7 @@ export class CertificateSecrets implements CertificateStore {
     const found = await this.#client.get(ref, signal);
     if (found !== null) {
       assertUsable(cluster, ref, found);
+      await this.#objects.adopt(cluster, { kind: SECRETS, found }, signal);
     }
     return decoded(found);
   }

@@ -98,6 +98,7 @@ export interface KubernetesHostDependencies {
       readonly client: KubeClient;
       readonly objects: OwnedObjects;
       readonly image: string;
+      readonly nowMs: number;
     },
     signal: AbortSignal,
   ) => Promise<void>;
@@ -283,7 +284,12 @@ export class KubernetesHost implements Host {
     }
     await this.#restoreSnapshot(
       cluster,
-      { client: this.#client, objects: this.#objects, image: workload.image },
+      {
+        client: this.#client,
+        objects: this.#objects,
+        image: workload.image,
+        nowMs: this.#unixMs(),
+      },
       signal,
     );
     await writeStatefulSet();
@@ -471,6 +477,7 @@ export class KubernetesHost implements Host {
       return;
     }
     assertUsable(cluster, ref, found);
+    await this.#objects.adopt(cluster, { kind: SECRETS, found }, signal);
   }
 
   async #applyBudget(

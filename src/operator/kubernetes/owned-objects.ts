@@ -1,6 +1,6 @@
 import { KIND, type RaftCluster } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
-import type { Manifest } from "./manifests/manifest.ts";
+import { type Manifest, ownedMeta } from "./manifests/manifest.ts";
 import { CLUSTER_LABEL } from "../crd/names.ts";
 import { listAt, textAt } from "../../utils/json.ts";
 import type { KubeClient } from "../kube/kube-client.ts";
@@ -15,9 +15,14 @@ import {
 /** Others write these objects too, such as controllers that keep a status in them. */
 const APPLY_ATTEMPTS_MAX = 3;
 
+/** After this many, the refused adoptions are forgotten and tried again. */
+const REFUSED_ADOPTIONS_MAX = 10_000;
+
 /** Writes the objects that belong to a cluster, with their owner, and no others. */
 export class OwnedObjects {
   readonly #client: KubeClient;
+  /** The uid of each object that may not get an owner, so that this is not tried at every read. */
+  readonly #refusedAdoptions = new Set<string>();
 
   constructor(dependencies: { readonly client: KubeClient }) {
     this.#client = dependencies.client;
@@ -35,6 +40,8 @@ export class OwnedObjects {
       readonly manifest: Manifest;
       /** Throws if the object must not be changed. */
       readonly check?: (found: KubeObject | null) => void;
+      /** An existing object without our owner is written without it; `adopt` adds the owner. */
+      readonly keepsOwners?: boolean;
     },
     signal: AbortSignal,
   ): Promise<void> {
@@ -48,8 +55,10 @@ export class OwnedObjects {
       }
       check(found);
       await this.#beforeOwning(cluster, found, signal);
+      const isLeft = wanted.keepsOwners === true && found !== null && !isOwned(cluster, found);
+      const written = isLeft ? withoutOwner(manifest) : manifest;
       try {
-        await this.#client.apply(kind, versioned(manifest, found), signal);
+        await this.#client.apply(kind, versioned(written, found), signal);
         return;
       } catch (error) {
         const isOld = error instanceof HostError && error.code === "CONFLICT";
@@ -68,6 +77,42 @@ export class OwnedObjects {
   ): Promise<void> {
     await this.#beforeOwning(cluster, null, signal);
     await this.#client.create(wanted.kind, wanted.manifest, signal);
+  }
+
+  /**
+   * Gives an object that `assertUsable` has accepted its owner again, for example after
+   * `kubectl delete --cascade=orphan`, and changes nothing else. The object works without an owner,
+   * so it stays as it is if it has changed meanwhile, or if the write is forbidden. That happens to
+   * Secrets under OwnerReferencesPermissionEnforcement, because the operator may not delete them.
+   */
+  async adopt(
+    cluster: RaftCluster,
+    { kind, found }: { readonly kind: ResourceKind; readonly found: KubeObject },
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { name, uid, resourceVersion } = found.metadata;
+    const mayWrite = !cluster.spec.paused && cluster.metadata.deletionTimestamp === undefined;
+    // An object with another owner, such as a tool that syncs Secrets, is left to that owner.
+    const hasOwner = listAt(found, "metadata", "ownerReferences").length > 0;
+    if (!mayWrite || hasOwner || this.#refusedAdoptions.has(uid)) {
+      return;
+    }
+    const { namespace, ownerReferences } = ownedMeta(cluster, name);
+    try {
+      await this.#beforeOwning(cluster, found, signal);
+      const patch = { metadata: { uid, resourceVersion, ownerReferences } };
+      await this.#client.mergePatch({ kind, namespace, name }, patch, signal);
+    } catch (error) {
+      const code = error instanceof HostError ? error.code : null;
+      if (code === "FORBIDDEN") {
+        if (this.#refusedAdoptions.size >= REFUSED_ADOPTIONS_MAX) {
+          this.#refusedAdoptions.clear();
+        }
+        this.#refusedAdoptions.add(uid);
+      } else if (code !== "CONFLICT" && code !== "NOT_FOUND") {
+        throw error;
+      }
+    }
   }
 
   /**
@@ -129,6 +174,10 @@ export function assertOurs(cluster: RaftCluster, ref: ObjectRef, found: KubeObje
       { code: "INVALID", what: describeRef(ref) },
     );
   }
+}
+
+function withoutOwner(manifest: Manifest): Manifest {
+  return { ...manifest, metadata: { ...manifest.metadata, ownerReferences: [] } };
 }
 
 function versioned(manifest: Manifest, found: KubeObject | null): Manifest {

@@ -3,6 +3,7 @@ import { type BackoffOptions, exponentialMs } from "../../utils/backoff.ts";
 import { assertNever } from "../../utils/assert.ts";
 import { FINALIZER, isSuspended } from "../crd/api-types.ts";
 import type { JoinTimeoutStatus, RaftClusterStatus, ClusterEvent } from "../crd/api-types.ts";
+import { awaitedStage } from "../crd/archive-suspension.ts";
 import {
   compactionOfNewCluster,
   historyBoundsOf,
@@ -175,10 +176,17 @@ function decide(facts: Facts): Step {
     return { kind: "clearWrongAbandonment", clusterId: wrongEntry };
   }
   if (isSuspended(spec)) {
-    return ensureStep(facts) ?? wait(facts, "Suspended");
+    return suspensionStep(facts);
   }
   const roll = (): Step | null => (isSkipped("deletePod") ? null : planRoll(facts));
   return ensureStep(facts) ?? recoveryStep(facts) ?? roll() ?? decideIdentity(facts);
+}
+
+/** The members keep running while a continuous backup catches up with them. */
+function suspensionStep(facts: Facts): Step {
+  const stage = awaitedStage(facts.observation.cluster, facts.nowMs);
+  const stop = stage === "CatchingUp" ? null : ensureStep(facts);
+  return stop ?? wait(facts, stage === null ? "Suspended" : "Archiving");
 }
 
 /** With certificates, pods that have none yet do not run with the current spec any more. */

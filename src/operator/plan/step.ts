@@ -14,6 +14,7 @@ export type WaitReason =
   | "Steady"
   | "Paused"
   | "Suspended"
+  | "Archiving"
   | "Deleting"
   | "NotOurs"
   | "Undecided"

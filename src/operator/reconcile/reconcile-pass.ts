@@ -390,11 +390,13 @@ export class ReconcilePass {
     this.#skipped.add(step);
     const memory = this.#memoryOf(observation);
     if (memory.rememberHostRefusal(step, refusal)) {
-      this.#logger.warn("the host refused a step; the other steps continue", {
-        ...this.#key,
-        step,
-        failure: refusal.failure.message,
-      });
+      const { message, progress } = refusal.failure;
+      if (progress === undefined) {
+        const fields = { ...this.#key, step, failure: message };
+        this.#logger.warn("the host refused a step; the other steps continue", fields);
+      } else {
+        this.#logger.info("a step is in progress", { ...this.#key, step, progress: message });
+      }
     }
     // Reported first, because the other steps may take long.
     if (memory.failure !== null) {

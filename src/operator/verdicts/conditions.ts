@@ -87,7 +87,7 @@ export function reportConditions(
     ["BackupsScheduled", verdicts.BackupsScheduled],
   ];
   const isAway = isSuspended(cluster.spec) && cluster.metadata.deletionTimestamp === undefined;
-  const away = isAway ? suspendedVerdicts(observation) : {};
+  const away = isAway ? suspendedVerdicts(observation, nowMs) : {};
   return reported.flatMap(([type, found]) => {
     const verdict = away[type] ?? found;
     if (verdict === null) {

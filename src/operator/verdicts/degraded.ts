@@ -59,7 +59,7 @@ const FINDERS: Readonly<Record<DegradedReason, (facts: ConditionFacts) => Findin
     return message === null ? null : { message, needsPerson: true };
   },
   StepFailed: ({ failure }) =>
-    failure === null || failure.blocksScaling
+    failure === null || failure.blocksScaling || failure.progress !== undefined
       ? null
       : { message: `${failure.step}: ${failure.message}`, needsPerson: failure.needsPerson },
   MemberCrashLooping: findCrashLoops,

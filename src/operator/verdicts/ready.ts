@@ -165,6 +165,9 @@ export function progressingVerdict(input: {
   if (stalled.status === "True") {
     return no(stalled.reason, stalled.message);
   }
+  if (facts.failure?.progress !== undefined) {
+    return yes(facts.failure.progress, facts.failure.message);
+  }
   if (initialized.status !== "True") {
     return yes("Bootstrapping", initialized.message);
   }

@@ -15,6 +15,7 @@ import { isSuspended } from "../crd/api-types.ts";
 import { openMove } from "../members/move.ts";
 import { selectorText } from "../crd/names.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
+import { isSuspending } from "./suspended.ts";
 import { nextRecord } from "./tls-record.ts";
 import type { Transients } from "./transients.ts";
 
@@ -69,6 +70,7 @@ export function computeStatus(
     ...(auth === undefined ? {} : { auth }),
     ...(before.backup === undefined ? {} : { backup: before.backup }),
     ...(before.archive === undefined ? {} : { archive: before.archive }),
+    ...(before.earlierArchives === undefined ? {} : { earlierArchives: before.earlierArchives }),
     ...(leader === null
       ? {}
       : {
@@ -109,14 +111,14 @@ function phaseOf(
   facts: Verdicts,
   conditions: readonly Condition[],
 ): NonNullable<RaftClusterStatus["phase"]> {
-  const { cluster, workload, pods } = facts.observation;
+  const { cluster, workload } = facts.observation;
   const isTrue = (type: Condition["type"]): boolean =>
     conditions.some((condition) => condition.type === type && condition.status === "True");
   if (cluster.metadata.deletionTimestamp !== undefined) {
     return "Deleting";
   }
   if (isSuspended(cluster.spec)) {
-    return pods.length === 0 ? "Suspended" : "Suspending";
+    return isSuspending(facts.observation, facts.nowMs) ? "Suspending" : "Suspended";
   }
   if (isTrue("Degraded")) {
     return "Degraded";

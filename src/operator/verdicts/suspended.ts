@@ -1,28 +1,43 @@
 import type { ConditionType } from "../crd/api-types.ts";
+import { awaitedStage, STAGE_LIMITS_MS } from "../crd/archive-suspension.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import type { Verdict } from "./transients.ts";
 import { no, yes } from "./verdict.ts";
 
-/** What a suspended cluster reports where others report on their members. */
-export function suspendedVerdicts({
-  cluster: { spec },
-  pods,
-}: ClusterObservation): Partial<Readonly<Record<ConditionType, Verdict>>> {
+/** Whether pods still have to stop, or the continuous backup still uploads the last changes. */
+export function isSuspending({ cluster, pods }: ClusterObservation, nowMs: number): boolean {
+  return pods.length > 0 || awaitedStage(cluster, nowMs) !== null;
+}
+
+function suspensionSentence({ cluster, pods }: ClusterObservation, nowMs: number): string {
+  const stage = awaitedStage(cluster, nowMs);
+  if (pods.length > 0 && stage !== "CatchingUp") {
+    return `stopping ${pods.map(({ pod }) => pod.name).join(", ")}`;
+  }
+  if (stage !== null) {
+    return `waiting up to ${STAGE_LIMITS_MS[stage] / 1000} s for the archive to upload the last changes`;
+  }
   const resume =
-    spec.suspend === true ? "spec.suspend is unset" : "spec.replicas is more than 0 again";
-  const message =
-    pods.length === 0
-      ? `every pod is stopped; the data is kept, and the cluster continues once ${resume}`
-      : `stopping ${pods.map(({ pod }) => pod.name).join(", ")}`;
+    cluster.spec.suspend === true ? "spec.suspend is unset" : "spec.replicas is more than 0 again";
+  return `every pod is stopped; the data is kept, and the cluster continues once ${resume}`;
+}
+
+/** What a suspended cluster reports where others report on their members. */
+export function suspendedVerdicts(
+  observation: ClusterObservation,
+  nowMs: number,
+): Partial<Readonly<Record<ConditionType, Verdict>>> {
+  const message = suspensionSentence(observation, nowMs);
   const away = no("Suspended", message);
+  const progress = isSuspending(observation, nowMs) ? yes("Suspending", message) : away;
   return {
     Ready: away,
     Available: away,
-    Progressing: pods.length === 0 ? away : yes("Suspending", message),
+    Progressing: progress,
     Degraded: away,
     ScaleBlocked: away,
     EvenSize: away,
-    Reconciling: pods.length === 0 ? away : yes("Suspending", message),
+    Reconciling: progress,
     Stalled: away,
   };
 }

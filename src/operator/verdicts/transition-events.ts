@@ -35,6 +35,7 @@ const ASKED_FOR: ReadonlySet<string> = new Set([
   "PromotingLearner",
   "RemovingMember",
   "ResizingVolumes",
+  "Restoring",
   "Suspended",
 ]);
 
@@ -77,6 +78,13 @@ function damageEvents(before: Condition | undefined, now: Condition): readonly C
     : [{ type, reason: now.reason, action: "Reconcile", message }];
 }
 
+function restoreEvents(before: Condition | undefined, now: Condition): readonly ClusterEvent[] {
+  const { reason, message } = now;
+  return reason === "Restoring" && before?.reason !== reason
+    ? [{ type: "Normal", reason, action: "Restore", message }]
+    : [];
+}
+
 /**
  * One event for each reported condition whose status has changed, or that is True for a new reason.
  * None for a new condition that is not True, unless somebody has to act.
@@ -89,6 +97,9 @@ export function transitionEvents(
     const before = cluster.status?.conditions?.find(({ type }) => type === condition.type);
     if (condition.type === "DataIntact") {
       return damageEvents(before, condition);
+    }
+    if (condition.type === "Progressing") {
+      return restoreEvents(before, condition);
     }
     const isTrue = condition.status === "True";
     const needsAction = NEEDS_ACTION.test(condition.reason);

@@ -161,6 +161,9 @@ describe("a continuous backup", () => {
     expect(argsOf(server.get("deployments", "demo-archive"))).toContain(
       "s3://b/default/demo/id-2/",
     );
+    expect(valueAt(server.get("raftclusters", "demo"), "status", "earlierArchives")).toEqual([
+      { folder: REPORT.folder, recoverableFrom: FROM, recoverableUntil: UNTIL },
+    ]);
   });
 
   it("stops with a suspension, is left alone by a pause, and goes with its field", async () => {
@@ -195,6 +198,93 @@ describe("a continuous backup", () => {
     await look();
 
     expect(world.backupNames.toSorted()).toEqual(["2", scheduled]);
+  });
+});
+
+describe("the archive of a cluster that is being suspended", () => {
+  async function startSuspending() {
+    const scene = await start(CONTINUOUS);
+    const { world, server, look, runPod, says, change } = scene;
+    const setStatus = (status: object) =>
+      server.change("raftclusters", "demo", { status }, "status");
+    runPod();
+    says({ revision: 9, clusterRevision: 12, bufferedBytes: 0 });
+    expect(await look()).toEqual(REPORT);
+    change({ suspend: true });
+    const lastTransitionTime = new Date(world.nowMs).toISOString();
+    setStatus({
+      replicas: 3,
+      conditions: [{ type: "Available", status: "False", lastTransitionTime }],
+    });
+    const state = async () => [
+      (await look())?.reason,
+      valueAt(server.get("deployments", "demo-archive"), "spec", "replicas"),
+    ];
+    return { ...scene, setStatus, state };
+  }
+
+  it("catches up, outlives the members, and stops once everything is uploaded", async () => {
+    const { look, says, setStatus, state, reasons } = await startSuspending();
+    expect(await state()).toEqual(["CatchingUp", 1]);
+
+    // Clients continue to write.
+    says({ revision: 12, clusterRevision: 20, bufferedBytes: 0 });
+    expect(await state()).toEqual(["Finishing", 1]);
+    says({ revision: 20, clusterRevision: 20, bufferedBytes: 0 });
+    expect(await state()).toEqual(["Finishing", 1]);
+    setStatus({ replicas: 0 });
+    says({ reason: "ClusterUnavailable", revision: 20, clusterRevision: 25, bufferedBytes: 99 });
+    expect(await state()).toEqual(["Finishing", 1]);
+    says({ reason: "ClusterUnavailable", revision: 25, clusterRevision: 25, bufferedBytes: 0 });
+
+    expect(await state()).toEqual(["Suspended", 0]);
+    expect((await look())?.message).toContain("up to revision 25 are archived");
+    expect(await look()).not.toHaveProperty("targetRevision");
+    expect(reasons()).toEqual(["ArchiveComplete"]);
+  });
+
+  it.each([
+    ["cannot upload", { reason: "DestinationUnavailable", message: "denied" }, "denied"],
+    [
+      "has lost the cluster and knows only an old revision",
+      { reason: "ClusterUnavailable", message: "no leader", revision: 9, clusterRevision: 9 },
+      "no leader",
+    ],
+    ["does not answer", "<html>", "does not answer"],
+  ])("is given up with a warning if the pod %s", async (_what, answer, why) => {
+    const { world, look, says, state } = await startSuspending();
+    says(answer);
+    world.nowMs += 59_000;
+    expect(await state()).toEqual(["CatchingUp", 1]);
+
+    world.nowMs += 1000;
+
+    expect(await state()).toEqual(["Suspended", 0]);
+    expect(world.events).toMatchObject([{ type: "Warning", reason: "ArchiveIncomplete" }]);
+    expect((await look())?.message).toMatch(new RegExp(`${why}.*after revision 9`));
+  });
+
+  it("is given up if the bucket fails after the members have stopped", async () => {
+    const { world, says, setStatus, state, reasons } = await startSuspending();
+    says({ revision: 12, clusterRevision: 12, bufferedBytes: 0 });
+    await state();
+    setStatus({ replicas: 0 });
+    says({ reason: "DestinationUnavailable", revision: 12, clusterRevision: 14, bufferedBytes: 9 });
+    world.nowMs += 119_000;
+    expect(await state()).toEqual(["Finishing", 1]);
+
+    world.nowMs += 1000;
+
+    expect([await state(), reasons()]).toEqual([["Suspended", 0], ["ArchiveIncomplete"]]);
+  });
+
+  it("continues if the suspension is taken back", async () => {
+    const { look, state, change } = await startSuspending();
+    await state();
+
+    change({ suspend: false });
+
+    expect(await look()).toEqual(REPORT);
   });
 });
 

@@ -1,5 +1,7 @@
 import { expect, it } from "vitest";
 import { EXIT_CODE } from "../../../../src/cli/exit-codes.ts";
+import { restoreSnapshot } from "../../../../src/operator/backup/restore-snapshot.ts";
+import { OwnedObjects } from "../../../../src/operator/kubernetes/owned-objects.ts";
 import type { FakeObject } from "../../../support/fake-api-objects.ts";
 import {
   errorOf,
@@ -117,6 +119,34 @@ it.each([true, false])("passes skipHashCheck: %s on to the Job", async (skipHash
   await errorOf(ensure(world));
 
   expect(jobOf(world).args.includes("--skip-hash-check")).toBe(skipHashCheck);
+});
+
+const UNSCHEDULABLE = { conditions: [{ type: "PodScheduled", status: "False" }] };
+const inState = (state: object): object => ({ containerStatuses: [{ name: "node", state }] });
+
+it.each([
+  ["waits briefly for its volume", 5, UNSCHEDULABLE, "Restoring"],
+  ["pulls its image", 600, inState({ waiting: { reason: "ContainerCreating" } }), "Restoring"],
+  ["works", 600, { phase: "Running", ...inState({ running: {} }) }, "Restoring"],
+  ["finds no Kubernetes node", 600, UNSCHEDULABLE, null],
+  ["lacks a Secret", 600, inState({ waiting: { reason: "CreateContainerConfigError" } }), null],
+  ["has failed once", 5, inState({ terminated: { exitCode: 1, message: "no answer" } }), null],
+])("tells progress from trouble if the pod %s", async (_what, seconds, status, progress) => {
+  await using world = await startRestoring();
+  await errorOf(ensure(world));
+  const { name } = jobOf(world);
+  const { uid, creationTimestamp = "" } = world.server.get("jobs", name)?.metadata ?? {};
+  const labels = { "batch.kubernetes.io/job-name": name };
+  world.server.create("pods", { metadata: { name, labels, ownerReferences: [{ uid }] }, status });
+  const { client } = world.api;
+  const nowMs = Date.parse(creationTimestamp) + seconds * 1000;
+  const dependencies = { client, objects: new OwnedObjects({ client }), image: "node:1", nowMs };
+
+  const error = await errorOf(
+    restoreSnapshot((await world.observe()).cluster, dependencies, SIGNAL),
+  );
+
+  expect(error).toMatchObject({ code: "UNAVAILABLE", progress });
 });
 
 it("does not try again with a wrong setting, as a backup does not", async () => {

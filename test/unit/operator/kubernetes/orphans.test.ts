@@ -1,5 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { HostError } from "../../../../src/operator/crd/host-error.ts";
+import { authoritySecretName, tlsSecretName } from "../../../../src/operator/crd/names.ts";
+import { listAt } from "../../../../src/utils/json.ts";
 import { raftCluster } from "../kube/api-harness.ts";
 import { errorOf, makePod, SIGNAL, startWorld, workload, type World } from "./kubernetes-world.ts";
 
@@ -157,5 +159,86 @@ describe("an object that still belongs to a deleted resource of this name", () =
     expect(error).toBeInstanceOf(HostError);
     expect(error.detail).toEqual({ code: "UNAVAILABLE", retryAfterMs: 2000 });
     expect(error.message).toContain("garbage collector");
+  });
+});
+
+describe("the Secrets that a resource made again finds", () => {
+  const FILES = { certificate: "c", key: "k", trusted: "t", clientAuthorities: null };
+  const NAMES = ["demo-admin-token", tlsSecretName("demo"), authoritySecretName("demo"), "demo-u"];
+
+  async function startWithOrphans(): Promise<World> {
+    const world = await startCluster();
+    const { cluster } = await world.observe();
+    const { certificates } = world.host;
+    await certificates.write(cluster, FILES, SIGNAL);
+    await certificates.writeCa(cluster, FILES, SIGNAL);
+    await certificates.writeOwn(cluster, { name: "demo-u", files: FILES }, SIGNAL);
+    askToOrphan(world);
+    orphan(world);
+    for (const name of NAMES) {
+      world.server.change("secrets", name, { metadata: { ownerReferences: null } });
+    }
+    await useSecrets(world);
+    expect(ownersOfSecrets(world), "the deleted resource adopts nothing").toEqual([]);
+    await world.host.removeFinalizer((await world.observe()).cluster, SIGNAL);
+    world.server.create("raftclusters", raftCluster("demo"));
+    return world;
+  }
+
+  async function useSecrets(world: World): Promise<void> {
+    const { cluster } = await world.observe();
+    const { certificates } = world.host;
+    await certificates.read(cluster, SIGNAL);
+    await certificates.readCa(cluster, SIGNAL);
+    await certificates.readOwn(cluster, "demo-u", SIGNAL);
+    if (cluster.metadata.deletionTimestamp === undefined) {
+      await world.host.ensure(cluster, { ...workload(1, "node:1"), observedSize: 1 }, SIGNAL);
+    }
+  }
+
+  function ownersOfSecrets({ server }: World): readonly unknown[] {
+    return NAMES.flatMap((name) => server.get("secrets", name)?.metadata.ownerReferences ?? []);
+  }
+
+  it("get their owner again, and keep their data", async () => {
+    await using world = await startWithOrphans();
+    const data = () => NAMES.map((name) => world.server.get("secrets", name)?.["data"]);
+    const before = data();
+
+    await useSecrets(world);
+
+    const { uid } = (await world.observe()).cluster.metadata;
+    expect(ownersOfSecrets(world)).toMatchObject(NAMES.map(() => ({ uid })));
+    expect(data()).toEqual(before);
+  });
+
+  it("are used and renewed without an owner where adding one is forbidden", async () => {
+    await using world = await startWithOrphans();
+    const { client } = world.api;
+    let refusals = 0;
+    const admit = (plural: string, written: unknown): void => {
+      if (plural === "secrets" && listAt(written, "metadata", "ownerReferences").length > 0) {
+        refusals += 1;
+        const message = "cannot set an ownerRef on a resource you can't delete";
+        throw new HostError(message, { code: "FORBIDDEN", what: plural });
+      }
+    };
+    const [apply, mergePatch] = [client.apply.bind(client), client.mergePatch.bind(client)];
+    client.apply = (kind, manifest, signal) => {
+      admit(kind.plural, manifest);
+      return apply(kind, manifest, signal);
+    };
+    client.mergePatch = (ref, patch, signal) => {
+      admit(ref.kind.plural, patch);
+      return mergePatch(ref, patch, signal);
+    };
+
+    await useSecrets(world);
+    const { cluster } = await world.observe();
+    await world.host.certificates.write(cluster, { ...FILES, key: "renewed" }, SIGNAL);
+    await useSecrets(world);
+
+    expect((await world.host.certificates.read(cluster, SIGNAL))?.key).toContain("renewed");
+    expect([ownersOfSecrets(world), refusals]).toEqual([[], NAMES.length]);
   });
 });

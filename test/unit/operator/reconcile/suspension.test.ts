@@ -113,3 +113,50 @@ it("takes another size into account when it continues", async () => {
   expectReady(world, [0, 1, 2, 3, 4]);
   expect(everyViolation(world)).toEqual([]);
 });
+
+describe.each(WAYS)(
+  "a cluster with a continuous backup that is suspended by %s",
+  (_way, suspend) => {
+    const START_MS = 5_000_000;
+    const after = (seconds: number) => ({ nowMs: () => START_MS + seconds * 1000 });
+
+    function archiveSays(world: FakeWorld, reason: string): void {
+      world.setStatus({ ...world.current().status, archive: { folder: "s3://b/demo/", reason } });
+    }
+
+    async function startSuspending(): Promise<FakeWorld> {
+      const destination = { s3: { bucket: "b" } };
+      const continuous = { days: 7 };
+      const backup = { schedule: "@daily", destination, continuous, keep: 7, suspend: false };
+      const world = await startCluster(3, { backup });
+      archiveSays(world, "Archiving");
+      world.setField(suspend);
+      await settle(world, after(0));
+      return world;
+    }
+
+    it("keeps its members until the archive has caught up, and is Suspended after it", async () => {
+      const world = await startSuspending();
+      expect([world.pods.size, world.current().status?.phase]).toEqual([3, "Suspending"]);
+      expect(world.message("Progressing")).toContain("for the archive");
+
+      archiveSays(world, "Finishing");
+      await settle(world, after(5));
+      expect([world.pods.size, world.current().status?.phase]).toEqual([0, "Suspending"]);
+
+      archiveSays(world, "Suspended");
+      await settle(world, after(10));
+      expectSuspended(world);
+    });
+
+    it("waits only for a limited time, also across operators", async () => {
+      const world = await startSuspending();
+      await settle(world, after(59));
+      expect(world.pods.size).toBe(3);
+
+      await settle(world, after(60));
+
+      expectSuspended(world);
+    });
+  },
+);
