@@ -150,6 +150,7 @@ const SPEC: DeepRequired<RaftClusterSpec> = {
       toTime: "x",
       toRevision: 1,
       bumpRevision: 1,
+      skipHashCheck: true,
     },
   },
   options: {
@@ -230,9 +231,11 @@ const STATUS: DeepRequired<RaftClusterStatus> = {
     periods: [{ from: "x", until: "x", fromRevision: 1, untilRevision: 1 }],
     gaps: [{ from: "x", until: "x" }],
     oldestKept: "x",
+    targetRevision: 1,
     trialRestore: { schedule: "x", nextTime: "x", jobName: "x" },
     lastTrialRestore: { time: "x", succeeded: true, message: "x" },
   },
+  earlierArchives: [{ folder: "x", recoverableFrom: "x", recoverableUntil: "x" }],
   leader: { nodeID: "1", podName: "x", term: "1" },
   members: [
     {
