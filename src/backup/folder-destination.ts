@@ -1,6 +1,17 @@
 import { randomUUID } from "node:crypto";
-import { createReadStream } from "node:fs";
-import { link, lstat, mkdir, open, readdir, rename, rm } from "node:fs/promises";
+import { createReadStream, type Dirent } from "node:fs";
+import {
+  access,
+  constants,
+  link,
+  lstat,
+  mkdir,
+  open,
+  readdir,
+  rename,
+  rm,
+  stat,
+} from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { syncFolder } from "../utils/durable-file.ts";
 import { errorCode, errorText, isDiskFull } from "../utils/thrown.ts";
@@ -9,6 +20,8 @@ import type { BackupDestination } from "./backup-destination.ts";
 
 /** Ends the names of files that are being written. */
 const PART = ".part";
+/** The folder with the change files of an archive. */
+const CHANGES = "changes";
 /** Codes of file systems without hard links, such as SMB. */
 const NO_LINKS: ReadonlySet<unknown> = new Set(["EPERM", "ENOTSUP", "EOPNOTSUPP", "ENOSYS"]);
 
@@ -45,19 +58,59 @@ export class FolderDestination implements BackupDestination {
   }
 
   async list(folder: string): Promise<readonly string[]> {
+    return (await this.#keysIn(folder)).sort();
+  }
+
+  async #keysIn(folder: string): Promise<string[]> {
+    const keys: string[][] = [];
+    for (const entry of await this.#entriesOf(folder)) {
+      const key = `${folder}${entry.name}`;
+      const kind = await this.#kindOf(key, entry);
+      if (kind === "file" && !entry.name.endsWith(PART)) {
+        keys.push([key]);
+      } else if (kind === "folder" && (await this.#mayEnter(key))) {
+        keys.push(await this.#keysIn(`${key}/`));
+      }
+    }
+    return keys.flat();
+  }
+
+  async #entriesOf(folder: string): Promise<readonly Dirent[]> {
     const path = this.locationOf(folder);
     try {
-      const entries = await readdir(path, { recursive: true, withFileTypes: true });
-      return entries
-        .filter((entry) => entry.isFile() && !entry.name.endsWith(PART))
-        .map((entry) => join(entry.parentPath, entry.name).slice(join(this.#root, "/").length))
-        .sort();
+      return await readdir(path, { withFileTypes: true });
     } catch (error) {
       if (errorCode(error) === "ENOENT") {
         return [];
       }
       throw asBackupError(error, path);
     }
+  }
+
+  /**
+   * A broken link counts as a file, so that a restore reports it and does not silently use an older
+   * backup. A link to a folder is only followed for the archive, since others may form a loop.
+   */
+  async #kindOf(key: string, entry: Dirent): Promise<"file" | "folder" | "other"> {
+    if (!entry.isSymbolicLink()) {
+      return entry.isFile() ? "file" : entry.isDirectory() ? "folder" : "other";
+    }
+    const [target] = await Promise.allSettled([stat(this.locationOf(key))]);
+    if (key === CHANGES) {
+      if (target.status === "rejected") {
+        throw asBackupError(target.reason, this.locationOf(key));
+      }
+      return target.value.isDirectory() ? "folder" : "other";
+    }
+    return target.status === "rejected" || target.value.isFile() ? "file" : "other";
+  }
+
+  /** Unreadable folders, such as lost+found, are skipped, unless they belong to the archive. */
+  async #mayEnter(key: string): Promise<boolean> {
+    const [readable] = await Promise.allSettled([
+      access(this.locationOf(key), constants.R_OK | constants.X_OK),
+    ]);
+    return readable.status === "fulfilled" || key.split("/").includes(CHANGES);
   }
 
   async delete(key: string): Promise<void> {
@@ -135,6 +188,8 @@ function asBackupError(error: unknown, path: string): unknown {
     case "EROFS":
     case "ENOTDIR":
     case "EISDIR":
+    case "ELOOP":
+    case "ENAMETOOLONG":
       return new BackupError("REFUSED", `${path} cannot be used: ${errorText(error)}`, {
         cause: error,
       });

@@ -74,7 +74,7 @@ export function parseCommandLine(args: readonly string[], program: string): Comm
 }
 
 /** These can be repeated, and also take several values separated by commas. */
-const LISTS: ReadonlySet<OptionName> = new Set(["endpoint", "endpoints"]);
+const LISTS: ReadonlySet<OptionName> = new Set(["endpoint", "endpoints", "recipient"]);
 const HELP: ReadonlySet<string> = new Set(["help", "--help", "-h"]);
 
 /** Splits off options before the command, as in `--endpoints=HOST:PORT get KEY`. */

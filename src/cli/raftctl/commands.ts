@@ -71,6 +71,8 @@ export type OptionName =
   | "raw"
   | "limit"
   | "serializable"
+  | "encryption-key"
+  | "recipient"
   | "s3-endpoint"
   | "s3-virtual-host"
   | "keep"
@@ -218,6 +220,16 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
     type: "boolean",
     help: "read the member's own state, which may be outdated",
   },
+  "encryption-key": {
+    type: "string",
+    placeholder: "PATH",
+    help: "encrypt and decrypt backups with this age identity file, or folder of keys (default $RAFT_ENCRYPTION_KEY)",
+  },
+  recipient: {
+    type: "string",
+    placeholder: "AGE1...",
+    help: "encrypt new files to this age public key, too; several separated by commas",
+  },
   "s3-endpoint": {
     type: "string",
     placeholder: "URL",
@@ -323,6 +335,7 @@ const CLIENT = ["endpoint", "endpoints", ...TLS, ...LOGIN, ...REQUEST, ...KUBERN
 const ADMIN = ["admin-endpoint", "admin-token-file", ...TLS, ...REQUEST, ...KUBERNETES] as const;
 
 const S3 = ["s3-endpoint", "s3-virtual-host"] as const;
+const ENCRYPTION = ["encryption-key", "recipient"] as const;
 const EARLIER = ["to-revision", "to-time"] as const;
 
 type Arguments = Pick<CommandSpec, "usage" | "arguments">;
@@ -406,31 +419,39 @@ export const COMMANDS: Readonly<Record<CommandName, CommandSpec>> = {
   },
   "snapshot save": {
     ...ONE_FILE,
-    options: ["serializable", "keep", "keep-days", ...S3, ...CLIENT],
+    options: ["serializable", "keep", "keep-days", ...ENCRYPTION, ...S3, ...CLIENT],
     summary:
-      "save all keys and their history to a file, to s3://BUCKET/KEY, or under a new name to FOLDER/",
+      "save all keys and their history to a file, to s3://BUCKET/KEY, to - (standard output), or under a new name to FOLDER/",
   },
   "snapshot status": {
     ...ONE_FILE,
-    options: [...S3, "json"],
+    options: ["skip-hash-check", "encryption-key", ...S3, "json"],
     summary: "check a snapshot, and show its size and revision",
   },
   "snapshot restore": {
     usage: "FILE [NAME]",
     arguments: { min: 1, max: 2 },
-    options: ["data-dir", ...EARLIER, "bump-revision", "skip-hash-check", ...S3, ...LOCAL],
+    options: [
+      "data-dir",
+      ...EARLIER,
+      "bump-revision",
+      "skip-hash-check",
+      "encryption-key",
+      ...S3,
+      ...LOCAL,
+    ],
     summary:
       "create a local cluster, or the volume of a node, from a snapshot of raftctl or of etcd, or from a FOLDER/ of backups",
   },
   "snapshot export": {
     usage: "FILE ETCD-FILE",
     arguments: { min: 2, max: 2 },
-    options: [...EARLIER, ...S3],
+    options: [...EARLIER, "skip-hash-check", ...ENCRYPTION, ...S3],
     summary: "convert a snapshot to one of etcd, for etcdutl snapshot restore",
   },
   "snapshot verify": {
     ...ONE_FOLDER,
-    options: ["data-dir", ...S3, "json"],
+    options: ["data-dir", "encryption-key", ...S3, "json"],
     summary:
       "restore the newest backup on trial, in --data-dir or a temporary folder, and compare it with the cluster's hash",
   },
@@ -442,6 +463,7 @@ export const COMMANDS: Readonly<Record<CommandName, CommandSpec>> = {
       "buffer-dir",
       "buffer-mib",
       "listen",
+      ...ENCRYPTION,
       ...S3,
       ...CLIENT,
     ],
@@ -450,26 +472,35 @@ export const COMMANDS: Readonly<Record<CommandName, CommandSpec>> = {
   backups: {
     usage: "[NAME | FOLDER/]",
     arguments: { min: 0, max: 1 },
-    options: [...S3, "namespace", "json", ...KUBERNETES],
+    options: ["encryption-key", ...S3, "namespace", "json", ...KUBERNETES],
     summary: "show which times can be restored, from a folder or for a cluster in Kubernetes",
   },
   "tenant save": {
     usage: "TENANT FILE",
     arguments: { min: 2, max: 2 },
-    options: ["data-dir", ...S3, ...CLIENT],
+    options: ["data-dir", ...ENCRYPTION, ...S3, ...CLIENT],
     summary: "save the keys of one tenant as a snapshot, to a file or to s3://BUCKET/KEY",
   },
   "tenant restore": {
     usage: "TENANT FILE",
     arguments: { min: 2, max: 2 },
-    options: ["from-tenant", ...EARLIER, "skip-hash-check", "data-dir", "yes", ...S3, ...CLIENT],
+    options: [
+      "from-tenant",
+      ...EARLIER,
+      "skip-hash-check",
+      "data-dir",
+      "yes",
+      "encryption-key",
+      ...S3,
+      ...CLIENT,
+    ],
     summary:
       "replace the keys of one tenant by those of a snapshot of raftctl or of etcd, or of a FOLDER/ of backups",
   },
   "tenant export": {
     usage: "TENANT ETCD-FILE",
     arguments: { min: 2, max: 2 },
-    options: CLIENT,
+    options: [...ENCRYPTION, ...S3, ...CLIENT],
     summary: "save the keys of one tenant as a snapshot of etcd, for etcdutl snapshot restore",
   },
   "member list": {

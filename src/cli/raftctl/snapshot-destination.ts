@@ -1,52 +1,99 @@
+import { stat } from "node:fs/promises";
 import { BackupError, type BackupErrorCode } from "../../backup/backup-error.ts";
 import type { BackupDestination } from "../../backup/backup-destination.ts";
+import type { BackupEncryption } from "../../backup/encryption/backup-encryption.ts";
+import { EncryptedDestination } from "../../backup/encryption/encrypted-destination.ts";
 import { FolderDestination } from "../../backup/folder-destination.ts";
 import { readSetting } from "../../backup/s3-settings.ts";
 import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
+import { type BackupPath, parseBackupPath } from "./backup-path.ts";
 import { CliError } from "./cli-error.ts";
 import { usage } from "./command-line.ts";
 import type { CommandContext } from "./context.ts";
+import { encryptionOf } from "./encryption-options.ts";
+
+type DestinationContext = Pick<CommandContext, "command" | "environment">;
 
 /** A snapshot, or a folder of them, at a backup destination. */
 export interface SnapshotObject {
   readonly destination: BackupDestination;
-  /** Ends with a slash if it names a folder. */
+  /** Is empty or ends with a slash if it names a folder. */
   readonly key: string;
 }
 
+export function isFolderKey(key: string): boolean {
+  return key === "" || key.endsWith("/");
+}
+
 /**
- * What `s3://BUCKET/KEY` and `FOLDER/` name; null for a file.
+ * Opens what `s3://BUCKET/KEY` or a local folder names. Returns null for a local file or a pipe.
+ * The destination encrypts and decrypts, by default with the keys of the command line.
  *
  * @throws CliError
  */
 export async function findDestination(
-  context: Pick<CommandContext, "command" | "environment">,
+  context: DestinationContext,
   path: string,
+  givenEncryption?: BackupEncryption,
 ): Promise<SnapshotObject | null> {
-  if (!path.startsWith("s3://")) {
-    return path.endsWith("/") ? { destination: new FolderDestination(path), key: "" } : null;
-  }
-  const [, bucket, key] = /^s3:\/\/([^/]+)\/(.+)$/.exec(path) ?? [];
-  if (bucket === undefined || key === undefined) {
-    throw usage(`${path} must have the form s3://BUCKET/KEY`);
+  const parsed = await parseBackupPath(path);
+  if (parsed.kind === "file") {
+    return null;
   }
   try {
-    return { destination: await openBucket(context, bucket), key };
+    const encryption = givenEncryption ?? (await encryptionOf(context));
+    const stored =
+      parsed.kind === "s3"
+        ? await openBucket(context, parsed.bucket)
+        : new FolderDestination(parsed.path);
+    const key = parsed.kind === "s3" ? await keyInBucket(stored, parsed) : "";
+    const folder = isFolderKey(key) ? key : null;
+    return { destination: new EncryptedDestination(stored, { encryption, folder }), key };
   } catch (error) {
     throw error instanceof BackupError ? destinationFailed(error) : error;
   }
 }
 
-/** What `FOLDER/` or `s3://BUCKET/FOLDER/` names. @throws CliError */
+/** Opens a folder of backups. Its path needs no slash at the end. @throws CliError */
 export async function findFolder(
-  context: Pick<CommandContext, "command" | "environment">,
+  context: DestinationContext,
   path: string,
 ): Promise<SnapshotObject> {
-  const found = path.endsWith("/") ? await findDestination(context, path) : null;
+  const [entry] = await Promise.allSettled([stat(path)]);
+  const isFile = path === "-" || (entry.status === "fulfilled" && !entry.value.isDirectory());
+  const found = isFile ? null : await findDestination(context, path.replace(/(?<=[^/])$/, "/"));
   if (found === null) {
-    throw usage(`${context.command.name} takes a folder of backups: end ${path} with a slash`);
+    throw usage(`${context.command.name} needs a folder of backups here, but ${path} is a file`);
   }
   return found;
+}
+
+/** True if the key has no slash at its end, but the bucket has a folder of that name. */
+export async function isFolderInBucket({ destination, key }: SnapshotObject): Promise<boolean> {
+  return !isFolderKey(key) && (await listIfAllowed(destination, `${key}/`)).length > 0;
+}
+
+/** S3 takes `a//b` literally, and so did release 0.3.0. What it saved there must still be found. */
+async function keyInBucket(
+  bucket: BackupDestination,
+  { key, typedKey }: Extract<BackupPath, { kind: "s3" }>,
+): Promise<string> {
+  if (key === typedKey || typedKey.split("/").some((part) => part === "." || part === "..")) {
+    return key;
+  }
+  return (await listIfAllowed(bucket, typedKey)).length > 0 ? typedKey : key;
+}
+
+/** An account may have the right to write or read an object, but not to list the bucket. */
+async function listIfAllowed(bucket: BackupDestination, key: string): Promise<readonly string[]> {
+  try {
+    return await bucket.list(key);
+  } catch (error) {
+    if (error instanceof BackupError && error.code === "REFUSED") {
+      return [];
+    }
+    throw error;
+  }
 }
 
 /** @throws CliError or BackupError */

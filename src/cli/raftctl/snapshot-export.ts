@@ -1,40 +1,33 @@
-import { lstat } from "node:fs/promises";
-import { exportToEtcd } from "../../process/snapshots/etcd-export.ts";
+import { BackupEncryption } from "../../backup/encryption/backup-encryption.ts";
 import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
-import { errorCode } from "../../utils/thrown.ts";
-import { CliError } from "./cli-error.ts";
 import type { CommandContext } from "./context.ts";
+import { encryptionOf } from "./encryption-options.ts";
+import { SnapshotOutput } from "./snapshot-output.ts";
 import { readState } from "./snapshot-source.ts";
 import { asCliError } from "./snapshot-status.ts";
 
+/** etcdutl cannot decrypt, so the new file is only encrypted if `--recipient` asks for that. */
 export async function snapshotExport(context: CommandContext): Promise<ExitCode> {
-  const { command, terminal, signal } = context;
+  const { command, terminal } = context;
   const [path = "", target = ""] = command.arguments;
-  await requireNew(target);
-  const snapshot = await readState(context, path);
   try {
-    for (const lost of await exportToEtcd(target, { snapshot, signal })) {
+    const given = await encryptionOf(context);
+    const encryption = command.values.has("recipient")
+      ? given
+      : await BackupEncryption.open({ keyPath: null, recipients: [] });
+    using output = await SnapshotOutput.open(context, target, { replaces: false, encryption });
+    const snapshot = await readState(context, path);
+    for (const lost of await output.export(snapshot)) {
       terminal.note(lost);
     }
+    if (given.isOn && !encryption.isOn) {
+      terminal.note(
+        `${output.name} is not encrypted, so that etcdutl can read it; --recipient would encrypt it`,
+      );
+    }
+    output.print(`${output.name} is a snapshot of an etcd at revision ${snapshot.revision}`);
+    return EXIT_CODE.ok;
   } catch (error) {
     throw asCliError(error, target);
   }
-  terminal.out(`${target} is a snapshot of an etcd at revision ${snapshot.revision}`);
-  return EXIT_CODE.ok;
-}
-
-/** With the two files in the wrong order, the only backup could be lost. @throws CliError */
-export async function requireNew(target: string): Promise<void> {
-  try {
-    await lstat(target);
-  } catch (error) {
-    if (errorCode(error) === "ENOENT") {
-      return;
-    }
-    throw error;
-  }
-  throw new CliError(
-    `${target} already exists: the second file is the one to create, so give it a new name`,
-    EXIT_CODE.configuration,
-  );
 }

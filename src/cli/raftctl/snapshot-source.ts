@@ -1,16 +1,23 @@
 import type { ArchiveFolder } from "../../backup/archive/archive-index.ts";
 import type { RestoreTarget } from "../../backup/archive/restore-plan.ts";
 import { timeText } from "../../backup/archive/timeline.ts";
+import { BackupError } from "../../backup/backup-error.ts";
+import { parseTime, TIME_FORMS } from "../../operator/crd/rfc3339.ts";
 import { earlierSnapshot } from "../../process/snapshots/earlier-snapshot.ts";
 import type { Snapshot } from "../../process/snapshots/snapshot.ts";
 import { openArchivedState } from "./archived-state.ts";
+import { CliError } from "./cli-error.ts";
 import { type Command, integerOption, usage } from "./command-line.ts";
 import type { CommandContext } from "./context.ts";
 import { progressNotes } from "./progress-notes.ts";
-import { findFolder } from "./snapshot-destination.ts";
+import {
+  findDestination,
+  findFolder,
+  isFolderInBucket,
+  isFolderKey,
+  type SnapshotObject,
+} from "./snapshot-destination.ts";
 import { asCliError, readSnapshot } from "./snapshot-status.ts";
-
-const TIME = /^(\d{4}-\d\d-\d\d)T\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$/;
 
 /**
  * The state that a file or a folder has, with `--to-revision` or `--to-time` an earlier one.
@@ -20,16 +27,42 @@ const TIME = /^(\d{4}-\d\d-\d\d)T\d\d:\d\d:\d\d(\.\d{1,9})?(Z|[+-]\d\d:\d\d)$/;
 export async function readState(context: CommandContext, path: string): Promise<Snapshot> {
   const target = targetOf(context.command);
   try {
-    if (path.endsWith("/")) {
+    const object = await findDestination(context, path);
+    const whole =
+      object !== null && isFolderKey(object.key)
+        ? null
+        : await readSingle(context, { path, object }, target);
+    if (whole === null) {
       return await fromFolder(context, await findFolder(context, path), target);
     }
-    if (target.kind === "time") {
-      throw usage("--to-time is for a folder of backups: end its name with a slash");
-    }
-    const whole = await readSnapshot(context, path);
-    return target.kind === "newest" ? whole : await earlierSnapshot(whole, target);
+    return target.kind === "revision" ? await earlierSnapshot(whole, target) : whole;
   } catch (error) {
     throw asCliError(error, path);
+  }
+}
+
+/** Returns null if the name turns out to be a bucket's folder, typed without its last slash. */
+async function readSingle(
+  context: CommandContext,
+  place: { readonly path: string; readonly object: SnapshotObject | null },
+  target: RestoreTarget,
+): Promise<Snapshot | null> {
+  const { path, object } = place;
+  if (target.kind === "time") {
+    if (object !== null && (await isFolderInBucket(object))) {
+      return null;
+    }
+    throw usage(`--to-time is for a folder of backups, and ${path} is not one`);
+  }
+  try {
+    return await readSnapshot(context, place);
+  } catch (error) {
+    const cause = error instanceof CliError ? error.cause : null;
+    const isMissing = cause instanceof BackupError && cause.code === "MISSING";
+    if (isMissing && object !== null && (await isFolderInBucket(object))) {
+      return null;
+    }
+    throw error;
   }
 }
 
@@ -60,13 +93,9 @@ function targetOf(command: Command): RestoreTarget {
   if (revision !== 0) {
     throw usage("--to-time and --to-revision both name the state to restore: give one of them");
   }
-  const day = TIME.exec(time)?.[1];
-  const timeMs = Date.parse(time);
-  // Date takes 30 February for a day in March.
-  if (day === undefined || Number.isNaN(timeMs) || !timeText(Date.parse(day)).startsWith(day)) {
-    throw usage(
-      `--to-time must be a time with its zone, such as 2026-03-10T14:31:59Z or 2026-03-10T15:31:59+01:00, found ${JSON.stringify(time)}`,
-    );
+  const timeMs = parseTime(time);
+  if (timeMs === null) {
+    throw usage(`--to-time must be ${TIME_FORMS}, found ${JSON.stringify(time)}`);
   }
   return { kind: "time", timeMs };
 }

@@ -1,40 +1,57 @@
 import { BackupError } from "../../backup/backup-error.ts";
-import { failureReason } from "../../process/process-outcome.ts";
-import { openSnapshot } from "../../process/snapshots/open-snapshot.ts";
+import { ConfigurationError, failureReason } from "../../process/process-outcome.ts";
 import { openOwnSnapshot, type OwnSnapshot } from "../../process/snapshots/own-snapshot.ts";
-import type { Snapshot } from "../../process/snapshots/snapshot.ts";
+import type { Snapshot, SnapshotFacts } from "../../process/snapshots/snapshot.ts";
 import { errorCode, isDiskFull } from "../../utils/thrown.ts";
 import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
 import { CliError } from "./cli-error.ts";
 import type { CommandContext } from "./context.ts";
-import { findDestination, destinationFailed, type SnapshotObject } from "./snapshot-destination.ts";
+import { hasUsedEncryption } from "./encryption-options.ts";
+import {
+  findDestination,
+  destinationFailed,
+  isFolderKey,
+  type SnapshotObject,
+} from "./snapshot-destination.ts";
+import { openInput } from "./snapshot-input.ts";
 
 export async function snapshotStatus(context: CommandContext): Promise<ExitCode> {
   const [path = ""] = context.command.arguments;
-  describeSnapshot(context, { path, saved: await readSnapshot(context, path) });
+  const object = await findDestination(context, path);
+  if (object !== null && isFolderKey(object.key)) {
+    throw new CliError(
+      `${path} is a folder: give the file of a snapshot, or check the folder with ${context.invocation} snapshot verify`,
+      EXIT_CODE.configuration,
+    );
+  }
+  const saved = await readSnapshot(context, { path, object });
+  try {
+    if (saved.isUnchecked === true) {
+      // Without a digest, only reading every record shows that the file can be restored.
+      await saved.stageTo({ write: async () => context.signal.throwIfAborted() });
+    }
+  } catch (error) {
+    throw asCliError(error, path);
+  }
+  describeSnapshot(context, { path, saved });
   return EXIT_CODE.ok;
 }
 
 const FILE_PROBLEMS: ReadonlyMap<unknown, (path: string) => string> = new Map([
   ["ENOENT", (path: string) => `no file ${path}`],
-  ["EISDIR", (path: string) => `${path} is a folder: give the file of a snapshot`],
   [
     "EACCES",
     (path: string) => `${path} cannot be read by this user: check its permissions (ls -l)`,
   ],
 ]);
 
-/** @throws CliError if the file or object cannot be read, or is not a complete snapshot. */
+/** @throws CliError if the file, pipe or object cannot be read, or is not a complete snapshot. */
 export async function readSnapshot(
-  context: Pick<CommandContext, "command" | "environment" | "signal">,
-  path: string,
+  context: CommandContext,
+  { path, object }: { readonly path: string; readonly object: SnapshotObject | null },
 ): Promise<Snapshot> {
-  const found = await findDestination(context, path);
   try {
-    const skipsHashCheck = context.command.flags.has("skip-hash-check");
-    return found === null
-      ? await openSnapshot(path, { skipsHashCheck })
-      : await readObject(found, context.signal);
+    return await openInput(context, { path, object });
   } catch (error) {
     const sentence = FILE_PROBLEMS.get(errorCode(error))?.(path);
     throw sentence === undefined
@@ -43,15 +60,24 @@ export async function readSnapshot(
   }
 }
 
-/** Reads the whole object, and again to restore it, so that no disk is needed in between. */
+/**
+ * Reads the whole object, and again to restore it, so that no disk is needed in between.
+ *
+ * @throws ConfigurationError if it is damaged; BackupError if it cannot be read, or needs a key.
+ */
 export async function readObject(
   { destination, key }: SnapshotObject,
   signal: AbortSignal,
 ): Promise<OwnSnapshot> {
-  return await openOwnSnapshot({
-    name: destination.locationOf(key),
-    read: () => untilAborted(destination.read(key), signal),
-  });
+  try {
+    return await openOwnSnapshot({
+      name: destination.locationOf(key),
+      read: () => untilAborted(destination.read(key), signal),
+    });
+  } catch (error) {
+    const isDamaged = error instanceof BackupError && error.code === "DAMAGED";
+    throw isDamaged ? new ConfigurationError(error.message, { cause: error }) : error;
+  }
 }
 
 async function* untilAborted(
@@ -66,7 +92,9 @@ async function* untilAborted(
 
 interface DescribedSnapshot {
   readonly path: string;
-  readonly saved: Snapshot;
+  readonly saved: SnapshotFacts;
+  /** Prints the result. The default is standard output. */
+  readonly print?: (line: string) => void;
   /** The oldest snapshot that was left in the folder. */
   readonly oldestKept?: string;
   /** Why older snapshots were not deleted. */
@@ -75,10 +103,12 @@ interface DescribedSnapshot {
 
 export function describeSnapshot(
   { command, terminal }: Pick<CommandContext, "command" | "terminal">,
-  { path, saved, oldestKept, notPruned }: DescribedSnapshot,
+  { path, saved, print = (line) => terminal.out(line), oldestKept, notPruned }: DescribedSnapshot,
 ): void {
   const { bytes, revision, formatVersion, origin, sha256 } = saved;
-  terminal.out(
+  const isEncrypted = hasUsedEncryption(command);
+  const isUnchecked = saved.isUnchecked === true;
+  print(
     command.flags.has("json")
       ? JSON.stringify({
           path,
@@ -87,11 +117,18 @@ export function describeSnapshot(
           formatVersion,
           origin,
           sha256,
+          ...(isEncrypted ? { encrypted: true } : {}),
+          ...(isUnchecked ? { digestChecked: false } : {}),
           oldestKept,
           notPruned,
         })
-      : `${path} is complete: ${bytes} bytes, revision ${revision} of ${origin}`,
+      : `${path} is ${isUnchecked ? "readable" : "complete"}${isEncrypted ? " and encrypted" : ""}: ${bytes} bytes, revision ${revision} of ${origin}`,
   );
+  if (isUnchecked) {
+    terminal.note(
+      "no digest was checked, so a changed value would go unnoticed; to restore a copy of an etcd's member/snap/db, add --skip-hash-check (in Kubernetes, skipHashCheck)",
+    );
+  }
   if (notPruned !== undefined) {
     terminal.note(`older snapshots were not deleted: ${notPruned}`);
   }

@@ -1,17 +1,9 @@
-import { tmpdir } from "node:os";
-import { dirname } from "node:path";
-import { exportToEtcd } from "../../process/snapshots/etcd-export.ts";
 import type { Snapshot } from "../../process/snapshots/snapshot.ts";
-import { readSnapshotStream } from "../../process/snapshots/snapshot-stream.ts";
 import { saveTenantFile, tenantSnapshot } from "../../process/snapshots/tenant-snapshot.ts";
 import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
-import { usage } from "./command-line.ts";
 import type { CommandContext } from "./context.ts";
 import { progressNotes } from "./progress-notes.ts";
-import { saveObject } from "./save-backup.ts";
-import { findDestination } from "./snapshot-destination.ts";
-import { requireNew } from "./snapshot-export.ts";
-import { saveFile } from "./snapshot-save.ts";
+import { SnapshotOutput } from "./snapshot-output.ts";
 import { asCliError, describeSnapshot } from "./snapshot-status.ts";
 import { TenantClient } from "./tenant-client.ts";
 
@@ -19,21 +11,15 @@ import { TenantClient } from "./tenant-client.ts";
 export async function tenantSave(context: CommandContext): Promise<ExitCode> {
   const { command, signal } = context;
   const [name = "", path = ""] = command.arguments;
-  if (path.endsWith("/")) {
-    // Among a cluster's backups, it would be taken for one of them.
-    throw usage(`${path} is a folder: give the name of a file, or s3://BUCKET/KEY`);
-  }
-  const object = await findDestination(context, path);
-  const parent = command.values.get("data-dir") ?? (object === null ? dirname(path) : tmpdir());
   try {
+    using output = await SnapshotOutput.open(context, path, { replaces: true });
+    const parent = command.values.get("data-dir") ?? output.scratchFolder;
     const saved = await withSnapshotOf(context, name, (snapshot) =>
-      saveTenantFile({ snapshot, parent, signal, tenant: name.slice(0, 200) }, async (pieces) =>
-        object === null
-          ? await saveFile(path, pieces)
-          : (await saveObject(object, await readSnapshotStream(path, pieces), signal)).saved,
+      saveTenantFile({ snapshot, parent, signal, tenant: name.slice(0, 200) }, (pieces) =>
+        output.save(pieces),
       ),
     );
-    describeSnapshot(context, { path, saved });
+    describeSnapshot(context, { path, saved, print: output.print });
     return EXIT_CODE.ok;
   } catch (error) {
     throw asCliError(error, path);
@@ -41,15 +27,15 @@ export async function tenantSave(context: CommandContext): Promise<ExitCode> {
 }
 
 export async function tenantExport(context: CommandContext): Promise<ExitCode> {
-  const { command, terminal, signal } = context;
+  const { command } = context;
   const [name = "", path = ""] = command.arguments;
-  await requireNew(path);
   try {
+    using output = await SnapshotOutput.open(context, path, { replaces: false });
     const revision = await withSnapshotOf(context, name, async (snapshot) => {
-      await exportToEtcd(path, { snapshot, signal });
+      await output.export(snapshot);
       return snapshot.revision;
     });
-    terminal.out(
+    output.print(
       command.flags.has("json")
         ? JSON.stringify({ path, revision })
         : `${path} is a snapshot of an etcd with the keys of ${name} at revision ${revision}`,

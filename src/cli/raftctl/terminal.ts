@@ -1,5 +1,5 @@
 import { createInterface } from "node:readline/promises";
-import type { Readable } from "node:stream";
+import type { Readable, Writable } from "node:stream";
 import { EXIT_CODE } from "../exit-codes.ts";
 import { CliError } from "./cli-error.ts";
 import { onAbort } from "../../utils/on-abort.ts";
@@ -23,6 +23,10 @@ export interface Terminal {
   note(line: string): void;
   /** Reads all of standard input. Rejects with the signal's reason when it aborts. */
   readInput(signal: AbortSignal): Promise<Uint8Array>;
+  /** Standard input as a stream, for data that is too large for `readInput`. */
+  openInput?(): Readable;
+  /** Standard output as a stream. From then on, the caller must handle its errors. */
+  openOutput?(): Writable;
   /**
    * Prints a question and reads the line that is typed; empty at the end of the input. Missing if
    * nobody can answer.
@@ -80,6 +84,9 @@ export function processTerminal(
       process.stderr.write(`${line}\n`);
     },
     readInput: (signal) => readAll(process.stdin, signal),
+    openInput: () => process.stdin,
+    // The program's own listener takes a closed pipe for success, which is wrong for a backup.
+    openOutput: () => process.stdout.removeAllListeners("error"),
     readLine: readTypedLine,
     inputIsTerminal: process.stdin.isTTY,
     outputIsTerminal: process.stdout.isTTY,

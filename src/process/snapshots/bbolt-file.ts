@@ -1,4 +1,3 @@
-import { type FileHandle, open } from "node:fs/promises";
 import { ConfigurationError } from "../process-outcome.ts";
 import {
   BBOLT_MAGIC,
@@ -13,7 +12,7 @@ import {
   META_BYTES,
   PAGE_HEADER_BYTES,
 } from "./bbolt-format.ts";
-import { readAt } from "./checked-file.ts";
+import { type OpenFile, readAt, type SeekableFile } from "./seekable-file.ts";
 
 /** Within the file, of the first of two metas. */
 const MAGIC_OFFSET = PAGE_HEADER_BYTES;
@@ -46,7 +45,7 @@ export function isBboltFile(start: Buffer): boolean {
 /** A closed bbolt database, read page by page. */
 export class BboltFile {
   readonly #path: string;
-  readonly #file: FileHandle;
+  readonly #file: OpenFile;
   readonly #pageBytes: number;
   readonly #pageCount: number;
   readonly #root: Root;
@@ -58,7 +57,7 @@ export class BboltFile {
       readonly root: Root;
       readonly fileBytes: number;
     },
-    file: FileHandle,
+    file: OpenFile,
   ) {
     this.#path = options.path;
     this.#file = file;
@@ -68,19 +67,19 @@ export class BboltFile {
   }
 
   /** @throws ConfigurationError if the file has no valid meta page. */
-  static async open(path: string): Promise<BboltFile> {
-    const file = await open(path);
+  static async open(source: SeekableFile): Promise<BboltFile> {
+    const path = source.name;
+    const file = await source.open();
     try {
-      const { size: fileBytes } = await file.stat();
-      return new BboltFile({ path, fileBytes, ...(await readMeta(path, file)) }, file);
+      return new BboltFile({ path, fileBytes: file.bytes, ...(await readMeta(path, file)) }, file);
     } catch (error) {
-      await file.close();
+      await file[Symbol.asyncDispose]();
       throw error;
     }
   }
 
   async close(): Promise<void> {
-    await this.#file.close();
+    await this.#file[Symbol.asyncDispose]();
   }
 
   /**
@@ -204,7 +203,7 @@ export class BboltFile {
 /** The newer one of the two metas. bbolt writes them in turns, so one may be cut short. */
 async function readMeta(
   path: string,
-  file: FileHandle,
+  file: OpenFile,
 ): Promise<{ readonly pageBytes: number; readonly root: Root }> {
   const start = await readAt(file, { position: 0, length: PAGE_BYTES_MAX + META_BYTES });
   const pageBytes = start.length < META_BYTES ? 0 : start.readUInt32LE(MAGIC_OFFSET + 8);
@@ -215,6 +214,13 @@ async function readMeta(
   const [newest] = metas;
   if (newest === undefined || pageBytes < 1024 || pageBytes > PAGE_BYTES_MAX) {
     throw new ConfigurationError(`${path} cannot be read: it has no valid meta page`);
+  }
+  // A file without a digest has only this to show that it is whole.
+  const usedBytes = Number(newest.readBigUInt64LE(40)) * pageBytes;
+  if (file.bytes < usedBytes) {
+    throw new ConfigurationError(
+      `${path} is cut off: it has ${file.bytes} of ${usedBytes} bytes; take another copy`,
+    );
   }
   return { pageBytes, root: { page: Number(newest.readBigUInt64LE(16)) } };
 }

@@ -1,3 +1,4 @@
+import { SNAPSHOT_BLOCK_BYTES } from "../../api/maintenance/snapshot-file.ts";
 import { authWrites } from "../../state-machine/kv/auth/auth-rows.ts";
 import { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
 import {
@@ -17,16 +18,23 @@ import {
 import type { KeyValueWrite } from "../../utils/key-value.ts";
 import { ConfigurationError } from "../process-outcome.ts";
 import { BboltFile } from "./bbolt-file.ts";
-import { checkDigest } from "./checked-file.ts";
 import { type EventPosition, parseEventKey } from "./etcd-keys.ts";
 import { readEtcdUsers } from "./etcd-users.ts";
+import { readPieces, type SeekableFile } from "./seekable-file.ts";
 import type { Snapshot } from "./snapshot.ts";
+import { SnapshotCheck } from "./snapshot-check.ts";
 
 /** Of keys, and of leases. Each takes some hundred bytes of memory. */
 const KEYS_MAX = 8_000_000;
 /** Rows that are written together. */
 const GROUP_ROWS = 1000;
 const GROUP_BYTES = 1024 * 1024;
+
+/**
+ * A snapshot ends with a digest, but a copy of etcd's `member/snap/db` does not. With "optional",
+ * the digest is checked if the file has one.
+ */
+export type DigestRule = "required" | "optional" | "ignored";
 
 /** What stands in the file besides keys. */
 interface EtcdFacts {
@@ -47,25 +55,36 @@ interface EtcdFacts {
  * @throws ConfigurationError that says what is wrong with the file.
  */
 export async function openEtcdSnapshot(
-  path: string,
-  options: { readonly skipsHashCheck: boolean },
+  source: SeekableFile,
+  { digest, signal }: { readonly digest: DigestRule; readonly signal?: AbortSignal | undefined },
 ): Promise<Snapshot> {
-  const checked = await checkDigest(path, options);
-  const facts = await reading(path, (file) => readFacts(path, file));
+  const path = source.name;
+  const check = new SnapshotCheck(path);
+  let bytes = 0;
+  for await (const piece of readPieces(source)) {
+    signal?.throwIfAborted();
+    check.add(piece);
+    bytes += piece.length;
+  }
+  const lacksDigest = bytes % SNAPSHOT_BLOCK_BYTES === 0;
+  const skipsCheck = digest === "ignored" || (digest === "optional" && lacksDigest);
+  const checked = skipsCheck ? check.unchecked() : check.finish();
+  const facts = await reading(source, (file) => readFacts(path, file));
   return {
     ...checked,
+    ...(skipsCheck ? { isUnchecked: true } : {}),
     revision: facts.revision,
     formatVersion: formatVersionOf(facts),
     origin: "an etcd",
     stageTo: async (stage) => {
-      await reading(path, (file) => stageEtcd(path, { facts, file, stage }));
+      await reading(source, (file) => stageEtcd(path, { facts, file, stage }));
       return [];
     },
   };
 }
 
-async function reading<T>(path: string, read: (file: BboltFile) => Promise<T>): Promise<T> {
-  const file = await BboltFile.open(path);
+async function reading<T>(source: SeekableFile, read: (file: BboltFile) => Promise<T>): Promise<T> {
+  const file = await BboltFile.open(source);
   try {
     return await read(file);
   } finally {

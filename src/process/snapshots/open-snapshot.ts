@@ -1,38 +1,176 @@
-import { createReadStream } from "node:fs";
-import { open } from "node:fs/promises";
+import { tmpdir } from "node:os";
 import { SNAPSHOT_BLOCK_BYTES } from "../../api/maintenance/snapshot-file.ts";
+import { readStart } from "../../utils/peek.ts";
 import { ConfigurationError } from "../process-outcome.ts";
 import { isBboltFile } from "./bbolt-file.ts";
-import { readAt } from "./checked-file.ts";
-import { openEtcdSnapshot } from "./etcd-snapshot.ts";
-import { openOwnSnapshot } from "./own-snapshot.ts";
+import { inflated, isDeflated, isZip, unpackingAdvice, unzipped } from "./compressed-snapshot.ts";
+import { type DigestRule, openEtcdSnapshot } from "./etcd-snapshot.ts";
+import { openOwnSnapshot, type SnapshotSource } from "./own-snapshot.ts";
+import { copyToScratch, type ScratchFile } from "./scratch-file.ts";
+import { fileAt, readPieces, type SeekableFile } from "./seekable-file.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { isOwnSnapshot } from "./snapshot-header.ts";
 
+const GIB = 1024 ** 3;
+/** The most that is read from a compressed file or a pipe. etcd recommends at most 8 GiB. */
+const UNPACKED_BYTES_MAX = 64 * GIB;
+/** How often a snapshot may be compressed or encrypted. A zip file can contain itself. */
+const LAYERS_MAX = 4;
+
+export type SnapshotInput =
+  | { readonly kind: "file"; readonly path: string }
+  /** An object in a bucket can be read several times, but only from its beginning. */
+  | ({ readonly kind: "object" } & SnapshotSource)
+  | { readonly kind: "pipe"; readonly name: string; readonly pieces: AsyncIterable<Uint8Array> };
+
+export interface OpenOptions {
+  /** The default is "required". */
+  readonly digest?: DigestRule;
+  /** The folder for temporary copies. The default is the system's temporary folder. */
+  readonly scratchFolder?: string;
+  readonly unpackedBytesMax?: number;
+  /** Returns the plaintext of a source that begins with these bytes, or null if it is none. */
+  readonly decrypted?: (source: SnapshotSource, start: Buffer) => SnapshotSource | null;
+  readonly signal?: AbortSignal;
+  /** Called often, with a sentence about the work so far. */
+  readonly progress?: (sentence: string) => void;
+}
+
+/** One form of the snapshot, such as the zip file or its content. */
+interface Layer extends SnapshotSource {
+  /** Set if these very bytes are in a file on this machine. */
+  readonly file?: SeekableFile;
+}
+
 /**
- * Reads the whole file and checks it, before anybody uses a part of it. With `skipsHashCheck`, the
- * file of an etcd may lack the digest at its end, as its `member/snap/db` does.
+ * Reads a whole snapshot of a RaftCluster or an etcd and checks it, before anybody uses a part of
+ * it. Compression and encryption are recognized by the content, not by the name.
  *
  * @throws ConfigurationError that says what is wrong with the file.
  */
 export async function openSnapshot(
-  path: string,
-  { skipsHashCheck = false }: { readonly skipsHashCheck?: boolean } = {},
+  input: string | SnapshotInput,
+  options: OpenOptions = {},
 ): Promise<Snapshot> {
-  const file = await open(path);
-  let start: Buffer;
+  const reader = new LayerReader(options);
   try {
-    start = await readAt(file, { position: 0, length: SNAPSHOT_BLOCK_BYTES });
-  } finally {
-    await file.close();
+    return await reader.open(typeof input === "string" ? { kind: "file", path: input } : input);
+  } catch (error) {
+    reader.release();
+    throw error;
   }
-  if (isOwnSnapshot(start)) {
-    return await openOwnSnapshot({ name: path, read: () => createReadStream(path) });
+}
+
+/** Removes one layer after another, and makes a temporary copy only where a format needs one. */
+class LayerReader {
+  readonly #options: OpenOptions;
+  readonly #bytesMax: number;
+  #scratch: ScratchFile | null = null;
+
+  constructor(options: OpenOptions) {
+    this.#options = options;
+    this.#bytesMax = options.unpackedBytesMax ?? UNPACKED_BYTES_MAX;
   }
-  if (isBboltFile(start)) {
-    return await openEtcdSnapshot(path, { skipsHashCheck });
+
+  async open(input: SnapshotInput): Promise<Snapshot> {
+    let layer = await this.#outermost(input);
+    for (let removed = 0; removed <= LAYERS_MAX; removed += 1) {
+      const start = await readStart(layer.read(), SNAPSHOT_BLOCK_BYTES);
+      if (isOwnSnapshot(start)) {
+        return await openOwnSnapshot(this.#watched(layer));
+      }
+      if (isBboltFile(start)) {
+        const { digest = "required", signal } = this.#options;
+        return await openEtcdSnapshot(await this.#fileOf(layer), { digest, signal });
+      }
+      layer = await this.#inside(layer, start);
+    }
+    throw new ConfigurationError(
+      `${layer.name} is compressed or encrypted more than ${LAYERS_MAX} times: unpack it first`,
+    );
   }
-  throw new ConfigurationError(
-    `${path} is not a snapshot of a RaftCluster or an etcd: save one with etcdctl snapshot save`,
-  );
+
+  release(): void {
+    this.#scratch?.release();
+    this.#scratch = null;
+  }
+
+  async #outermost(input: SnapshotInput): Promise<Layer> {
+    if (input.kind === "object") {
+      return input;
+    }
+    const file =
+      input.kind === "file"
+        ? fileAt(input.path)
+        : await this.#fileOf(this.#limited({ name: input.name, read: () => input.pieces }));
+    return { name: file.name, read: () => readPieces(file), file };
+  }
+
+  async #inside(layer: Layer, start: Buffer): Promise<Layer> {
+    if (isDeflated(start)) {
+      return this.#limited(inflated(layer));
+    }
+    if (isZip(start)) {
+      const content = await unzipped(await this.#fileOf(layer));
+      this.#requireWithinLimit(content.name, content.bytes);
+      return content;
+    }
+    const plaintext = this.#options.decrypted?.(layer, start) ?? null;
+    if (plaintext !== null) {
+      return plaintext;
+    }
+    const problem =
+      start.length === 0
+        ? "empty, so it is not a snapshot"
+        : (unpackingAdvice(start) ??
+          "not a snapshot of a RaftCluster or an etcd: save one with etcdctl snapshot save");
+    throw new ConfigurationError(`${layer.name} is ${problem}`);
+  }
+
+  /** A new copy replaces the one of an outer layer, which is no longer needed. */
+  async #fileOf(layer: Layer): Promise<SeekableFile> {
+    if (layer.file !== undefined) {
+      return layer.file;
+    }
+    const folder = this.#options.scratchFolder ?? tmpdir();
+    const copy = await copyToScratch(this.#watched(layer).read(), { name: layer.name, folder });
+    this.release();
+    this.#scratch = copy;
+    return copy;
+  }
+
+  #watched(source: SnapshotSource): SnapshotSource {
+    const { signal, progress } = this.#options;
+    return counted(source, (bytes) => {
+      signal?.throwIfAborted();
+      progress?.(`read ${Math.floor(bytes / 1024 ** 2)} MiB of ${source.name}`);
+    });
+  }
+
+  #limited(source: SnapshotSource): SnapshotSource {
+    return counted(source, (bytes) => this.#requireWithinLimit(source.name, bytes));
+  }
+
+  #requireWithinLimit(name: string, bytes: number): void {
+    if (bytes > this.#bytesMax) {
+      throw new ConfigurationError(
+        `${name} contains more than ${this.#bytesMax / GIB} GiB, which is the limit for compressed files and pipes: give the snapshot as an uncompressed file`,
+      );
+    }
+  }
+}
+
+/** Reports the number of bytes so far before each piece. */
+function counted({ name, read }: SnapshotSource, report: (bytes: number) => void): SnapshotSource {
+  return {
+    name,
+    read: async function* () {
+      let bytes = 0;
+      for await (const piece of read()) {
+        bytes += piece.length;
+        report(bytes);
+        yield piece;
+      }
+    },
+  };
 }

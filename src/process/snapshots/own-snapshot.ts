@@ -1,5 +1,7 @@
 import { stageSnapshot } from "../../state-machine/kv/snapshots/snapshot-reader.ts";
-import type { Snapshot } from "./snapshot.ts";
+import type { Snapshot, SnapshotFacts } from "./snapshot.ts";
+import type { CheckedBytes } from "./snapshot-check.ts";
+import type { SnapshotHeader } from "./snapshot-header.ts";
 import { chunksOf, readSnapshotStream } from "./snapshot-stream.ts";
 
 /** Where a snapshot is, on this machine or elsewhere. It is read from its begin, several times. */
@@ -24,16 +26,18 @@ export async function openOwnSnapshot({ name, read }: SnapshotSource): Promise<O
   while (step.done !== true) {
     step = await pieces.next();
   }
-  const { program, clusterId, tenant, ...facts } = header;
-  const owner = tenant === undefined ? `cluster ${clusterId}` : `tenant ${tenant}`;
   return {
-    ...facts,
-    ...step.value,
-    clusterId,
-    origin: `${owner}, written by release ${program}`,
+    ...factsOf(header, step.value),
+    clusterId: header.clusterId,
     stageTo: async (stage) => {
       await stageSnapshot(chunksOf(name, await readSnapshotStream(name, read())), stage);
       return [];
     },
   };
+}
+
+export function factsOf(header: SnapshotHeader, checked: CheckedBytes): SnapshotFacts {
+  const { program, clusterId, tenant, ...facts } = header;
+  const owner = tenant === undefined ? `cluster ${clusterId}` : `tenant ${tenant}`;
+  return { ...facts, ...checked, origin: `${owner}, written by release ${program}` };
 }

@@ -46,7 +46,7 @@ export class SnapshotCheck {
     const bytes = this.#bytes;
     if (bytes < SNAPSHOT_BLOCK_BYTES || bytes % SNAPSHOT_BLOCK_BYTES !== SNAPSHOT_DIGEST_BYTES) {
       throw new ConfigurationError(
-        `${this.#name} is cut off, or was not saved by etcdctl snapshot save: its length must be a multiple of ${SNAPSHOT_BLOCK_BYTES} and ${SNAPSHOT_DIGEST_BYTES} bytes of digest, found ${bytes}; save the snapshot again, or restore a copy of an etcd's member/snap/db with --skip-hash-check`,
+        `${this.#name} is cut off, or was not saved by etcdctl snapshot save: its length must be a multiple of ${SNAPSHOT_BLOCK_BYTES} and ${SNAPSHOT_DIGEST_BYTES} bytes of digest, found ${bytes}; save the snapshot again, or restore a copy of an etcd's member/snap/db with --skip-hash-check (in Kubernetes, skipHashCheck)`,
       );
     }
     if (!this.#digest.copy().digest().equals(this.#end)) {

@@ -42,7 +42,7 @@ export async function readSnapshotStream(
 function readStart(name: string, start: Buffer): SnapshotHeader {
   if (isBboltFile(start)) {
     throw new ConfigurationError(
-      `${name} is a snapshot of an etcd, which must be a file on this machine: download it, and give the file`,
+      `${name} is a snapshot of an etcd, which cannot be part of a folder of backups: give the name of the file itself`,
     );
   }
   if (!isOwnSnapshot(start)) {

@@ -8,6 +8,8 @@ export interface SnapshotFacts extends CheckedBytes {
   readonly formatVersion: number;
   /** Whose state it is, for people. */
   readonly origin: string;
+  /** True if no digest was checked, so damage inside a value would go unnoticed. */
+  readonly isUnchecked?: boolean;
 }
 
 /** A file from which a new cluster can be made. */

@@ -1,5 +1,4 @@
-import { execFileSync } from "node:child_process";
-import { mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
+import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
@@ -192,13 +191,5 @@ describe("a failure that another member would not cure ends the backup at once",
 
     expect((await save(`${file}/below/`, first, second))[0]).toBe(78);
     expect(second.calls()).toBe(0);
-  });
-
-  it("if the destination is a pipe, which is left as it is", async () => {
-    const pipe = join(await folder(), "pipe");
-    execFileSync("mkfifo", [pipe]);
-
-    expect(await save(pipe, await member(1))).toEqual([64, expect.stringContaining("is a pipe")]);
-    expect((await stat(pipe)).isFIFO()).toBe(true);
   });
 });

@@ -140,7 +140,7 @@ describe("the snapshot of an etcd", () => {
     await truncate(path, size - 32);
 
     await expect(openSnapshot(path)).rejects.toThrow("member/snap/db with --skip-hash-check");
-    const snapshot = await openSnapshot(path, { skipsHashCheck: true });
+    const snapshot = await openSnapshot(path, { digest: "ignored" });
     expect(snapshot).toMatchObject({ revision: 3, bytes: size - 32 });
     expect(await snapshot.stageTo(new MemoryStateStage())).toEqual([]);
   });

@@ -1,0 +1,115 @@
+import { Decrypter, Encrypter, type Stanza } from "age-encryption";
+import { peek } from "../../utils/peek.ts";
+import { errorText } from "../../utils/thrown.ts";
+import { BackupError } from "../backup-error.ts";
+
+/** Enough for 80 post-quantum recipients. The library would read a damaged header without end. */
+const HEADER_BYTES_MAX = 128 * 1024;
+
+/** age encrypts each file with a random file key, which the header holds for each recipient. */
+export type DecryptionKey =
+  | { readonly kind: "identities"; readonly identities: readonly string[]; readonly from: string }
+  | { readonly kind: "file key"; readonly fileKey: Uint8Array };
+
+/** Encrypts a stream. If the stream fails, the result lacks its last chunk and cannot be read. */
+export async function* encryptStream(
+  pieces: AsyncIterable<Uint8Array>,
+  options: {
+    readonly recipients: readonly string[];
+    readonly onFileKey: (fileKey: Uint8Array) => void;
+  },
+): AsyncGenerator<Uint8Array, void, void> {
+  const encrypter = new Encrypter();
+  for (const recipient of options.recipients) {
+    encrypter.addRecipient(recipient);
+  }
+  // This recipient adds nothing to the header. It only learns the file key.
+  encrypter.addRecipient({
+    wrapFileKey: (fileKey) => {
+      options.onFileKey(fileKey);
+      return [];
+    },
+  });
+  yield* await encrypter.encrypt(webStream(pieces));
+}
+
+/**
+ * Decrypts a stream. Each piece is authenticated before it is returned.
+ *
+ * @throws BackupError REFUSED for a wrong key, or DAMAGED. Errors of the stream stay unchanged.
+ */
+export async function* decryptStream(
+  name: string,
+  source: AsyncIterable<Uint8Array>,
+  key: DecryptionKey,
+): AsyncGenerator<Uint8Array, void, void> {
+  await using file = await peek(source, HEADER_BYTES_MAX);
+  if (!file.start.includes("\n--- ")) {
+    throw damaged(name, "its age header has no end");
+  }
+  const sourceErrors = new Set<unknown>();
+  async function* watched(): AsyncGenerator<Uint8Array, void, void> {
+    try {
+      yield* file.pieces;
+    } catch (error) {
+      sourceErrors.add(error);
+      throw error;
+    }
+  }
+  try {
+    yield* await decrypterFor(name, key).decrypt(webStream(watched()));
+  } catch (error) {
+    const isKnown = error instanceof BackupError || sourceErrors.has(error);
+    throw isKnown ? error : damaged(name, errorText(error));
+  }
+}
+
+function decrypterFor(name: string, key: DecryptionKey): Decrypter {
+  const decrypter = new Decrypter();
+  if (key.kind === "file key") {
+    decrypter.addIdentity({ unwrapFileKey: () => key.fileKey });
+    return decrypter;
+  }
+  for (const identity of key.identities) {
+    decrypter.addIdentity(identity);
+  }
+  // Identities are tried in order, so this one is only asked if no real one fits.
+  decrypter.addIdentity({
+    unwrapFileKey: (stanzas: readonly Stanza[]) => {
+      throw new BackupError(
+        "REFUSED",
+        stanzas.some(({ args }) => args[0] === "scrypt")
+          ? `${name} is encrypted with a passphrase, which is not supported: decrypt it with age --decrypt, and pass the result through a pipe`
+          : `${name} is encrypted, and no key in ${key.from} can decrypt it: add the key that was in use when the file was written`,
+      );
+    },
+  });
+  return decrypter;
+}
+
+function webStream(pieces: AsyncIterable<Uint8Array>): ReadableStream<Uint8Array> {
+  const iterator = pieces[Symbol.asyncIterator]();
+  return new ReadableStream<Uint8Array>(
+    {
+      pull: async (controller) => {
+        const next = await iterator.next();
+        if (next.done === true) {
+          controller.close();
+        } else {
+          controller.enqueue(next.value);
+        }
+      },
+      cancel: async () => {
+        await iterator.return?.();
+      },
+    },
+    { highWaterMark: 0 },
+  );
+}
+
+function damaged(name: string, reason: string): BackupError {
+  return new BackupError(
+    "DAMAGED",
+    `${name} is damaged or cut off: it cannot be decrypted (${reason})`,
+  );
+}

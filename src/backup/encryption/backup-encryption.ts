@@ -1,0 +1,154 @@
+import { peek } from "../../utils/peek.ts";
+import { BackupError } from "../backup-error.ts";
+import { AGE_START_BYTES, isArmored, isEncrypted } from "./age-format.ts";
+import { type DecryptionKey, decryptStream, encryptStream } from "./age-stream.ts";
+import { checkRecipient, type Keys, readKeys } from "./key-files.ts";
+
+/** This keeps the header of a file within the size that `decryptStream` accepts. */
+const RECIPIENTS_MAX = 64;
+/** A file is read back right after it is written, so only the latest file keys are needed. */
+const FILE_KEYS_MAX = 64;
+
+/** How the user gives a key, for messages. */
+export const KEY_OPTION = "--encryption-key (in Kubernetes, encryption.secretName)";
+
+export interface EncryptionSettings {
+  /** An age identity file, or a folder of keys. */
+  readonly keyPath: string | null;
+  /** Additional public keys that can decrypt new files. */
+  readonly recipients: readonly string[];
+}
+
+/**
+ * Encrypts and decrypts backups in the age format. The keys are read again for each file, so a
+ * rotation needs no restart. A problem with a key is a BackupError with the code REFUSED, never
+ * DAMAGED, so that no caller skips or deletes the file because of it.
+ */
+export class BackupEncryption {
+  readonly #settings: EncryptionSettings;
+  /** These let a writer check its own files, even without a private key or after a rotation. */
+  readonly #fileKeys = new Map<string, Uint8Array>();
+  #keysFromPipe: Keys | null = null;
+  #wasUsed = false;
+
+  private constructor(settings: EncryptionSettings) {
+    this.#settings = settings;
+  }
+
+  /** Checks the keys, so that a bad one is reported before any work. @throws BackupError */
+  static async open(settings: EncryptionSettings): Promise<BackupEncryption> {
+    for (const text of settings.recipients) {
+      await checkRecipient({ text, place: "--recipient" });
+    }
+    const encryption = new BackupEncryption(settings);
+    await encryption.#keys();
+    return encryption;
+  }
+
+  /** True if new files are encrypted. */
+  get isOn(): boolean {
+    return this.#settings.keyPath !== null || this.#settings.recipients.length > 0;
+  }
+
+  /** True once a file has been encrypted or decrypted. */
+  get wasUsed(): boolean {
+    return this.#wasUsed;
+  }
+
+  async canDecrypt(): Promise<boolean> {
+    return ((await this.#keys())?.identities.length ?? 0) > 0;
+  }
+
+  /**
+   * Returns the pieces unchanged if encryption is off. Otherwise the keys are read first, so that
+   * nothing is written if they are unusable.
+   *
+   * @throws BackupError REFUSED
+   */
+  async encrypt(
+    name: string,
+    pieces: AsyncIterable<Uint8Array>,
+  ): Promise<AsyncIterable<Uint8Array>> {
+    if (!this.isOn) {
+      return pieces;
+    }
+    const recipients = await this.#recipients();
+    this.#wasUsed = true;
+    return encryptStream(pieces, { recipients, onFileKey: (key) => this.#remember(name, key) });
+  }
+
+  /** Must be called after a failed write, since the name may belong to another file. */
+  forget(name: string): void {
+    this.#fileKeys.delete(name);
+  }
+
+  /**
+   * Returns the plaintext of a file. A file that is not encrypted passes unchanged.
+   *
+   * @throws BackupError REFUSED if the key is missing or wrong, or DAMAGED.
+   */
+  async *decrypt(
+    name: string,
+    pieces: AsyncIterable<Uint8Array>,
+  ): AsyncGenerator<Uint8Array, void, void> {
+    await using file = await peek(pieces, AGE_START_BYTES);
+    if (!isEncrypted(file.start)) {
+      yield* file.pieces;
+      return;
+    }
+    if (isArmored(file.start)) {
+      throw new BackupError(
+        "REFUSED",
+        `${name} was encrypted with age --armor, which is not supported: decrypt it with age --decrypt, and pass the result through a pipe`,
+      );
+    }
+    const key = await this.#keyFor(name);
+    this.#wasUsed = true;
+    yield* decryptStream(name, file.pieces, key);
+  }
+
+  async #keyFor(name: string): Promise<DecryptionKey> {
+    const fileKey = this.#fileKeys.get(name);
+    if (fileKey !== undefined) {
+      return { kind: "file key", fileKey };
+    }
+    const { keyPath } = this.#settings;
+    const keys = await this.#keys();
+    if (keyPath === null || keys === null) {
+      throw new BackupError("REFUSED", `${name} is encrypted: give its key with ${KEY_OPTION}`);
+    }
+    return { kind: "identities", identities: keys.identities, from: keyPath };
+  }
+
+  async #recipients(): Promise<readonly string[]> {
+    const keys = await this.#keys();
+    if (keys !== null && keys.unfitForWriting !== null) {
+      throw new BackupError("REFUSED", keys.unfitForWriting);
+    }
+    const recipients = new Set([...(keys?.recipients ?? []), ...this.#settings.recipients]);
+    if (recipients.size > RECIPIENTS_MAX) {
+      throw new BackupError(
+        "REFUSED",
+        `a backup can be encrypted to at most ${RECIPIENTS_MAX} keys, found ${recipients.size}`,
+      );
+    }
+    return [...recipients];
+  }
+
+  async #keys(): Promise<Keys | null> {
+    const { keyPath } = this.#settings;
+    if (keyPath === null) {
+      return null;
+    }
+    const keys = this.#keysFromPipe ?? (await readKeys(keyPath));
+    this.#keysFromPipe = keys.canBeReadAgain ? null : keys;
+    return keys;
+  }
+
+  #remember(name: string, fileKey: Uint8Array): void {
+    this.#fileKeys.set(name, fileKey);
+    for (const oldest of [...this.#fileKeys.keys()].slice(0, -FILE_KEYS_MAX)) {
+      this.#fileKeys.delete(oldest);
+    }
+  }
+}

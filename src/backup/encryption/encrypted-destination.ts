@@ -1,0 +1,107 @@
+import { readStart } from "../../utils/peek.ts";
+import type { BackupDestination } from "../backup-destination.ts";
+import { BackupError } from "../backup-error.ts";
+import { AGE_START_BYTES, isEncrypted } from "./age-format.ts";
+import { type BackupEncryption, KEY_OPTION } from "./backup-encryption.ts";
+
+/** The names of a folder's snapshots, and of its change files. The group sorts by time. */
+const BACKUP_NAMES = [
+  /^(\d{8}T\d{6})Z[^/]*\.snapshot$/,
+  /^changes\/.*(\d{8}T\d{6}\.\d{3})Z[^/]*\.changes$/,
+];
+
+/**
+ * Encrypts what is written to another destination, and decrypts what is read from it. It is also
+ * used without a key: then it reports encrypted files as such, and refuses to continue a folder of
+ * encrypted backups in plaintext.
+ */
+export class EncryptedDestination implements BackupDestination, Disposable {
+  readonly #stored: BackupDestination;
+  readonly #encryption: BackupEncryption;
+  /** The folder that must be checked before the first plaintext is written, if any. */
+  #uncheckedFolder: string | null;
+
+  /** `folder` is the key of the folder of backups, or null if a single object is used. */
+  constructor(
+    stored: BackupDestination,
+    options: { readonly encryption: BackupEncryption; readonly folder: string | null },
+  ) {
+    this.#stored = stored;
+    this.#encryption = options.encryption;
+    this.#uncheckedFolder = options.encryption.isOn ? null : options.folder;
+  }
+
+  locationOf(key: string): string {
+    return this.#stored.locationOf(key);
+  }
+
+  async write(key: string, pieces: AsyncIterable<Uint8Array>): Promise<void> {
+    if (this.#uncheckedFolder !== null) {
+      await this.#refuseEncryptedFolder(this.#uncheckedFolder);
+      this.#uncheckedFolder = null;
+    }
+    const name = this.locationOf(key);
+    try {
+      await this.#stored.write(key, await this.#encryption.encrypt(name, pieces));
+    } catch (error) {
+      this.#encryption.forget(name);
+      throw error;
+    }
+  }
+
+  read(key: string): AsyncIterable<Uint8Array> {
+    return this.#encryption.decrypt(this.locationOf(key), this.#stored.read(key));
+  }
+
+  list(folder: string): Promise<readonly string[]> {
+    return this.#stored.list(folder);
+  }
+
+  delete(key: string): Promise<void> {
+    return this.#stored.delete(key);
+  }
+
+  [Symbol.dispose](): void {
+    this.#stored[Symbol.dispose]?.();
+  }
+
+  async #refuseEncryptedFolder(folder: string): Promise<void> {
+    const names = ((await ifReadable(this.list(folder))) ?? []).map((key) =>
+      key.slice(folder.length),
+    );
+    for (const newest of BACKUP_NAMES.flatMap((pattern) => newestOf(names, pattern))) {
+      const key = `${folder}${newest}`;
+      const start = await ifReadable(readStart(this.#stored.read(key), AGE_START_BYTES));
+      if (start !== null && isEncrypted(start)) {
+        throw new BackupError(
+          "REFUSED",
+          `${this.locationOf(key)} is encrypted, so no plaintext is added to its folder: give ${KEY_OPTION}, or use another folder for unencrypted backups`,
+        );
+      }
+    }
+  }
+}
+
+/** Returns the newest name that matches, or no name. */
+function newestOf(names: readonly string[], pattern: RegExp): readonly string[] {
+  return names
+    .flatMap((name) => {
+      const time = pattern.exec(name)?.[1];
+      return time === undefined ? [] : [{ name, time }];
+    })
+    .sort((a, b) => Number(a.time > b.time) - Number(a.time < b.time))
+    .slice(-1)
+    .map(({ name }) => name);
+}
+
+/** Unencrypted backups must keep working for an account that may not read the earlier ones. */
+async function ifReadable<T>(reading: Promise<T>): Promise<T | null> {
+  try {
+    return await reading;
+  } catch (error) {
+    if (error instanceof BackupError && (error.code === "REFUSED" || error.code === "MISSING")) {
+      return null;
+    }
+    throw error;
+  }
+}

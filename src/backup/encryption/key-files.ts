@@ -1,0 +1,175 @@
+import { createReadStream } from "node:fs";
+import { readdir, stat } from "node:fs/promises";
+import { join } from "node:path";
+import { Encrypter, identityToRecipient } from "age-encryption";
+import { errorCode, errorText } from "../../utils/thrown.ts";
+import { joinPieces } from "../backup-destination.ts";
+import { BackupError } from "../backup-error.ts";
+
+const KEY_ENTRY = "key";
+const RECIPIENTS_ENTRY = "recipients";
+const IDENTITY_PREFIX = "AGE-SECRET-KEY-";
+/** A Kubernetes Secret cannot be larger either. */
+const FILE_BYTES_MAX = 1024 * 1024;
+
+/** In age, an identity is a private key, and a recipient is a public key. */
+export interface Keys {
+  /** All identities that may decrypt a file, including old ones. */
+  readonly identities: readonly string[];
+  /** The recipients that new files are encrypted to. */
+  readonly recipients: readonly string[];
+  /** Why these keys must not be used for new files, or null if they may. */
+  readonly unfitForWriting: string | null;
+  /** False if the keys came through a pipe, which can be read only once. */
+  readonly canBeReadAgain: boolean;
+}
+
+interface Line {
+  readonly text: string;
+  /** Names the line in messages. They never quote it, since it may be a private key. */
+  readonly place: string;
+}
+
+/**
+ * Reads an age identity file, or a folder such as a mounted Secret. In a folder, new files are
+ * encrypted to the entries `key` and `recipients`, and identities in other entries only decrypt.
+ *
+ * @throws BackupError REFUSED
+ */
+export async function readKeys(path: string): Promise<Keys> {
+  if (path.includes(IDENTITY_PREFIX)) {
+    throw refused("the encryption key must be given as the path of a file, not as the key itself");
+  }
+  try {
+    const found = await stat(path);
+    return found.isDirectory()
+      ? await readFolder(path)
+      : {
+          ...(await readIdentityFile(path)),
+          unfitForWriting: null,
+          canBeReadAgain: found.isFile(),
+        };
+  } catch (error) {
+    if (error instanceof BackupError) {
+      throw error;
+    }
+    throw refused(`the encryption key ${path} cannot be read: ${errorText(error)}`);
+  }
+}
+
+/**
+ * Returns the recipient if files can be encrypted to it.
+ *
+ * @throws BackupError REFUSED
+ */
+export async function checkRecipient({ text, place }: Line): Promise<string> {
+  if (text.toUpperCase().includes(IDENTITY_PREFIX)) {
+    throw refused(`${place} is a private key: give its public key, which age-keygen -y prints`);
+  }
+  try {
+    const encrypter = new Encrypter();
+    encrypter.addRecipient(text);
+    await encrypter.encrypt("");
+    return text;
+  } catch {
+    throw refused(
+      `${place} must be an age public key that begins with age1, found ${JSON.stringify(text.slice(0, 80))}`,
+    );
+  }
+}
+
+async function readFolder(folder: string): Promise<Keys> {
+  // In a mounted Secret, the names that begin with a dot are Kubernetes' own.
+  const names = (await readdir(folder)).filter((name) => !name.startsWith(".")).sort();
+  const current = names.includes(KEY_ENTRY)
+    ? await readIdentityFile(join(folder, KEY_ENTRY))
+    : null;
+  const identities = [...(current?.identities ?? [])];
+  const recipients = [...(current?.recipients ?? [])];
+  for (const name of names.filter((one) => one !== KEY_ENTRY)) {
+    const path = join(folder, name);
+    if (name === RECIPIENTS_ENTRY) {
+      recipients.push(...(await Promise.all((await readLines(path)).map(checkRecipient))));
+    } else {
+      identities.push(...(await readOldIdentities(path)));
+    }
+  }
+  const lacksKey = `the encryption key ${folder} has no entry named "${KEY_ENTRY}" with an age identity; its entries are: ${names.join(", ") || "none"}`;
+  if (identities.length === 0 && recipients.length === 0) {
+    throw refused(lacksKey);
+  }
+  const unfitForWriting = current === null && identities.length > 0 ? lacksKey : null;
+  return { identities, recipients, unfitForWriting, canBeReadAgain: true };
+}
+
+async function readIdentityFile(path: string): Promise<Pick<Keys, "identities" | "recipients">> {
+  const lines = (await readLines(path)).filter(({ text }) => !isKeygenMessage(text));
+  if (lines.length === 0) {
+    throw refused(`${path} contains no age identity: create one with age-keygen`);
+  }
+  return {
+    identities: lines.map(({ text }) => text),
+    recipients: await Promise.all(lines.map(recipientOf)),
+  };
+}
+
+/** An entry without identities, such as a note or a bucket's credentials, is ignored. */
+async function readOldIdentities(path: string): Promise<readonly string[]> {
+  let lines: readonly Line[];
+  try {
+    const found = await stat(path);
+    lines = found.isFile() && found.size <= FILE_BYTES_MAX ? await readLines(path) : [];
+  } catch (error) {
+    // While Kubernetes updates a Secret, the link of a removed entry briefly leads nowhere.
+    if (errorCode(error) === "ENOENT") {
+      return [];
+    }
+    throw error;
+  }
+  const identities = lines.filter(({ text }) => text.startsWith(IDENTITY_PREFIX));
+  await Promise.all(identities.map(recipientOf));
+  return identities.map(({ text }) => text);
+}
+
+async function recipientOf({ text, place }: Line): Promise<string> {
+  if (text.startsWith("age1")) {
+    throw refused(
+      `${place} is a public key, but a private key (${IDENTITY_PREFIX}1...) is needed: public keys belong in --recipient, or in the Secret's entry "${RECIPIENTS_ENTRY}"`,
+    );
+  }
+  try {
+    return await identityToRecipient(text);
+  } catch {
+    // The library's message would quote the private key.
+    throw refused(
+      `${place} is not a valid age identity: it must be ${IDENTITY_PREFIX}1... as age-keygen writes it; SSH keys, plugins and passphrases are not supported`,
+    );
+  }
+}
+
+/** Returns the lines that have content, without comments and surrounding white space. */
+async function readLines(path: string): Promise<readonly Line[]> {
+  const bytes = await joinPieces(createReadStream(path, { end: FILE_BYTES_MAX }));
+  if (bytes.length > FILE_BYTES_MAX) {
+    throw refused(`${path} is not a key file: it has more than ${FILE_BYTES_MAX} bytes`);
+  }
+  // Windows PowerShell redirects output as UTF-16. Trimming removes the byte order mark.
+  const isUtf16 = bytes[0] === 0xff && bytes[1] === 0xfe;
+  return bytes
+    .toString(isUtf16 ? "utf16le" : "utf8")
+    .split(/\r\n|\r|\n/)
+    .map((line, at) => ({
+      text: line.replace(/#.*/, "").trim(),
+      place: `line ${at + 1} of ${path}`,
+    }))
+    .filter(({ text }) => text !== "");
+}
+
+/** age-keygen prints this line on standard error, which people sometimes save with the key. */
+function isKeygenMessage(text: string): boolean {
+  return text.startsWith("Public key: ");
+}
+
+function refused(message: string): BackupError {
+  return new BackupError("REFUSED", message);
+}

@@ -1,0 +1,76 @@
+import { realpath, stat } from "node:fs/promises";
+import { errorCode } from "../../utils/thrown.ts";
+import { usage } from "./command-line.ts";
+
+/** What the user's spelling of a path means. */
+export type BackupPath =
+  | { readonly kind: "file" }
+  /** A local folder, whose path ends with a slash. */
+  | { readonly kind: "folder"; readonly path: string }
+  | {
+      readonly kind: "s3";
+      readonly bucket: string;
+      /** The key without empty parts, `.` and `..`. It is empty for the root of the bucket. */
+      readonly key: string;
+      /** The key as it was typed. */
+      readonly typedKey: string;
+    };
+
+/**
+ * A local path names a folder if it ends with a slash or if a folder exists there.
+ *
+ * @throws CliError
+ */
+export async function parseBackupPath(path: string): Promise<BackupPath> {
+  if (path === "") {
+    throw usage("the path is empty: give a file, a folder, or s3://BUCKET/KEY");
+  }
+  if (/^(s3:\/|[a-z][a-z\d+]+:\/\/)/i.test(path)) {
+    return parseUrl(path);
+  }
+  if (path.endsWith("/") || (path !== "-" && (await isFolder(path)))) {
+    return { kind: "folder", path: await withoutParentSteps(path.replace(/\/?$/, "/")) };
+  }
+  return { kind: "file" };
+}
+
+function parseUrl(url: string): BackupPath {
+  const [, bucket, typedKey = ""] = /^s3:\/\/([^/]+)(?:\/(.*))?$/is.exec(url) ?? [];
+  if (bucket === undefined) {
+    throw usage(`${url} must have the form s3://BUCKET/KEY, or be a path on this machine`);
+  }
+  const parts: string[] = [];
+  for (const part of typedKey.split("/")) {
+    if (part === "..") {
+      if (parts.pop() === undefined) {
+        throw usage(`${url} leads out of its bucket: remove the ".."`);
+      }
+    } else if (part !== "" && part !== ".") {
+      parts.push(part);
+    }
+  }
+  const end = parts.length > 0 && /\/\.{0,2}$/.test(typedKey) ? "/" : "";
+  return { kind: "s3", bucket, key: `${parts.join("/")}${end}`, typedKey };
+}
+
+async function isFolder(path: string): Promise<boolean> {
+  try {
+    return (await stat(path)).isDirectory();
+  } catch (error) {
+    if (errorCode(error) === "ENOENT") {
+      return false;
+    }
+    throw error;
+  }
+}
+
+/**
+ * After a symbolic link, `..` leads to the parent of the link's target. Node.js would only drop the
+ * link's name when it joins paths, so the system resolves that part first.
+ */
+async function withoutParentSteps(folder: string): Promise<string> {
+  const [, steps, rest = ""] = /^(.*[^./].*\/\.\.)(\/.*)$/s.exec(folder) ?? [];
+  return steps !== undefined && (await isFolder(steps))
+    ? `${await realpath(steps)}${rest}`
+    : folder;
+}

@@ -1,0 +1,46 @@
+import { BackupEncryption } from "../../backup/encryption/backup-encryption.ts";
+import { type Command, usage } from "./command-line.ts";
+import type { CommandContext } from "./context.ts";
+
+const KEY_VARIABLE = "RAFT_ENCRYPTION_KEY";
+
+/** A command opens its keys only once, because they may come through a pipe. */
+const OPENED = new WeakMap<Command, BackupEncryption>();
+
+/**
+ * The encryption that `--encryption-key` and `--recipient` ask for. It is off without them.
+ *
+ * @throws CliError, or BackupError if a key is unusable.
+ */
+export async function encryptionOf({
+  command,
+  environment,
+}: Pick<CommandContext, "command" | "environment">): Promise<BackupEncryption> {
+  const known = OPENED.get(command);
+  if (known !== undefined) {
+    return known;
+  }
+  const keyPath = command.values.get("encryption-key") ?? environment[KEY_VARIABLE] ?? null;
+  // An unset variable in a script must not turn encryption off.
+  if (keyPath === "") {
+    const source = command.values.has("encryption-key") ? "--encryption-key" : `$${KEY_VARIABLE}`;
+    throw usage(`${source} is empty: give the path of an age identity file, or leave it out`);
+  }
+  const recipients = command.values.get("recipient")?.split(",") ?? [];
+  const encryption = await BackupEncryption.open({
+    keyPath,
+    recipients: recipients.map((recipient) => recipient.trim()),
+  });
+  if (command.name === "archive" && encryption.isOn && !(await encryption.canDecrypt())) {
+    throw usage(
+      "archive reads its own files when it restarts, so public keys are not enough: give a private key with --encryption-key",
+    );
+  }
+  OPENED.set(command, encryption);
+  return encryption;
+}
+
+/** True if the command has encrypted or decrypted a file. */
+export function hasUsedEncryption(command: Command): boolean {
+  return OPENED.get(command)?.wasUsed === true;
+}

@@ -1,0 +1,78 @@
+import { access, constants, mkdir } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { dirname, resolve } from "node:path";
+import { isEncrypted } from "../../backup/encryption/age-format.ts";
+import type { DigestRule } from "../../process/snapshots/etcd-snapshot.ts";
+import { openSnapshot, type SnapshotInput } from "../../process/snapshots/open-snapshot.ts";
+import type { Snapshot } from "../../process/snapshots/snapshot.ts";
+import type { CommandContext } from "./context.ts";
+import { encryptionOf } from "./encryption-options.ts";
+import { progressNotes } from "./progress-notes.ts";
+import type { SnapshotObject } from "./snapshot-destination.ts";
+import { openInputPipe } from "./snapshot-pipes.ts";
+
+/**
+ * Reads and checks one snapshot: the object if there is one, or else the file or pipe at the path.
+ * It may be compressed or encrypted.
+ *
+ * @throws CliError, BackupError, ConfigurationError, or an error of the file system.
+ */
+export async function openInput(
+  context: CommandContext,
+  { path, object }: { readonly path: string; readonly object: SnapshotObject | null },
+): Promise<Snapshot> {
+  const encryption = await encryptionOf(context);
+  const scratchFolder = await scratchFolderOf(context);
+  const pipe = object === null ? await openInputPipe(context, path) : null;
+  const input: SnapshotInput =
+    object !== null
+      ? {
+          kind: "object",
+          name: object.destination.locationOf(object.key),
+          read: () => object.destination.read(object.key),
+        }
+      : pipe === null
+        ? { kind: "file", path }
+        : { kind: "pipe", ...pipe };
+  try {
+    return await openSnapshot(input, {
+      digest: digestRuleOf(context),
+      scratchFolder,
+      decrypted: ({ name, read }, start) =>
+        isEncrypted(start) ? { name, read: () => encryption.decrypt(name, read()) } : null,
+      signal: context.signal,
+      progress: progressNotes(context),
+    });
+  } finally {
+    pipe?.pieces.destroy();
+  }
+}
+
+function digestRuleOf({ command }: CommandContext): DigestRule {
+  if (command.flags.has("skip-hash-check")) {
+    return "ignored";
+  }
+  // Inspecting a file changes nothing, so it needs no consent to a missing digest.
+  return command.name === "snapshot status" ? "optional" : "required";
+}
+
+/** The system's temporary folder is often small or in memory, so `--data-dir` is preferred. */
+async function scratchFolderOf({ command, environment }: CommandContext): Promise<string> {
+  const dataDir = command.values.get("data-dir");
+  const chosen = environment["TMPDIR"] ?? "";
+  if (dataDir !== undefined && command.name !== "snapshot restore") {
+    await mkdir(dataDir, { recursive: true, mode: 0o700 });
+    return dataDir;
+  }
+  if (chosen !== "" || dataDir === undefined) {
+    return chosen === "" ? tmpdir() : chosen;
+  }
+  // In a container, the volume may be the only writable folder.
+  for (const folder of [dataDir, dirname(resolve(dataDir))]) {
+    const [writable] = await Promise.allSettled([access(folder, constants.W_OK)]);
+    if (writable.status === "fulfilled") {
+      return folder;
+    }
+  }
+  return tmpdir();
+}

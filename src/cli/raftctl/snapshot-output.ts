@@ -1,0 +1,265 @@
+import { createReadStream } from "node:fs";
+import { lstat, mkdtemp, open, realpath, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { AGE_START_BYTES, isEncrypted } from "../../backup/encryption/age-format.ts";
+import { type BackupEncryption, KEY_OPTION } from "../../backup/encryption/backup-encryption.ts";
+import { exportToEtcd } from "../../process/snapshots/etcd-export.ts";
+import { factsOf, openOwnSnapshot } from "../../process/snapshots/own-snapshot.ts";
+import type { Snapshot, SnapshotFacts } from "../../process/snapshots/snapshot.ts";
+import { readSnapshotStream } from "../../process/snapshots/snapshot-stream.ts";
+import { renameDurably } from "../../utils/durable-file.ts";
+import { readStart } from "../../utils/peek.ts";
+import { errorCode, errorText } from "../../utils/thrown.ts";
+import { EXIT_CODE } from "../exit-codes.ts";
+import { CliError } from "./cli-error.ts";
+import { usage } from "./command-line.ts";
+import type { CommandContext } from "./context.ts";
+import { encryptionOf } from "./encryption-options.ts";
+import { saveObject } from "./save-backup.ts";
+import { findDestination, isFolderKey, type SnapshotObject } from "./snapshot-destination.ts";
+import { isStandardOutput, openOutputPipe, type OutputPipe } from "./snapshot-pipes.ts";
+
+type OutputContext = Pick<CommandContext, "command" | "environment" | "terminal" | "signal">;
+
+type Target =
+  | { readonly kind: "file"; readonly path: string }
+  | { readonly kind: "object"; readonly object: SnapshotObject }
+  | { readonly kind: "pipe"; readonly pipe: OutputPipe };
+
+export interface OutputOptions {
+  /** True if an existing file may be replaced. An object never is. */
+  readonly replaces: boolean;
+  /** The default is the encryption that the command line asks for. */
+  readonly encryption?: BackupEncryption;
+}
+
+/**
+ * The place where a command writes one snapshot: a file, an object in S3, or a pipe. The snapshot
+ * is encrypted if the command has a key. Open the output before the work begins, so that a bad key
+ * or path is reported first, and so that the reader of a pipe ends if the work fails.
+ */
+export class SnapshotOutput implements Disposable {
+  /** What messages call the output. */
+  readonly name: string;
+  /** Prints the command's result, on standard error if the snapshot goes to standard output. */
+  readonly print: (line: string) => void;
+  readonly #target: Target;
+  readonly #encryption: BackupEncryption;
+  readonly #signal: AbortSignal;
+
+  private constructor(
+    { terminal, signal }: OutputContext,
+    found: {
+      readonly path: string;
+      readonly target: Target;
+      readonly encryption: BackupEncryption;
+    },
+  ) {
+    const { path, target, encryption } = found;
+    this.name = target.kind === "pipe" ? target.pipe.name : path;
+    this.print = (line) => (isStandardOutput(path) ? terminal.note(line) : terminal.out(line));
+    this.#target = target;
+    this.#encryption = encryption;
+    this.#signal = signal;
+  }
+
+  /** @throws CliError, BackupError, or an error of the file system. */
+  static async open(
+    context: OutputContext,
+    path: string,
+    options: OutputOptions,
+  ): Promise<SnapshotOutput> {
+    const pipe = await openOutputPipe(context, path);
+    try {
+      const encryption = options.encryption ?? (await encryptionOf(context));
+      const target: Target =
+        pipe === null
+          ? await findTarget(context, path, { ...options, encryption })
+          : { kind: "pipe", pipe };
+      return new SnapshotOutput(context, { path, target, encryption });
+    } catch (error) {
+      pipe?.[Symbol.dispose]();
+      throw error;
+    }
+  }
+
+  /** A folder for temporary data. Plaintext is kept away from an encrypted file's folder. */
+  get scratchFolder(): string {
+    const target = this.#target;
+    return target.kind === "file" && !this.#encryption.isOn ? dirname(target.path) : tmpdir();
+  }
+
+  /**
+   * Writes a snapshot of a RaftCluster and checks it. After a failure it may be called again with
+   * another snapshot, except that a pipe fails for good once it has received some bytes.
+   */
+  async save(pieces: AsyncIterable<Uint8Array>): Promise<SnapshotFacts> {
+    const { name } = this;
+    const target = this.#target;
+    if (target.kind === "file") {
+      return await this.#writeFile(target.path, pieces, (part) =>
+        openOwnSnapshot({
+          name,
+          read: () => this.#encryption.decrypt(name, createReadStream(part)),
+        }),
+      );
+    }
+    if (target.kind === "object") {
+      const stream = await readSnapshotStream(name, pieces);
+      return (await saveObject(target.object, stream, this.#signal)).saved;
+    }
+    return await this.#saveToPipe(target.pipe, pieces);
+  }
+
+  /** Writes the state as a snapshot of an etcd. Returns sentences about what the etcd will lack. */
+  async export(snapshot: Snapshot): Promise<readonly string[]> {
+    const target = this.#target;
+    const request = { snapshot, signal: this.#signal };
+    if (target.kind === "file" && !this.#encryption.isOn) {
+      return await exportToEtcd(target.path, request);
+    }
+    const folder = await mkdtemp(join(this.scratchFolder, ".raftctl-export-"));
+    try {
+      const file = join(folder, "file");
+      const lost = await exportToEtcd(file, request);
+      await this.#copy(file);
+      return lost;
+    } finally {
+      await rm(folder, { recursive: true, force: true });
+    }
+  }
+
+  [Symbol.dispose](): void {
+    if (this.#target.kind === "pipe") {
+      this.#target.pipe[Symbol.dispose]();
+    }
+  }
+
+  async #copy(file: string): Promise<void> {
+    const target = this.#target;
+    const signal = this.#signal;
+    const pieces = (async function* (): AsyncGenerator<Uint8Array, void, void> {
+      yield* createReadStream(file, { signal }) as AsyncIterable<Buffer>;
+    })();
+    if (target.kind === "file") {
+      await this.#writeFile(target.path, pieces, async () => {});
+    } else if (target.kind === "object") {
+      await target.object.destination.write(target.object.key, pieces);
+    } else {
+      await this.#writePipe(target.pipe, pieces);
+    }
+  }
+
+  /** The file gets its name only after `check` has accepted it. */
+  async #writeFile<T>(
+    path: string,
+    pieces: AsyncIterable<Uint8Array>,
+    check: (part: string) => Promise<T>,
+  ): Promise<T> {
+    const part = `${path}.part`;
+    const stored = await this.#encryption.encrypt(this.name, pieces);
+    try {
+      const file = await open(part, "w", 0o600);
+      try {
+        for await (const piece of stored) {
+          await file.writeFile(piece);
+        }
+      } finally {
+        await file.close();
+      }
+      const checked = await check(part);
+      await renameDurably(part, path);
+      return checked;
+    } catch (error) {
+      await rm(part, { force: true });
+      throw error;
+    }
+  }
+
+  /** The end, with the digest, is held back until the whole snapshot has been checked. */
+  async #saveToPipe(pipe: OutputPipe, source: AsyncIterable<Uint8Array>): Promise<SnapshotFacts> {
+    const { header, pieces } = await readSnapshotStream("the snapshot", source);
+    const checked = { bytes: 0, sha256: "" };
+    async function* delayed(): AsyncGenerator<Uint8Array, void, void> {
+      let held: Uint8Array | null = null;
+      let step = await pieces.next();
+      for (; step.done !== true; step = await pieces.next()) {
+        if (step.value.length > 0) {
+          yield* held === null ? [] : [held];
+          held = step.value;
+        }
+      }
+      Object.assign(checked, step.value);
+      yield* held === null ? [] : [held];
+    }
+    await this.#writePipe(pipe, delayed());
+    return factsOf(header, checked);
+  }
+
+  async #writePipe(pipe: OutputPipe, pieces: AsyncIterable<Uint8Array>): Promise<void> {
+    let hasBegun = false;
+    try {
+      for await (const piece of await this.#encryption.encrypt(this.name, pieces)) {
+        await pipe.write(piece);
+        hasBegun = true;
+      }
+    } catch (error) {
+      const isOfPipe = error instanceof CliError && error.cause === undefined;
+      if (!hasBegun || isOfPipe || this.#signal.aborted) {
+        throw error;
+      }
+      // The error has no cause, so that the caller does not start over with another member.
+      throw new CliError(
+        `the snapshot in ${pipe.name} is incomplete, and a pipe cannot start over, so discard it and run the command again: ${errorText(error)}`,
+        error instanceof CliError ? error.exitCode : EXIT_CODE.failure,
+      );
+    }
+  }
+}
+
+async function findTarget(
+  context: OutputContext,
+  path: string,
+  { replaces, encryption }: Required<OutputOptions>,
+): Promise<Target> {
+  const object = await findDestination(context, path, encryption);
+  if (object !== null) {
+    if (isFolderKey(object.key)) {
+      // Among a cluster's backups, the file would be taken for one of them.
+      throw usage(`${path} is a folder: give the name of a file, or s3://BUCKET/KEY`);
+    }
+    return { kind: "object", object };
+  }
+  if (!(await exists(path))) {
+    return { kind: "file", path };
+  }
+  // If the user swaps the two files of an export, the only backup must not be lost.
+  if (!replaces) {
+    throw new CliError(
+      `${path} already exists: the second file is the one to create, so give it a new name`,
+      EXIT_CODE.configuration,
+    );
+  }
+  // A symbolic link stays, and the file that it leads to is replaced.
+  const real = await realpath(path);
+  if (!encryption.isOn && isEncrypted(await readStart(createReadStream(real), AGE_START_BYTES))) {
+    throw new CliError(
+      `${path} is encrypted, so it is not replaced by plaintext: give ${KEY_OPTION}, or use another name`,
+      EXIT_CODE.configuration,
+    );
+  }
+  return { kind: "file", path: real };
+}
+
+async function exists(path: string): Promise<boolean> {
+  try {
+    await lstat(path);
+    return true;
+  } catch (error) {
+    if (errorCode(error) === "ENOENT") {
+      return false;
+    }
+    throw error;
+  }
+}

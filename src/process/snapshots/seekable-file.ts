@@ -1,0 +1,70 @@
+import { open } from "node:fs/promises";
+
+const PIECE_BYTES = 256 * 1024;
+
+/** An open file that can be read at any position, as bbolt and zip files require. */
+export interface OpenFile extends AsyncDisposable {
+  readonly bytes: number;
+  /** Reads into the buffer, and returns the number of bytes. It is 0 at the end of the file. */
+  read(buffer: Buffer, position: number): Promise<number>;
+}
+
+/** A file on this machine, which may be a temporary copy of the file that the user named. */
+export interface SeekableFile {
+  /** What messages call the file. */
+  readonly name: string;
+  open(): Promise<OpenFile>;
+}
+
+export function fileAt(path: string): SeekableFile {
+  return {
+    name: path,
+    open: async () => {
+      const handle = await open(path);
+      try {
+        return {
+          bytes: (await handle.stat()).size,
+          read: async (buffer, position) =>
+            (await handle.read(buffer, 0, buffer.length, position)).bytesRead,
+          [Symbol.asyncDispose]: () => handle.close(),
+        };
+      } catch (error) {
+        await handle.close();
+        throw error;
+      }
+    },
+  };
+}
+
+/** Returns fewer bytes only at the end of the file. */
+export async function readAt(
+  file: OpenFile,
+  { position, length }: { readonly position: number; readonly length: number },
+): Promise<Buffer> {
+  const buffer = Buffer.allocUnsafe(length);
+  let filled = 0;
+  while (filled < length) {
+    const bytesRead = await file.read(buffer.subarray(filled), position + filled);
+    if (bytesRead === 0) {
+      break;
+    }
+    filled += bytesRead;
+  }
+  return buffer.subarray(0, filled);
+}
+
+/** Reads a file, or the part of it from `start` to just before `end`. */
+export async function* readPieces(
+  file: SeekableFile,
+  { start = 0, end = Infinity }: { readonly start?: number; readonly end?: number } = {},
+): AsyncGenerator<Uint8Array, void, void> {
+  await using opened = await file.open();
+  for (let position = start; position < end; ) {
+    const piece = await readAt(opened, { position, length: Math.min(PIECE_BYTES, end - position) });
+    if (piece.length === 0) {
+      return;
+    }
+    position += piece.length;
+    yield piece;
+  }
+}
