@@ -27,6 +27,9 @@ export async function awaitCredentials(
       await client.config.credentials();
       return;
     } catch (error) {
+      if (error instanceof BackupError) {
+        throw error;
+      }
       const source = sourceOf(process.env);
       if (source === null) {
         throw new BackupError(

@@ -7,9 +7,10 @@ import {
   paginateListObjectsV2,
   S3Client,
 } from "./s3-client.ts";
+import { readCredentialFiles } from "./s3-credential-files.ts";
 import { awaitCredentials } from "./s3-credentials.ts";
 import { asBackupError, type S3Request } from "./s3-errors.ts";
-import { cleanSettings } from "./s3-settings.ts";
+import { cleanSettings, type ServerSideEncryption } from "./s3-settings.ts";
 import { type PartChecksum, writeObject } from "./s3-write.ts";
 
 const CONNECT_MAX_MS = 10_000;
@@ -32,6 +33,10 @@ export interface S3Settings {
   readonly region: string | null;
   /** `ENDPOINT/BUCKET/KEY` instead of `BUCKET.ENDPOINT/KEY`. */
   readonly isPathStyle: boolean;
+  /** By default, the bucket's own setting applies. */
+  readonly encryption?: ServerSideEncryption | null;
+  /** A folder with credentials, which is read again for every request. */
+  readonly credentialsFolder?: string | null;
   /** Default: MD5, if this Node.js has it. */
   readonly checksum?: PartChecksum;
   /** How long to wait for credentials that a pod gets after its start. Default: a minute. */
@@ -50,10 +55,13 @@ export class S3Destination implements BackupDestination, Disposable {
     for (const [name, value] of Object.entries(DEFAULT_ENVIRONMENT)) {
       process.env[name] ??= value;
     }
-    const { endpoint, region, isPathStyle } = settings;
+    const { endpoint, region, isPathStyle, credentialsFolder = null } = settings;
     this.#client = new S3Client({
       ...(endpoint === null ? {} : { endpoint }),
       ...(region === null ? {} : { region }),
+      ...(credentialsFolder === null
+        ? {}
+        : { credentials: () => readCredentialFiles(credentialsFolder, process.env) }),
       forcePathStyle: isPathStyle,
       // Some servers refuse the checksums that would be added otherwise. Each part has its own.
       requestChecksumCalculation: "WHEN_REQUIRED",
@@ -69,7 +77,9 @@ export class S3Destination implements BackupDestination, Disposable {
   async write(key: string, pieces: AsyncIterable<Uint8Array>): Promise<void> {
     const object = { Bucket: this.#settings.bucket, Key: key };
     const checksum = this.#settings.checksum ?? (getFips() === 1 ? "SHA256" : "MD5");
-    await this.#asking(key, () => writeObject({ client: this.#client, object, checksum }, pieces));
+    const { encryption = null } = this.#settings;
+    const target = { client: this.#client, object, checksum, encryption };
+    await this.#asking(key, () => writeObject(target, pieces));
   }
 
   async *read(key: string): AsyncGenerator<Uint8Array, void, void> {

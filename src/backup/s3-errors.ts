@@ -22,7 +22,11 @@ const full: Problem = {
   code: "FULL",
   text: ({ bucket }) => `bucket ${bucket} is full: free some space in it, or raise its quota`,
 };
-const exists: Problem = { code: "EXISTS", text: ({ location }) => existsText(location) };
+/** Only a HEAD request shows that an object exists, so a conflict alone never means that. */
+const conflict = unavailable(
+  (request) =>
+    `${serverOf(request)} reports a conflict for ${request.location}, which was not stored: try again`,
+);
 const missing: Problem = { code: "MISSING", text: ({ location }) => `no object ${location}` };
 const elsewhere = refused(({ bucket }, error) => {
   const region = regionIn(error);
@@ -39,6 +43,10 @@ const locked = refused(
 const denied = refused(
   ({ location }) => `access to ${location} is denied: give these credentials the right to it`,
 );
+const kmsRefusal = refused(
+  ({ location }) =>
+    `the KMS key for ${location} cannot be used: it must be enabled, and these credentials need kms:GenerateDataKey and kms:Decrypt for it`,
+);
 const overloaded = unavailable(
   (request) => `${serverOf(request)} has too many requests now: try again later`,
 );
@@ -51,8 +59,11 @@ const PROBLEMS: Readonly<Record<string, Problem>> = {
     (request) => `bucket ${request.bucket} does not exist at ${serverOf(request)}: create it`,
   ),
   InvalidBucketName: refused(({ bucket }) => `${bucket} is not a valid name of a bucket`),
-  PreconditionFailed: exists,
-  ConditionalRequestConflict: exists,
+  InvalidObjectState: refused(
+    ({ location }) =>
+      `${location} is in an archive storage class such as Glacier: restore the object in S3 first`,
+  ),
+  "KMS.ThrottlingException": overloaded,
   NoSuchUpload: unavailable(
     ({ location }) => `the upload of ${location} was ended by somebody else: try again`,
   ),
@@ -74,9 +85,7 @@ const PROBLEMS: Readonly<Record<string, Problem>> = {
     ({ location }, error) =>
       `the credentials for ${location} have expired, and there are no new ones: ${error.message}`,
   ),
-  NotImplemented: refused(
-    (request, error) => `${serverOf(request)} lacks a function that is needed: ${error.message}`,
-  ),
+  NotImplemented: refused((request) => `${serverOf(request)} lacks a function that is needed`),
   SlowDown: overloaded,
   ServiceUnavailable: overloaded,
   TooManyRequests: overloaded,
@@ -89,6 +98,9 @@ const PROBLEMS: Readonly<Record<string, Problem>> = {
 
 /** What servers say when they refuse to delete or replace an object that is to be kept. */
 const LOCKED = /object lock|\bWORM\b|retention/i;
+
+/** AWS names the caller, the action and the resource in about 400 characters. */
+const REASON_LENGTH_MAX = 800;
 
 const NETWORK_CODES: ReadonlySet<unknown> = new Set([
   "ECONNREFUSED",
@@ -109,9 +121,19 @@ export function asBackupError(error: unknown, request: S3Request): unknown {
     return error;
   }
   const problem = problemOf(error);
-  return problem === null
-    ? error
-    : new BackupError(problem.code, problem.text(request, error), { cause: error });
+  if (problem === null) {
+    return error;
+  }
+  const message = `${problem.text(request, error)}${problem === missing ? "" : serverReason(error)}`;
+  return new BackupError(problem.code, message, { cause: error });
+}
+
+/** Quotes the server's own explanation on one line. Responses to HEAD requests have none. */
+function serverReason(error: Error): string {
+  const text = error.message.replaceAll(/[\s\p{Cc}]+/gu, " ").trim();
+  return statusOf(error) === undefined || ["", "Unknown", "UnknownError"].includes(text)
+    ? ""
+    : ` (the server says ${error.name}: "${text.slice(0, REASON_LENGTH_MAX)}")`;
 }
 
 function problemOf(error: Error): Problem | null {
@@ -119,10 +141,19 @@ function problemOf(error: Error): Problem | null {
   if (status !== undefined && status < 500 && LOCKED.test(error.message)) {
     return locked;
   }
+  if (isKmsRefusal(error)) {
+    return kmsRefusal;
+  }
   if (Object.hasOwn(PROBLEMS, error.name)) {
     return PROBLEMS[error.name] ?? null;
   }
   return status === undefined ? problemBefore(error) : problemByStatus(error, status);
+}
+
+function isKmsRefusal({ name, message }: Error): boolean {
+  return name === "AccessDenied"
+    ? /\bkms:[A-Z]/.test(message)
+    : name.startsWith("KMS.") && !Object.hasOwn(PROBLEMS, name);
 }
 
 /** What prevents an answer. */
@@ -165,6 +196,9 @@ function problemByStatus(error: Error, status: number): Problem {
       return denied;
     case 404:
       return missing;
+    case 409:
+    case 412:
+      return conflict;
     case 429:
     case 503:
       return overloaded;
@@ -183,7 +217,7 @@ function problemByStatus(error: Error, status: number): Problem {
           )
         : refused(
             (request) =>
-              `${serverOf(request)} refuses the request for ${request.location}: ${what}: ${error.message}`,
+              `${serverOf(request)} refuses the request for ${request.location}: ${what}`,
           );
   }
 }
@@ -203,14 +237,6 @@ function regionIn(error: Error): string | null {
 
 function fieldOf(value: unknown, name: string): unknown {
   return typeof value === "object" && value !== null ? Reflect.get(value, name) : undefined;
-}
-
-export function existsAlready(location: string, cause: unknown): BackupError {
-  return new BackupError("EXISTS", existsText(location), { cause });
-}
-
-function existsText(location: string): string {
-  return `${location} already exists: give another name`;
 }
 
 function serverOf({ endpoint }: S3Request): string {

@@ -1,5 +1,14 @@
 import { BackupError } from "./backup-error.ts";
 
+export const SERVER_SIDE_KINDS = ["AES256", "aws:kms", "aws:kms:dsse"] as const;
+
+/** How the S3 server is asked to encrypt new objects. */
+export interface ServerSideEncryption {
+  readonly kind: (typeof SERVER_SIDE_KINDS)[number];
+  /** Null lets the server choose the key. */
+  readonly kmsKeyId: string | null;
+}
+
 /**
  * A setting such as AWS_REGION, without the white space and line ends around it that files and
  * Secrets often have; null if nothing is left.

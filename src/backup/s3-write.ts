@@ -4,22 +4,16 @@ import {
   AbortMultipartUploadCommand,
   CompleteMultipartUploadCommand,
   CreateMultipartUploadCommand,
-  HeadObjectCommand,
   PutObjectCommand,
   type S3Client,
   UploadPartCommand,
 } from "./s3-client.ts";
-import { existsAlready, statusOf } from "./s3-errors.ts";
+import { commitObject, WRITE_ID } from "./s3-commit.ts";
+import type { ServerSideEncryption } from "./s3-settings.ts";
 
-/** One is in memory. */
+/** One part at a time is held in memory. */
 const PART_BYTES = 16 * 1024 * 1024;
 const PARTS_MAX = 10_000;
-
-/** In the object's metadata: which write has made it. */
-const WRITE_ID = "raft-write-id";
-
-/** Answers to a request that may have been carried out before, when its first answer was lost. */
-const MAY_BE_STORED: ReadonlySet<number | undefined> = new Set([undefined, 404, 409, 412]);
 
 /**
  * What a part is checked with. Buckets with Object Lock refuse parts without a checksum, and some
@@ -31,6 +25,7 @@ interface Target {
   readonly client: S3Client;
   readonly object: { readonly Bucket: string; readonly Key: string };
   readonly checksum: PartChecksum;
+  readonly encryption: ServerSideEncryption | null;
 }
 
 /**
@@ -43,7 +38,9 @@ export async function writeObject(
   pieces: AsyncIterable<Uint8Array>,
 ): Promise<void> {
   const { client, object, checksum } = target;
-  const labelled = { ...object, Metadata: { [WRITE_ID]: randomUUID() } };
+  const writeId = randomUUID();
+  // A multipart upload names these only when it begins. S3 refuses them on its parts.
+  const labelled = { ...object, ...encryptionFields(target), Metadata: { [WRITE_ID]: writeId } };
   const parts: { PartNumber: number; ETag?: string; ChecksumSHA256?: string }[] = [];
   let bytes = 0;
   let UploadId: string | undefined;
@@ -52,9 +49,13 @@ export async function writeObject(
       bytes += body.length;
       const part = { Body: body, ...checksumOf(body, checksum) };
       if (isLast && UploadId === undefined) {
-        await create(client, { ...labelled, bytes }, (condition) =>
-          client.send(new PutObjectCommand({ ...labelled, ...part, ...condition })),
-        );
+        await commitObject(client, {
+          object,
+          writeId,
+          bytes,
+          send: (condition) =>
+            client.send(new PutObjectCommand({ ...labelled, ...part, ...condition })),
+        });
         return;
       }
       UploadId ??= await beginUpload(client, { ...labelled, checksum });
@@ -68,15 +69,30 @@ export async function writeObject(
       });
     }
     const upload = { ...object, UploadId, MultipartUpload: { Parts: parts } };
-    await create(client, { ...labelled, bytes }, (condition) =>
-      client.send(new CompleteMultipartUploadCommand({ ...upload, ...condition })),
-    );
+    await commitObject(client, {
+      object,
+      writeId,
+      bytes,
+      send: (condition) =>
+        client.send(new CompleteMultipartUploadCommand({ ...upload, ...condition })),
+    });
   } catch (error) {
     if (UploadId !== undefined) {
       await endUpload(client, { ...object, UploadId }, error);
     }
     throw error;
   }
+}
+
+function encryptionFields({ encryption }: Target): {
+  readonly ServerSideEncryption?: ServerSideEncryption["kind"];
+  readonly SSEKMSKeyId?: string;
+} {
+  if (encryption === null) {
+    return {};
+  }
+  const { kind, kmsKeyId } = encryption;
+  return { ServerSideEncryption: kind, ...(kmsKeyId === null ? {} : { SSEKMSKeyId: kmsKeyId }) };
 }
 
 /** All but the last have the same size. Each is only valid until the next one is asked for. */
@@ -149,58 +165,5 @@ async function endUpload(
     if (reason instanceof Error) {
       reason.cause ??= error;
     }
-  }
-}
-
-/**
- * Sends the request that makes the object appear. A failure may only mean that an answer was lost:
- * then the client's next attempt has found the object that the first one has made.
- */
-async function create(
-  client: S3Client,
-  wanted: Target["object"] & {
-    readonly Metadata: Readonly<Record<string, string>>;
-    readonly bytes: number;
-  },
-  send: (condition: { readonly IfNoneMatch?: "*" }) => Promise<unknown>,
-  condition: { readonly IfNoneMatch?: "*" } = { IfNoneMatch: "*" },
-): Promise<void> {
-  try {
-    await send(condition);
-  } catch (error) {
-    const status = statusOf(error);
-    if (!MAY_BE_STORED.has(status) && (status ?? 0) < 500) {
-      throw error;
-    }
-    const { Bucket, Key, Metadata, bytes } = wanted;
-    const found = await findObject(client, { Bucket, Key }, error);
-    if (found?.writeId === Metadata[WRITE_ID] && found?.bytes === bytes) {
-      return;
-    }
-    // Some servers do not know the condition, so it is checked here.
-    if (status !== 501 || condition.IfNoneMatch === undefined) {
-      throw error;
-    }
-    if (found !== null) {
-      throw existsAlready(`s3://${Bucket}/${Key}`, error);
-    }
-    await create(client, wanted, send, {});
-  }
-}
-
-/** Null if there is none. Throws `reason` if the server does not say. */
-async function findObject(
-  client: S3Client,
-  object: Target["object"],
-  reason: unknown,
-): Promise<{ readonly writeId: string | undefined; readonly bytes: number | undefined } | null> {
-  try {
-    const { Metadata, ContentLength } = await client.send(new HeadObjectCommand(object));
-    return { writeId: Metadata?.[WRITE_ID], bytes: ContentLength };
-  } catch (error) {
-    if (statusOf(error) === 404) {
-      return null;
-    }
-    throw reason;
   }
 }

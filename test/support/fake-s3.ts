@@ -151,7 +151,8 @@ export class FakeS3 implements AsyncDisposable {
         }
         this.uploads.delete(upload);
         this.objects.set(key, { body: Buffer.concat(whole.parts), metadata: whole.metadata });
-        const text = "<CompleteMultipartUploadResult></CompleteMultipartUploadResult>";
+        const text =
+          "<CompleteMultipartUploadResult><ETag>1</ETag></CompleteMultipartUploadResult>";
         return { headers: { "content-type": "application/xml" }, body: text };
       }
       case "AbortMultipartUpload":

@@ -16,6 +16,7 @@ import { timeText } from "../../backup/archive/timeline.ts";
 import { FolderDestination } from "../../backup/folder-destination.ts";
 import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
 import { listenAddress, serveArchivePages } from "./archive-pages.ts";
+import { takeOverBuffers } from "./buffer-takeover.ts";
 import { ClusterSource } from "./cluster-source.ts";
 import { type Command, integerOption } from "./command-line.ts";
 import type { CommandContext } from "./context.ts";
@@ -46,7 +47,9 @@ export async function archive(context: CommandContext): Promise<ExitCode> {
   const given = command.values.get("buffer-dir");
   const root = given ?? (await mkdtemp(join(tmpdir(), "raftctl-archive-")));
   try {
-    const buffer = await FileBuffer.open(bufferFor(folder, root), bytesMax);
+    const disk = bufferFor(folder, root);
+    using _offered = await takeOverBuffers(context, { disk, folder });
+    const buffer = await FileBuffer.open(disk, bytesMax);
     const registry = new Registry();
     const metrics = new ArchiveMetrics({ registry });
     const archiver = new Archiver(options, {

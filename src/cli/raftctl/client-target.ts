@@ -75,7 +75,7 @@ async function ownerAccess(
 }
 
 /** The operator mounts the token for its backups. It may not exist yet. */
-async function readTokenFile(path: string): Promise<string | undefined> {
+export async function readTokenFile(path: string): Promise<string | undefined> {
   try {
     return (await readFile(path, "utf8")).trim() || undefined;
   } catch (error) {

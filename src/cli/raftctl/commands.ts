@@ -75,6 +75,8 @@ export type OptionName =
   | "recipient"
   | "s3-endpoint"
   | "s3-virtual-host"
+  | "s3-sse"
+  | "s3-kms-key-id"
   | "keep"
   | "keep-days"
   | "snapshot-hours"
@@ -239,6 +241,16 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
     type: "boolean",
     help: "with --s3-endpoint, connect to BUCKET.HOST instead of HOST/BUCKET",
   },
+  "s3-sse": {
+    type: "string",
+    placeholder: "KIND",
+    help: "have the S3 server encrypt new objects: AES256, aws:kms or aws:kms:dsse",
+  },
+  "s3-kms-key-id": {
+    type: "string",
+    placeholder: "KEY",
+    help: "the ID, ARN or alias of the KMS key for new objects (implies --s3-sse aws:kms)",
+  },
   keep: {
     type: "string",
     placeholder: "N",
@@ -334,7 +346,7 @@ const LOGIN = ["login", "password"] as const;
 const CLIENT = ["endpoint", "endpoints", ...TLS, ...LOGIN, ...REQUEST, ...KUBERNETES] as const;
 const ADMIN = ["admin-endpoint", "admin-token-file", ...TLS, ...REQUEST, ...KUBERNETES] as const;
 
-const S3 = ["s3-endpoint", "s3-virtual-host"] as const;
+const S3 = ["s3-endpoint", "s3-virtual-host", "s3-sse", "s3-kms-key-id"] as const;
 const ENCRYPTION = ["encryption-key", "recipient"] as const;
 const EARLIER = ["to-revision", "to-time"] as const;
 

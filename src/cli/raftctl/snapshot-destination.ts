@@ -11,6 +11,7 @@ import { CliError } from "./cli-error.ts";
 import { usage } from "./command-line.ts";
 import type { CommandContext } from "./context.ts";
 import { encryptionOf } from "./encryption-options.ts";
+import { serverSideEncryptionOf } from "./server-side-encryption.ts";
 
 type DestinationContext = Pick<CommandContext, "command" | "environment">;
 
@@ -118,6 +119,8 @@ async function openBucket(
     // Other servers than AWS's have no regions, but the signature has one.
     region: region ?? (endpoint === null ? null : "us-east-1"),
     isPathStyle: endpoint !== null && !command.flags.has("s3-virtual-host"),
+    encryption: serverSideEncryptionOf(command),
+    credentialsFolder: readSetting(environment, "RAFT_S3_CREDENTIALS_DIR"),
   });
 }
 

@@ -5,14 +5,22 @@ import {
   archiveName,
   CLIENT_OF_LABEL,
   HTTP_PORT,
+  PEER_PORT,
   TEMPLATE_HASH_ANNOTATION,
 } from "../crd/names.ts";
 import { hashOf } from "../crd/template-hash.ts";
 import { type Manifest, ownedMeta } from "../kubernetes/manifests/manifest.ts";
 import { clusterAccess } from "./cluster-access.ts";
-import { buildDestinationPod, jobLabels } from "./destination-pod.ts";
+import {
+  buildDestinationPod,
+  ENCRYPTION_OPTION,
+  jobLabels,
+  serverSideEncryptionOptions,
+} from "./destination-pod.ts";
+import type { Encryption } from "./encryption-secret.ts";
 import type { Destination } from "./raft-backup.ts";
 
+const START_SETTINGS_ANNOTATION = "raft.crabmq.io/start-settings";
 const BUFFER_PATH = "/buffer";
 /** The program buffers 2 GiB at most. The kubelet evicts a pod that passes this. */
 const BUFFER_SIZE = "3Gi";
@@ -38,14 +46,21 @@ export function buildArchiveDeployment(
   cluster: RaftCluster,
   facts: {
     readonly destination: Destination;
+    readonly encryption: Encryption;
     /** As raftctl names it. */
     readonly folder: string;
     readonly days: number;
     readonly image: string;
     readonly isSuspended: boolean;
   },
+  present: {
+    /** The result of `startSettingsHash`. */
+    readonly startSettings: string;
+    /** The Deployment that is to be replaced, or null. */
+    readonly found: unknown;
+  },
 ): ArchiveDeployment {
-  const { name } = cluster.metadata;
+  const { name, namespace } = cluster.metadata;
   const { endpoint, env, mounts, volumes } = clusterAccess(cluster);
   const alive = { httpGet: { path: "/healthz", port: "http" }, timeoutSeconds: 5 };
   const pod = buildDestinationPod(facts.destination, cluster, {
@@ -59,14 +74,22 @@ export function buildArchiveDeployment(
       `--buffer-dir=${BUFFER_PATH}`,
       `--listen=:${HTTP_PORT}`,
       "--json",
+      ...serverSideEncryptionOptions(facts.destination),
     ],
-    env,
+    encryption: facts.encryption,
+    env: [
+      ...env,
+      { name: "RAFT_ARCHIVE_PEERS", value: `${archiveName(name)}.${namespace}.svc:${PEER_PORT}` },
+      { name: "RAFT_ARCHIVE_HANDOVER", value: `[::]:${PEER_PORT}` },
+    ],
     mounts: [...mounts, { name: "buffer", mountPath: BUFFER_PATH }],
     volumes: [...volumes, { name: "buffer", emptyDir: { sizeLimit: BUFFER_SIZE } }],
     container: {
       command: ["raftctl"],
       resources: { requests: { cpu: "50m", memory: "128Mi" }, limits: { memory: "512Mi" } },
       ports: [{ name: "http", containerPort: HTTP_PORT, protocol: "TCP" }],
+      // A new pod answers only after it has copied the buffer of the old one.
+      startupProbe: { ...alive, periodSeconds: 2, failureThreshold: 900 },
       readinessProbe: { ...alive, periodSeconds: 5 },
       livenessProbe: { ...alive, periodSeconds: 20, failureThreshold: 6 },
     },
@@ -78,9 +101,16 @@ export function buildArchiveDeployment(
   ];
   const selector = { [ARCHIVE_LABEL]: name };
   const template = {
-    metadata: { labels: { ...jobLabels(name, "archive"), [CLIENT_OF_LABEL]: name, ...selector } },
+    metadata: {
+      labels: { ...jobLabels(name, "archive"), [CLIENT_OF_LABEL]: name, ...selector },
+      annotations: { [START_SETTINGS_ANNOTATION]: present.startSettings },
+    },
     spec: { ...pod, restartPolicy: "Always", tolerations },
   };
+  // The old pod normally works until the new one is ready. But once encryption is asked for, a pod
+  // that writes plaintext must stop, even if the new one cannot start.
+  const endsPlaintext = facts.encryption !== undefined && writesPlaintext(present.found);
+  const rollingUpdate = { maxSurge: 1, maxUnavailable: endsPlaintext ? 1 : 0 };
   return {
     apiVersion: "apps/v1",
     kind: "Deployment",
@@ -91,8 +121,32 @@ export function buildArchiveDeployment(
     spec: {
       replicas: facts.isSuspended ? 0 : 1,
       revisionHistoryLimit: 1,
+      strategy: { type: "RollingUpdate", rollingUpdate },
       selector: { matchLabels: selector },
       template,
+    },
+  };
+}
+
+function writesPlaintext(deployment: unknown): boolean {
+  return listAt(deployment, "spec", "template", "spec", "containers").some(
+    (container) => !listAt(container, "args").includes(ENCRYPTION_OPTION),
+  );
+}
+
+/** The headless Service by which a new pod finds the old one, to take over its buffer. */
+export function buildArchiveService(cluster: RaftCluster): Manifest & { readonly spec: unknown } {
+  const { name } = cluster.metadata;
+  return {
+    apiVersion: "v1",
+    kind: "Service",
+    metadata: ownedMeta(cluster, archiveName(name)),
+    spec: {
+      clusterIP: "None",
+      // A pod that is being deleted still has its buffer.
+      publishNotReadyAddresses: true,
+      selector: { [ARCHIVE_LABEL]: name },
+      ports: [{ name: "tcp-handover", port: PEER_PORT, protocol: "TCP" }],
     },
   };
 }

@@ -138,12 +138,8 @@ export class ArchiveReconciler implements Reconciler {
       return cluster.spec.paused ? before : { folder: target.folder, ...state };
     }
     const isStopped = target.isSuspended && suspensionStage(cluster) === null;
-    const wanted = {
-      ...target,
-      isSuspended: isStopped,
-      destination: target.schedule.destination,
-      days,
-    };
+    const { destination, encryption } = target.schedule;
+    const wanted = { ...target, isSuspended: isStopped, destination, encryption, days };
     return await keepArchive(cluster, { wanted, before }, this.#dependencies, signal);
   }
 

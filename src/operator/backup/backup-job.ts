@@ -3,7 +3,13 @@ import { BACKUP_LABEL, backupJobName, CLIENT_OF_LABEL } from "../crd/names.ts";
 import { apiVersionOf, type WritableObject } from "../kube/kube-object.ts";
 import { JOBS, RAFT_BACKUPS } from "../kube/kube-kinds.ts";
 import { clusterAccess, voterEndpoints } from "./cluster-access.ts";
-import { ATTEMPTS, buildDestinationPod, jobLabels, locationIn } from "./destination-pod.ts";
+import {
+  ATTEMPTS,
+  buildDestinationPod,
+  jobLabels,
+  locationIn,
+  serverSideEncryptionOptions,
+} from "./destination-pod.ts";
 import { folderOf, type RaftBackup } from "./raft-backup.ts";
 
 /** The logs of a backup stay for a day. */
@@ -58,7 +64,7 @@ function podSpec(
   { image, clusterID }: { readonly image: string; readonly clusterID: string },
 ): Readonly<Record<string, unknown>> {
   const { name, namespace } = cluster.metadata;
-  const { destination, keep, keepDays } = spec;
+  const { destination, encryption, keep, keepDays } = spec;
   const folder = folderOf(destination, { namespace, name, clusterID });
   const { endpoint, ...access } = clusterAccess(cluster);
   return buildDestinationPod(destination, cluster, {
@@ -73,7 +79,9 @@ function podSpec(
       `--timeout=${ANSWER_MAX_SECONDS}`,
       ...(keep === undefined ? [] : [`--keep=${keep}`]),
       ...(keepDays === undefined ? [] : [`--keep-days=${keepDays}`]),
+      ...serverSideEncryptionOptions(destination),
     ],
+    encryption,
     ...access,
   });
 }

@@ -15,6 +15,7 @@ import type { Reconciler } from "../kube/main-loop.ts";
 import { buildBackupJob } from "./backup-job.ts";
 import { isStuck, messageOf, pendingStatus, statusOf, type StuckReason } from "./backup-status.ts";
 import { forgetDeletedBackups } from "./deleted-backups.ts";
+import { encryptionProblem } from "./encryption-secret.ts";
 import { endJob, followJob } from "./follow-job.ts";
 import type { JobOutcome } from "./job-outcome.ts";
 import { hasEnded, type RaftBackup, type RaftBackupStatus, toRaftBackup } from "./raft-backup.ts";
@@ -141,6 +142,11 @@ export class BackupReconciler implements Reconciler {
     if (ready === null) {
       const message = `RaftCluster ${clusterName} does not exist, was never ready, or is suspended`;
       return this.#statusWithoutJob(backup, { reason: "NoCluster", message });
+    }
+    const keys = { ...backup.metadata, encryption: backup.spec.encryption, use: "write" } as const;
+    const problem = await encryptionProblem(this.#client, keys, signal);
+    if (problem !== null) {
+      return this.#statusWithoutJob(backup, { reason: "Refused", message: problem });
     }
     const manifest = buildBackupJob(backup, ready.cluster, ready);
     try {

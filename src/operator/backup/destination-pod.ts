@@ -3,6 +3,7 @@ import { literalText } from "../kubernetes/manifests/literal-text.ts";
 import { CLUSTER_LABEL, CONTAINER_NAME, objectLabels } from "../crd/names.ts";
 import { buildPodTemplate } from "../kubernetes/manifests/pod-template.ts";
 import { valueAt } from "../../utils/json.ts";
+import type { Encryption } from "./encryption-secret.ts";
 import type { Destination } from "./raft-backup.ts";
 
 /**
@@ -27,6 +28,30 @@ export const ATTEMPTS: Readonly<Record<string, unknown>> = {
 /** Where the volume of a destination is mounted. */
 export const VOLUME_PATH = "/backup";
 const AUTHORITY_PATH = "/etc/raft/s3";
+const CREDENTIALS_PATH = "/etc/raft/s3-credentials";
+const ENCRYPTION_PATH = "/etc/raft/encryption";
+const CREDENTIAL_KEYS = ["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN"];
+
+/**
+ * The key is passed as an option, not as a variable. An older image would ignore a variable and
+ * write plaintext, but it refuses an option that it does not know.
+ */
+export const ENCRYPTION_OPTION: string = `--encryption-key=${ENCRYPTION_PATH}`;
+
+/** Returns the options for programs that write. Reading needs none. */
+export function serverSideEncryptionOptions({ s3 }: Destination): readonly string[] {
+  return [
+    ...(s3?.serverSideEncryption === undefined ? [] : [`--s3-sse=${s3.serverSideEncryption}`]),
+    ...(s3?.kmsKeyId === undefined ? [] : [`--s3-kms-key-id=${s3.kmsKeyId}`]),
+  ];
+}
+
+/** Adds the remedy to the message of a pod whose image does not know one of our options. */
+export function withImageAdvice(message: string): string {
+  return /unknown option --(?:encryption-key|s3-sse|s3-kms-key-id|skip-hash-check)/.test(message)
+    ? `${message}; the cluster's image is too old for this setting, so set spec.image to the operator's image`
+    : message;
+}
 
 /** A file or folder in a destination, as raftctl names it in such a pod. */
 export function locationIn({ s3 }: Destination, path: string): string {
@@ -46,6 +71,7 @@ interface Program {
   readonly image: string;
   /** Of raftctl. */
   readonly args: readonly string[];
+  readonly encryption?: Encryption;
   readonly env?: readonly unknown[];
   readonly mounts: readonly unknown[];
   readonly volumes: readonly unknown[];
@@ -66,12 +92,12 @@ const SHELL_LINE = 'exec raftctl "$@" > /dev/termination-log';
 export function buildDestinationPod(
   { s3, volume }: Destination,
   cluster: RaftCluster,
-  { image, args, env = [], mounts, volumes, container }: Program,
+  { image, args, encryption, env = [], mounts, volumes, container }: Program,
 ): Readonly<Record<string, unknown>> {
   const members = buildPodTemplate(cluster, image).spec;
   // What keeps members apart from each other must not keep this pod away from them.
   const nodeAffinity = valueAt(members, "affinity", "nodeAffinity");
-  const authority = s3?.authoritySecretName;
+  const secrets = mountedSecrets(s3, encryption);
   return {
     ...Object.fromEntries(
       SAME_AS_MEMBERS.flatMap((field) =>
@@ -88,6 +114,7 @@ export function buildDestinationPod(
         command: ["sh", "-c", SHELL_LINE, "raftctl"],
         args: [
           ...args,
+          ...(encryption === undefined ? [] : [ENCRYPTION_OPTION]),
           ...(s3?.endpoint === undefined ? [] : [`--s3-endpoint=${s3.endpoint}`]),
           ...(s3?.forcePathStyle === false ? ["--s3-virtual-host"] : []),
         ].map(literalText),
@@ -102,9 +129,7 @@ export function buildDestinationPod(
         volumeMounts: [
           ...mounts,
           ...(volume === undefined ? [] : [{ name: "backup", mountPath: VOLUME_PATH }]),
-          ...(authority === undefined
-            ? []
-            : [{ name: "authority", mountPath: AUTHORITY_PATH, readOnly: true }]),
+          ...secrets.map(({ name, mountPath }) => ({ name, mountPath, readOnly: true })),
         ],
         ...container,
       },
@@ -114,11 +139,39 @@ export function buildDestinationPod(
       ...(volume === undefined
         ? []
         : [{ name: "backup", persistentVolumeClaim: { claimName: volume.claimName } }]),
-      ...(authority === undefined
-        ? []
-        : [{ name: "authority", secret: { secretName: authority, defaultMode: 0o444 } }]),
+      ...secrets.map(({ name, secret }) => ({ name, secret })),
     ],
   };
+}
+
+/** Whole folders are mounted, because the kubelet does not update a file mounted by subPath. */
+function mountedSecrets(
+  s3: Destination["s3"],
+  encryption: Encryption,
+): readonly { readonly name: string; readonly mountPath: string; readonly secret: object }[] {
+  return [
+    {
+      name: "authority",
+      mountPath: AUTHORITY_PATH,
+      secret: { secretName: s3?.authoritySecretName, defaultMode: 0o444 },
+    },
+    {
+      name: "s3-credentials",
+      mountPath: CREDENTIALS_PATH,
+      secret: {
+        secretName: s3?.credentialsSecretName,
+        defaultMode: 0o400,
+        items: CREDENTIAL_KEYS.map((key) => ({ key, path: key })),
+        // There may be no session token. A missing Secret is reported through the variables.
+        optional: true,
+      },
+    },
+    {
+      name: "encryption",
+      mountPath: ENCRYPTION_PATH,
+      secret: { secretName: encryption?.secretName, defaultMode: 0o400 },
+    },
+  ].filter(({ secret }) => secret.secretName !== undefined);
 }
 
 const SAME_AS_MEMBERS = [
@@ -147,6 +200,8 @@ function s3Environment(s3: Destination["s3"]): readonly unknown[] {
     ...(name === undefined
       ? []
       : [
+          // Images up to 0.3.0 ignore the folder, and read the variables when they start.
+          { name: "RAFT_S3_CREDENTIALS_DIR", value: CREDENTIALS_PATH },
           fromSecret("AWS_ACCESS_KEY_ID", false),
           fromSecret("AWS_SECRET_ACCESS_KEY", false),
           fromSecret("AWS_SESSION_TOKEN", true),

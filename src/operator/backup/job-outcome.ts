@@ -2,7 +2,7 @@ import { nodeContainer, podProblem } from "../kubernetes/pod-problem.ts";
 import { CONTAINER_NAME } from "../crd/names.ts";
 import { integerAt, listAt, textAt, valueAt } from "../../utils/json.ts";
 import { type KubeObject, trueConditionOf } from "../kube/kube-object.ts";
-import { VOLUME_PATH } from "./destination-pod.ts";
+import { VOLUME_PATH, withImageAdvice } from "./destination-pod.ts";
 import type { RaftBackupStatus } from "./raft-backup.ts";
 
 /** What `raftctl snapshot save --json` reports. */
@@ -123,7 +123,7 @@ function lastWords(terminated: unknown): string {
     return "the Job needed more memory than its limit";
   }
   const lines = (textAt(terminated, "message") ?? "").trim().split("\n");
-  return (lines.at(-1) ?? "").replace(/^raftctl: /, "");
+  return withImageAdvice((lines.at(-1) ?? "").replace(/^raftctl: /, ""));
 }
 
 function savedFile(message: string): SavedFile | null {

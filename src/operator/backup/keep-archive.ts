@@ -4,16 +4,21 @@ import type { ClusterEvent, RaftCluster } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
 import { ARCHIVE_LABEL, archiveName, HTTP_PORT, TEMPLATE_HASH_ANNOTATION } from "../crd/names.ts";
 import type { KubeClient } from "../kube/kube-client.ts";
-import { DEPLOYMENTS, PODS } from "../kube/kube-kinds.ts";
+import { DEPLOYMENTS, PODS, SERVICES } from "../kube/kube-kinds.ts";
 import type { KubeObject, ObjectRef } from "../kube/kube-object.ts";
 import { isOwned, isOurs, type OwnedObjects } from "../kubernetes/owned-objects.ts";
 import { isRunning, podProblem } from "../kubernetes/pod-problem.ts";
-import { buildArchiveDeployment } from "./archive-deployment.ts";
+import { buildArchiveDeployment, buildArchiveService } from "./archive-deployment.ts";
 import type { ArchiveReport } from "./archive-report.ts";
 import { forgetDeletedBackups } from "./deleted-backups.ts";
+import { withImageAdvice } from "./destination-pod.ts";
+import { encryptionProblem } from "./encryption-secret.ts";
+import { startSettingsHash } from "./start-settings.ts";
 
 /** Reasons that need no person. */
 const HARMLESS = new Set(["Archiving", "Starting", "SavingSnapshot", "Suspended"]);
+
+const NO_KEY = "EncryptionKeyMissing";
 
 export interface ArchiveDependencies {
   readonly client: KubeClient;
@@ -47,6 +52,24 @@ export async function keepArchive(
     const message = "the cluster or its backups are suspended: no change is archived";
     return { ...before, reason: "Suspended", message };
   }
+  const report = await askPods(cluster, { wanted, before, deployment }, dependencies, signal);
+  const keys = { ...cluster.metadata, encryption: wanted.encryption, use: "write" } as const;
+  const problem = await encryptionProblem(client, keys, signal);
+  return problem === null ? report : { ...report, reason: NO_KEY, message: problem };
+}
+
+async function askPods(
+  cluster: RaftCluster,
+  facts: {
+    readonly wanted: Wanted;
+    readonly before: ArchiveReport;
+    readonly deployment: KubeObject | null;
+  },
+  dependencies: ArchiveDependencies,
+  signal: AbortSignal,
+): Promise<ArchiveReport> {
+  const { wanted, before, deployment } = facts;
+  const { client } = dependencies;
   const { namespace, name } = cluster.metadata;
   const labelSelector = `${ARCHIVE_LABEL}=${name}`;
   const { items } = await client.list(PODS, { namespace, labelSelector }, signal);
@@ -62,7 +85,7 @@ export async function keepArchive(
       if (oldestKept !== undefined && oldestKept !== before.oldestKept) {
         await forgetDeletedBackups(client, { namespace, oldestKept }, signal);
       }
-      return { ...before, ...report };
+      return { ...before, ...report, ...(pod === pods[0] ? {} : whyNotReplaced(pods[0], report)) };
     }
   }
   return { ...before, ...whySilent(pods[0], deployment) };
@@ -75,8 +98,9 @@ async function writeDeployment(
   { client, objects }: ArchiveDependencies,
   signal: AbortSignal,
 ): Promise<KubeObject | null> {
-  const manifest = buildArchiveDeployment(cluster, wanted);
   const found = await client.get(refOf(cluster), signal);
+  const startSettings = await startSettingsHash(client, { cluster, ...wanted }, signal);
+  const manifest = buildArchiveDeployment(cluster, wanted, { startSettings, found });
   const isCurrent =
     found !== null &&
     isOwned(cluster, found) &&
@@ -86,6 +110,7 @@ async function writeDeployment(
   if (isCurrent || cluster.spec.paused) {
     return found;
   }
+  await objects.apply(cluster, { kind: SERVICES, manifest: buildArchiveService(cluster) }, signal);
   await objects.apply(cluster, { kind: DEPLOYMENTS, manifest }, signal);
   return null;
 }
@@ -96,10 +121,12 @@ export async function deleteArchive(
   signal: AbortSignal,
 ): Promise<void> {
   try {
-    const found = await client.get(refOf(cluster), signal);
-    if (found !== null && isOurs(cluster, found)) {
-      const options = { uid: found.metadata.uid, propagation: "Background" } as const;
-      await client.delete(refOf(cluster), options, signal);
+    for (const kind of [SERVICES, DEPLOYMENTS]) {
+      const ref = { ...refOf(cluster), kind };
+      const found = await client.get(ref, signal);
+      if (found !== null && isOurs(cluster, found)) {
+        await client.delete(ref, { uid: found.metadata.uid, propagation: "Background" }, signal);
+      }
     }
   } catch (error) {
     const wasRefused = cluster.status?.archive?.reason === "Refused";
@@ -108,6 +135,19 @@ export async function deleteArchive(
       throw error;
     }
   }
+}
+
+/** While an older pod still works, the message tells why the newest one does not take over. */
+function whyNotReplaced(
+  newest: KubeObject | undefined,
+  { message = "" }: ArchiveReport,
+): Pick<ArchiveReport, "message"> {
+  const problem = newest === undefined ? null : podProblem(newest);
+  if (problem === null) {
+    return {};
+  }
+  const why = `the new pod ${newest?.metadata.name} has not taken over yet: ${withImageAdvice(problem)}`;
+  return { message: message === "" ? why : `${message}; ${why}` };
 }
 
 function whySilent(
@@ -128,7 +168,10 @@ function whySilent(
   const { name } = newest.metadata;
   return problem === null
     ? { reason: "NoAnswer", message: `the pod ${name} does not answer at port ${HTTP_PORT}` }
-    : { reason: "PodNotRunning", message: `the pod ${name} does not run: ${problem}` };
+    : {
+        reason: "PodNotRunning",
+        message: `the pod ${name} does not run: ${withImageAdvice(problem)}`,
+      };
 }
 
 /** What is new in `now`. Pure. */
@@ -146,7 +189,11 @@ export function archiveEvents(before: ArchiveReport, now: ArchiveReport): readon
   const known = new Set(before.gaps?.map(({ from }) => from));
   return [
     ...(isProblem && reason !== before.reason
-      ? [warn("ArchiveDelayed", `changes do not reach the archive: ${message}`)]
+      ? [
+          reason === NO_KEY
+            ? warn(NO_KEY, message)
+            : warn("ArchiveDelayed", `changes do not reach the archive: ${message}`),
+        ]
       : []),
     ...gaps
       .filter(({ from }) => !known.has(from))

@@ -4,7 +4,11 @@ import { ownedMeta, type Manifest } from "../kubernetes/manifests/manifest.ts";
 import { DATA_PATH } from "../kubernetes/manifests/pod-template.ts";
 import { hashOf } from "../crd/template-hash.ts";
 import { ATTEMPTS, buildDestinationPod, jobLabels, locationIn } from "./destination-pod.ts";
+import type { Encryption } from "./encryption-secret.ts";
 import type { Destination } from "./raft-backup.ts";
+
+/** A snapshot of etcd, or a zip file, is downloaded here before it is read. */
+const SPOOL_PATH = "/spool";
 
 /** A snapshot, and which part of it is wanted. */
 export interface RestoreSource {
@@ -14,6 +18,7 @@ export interface RestoreSource {
   readonly toTime?: string | undefined;
   readonly toRevision?: number | undefined;
   readonly bumpRevision?: number | undefined;
+  readonly encryption?: Encryption;
   /** The file is a copy of an etcd's database, which has no hash at its end. */
   readonly skipHashCheck?: true;
 }
@@ -27,7 +32,7 @@ export function buildRestoreJob(
   { source, image }: { readonly source: RestoreSource; readonly image: string },
 ): Manifest & { readonly spec: unknown } {
   const { name } = cluster.metadata;
-  const { destination, path, toTime, toRevision, bumpRevision } = source;
+  const { destination, path, toTime, toRevision, bumpRevision, skipHashCheck, encryption } = source;
   const metadata = ownedMeta(cluster, `${name}-restore-${hashOf({ source, image }).slice(0, 8)}`);
   return {
     apiVersion: "batch/v1",
@@ -47,10 +52,16 @@ export function buildRestoreJob(
             ...(toTime === undefined ? [] : [`--to-time=${toTime}`]),
             ...(toRevision === undefined ? [] : [`--to-revision=${toRevision}`]),
             ...(bumpRevision === undefined ? [] : [`--bump-revision=${bumpRevision}`]),
-            ...(source.skipHashCheck === true ? ["--skip-hash-check"] : []),
+            ...(skipHashCheck === true ? ["--skip-hash-check"] : []),
           ],
-          mounts: [{ name: DATA_VOLUME_NAME, mountPath: DATA_PATH }],
+          encryption,
+          env: [{ name: "TMPDIR", value: SPOOL_PATH }],
+          mounts: [
+            { name: DATA_VOLUME_NAME, mountPath: DATA_PATH },
+            { name: "spool", mountPath: SPOOL_PATH },
+          ],
           volumes: [
+            { name: "spool", emptyDir: {} },
             {
               name: DATA_VOLUME_NAME,
               persistentVolumeClaim: { claimName: claimName(name, 0) },

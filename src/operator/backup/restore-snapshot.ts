@@ -1,4 +1,5 @@
 import type { RaftCluster } from "../crd/api-types.ts";
+import { encryptionProblem } from "./encryption-secret.ts";
 import { followJob } from "./follow-job.ts";
 import { hasEnded, toRaftBackup } from "./raft-backup.ts";
 import { buildRestoreJob, type RestoreSource } from "./restore-job.ts";
@@ -64,6 +65,11 @@ export async function restoreSnapshot(
     );
   }
   const source = await findSource(cluster, client, signal);
+  const keys = { ...metadata, encryption: source.encryption, use: "read" } as const;
+  const problem = await encryptionProblem(client, keys, signal);
+  if (problem !== null) {
+    throw invalid(`the snapshot ${source.path} cannot be restored: ${problem}`);
+  }
   const manifest = buildRestoreJob(cluster, { source, image: dependencies.image });
   if (own === undefined) {
     await createClaim(cluster, client, signal);
@@ -159,9 +165,10 @@ async function findSource(
   client: KubeClient,
   signal: AbortSignal,
 ): Promise<RestoreSource> {
-  const { backupName, source, path, toTime, toRevision, bumpRevision, skipHashCheck } =
+  const { backupName, encryption, source, path, toTime, toRevision, bumpRevision, skipHashCheck } =
     spec.bootstrap?.restore ?? {};
   const wanted = {
+    encryption,
     toRevision,
     bumpRevision,
     ...(toTime === undefined ? {} : { toTime }),
@@ -187,6 +194,7 @@ async function findSource(
     destination,
     path: location.startsWith(bucket) ? location.slice(bucket.length) : location,
     ...wanted,
+    encryption: encryption ?? backup.spec.encryption,
   };
 }
 

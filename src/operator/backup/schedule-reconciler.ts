@@ -77,7 +77,7 @@ export class ScheduleReconciler implements Reconciler {
     { schedule, dueMs }: { readonly schedule: Schedule; readonly dueMs: number },
     signal: AbortSignal,
   ): Promise<void> {
-    const { destination, keep, keepDays, continuous } = schedule;
+    const { destination, encryption, keep, keepDays, continuous } = schedule;
     const time = new Date(dueMs).toISOString().replaceAll(/\D/g, "").slice(0, 12);
     const manifest = {
       apiVersion: apiVersionOf(RAFT_BACKUPS),
@@ -86,6 +86,7 @@ export class ScheduleReconciler implements Reconciler {
       spec: {
         clusterName: name,
         destination,
+        ...(encryption === undefined ? {} : { encryption }),
         // An archive deletes snapshots itself, together with the changes that need them.
         ...(continuous === undefined ? { keep } : {}),
         ...(keepDays === undefined ? {} : { keepDays }),

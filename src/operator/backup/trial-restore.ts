@@ -8,6 +8,7 @@ import { type Manifest, ownedMeta } from "../kubernetes/manifests/manifest.ts";
 import { dataClaim } from "../kubernetes/manifests/stateful-set.ts";
 import type { OwnedObjects } from "../kubernetes/owned-objects.ts";
 import { ATTEMPTS, buildDestinationPod, jobLabels } from "./destination-pod.ts";
+import { encryptionProblem } from "./encryption-secret.ts";
 import { followJob } from "./follow-job.ts";
 
 const SCRATCH_PATH = "/scratch";
@@ -63,6 +64,11 @@ export async function keepTrial(
   }
   if (Date.parse(before.nextTime) > nowMs || !facts.mayStart) {
     return { ...last, trialRestore: before };
+  }
+  const keys = { ...cluster.metadata, encryption: schedule.encryption, use: "read" } as const;
+  const problem = await encryptionProblem(dependencies.client, keys, signal);
+  if (problem !== null) {
+    return { ...ended(false, problem), trialRestore };
   }
   const manifest = buildTrialJob(facts, before.nextTime);
   try {
@@ -121,6 +127,7 @@ function buildTrialJob(
         spec: buildDestinationPod(schedule.destination, cluster, {
           image,
           args: ["snapshot", "verify", folder, `--data-dir=${SCRATCH_PATH}`, "--json"],
+          encryption: schedule.encryption,
           mounts: [{ name: "scratch", mountPath: SCRATCH_PATH }],
           volumes: [{ name: "scratch", ephemeral: { volumeClaimTemplate } }],
         }),

@@ -1,7 +1,10 @@
 import { once } from "node:events";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { createServer as createSecureServer } from "node:https";
 import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { asBackupError } from "../../../src/backup/s3-errors.ts";
 import { S3Destination, type S3Settings } from "../../../src/backup/s3-destination.ts";
@@ -108,6 +111,71 @@ describe.each([
     expect(server.uploads.size).toBe(0);
   });
 
+  describe.each([
+    { status: 409, code: "ConditionalRequestConflict" },
+    { status: 409, code: "OperationAborted" },
+    { status: 412, code: "PreconditionFailed" },
+  ])("that is refused with $status $code although its key is free", (answer) => {
+    it("is sent again", async () => {
+      const { server, destination } = await start();
+      server.refuse = ({ operation }) =>
+        operation === last && server.count(last) === 1 ? answer : null;
+
+      await destination.write("a", pieces(mebibytes));
+
+      expect(server.objects.get("/b/a")?.body.length).toBe(mebibytes * MEBIBYTE);
+    });
+
+    it.each([
+      [404, "UNAVAILABLE"],
+      [403, "REFUSED"],
+      [500, "UNAVAILABLE"],
+    ])("does not count as existing if HEAD gets %i", async (status, code) => {
+      const { server, destination } = await start();
+      const answers: Record<string, S3Refusal> = {
+        [last]: answer,
+        HeadObject: { status, code: "" },
+      };
+      server.refuse = ({ operation }) => answers[operation] ?? null;
+
+      await expect(destination.write("a", pieces(mebibytes))).rejects.toMatchObject({ code });
+
+      expect([server.objects.size, server.uploads.size]).toEqual([0, 0]);
+    });
+  });
+
+  it("is deleted if the server has kept only a part of it", async () => {
+    const { server, destination } = await start();
+    server.loses = ({ operation }) => {
+      const stored = server.objects.get("/b/a");
+      if (stored !== undefined) {
+        server.objects.set("/b/a", { ...stored, body: stored.body.subarray(0, 10) });
+      }
+      return operation === last;
+    };
+
+    await expect(destination.write("a", pieces(mebibytes))).rejects.toMatchObject({
+      code: "UNAVAILABLE",
+      message: expect.stringContaining("was cut off after 10 of") as string,
+    });
+
+    expect(server.objects.size).toBe(0);
+  });
+
+  it("asks for SSE-KMS in the request that creates it, and in no other", async () => {
+    const encryption = { kind: "aws:kms", kmsKeyId: "alias/backups" } as const;
+    const { server, destination } = await start({ encryption });
+
+    await destination.write("a", pieces(mebibytes));
+
+    const asked = server.calls.map(({ headers }) => [
+      headers["x-amz-server-side-encryption"],
+      headers["x-amz-server-side-encryption-aws-kms-key-id"],
+    ]);
+    expect(asked[0]).toEqual(["aws:kms", "alias/backups"]);
+    expect(asked.slice(1).flat().filter(Boolean)).toEqual([]);
+  });
+
   it("is written to a server that does not know If-None-Match, and not replaced there", async () => {
     const { server, destination } = await start();
     server.refuse = ({ headers }) =>
@@ -154,6 +222,29 @@ describe("a refused request", () => {
       code,
       message: expect.stringContaining(sentence) as string,
     });
+  });
+
+  it.each([
+    [403, "AccessDenied", "User: u is not authorized to perform: kms:Decrypt", "the KMS key for"],
+    [400, "KMS.DisabledException", "arn:aws:kms:key/1 is disabled.", "the KMS key for"],
+    [403, "InvalidObjectState", "not valid for the storage class", "such as Glacier"],
+    [403, "AccessDenied", "an explicit deny in a resource-based policy", "is denied"],
+  ])("with %i %s quotes the server's reason: %s", async (status, code, message, advice) => {
+    const { server, destination } = await start();
+    server.refuse = () => ({ status, code, message });
+
+    const reading = destination.read("a").next();
+
+    await expect(reading).rejects.toThrow(advice);
+    await expect(reading).rejects.toThrow(`the server says ${code}: "${message}"`);
+  });
+
+  it("is not taken for an upload because a proxy answers it with 200", async () => {
+    const { server, destination } = await start();
+    server.refuse = ({ operation }) =>
+      operation === "PutObject" ? { status: 200, code: "PleaseLogIn" } : null;
+
+    await expect(destination.write("a", pieces(1))).rejects.toMatchObject({ code: "UNAVAILABLE" });
   });
 
   it("says that an object is kept by the bucket's Object Lock", async () => {
@@ -237,6 +328,45 @@ describe("credentials", () => {
       code: "UNAVAILABLE",
       message: expect.stringContaining("set AWS_ACCESS_KEY_ID") as string,
     });
+  });
+
+  async function startWithFolder() {
+    const folder = await mkdtemp(join(tmpdir(), "credentials-"));
+    onTestFinished(() => rm(folder, { recursive: true }));
+    const put = (name: string, text: string) => writeFile(join(folder, `AWS_${name}`), text);
+    return { ...(await start({ credentialsFolder: folder })), put };
+  }
+
+  it("are read from their folder again for every request", async () => {
+    vi.stubEnv("AWS_SESSION_TOKEN", "from-the-start");
+    const { server, destination, put } = await startWithFolder();
+
+    await destination.write("a", pieces(1));
+    await put("ACCESS_KEY_ID", "rotated\n");
+    await put("SECRET_ACCESS_KEY", "secret");
+    await destination.write("b", pieces(1));
+    await put("SESSION_TOKEN", "renewed");
+    await destination.write("c", pieces(1));
+
+    expect(
+      server.calls.map(({ headers }) => [
+        /Credential=(\w+)/.exec(headers.authorization ?? "")?.[1],
+        headers["x-amz-security-token"],
+      ]),
+    ).toEqual([
+      ["tester", "from-the-start"],
+      ["rotated", undefined],
+      ["rotated", "renewed"],
+    ]);
+  });
+
+  it("name the file that their folder lacks", async () => {
+    const { destination, put } = await startWithFolder();
+    await put("ACCESS_KEY_ID", "rotated");
+
+    await expect(destination.write("a", pieces(1))).rejects.toThrow(
+      "/AWS_SECRET_ACCESS_KEY is missing or empty",
+    );
   });
 
   /** What gives pods their credentials, on loopback; `null` while it has none. */

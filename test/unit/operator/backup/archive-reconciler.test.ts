@@ -6,7 +6,7 @@ import { ArchiveReconciler } from "../../../../src/operator/backup/archive-recon
 import { askArchive } from "../../../../src/operator/backup/archive-report.ts";
 import type { ArchiveStatus } from "../../../../src/operator/crd/api-types.ts";
 import { listAt, valueAt } from "../../../../src/utils/json.ts";
-import { BackupWorld, FOLDER, S3 } from "./backup-world.ts";
+import { BackupWorld, createKeySecret, ENCRYPTION, FOLDER, S3 } from "./backup-world.ts";
 
 const SIGNAL = new AbortController().signal;
 const BACKUP = { schedule: "0 3 * * *", destination: { s3: S3 }, keep: 7, suspend: false };
@@ -68,6 +68,10 @@ async function start(backup: object) {
 
 function argsOf(workload: unknown): readonly unknown[] {
   return listAt(listAt(workload, "spec", "template", "spec", "containers")[0], "args");
+}
+
+function unavailableMax(deployment: unknown): unknown {
+  return valueAt(deployment, "spec", "strategy", "rollingUpdate", "maxUnavailable");
 }
 
 describe("a continuous backup", () => {
@@ -136,6 +140,77 @@ describe("a continuous backup", () => {
     expect(await look()).toMatchObject({ reason: "Refused" });
     change({ backup: { continuous: null } });
     expect(await look()).toBeUndefined();
+  });
+
+  it("mounts its credentials, and keeps their variables for older images", async () => {
+    const { server, look } = await start(CONTINUOUS);
+
+    await look();
+
+    const pod = valueAt(server.get("deployments", "demo-archive"), "spec", "template", "spec");
+    const [container] = listAt(pod, "containers");
+    expect(listAt(container, "env").map((one) => valueAt(one, "name"))).toEqual(
+      expect.arrayContaining(["RAFT_S3_CREDENTIALS_DIR", "AWS_ACCESS_KEY_ID"]),
+    );
+    expect(listAt(pod, "volumes").map((one) => valueAt(one, "secret", "secretName"))).toContain(
+      "keys",
+    );
+    expect(argsOf(server.get("deployments", "demo-archive")).join(" ")).not.toMatch(
+      /sse|kms|encryption/,
+    );
+  });
+
+  it("gets a new pod, beside the old one, when an IAM role or a CA changes", async () => {
+    const s3 = { bucket: "b", authoritySecretName: "ca" };
+    const { server, look } = await start({ ...CONTINUOUS, destination: { s3 } });
+    server.create("serviceaccounts", { metadata: { name: "demo-node" } });
+    const templates = new Set<string>();
+    const countTemplates = async (): Promise<number> => {
+      await look();
+      const template = valueAt(server.get("deployments", "demo-archive"), "spec", "template");
+      return templates.add(JSON.stringify(template)).size;
+    };
+    const annotate = (key: string) =>
+      server.change("serviceaccounts", "demo-node", { metadata: { annotations: { [key]: "x" } } });
+    await countTemplates();
+
+    annotate("kubectl.kubernetes.io/last-applied-configuration");
+    expect(await countTemplates()).toBe(1);
+    annotate("eks.amazonaws.com/role-arn");
+    expect(await countTemplates()).toBe(2);
+    server.create("secrets", { metadata: { name: "ca" }, data: { "ca.crt": btoa("new") } });
+    expect(await countTemplates()).toBe(3);
+
+    expect(unavailableMax(server.get("deployments", "demo-archive"))).toBe(0);
+    expect(server.get("services", "demo-archive")).toHaveProperty("spec.clusterIP", "None");
+  });
+
+  it("stops writing plaintext once encryption is set, even without the Secret", async () => {
+    const { server, look, change, runPod, reasons } = await start(CONTINUOUS);
+    runPod();
+    await look();
+
+    change({ backup: { encryption: ENCRYPTION } });
+
+    expect(await look()).toMatchObject({
+      reason: "EncryptionKeyMissing",
+      message: expect.stringContaining("the Secret age of encryption.secretName") as string,
+    });
+    const deployment = server.get("deployments", "demo-archive");
+    expect(argsOf(deployment)).toContain("--encryption-key=/etc/raft/encryption");
+    expect([unavailableMax(deployment), reasons()]).toEqual([1, ["EncryptionKeyMissing"]]);
+    createKeySecret(server);
+    expect(await look()).toMatchObject({ reason: "Archiving" });
+  });
+
+  it("says that an older image cannot encrypt", async () => {
+    const { server, look, runPod } = await start({ ...CONTINUOUS, encryption: ENCRYPTION });
+    createKeySecret(server);
+    await look();
+
+    runPod({ terminated: { exitCode: 64, message: "raftctl: unknown option --encryption-key" } });
+
+    expect((await look())?.message).toContain("set spec.image to the operator's image");
   });
 
   it("reports a gap once", async () => {

@@ -10,6 +10,14 @@ const SIGNAL = new AbortController().signal;
 export const S3 = { bucket: "b", credentialsSecretName: "keys" } as const;
 export const FOLDER = "default/demo/id-1/";
 
+export const ENCRYPTION = { secretName: "age" } as const;
+
+/** Creates the Secret of `ENCRYPTION`. Only raftctl checks more of a key than its beginning. */
+export function createKeySecret(server: FakeApiServer, entry = "key"): void {
+  const data = { [entry]: btoa("# created: today\nAGE-SECRET-KEY-1TEST\n") };
+  server.create("secrets", { metadata: { name: ENCRYPTION.secretName }, data });
+}
+
 /** When the fake API server creates all objects. */
 const CREATED_AT = "2026-01-01T00:00:00Z";
 

@@ -12,6 +12,7 @@ import {
   type World,
   workload,
 } from "../kubernetes/kubernetes-world.ts";
+import { createKeySecret, ENCRYPTION } from "./backup-world.ts";
 
 const RESTORE = {
   source: { s3: { bucket: "backups", endpoint: "https://s3.example.com" } },
@@ -252,4 +253,35 @@ it("is finished by the next operator wherever one is killed", async () => {
       return;
     }
   }
+});
+
+it("uses the Secret of the named backup, and creates nothing while it is missing", async () => {
+  await using world = await startWorld();
+  const { server } = world;
+  server.create("raftbackups", {
+    metadata: { name: "one" },
+    spec: {
+      clusterName: "old",
+      destination: RESTORE.source,
+      timeoutSeconds: 60,
+      encryption: ENCRYPTION,
+    },
+  });
+  const status = { phase: "Complete", location: "s3://backups/1.snapshot" };
+  server.change("raftbackups", "one", { status }, "status");
+  server.change("raftclusters", KEY.name, {
+    spec: { bootstrap: { restore: { backupName: "one" } } },
+  });
+
+  expect(await errorOf(ensure(world))).toMatchObject({
+    code: "INVALID",
+    message: expect.stringContaining(
+      "Secret age of encryption.secretName does not exist",
+    ) as string,
+  });
+  expect([jobsIn(world), server.get("persistentvolumeclaims", "data-demo-0")]).toEqual([[], null]);
+
+  createKeySecret(server, "old-key");
+  await errorOf(ensure(world));
+  expect(jobOf(world).args).toContain("--encryption-key=/etc/raft/encryption");
 });

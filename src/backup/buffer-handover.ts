@@ -1,0 +1,128 @@
+/**
+ * Lets an archiver copy the buffer of the one that it replaces, so that changes which only the new
+ * one can upload are not lost. A buffer holds the cluster's data in plaintext, so both sides prove
+ * that they know a shared secret, by TLS with a pre-shared key.
+ */
+import { createHash } from "node:crypto";
+import type { IncomingMessage, ServerResponse } from "node:http";
+import { Agent, createServer, get } from "node:https";
+import { pipeline } from "node:stream/promises";
+import { formatHostPort, type HostPort } from "../utils/host-port.ts";
+import { listen } from "../utils/listen.ts";
+import { errorText } from "../utils/thrown.ts";
+import { type BackupDestination, joinPieces, onePiece } from "./backup-destination.ts";
+import { BackupError } from "./backup-error.ts";
+
+const SILENCE_MAX_MS = 5000;
+const CONNECTIONS_MAX = 16;
+/** TLS 1.3 would also accept a certificate in place of the key. These ciphers accept none. */
+const TLS = {
+  maxVersion: "TLSv1.2",
+  ciphers: "ECDHE-PSK-CHACHA20-POLY1305:ECDHE-PSK-AES128-CBC-SHA256",
+} as const;
+
+export interface SharedBuffer {
+  readonly disk: BackupDestination;
+  /** Names the folder that the files are meant for. Archivers of other folders share nothing. */
+  readonly folder: string;
+  readonly secret: string;
+}
+
+/** The files that wait in another archiver's buffer. */
+export interface Offer {
+  readonly address: HostPort;
+  readonly names: readonly string[];
+}
+
+/** Serves the list of files at `/`, and each file under its name. @throws ListenError */
+export async function offerBuffer(
+  buffer: SharedBuffer,
+  address: HostPort,
+): Promise<Disposable & { readonly address: HostPort }> {
+  const options = { ...TLS, pskCallback: () => keyOf(buffer), handshakeTimeout: SILENCE_MAX_MS };
+  const server = createServer(options, (request, response) => {
+    // The other archiver reports the broken connection, and tries again.
+    respond(buffer.disk, request, response).catch(() => response.destroy());
+  });
+  server.maxConnections = CONNECTIONS_MAX;
+  return {
+    address: await listen(server, { purpose: "the handover of the buffer", address }),
+    [Symbol.dispose]: () => {
+      server.close();
+      server.closeAllConnections();
+    },
+  };
+}
+
+async function respond(
+  disk: BackupDestination,
+  { url = "/" }: IncomingMessage,
+  response: ServerResponse,
+): Promise<void> {
+  const names = await disk.list("");
+  const name = names.find((one) => pathOf(one) === url);
+  if (name !== undefined) {
+    await pipeline(disk.read(name), response);
+  } else if (url === "/") {
+    response.end(names.join("\n"));
+  } else {
+    response.writeHead(404).end();
+  }
+}
+
+/** Asks another archiver what it has buffered. @throws BackupError UNAVAILABLE */
+export async function askForOffer(buffer: SharedBuffer, address: HostPort): Promise<Offer> {
+  const list = await download(buffer, address, "/");
+  const names = (list?.toString() ?? "").split("\n").filter((name) => name !== "");
+  return { address, names };
+}
+
+/** Copies the files that this buffer lacks, and returns their number. @throws BackupError */
+export async function copyOffer(buffer: SharedBuffer, { address, names }: Offer): Promise<number> {
+  const own = new Set(await buffer.disk.list(""));
+  let copied = 0;
+  for (const name of names.filter((one) => !own.has(one))) {
+    // A file that is gone by now has been uploaded.
+    const bytes = await download(buffer, address, pathOf(name));
+    if (bytes !== null) {
+      await buffer.disk.write(name, onePiece(bytes));
+      copied += 1;
+    }
+  }
+  return copied;
+}
+
+/** Returns null if the other archiver has no such file. */
+async function download(
+  buffer: SharedBuffer,
+  address: HostPort,
+  path: string,
+): Promise<Buffer | null> {
+  const agent = new Agent({
+    ...TLS,
+    pskCallback: () => ({ identity: "archive", psk: keyOf(buffer) }),
+    // There is no certificate whose name could be checked.
+    checkServerIdentity: () => undefined,
+  });
+  try {
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      const request = get({ ...address, path, agent, timeout: SILENCE_MAX_MS }, resolve);
+      request.on("error", reject);
+      request.on("timeout", () => request.destroy(new Error("it does not answer")));
+    });
+    return response.statusCode === 404 ? null : await joinPieces(response);
+  } catch (error) {
+    const message = `the buffer of the archiver at ${formatHostPort(address)} cannot be read: ${errorText(error).trim()}`;
+    throw new BackupError("UNAVAILABLE", message, { cause: error });
+  } finally {
+    agent.destroy();
+  }
+}
+
+function pathOf(name: string): string {
+  return `/${encodeURIComponent(name)}`;
+}
+
+function keyOf({ secret, folder }: SharedBuffer): Buffer {
+  return createHash("sha256").update(`buffer handover\n${folder}\n${secret}`).digest();
+}

@@ -1,0 +1,106 @@
+import { setTimeout as pause } from "node:timers/promises";
+import { exponentialMs } from "../utils/backoff.ts";
+import { BackupError } from "./backup-error.ts";
+import { DeleteObjectCommand, HeadObjectCommand, type S3Client } from "./s3-client.ts";
+import { statusOf } from "./s3-errors.ts";
+
+/** The name of the metadata entry that tells which write has created an object. */
+export const WRITE_ID = "raft-write-id";
+
+/** Servers send these statuses if the key is taken, but also while it is only being worked on. */
+const CONFLICTS: ReadonlySet<number | undefined> = new Set([409, 412]);
+const NOT_IMPLEMENTED = 501;
+const ATTEMPTS_MAX = 4;
+const RETRY = { baseMs: 100, maxMs: 1000 };
+
+interface ObjectName {
+  readonly Bucket: string;
+  readonly Key: string;
+}
+
+export interface NewObject {
+  readonly object: ObjectName;
+  readonly writeId: string;
+  readonly bytes: number;
+  /** Sends PutObject or CompleteMultipartUpload. */
+  readonly send: (condition: {
+    readonly IfNoneMatch?: "*";
+  }) => Promise<{ readonly ETag?: string | undefined }>;
+}
+
+/**
+ * Sends the request that makes an object appear. An unclear response is never trusted: the object
+ * counts as written, or its key as taken, only if a HEAD request finds it.
+ *
+ * @throws BackupError EXISTS if another write has created the object; S3's own errors.
+ */
+export async function commitObject(client: S3Client, wanted: NewObject): Promise<void> {
+  let isConditional = true;
+  for (let attempt = 1; ; attempt += 1) {
+    let failure: unknown;
+    try {
+      const { ETag } = await wanted.send(isConditional ? { IfNoneMatch: "*" } : {});
+      if (ETag !== undefined) {
+        return;
+      }
+      // Every S3 server sends an ETag, so this response may be a page of a proxy.
+      failure = notStored(wanted.object, "was acknowledged, but the server does not have it");
+    } catch (error) {
+      if (!mayBeStored(error)) {
+        throw error;
+      }
+      failure = error;
+    }
+    if (await isStored(client, wanted, failure)) {
+      return;
+    }
+    const status = statusOf(failure);
+    if (status === NOT_IMPLEMENTED && isConditional) {
+      // This server does not know the condition, and the HEAD request has just checked it.
+      isConditional = false;
+    } else if (CONFLICTS.has(status) && attempt < ATTEMPTS_MAX) {
+      await pause(exponentialMs(RETRY, attempt - 1));
+    } else {
+      throw failure;
+    }
+  }
+}
+
+/** Whether an earlier attempt of the client may have succeeded, and only its response was lost. */
+function mayBeStored(error: unknown): boolean {
+  const status = statusOf(error);
+  return status === undefined || status === 404 || status >= 500 || CONFLICTS.has(status);
+}
+
+/** Returns true if this write has created the object, and false if there is no object. */
+async function isStored(client: S3Client, wanted: NewObject, failure: unknown): Promise<boolean> {
+  const { object, writeId, bytes } = wanted;
+  const found = await client.send(new HeadObjectCommand(object)).catch((error: unknown) => {
+    if (statusOf(error) === 404) {
+      return null;
+    }
+    // A conflict proves nothing, so the failed check is what the user has to correct.
+    throw CONFLICTS.has(statusOf(failure)) ? error : failure;
+  });
+  if (found === null) {
+    return false;
+  }
+  if (found.Metadata?.[WRITE_ID] !== writeId) {
+    const message = `${locationOf(object)} already exists: give another name`;
+    throw new BackupError("EXISTS", message, { cause: failure });
+  }
+  if (found.ContentLength !== bytes) {
+    // If the fragment stayed, the next attempt would take it for the complete object.
+    await client.send(new DeleteObjectCommand(object));
+    throw notStored(object, `was cut off after ${found.ContentLength} of ${bytes} bytes`);
+  }
+  return true;
+}
+
+function notStored(object: ObjectName, what: string): BackupError {
+  return new BackupError("UNAVAILABLE", `the upload of ${locationOf(object)} ${what}: try again`);
+}
+
+function locationOf({ Bucket, Key }: ObjectName): string {
+  return `s3://${Bucket}/${Key}`;
+}

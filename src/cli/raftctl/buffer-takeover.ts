@@ -1,0 +1,95 @@
+import { lookup } from "node:dns/promises";
+import type { ArchiveFolder } from "../../backup/archive/archive-index.ts";
+import type { BackupDestination } from "../../backup/backup-destination.ts";
+import { BackupError } from "../../backup/backup-error.ts";
+import {
+  askForOffer,
+  copyOffer,
+  type Offer,
+  offerBuffer,
+  type SharedBuffer,
+} from "../../backup/buffer-handover.ts";
+import { formatHostPort, type HostPort, parseHostPort } from "../../utils/host-port.ts";
+import { ListenError } from "../../utils/listen.ts";
+import { errorText } from "../../utils/thrown.ts";
+import { EXIT_CODE } from "../exit-codes.ts";
+import { CliError } from "./cli-error.ts";
+import { readTokenFile } from "./client-target.ts";
+import { usage } from "./command-line.ts";
+import type { CommandContext } from "./context.ts";
+
+type Context = Pick<CommandContext, "environment"> & {
+  readonly terminal: Pick<CommandContext["terminal"], "note">;
+};
+
+/**
+ * Copies the buffers of the archivers at `$RAFT_ARCHIVE_PEERS`, and then offers this one's at
+ * `$RAFT_ARCHIVE_HANDOVER`. The operator sets both. They are variables rather than options because
+ * older images must ignore them. Returns null without them, or without the cluster's admin token.
+ *
+ * @throws CliError or BackupError
+ */
+export async function takeOverBuffers(
+  context: Context,
+  { disk, folder }: { readonly disk: BackupDestination; readonly folder: ArchiveFolder },
+): Promise<Disposable | null> {
+  const peers = addressIn(context, "RAFT_ARCHIVE_PEERS");
+  const own = addressIn(context, "RAFT_ARCHIVE_HANDOVER");
+  const tokenFile = context.environment["RAFT_ADMIN_TOKEN_FILE"];
+  const secret = own === null || !tokenFile ? undefined : await readTokenFile(tokenFile);
+  if (peers === null || own === null || secret === undefined) {
+    return null;
+  }
+  const { destination, key } = folder;
+  const buffer = { disk, folder: destination.locationOf(key), secret };
+  if ((await findOffers(context, buffer, peers)).length > 0) {
+    // Kubernetes stops the old pod once this one is ready. If this one cannot use the bucket, it
+    // fails here instead, so that the old one keeps following the cluster.
+    await destination.list(`${key}access-check/`);
+    for (const offer of await findOffers(context, buffer, peers)) {
+      const count = await copyOffer(buffer, offer);
+      const from = formatHostPort(offer.address);
+      context.terminal.note(`took over ${count} buffered files from the archiver at ${from}`);
+    }
+  }
+  try {
+    return await offerBuffer(buffer, own);
+  } catch (error) {
+    throw error instanceof ListenError
+      ? new CliError(error.message, EXIT_CODE.configuration, { cause: error })
+      : error;
+  }
+}
+
+/** An address may belong to this pod itself, to an older release, or to a pod that is gone. */
+async function findOffers(
+  { terminal }: Context,
+  buffer: SharedBuffer,
+  { host, port }: HostPort,
+): Promise<readonly Offer[]> {
+  const found = await lookup(host, { all: true }).catch((error: unknown) => {
+    terminal.note(`no earlier archiver was found: ${errorText(error)}`);
+    return [];
+  });
+  const offers: Offer[] = [];
+  for (const { address } of found) {
+    try {
+      offers.push(await askForOffer(buffer, { host: address, port }));
+    } catch (error) {
+      if (!(error instanceof BackupError)) {
+        throw error;
+      }
+      terminal.note(`nothing is taken over, because ${error.message}`);
+    }
+  }
+  return offers;
+}
+
+function addressIn({ environment }: Context, name: string): HostPort | null {
+  const text = environment[name];
+  const address = text === undefined ? null : parseHostPort(text);
+  if (text !== undefined && address === null) {
+    throw usage(`${name} must be HOST:PORT, found ${JSON.stringify(text)}`);
+  }
+  return address;
+}

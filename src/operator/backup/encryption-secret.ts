@@ -1,0 +1,42 @@
+import { textAt, valueAt, isRecord } from "../../utils/json.ts";
+import type { KubeClient } from "../kube/kube-client.ts";
+import { SECRETS } from "../kube/kube-kinds.ts";
+import type { RaftBackupSpec } from "./raft-backup.ts";
+
+export type Encryption = RaftBackupSpec["encryption"];
+
+const IDENTITY = /^\s*AGE-SECRET-KEY-/m;
+
+/**
+ * Explains why a pod could not use the Secret with the encryption keys, or returns null. Kubernetes
+ * would only leave the pod in ContainerCreating. Whether a key fits a file is checked by raftctl.
+ */
+export async function encryptionProblem(
+  client: KubeClient,
+  wanted: {
+    readonly namespace: string;
+    readonly encryption: Encryption;
+    /** Writing needs the entry `key`. Reading can use any entry. */
+    readonly use: "write" | "read";
+  },
+  signal: AbortSignal,
+): Promise<string | null> {
+  const { namespace, encryption, use } = wanted;
+  if (encryption === undefined) {
+    return null;
+  }
+  const name = encryption.secretName;
+  const secret = await client.get({ kind: SECRETS, namespace, name }, signal);
+  const subject = `the Secret ${name} of encryption.secretName`;
+  if (secret === null) {
+    return `${subject} does not exist in the namespace ${namespace}: create it with an age identity in the entry "key"`;
+  }
+  const data = valueAt(secret, "data");
+  const entries = use === "read" && isRecord(data) ? Object.keys(data) : ["key"];
+  const hasIdentity = entries.some((entry) =>
+    IDENTITY.test(Buffer.from(textAt(data, entry) ?? "", "base64").toString()),
+  );
+  return hasIdentity
+    ? null
+    : `${subject} has no age identity: its entry "key" needs a line that begins with AGE-SECRET-KEY-, as age-keygen writes it`;
+}

@@ -1,0 +1,32 @@
+import { textAt } from "../../utils/json.ts";
+import type { RaftCluster } from "../crd/api-types.ts";
+import { serviceAccountName } from "../crd/names.ts";
+import { hashOf } from "../crd/template-hash.ts";
+import type { KubeClient } from "../kube/kube-client.ts";
+import { SECRETS, SERVICE_ACCOUNTS } from "../kube/kube-kinds.ts";
+import type { Destination } from "./raft-backup.ts";
+
+/**
+ * Returns a hash of the settings that a pod only gets when it starts, so that a change replaces the
+ * pod. These are the CAs of the S3 server, and the annotations of the ServiceAccount, from which a
+ * cloud's webhook gives new pods their IAM role.
+ */
+export async function startSettingsHash(
+  client: KubeClient,
+  { cluster, destination }: { readonly cluster: RaftCluster; readonly destination: Destination },
+  signal: AbortSignal,
+): Promise<string> {
+  const { namespace, name } = cluster.metadata;
+  const { credentialsSecretName, authoritySecretName } = destination.s3 ?? {};
+  const accountRef = { kind: SERVICE_ACCOUNTS, namespace, name: serviceAccountName(name) };
+  const account = credentialsSecretName === undefined ? await client.get(accountRef, signal) : null;
+  const authority =
+    authoritySecretName === undefined
+      ? null
+      : await client.get({ kind: SECRETS, namespace, name: authoritySecretName }, signal);
+  const annotations = Object.entries(account?.metadata.annotations ?? {})
+    .filter(([key]) => !key.startsWith("kubectl.kubernetes.io/"))
+    .map(([key, value]) => `${key}=${value}`)
+    .sort();
+  return hashOf({ annotations, authorities: textAt(authority, "data", "ca.crt") });
+}
