@@ -30,6 +30,7 @@ const LOSSES: Readonly<Record<string, Loss>> = {
     const before = await whatClientsNeed(reader);
     await destroyVolumes(reader, [0, 2]);
     await follow();
+    await checkEarlierFolder(reader);
     check((await whatClientsNeed(reader)) === before, "the address or the CA has changed");
   },
   Everything: async (reader, follow) => {
@@ -37,6 +38,8 @@ const LOSSES: Readonly<Record<string, Loss>> = {
     await put(reader.context, reader.demo, { ...GREETING, value: "not in the backup" });
     await destroyVolumes(reader, [0, 1, 2]);
     await follow();
+    await checkEarlierFolder(reader);
+    await checkRestoredCluster(reader);
     check((await whatClientsNeed(reader)) === before, "the address or the CA has changed");
   },
   "The wrong `kubectl delete`": async (reader, follow) => {
@@ -75,6 +78,27 @@ export async function followLosses(reader: Reader): Promise<void> {
       await expectValue(context, demo, GREETING);
     });
   }
+}
+
+/** The backup was made by a cluster with another id. */
+async function checkEarlierFolder({ run, demo }: Reader): Promise<void> {
+  const printed = await run("kubectl raft backups demo");
+  const isListed =
+    printed.includes("EARLIER FOLDER") && printed.includes(`${demo.namespace}/demo/`);
+  check(isListed && !printed.includes("set spec.backup"), `it printed ${printed}`);
+}
+
+async function checkRestoredCluster({ context, demo, run }: Reader): Promise<void> {
+  const { uid } = (await waitReady(context, demo)).metadata;
+  const reasons = await run(
+    `kubectl get events --field-selector=involvedObject.uid=${uid} --output=jsonpath='{.items[*].reason}'`,
+  );
+  check(reasons.includes("Restoring") && !reasons.includes("StepFailed"), `events: ${reasons}`);
+  const owners = await run(
+    `kubectl get secrets --selector=raft.crabmq.io/cluster=demo --output=jsonpath='{range .items[*]}{.metadata.name}={.metadata.ownerReferences[0].uid} {end}'`,
+  );
+  const isOwned = (entry: string): boolean => entry.endsWith(`=${uid}`);
+  check(owners.trim().split(" ").every(isOwned), `not every Secret belongs to ${uid}: ${owners}`);
 }
 
 async function destroyVolumes(reader: Reader, ordinals: readonly number[]): Promise<void> {

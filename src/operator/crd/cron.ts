@@ -203,7 +203,7 @@ export function nextCronTime(
   return null;
 }
 
-/** Returns the midnight that begins the clock's own day if that matches, or else the next such day. */
+/** Returns the midnight that begins the first matching day, which may be the clock's own day. */
 function nextMatchingDay(schedule: CronTimes, clock: Date): number | null {
   const { minutes, hours, days, months, weekdays } = schedule;
   if (minutes.values.size === 0 || hours.values.size === 0) {

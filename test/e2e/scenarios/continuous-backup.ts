@@ -6,7 +6,7 @@ import { textAt } from "../../../src/utils/json.ts";
 import type { S3Server } from "../../support/s3-server.ts";
 import { TcpProxy } from "../../support/tcp-proxy.ts";
 import { BUCKET, createKeys, unableToReachS3, withS3Server } from "../backups.ts";
-import { type ClusterRef, patchSpec, raftCluster, waitReady } from "../clients.ts";
+import { type ClusterRef, patchSpec, put, raftCluster, waitReady } from "../clients.ts";
 import { waitFor } from "../kubernetes.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 import { SteadyLoad } from "../steady-load.ts";
@@ -40,6 +40,42 @@ export const ARCHIVE_OUTAGE: Scenario = {
   unable: unableToReachS3,
   run: (context) => withArchive(context, { suffix: "away", replicas: 1 }, loseBucket),
 };
+
+export const ARCHIVE_SUSPENSION: Scenario = {
+  name: "continuous backup: a suspension waits for the last changes, but not for ever",
+  smoke: false,
+  unable: unableToReachS3,
+  run: (context) => withArchive(context, { suffix: "asleep", replicas: 1 }, suspend),
+};
+
+async function suspend(scene: Scene): Promise<void> {
+  const { context, cluster, load, way } = scene;
+  const suspendNow = async (): Promise<ArchiveStatus> => {
+    await patchSpec(context, cluster, { suspend: true });
+    await waitFor("the phase Suspended", WAIT_MAX_MS, async () => {
+      const { status } = (await context.kubernetes.raftCluster(cluster)) ?? {};
+      return status?.phase === "Suspended" ? true : null;
+    });
+    return await until(scene, "the suspension", ({ reason }) => reason === "Suspended");
+  };
+  await context.step("every write before the suspension can be restored", async () => {
+    await load.during(100, () => sleep(7000));
+    const { folder = "", message = "" } = await suspendNow();
+    check(message.includes("are archived"), message);
+    const last = Math.max(...load.writes.map(({ revision }) => revision));
+    const restored = await restore(scene, { name: "woken", folder, target: {} });
+    check(restored === last, `revision ${restored} is restored, not ${last}`);
+  });
+  await context.step("without the bucket, the cluster stops and says what is missing", async () => {
+    await patchSpec(context, cluster, { suspend: null });
+    await waitReady(context, cluster);
+    await until(scene, "the resumed archive", ({ reason }) => reason === "Archiving");
+    way.blackHole();
+    await put(context, cluster, { key: "late", value: "not archived" });
+    const { message = "" } = await suspendNow();
+    check(message.includes("may be only on the volumes"), message);
+  });
+}
 
 async function loseEverything(scene: Scene): Promise<void> {
   const { context, cluster, load, way } = scene;

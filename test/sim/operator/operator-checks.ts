@@ -158,6 +158,7 @@ export class OperatorChecks implements Check {
 
   /** Of the resource that was seen, and with the present status as the server has it. */
   writingStatus(before: RaftClusterStatus | undefined, after: RaftClusterStatus): void {
+    this.restore.writingStatus(after);
     const isSame = before?.clusterID === after.clusterID;
     if (isSame && Number(after.nextNodeID ?? 0) < Number(before?.nextNodeID ?? 0)) {
       this.#violate(

@@ -41,6 +41,7 @@ export class OperatorDriver implements MembershipDriver {
   readonly #quorumLoss: QuorumLoss;
   readonly #restoration: Restoration;
   readonly #backups: Backups;
+  readonly #kube: KubeApi;
   readonly #jobs: Jobs;
   #isGoingOn = false;
 
@@ -63,6 +64,7 @@ export class OperatorDriver implements MembershipDriver {
     const served = { simulation, api, pods, checks: this.#checks, clock };
     const kube = new KubeApi({ now: () => calendar.now }, served);
     const parts = { ...served, kube, calendar };
+    this.#kube = kube;
     this.#operators = Array.from(
       { length: this.options.operators },
       (_, at) => new SimOperatorProcess({ ...this.options, name: `operator-${at + 1}` }, parts),
@@ -142,7 +144,7 @@ export class OperatorDriver implements MembershipDriver {
       this.#growth.findUnsettled() ??
       this.#backups.findUnsettled();
     if (unsettled === null) {
-      this.#checks.restore.settled();
+      this.#checks.restore.settled(this.#kube.list("secrets"));
     }
     return unsettled;
   }

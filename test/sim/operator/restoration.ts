@@ -1,7 +1,12 @@
 import { Buffer } from "node:buffer";
 import { EXIT_CODE } from "../../../src/cli/exit-codes.ts";
 import type { RaftClusterSpec } from "../../../src/operator/crd/api-types.ts";
-import { RESTORED_FOR_ANNOTATION } from "../../../src/operator/crd/names.ts";
+import {
+  CLUSTER_LABEL,
+  RESTORED_FOR_ANNOTATION,
+  TOKEN_KEY,
+  tokenSecretName,
+} from "../../../src/operator/crd/names.ts";
 import { listAt } from "../../../src/utils/json.ts";
 import { encodeKvCommand } from "../../../src/state-machine/kv/commands/command.ts";
 import { KvStateMachine } from "../../../src/state-machine/kv/kv-state-machine.ts";
@@ -12,6 +17,7 @@ import type { FakeObject } from "../../support/fake-api-objects.ts";
 import type { Random } from "../../support/random.ts";
 import type { Simulation } from "../simulation.ts";
 import type { ApiServer } from "./api-server.ts";
+import { KEY } from "./api-state.ts";
 import type { PodEnd } from "./jobs.ts";
 import type { KubeApi } from "./kube-api.ts";
 import type { OperatorChecks } from "./operator-checks.ts";
@@ -71,6 +77,11 @@ export class Restoration {
       metadata: { name: BACKUP },
       spec: { clusterName: "old", destination: PLACE, timeoutSeconds: 60 },
       status: { phase: "Complete", location: SNAPSHOT },
+    });
+    // The earlier cluster was deleted with --cascade=orphan, as the manual says for a restore.
+    this.#kube.create("secrets", {
+      metadata: { name: tokenSecretName(KEY.name), labels: { [CLUSTER_LABEL]: KEY.name } },
+      data: { [TOKEN_KEY]: Buffer.from("token").toString("base64") },
     });
     if (this.#random.chance(30)) {
       // Somebody has forgotten a volume of an earlier cluster.

@@ -1,6 +1,9 @@
 import { Buffer } from "node:buffer";
+import type { RaftClusterStatus } from "../../../src/operator/crd/api-types.ts";
 import { RESTORED_ANNOTATION, RESTORED_FOR_ANNOTATION } from "../../../src/operator/crd/names.ts";
 import { KV_RANGE_DEFAULTS } from "../../../src/state-machine/kv/commands/query.ts";
+import { listAt, textAt } from "../../../src/utils/json.ts";
+import type { FakeObject } from "../../support/fake-api-objects.ts";
 import type { Life } from "../node.ts";
 import type { Simulation } from "../simulation.ts";
 import type { ApiServer } from "./api-server.ts";
@@ -13,6 +16,8 @@ export const SNAPSHOT_KEY: Uint8Array = Buffer.from("restored");
  * - `restore-spares-claims`: only a claim that was made for this restore is filled.
  * - `restore-before-members`: no pod of a member starts before the first volume is filled.
  * - `restored-data`: the cluster begins with the snapshot that its claim names, and keeps it.
+ * - `restore-is-progress`: a restore without a problem is not reported as a failed step.
+ * - `secrets-owned`: in the end, the Secrets that an earlier cluster left belong to this one.
  */
 export class RestoreChecks {
   readonly #simulation: Simulation;
@@ -60,8 +65,32 @@ export class RestoreChecks {
     }
   }
 
+  writingStatus({ conditions = [] }: RaftClusterStatus): void {
+    // A problem would follow the claim's name after a colon.
+    const failed = conditions.find(
+      ({ reason, message }) =>
+        reason === "StepFailed" && /restoring the snapshot \S+ to [^\s:]+$/.test(message),
+    );
+    if (failed !== undefined) {
+      this.#simulation.world.violate(
+        "restore-is-progress",
+        `${failed.type} reports a failed step: ${failed.message}`,
+      );
+    }
+  }
+
   /** In the end. */
-  settled(): void {
+  settled(secrets: readonly FakeObject[]): void {
+    const uid = this.#api.state.cluster?.metadata.uid;
+    const orphan = secrets.find(
+      (secret) => textAt(listAt(secret, "metadata", "ownerReferences")[0], "uid") !== uid,
+    );
+    if (orphan !== undefined) {
+      this.#simulation.world.violate(
+        "secrets-owned",
+        `the Secret ${orphan.metadata.name} does not belong to the cluster`,
+      );
+    }
     const kv = this.#simulation.leader?.parts?.kv ?? null;
     if (this.#path === null || kv === null) {
       return;

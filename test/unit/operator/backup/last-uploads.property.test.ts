@@ -1,0 +1,93 @@
+import fc from "fast-check";
+import { expect, it } from "vitest";
+import { judgeLastUploads } from "../../../../src/operator/backup/last-uploads.ts";
+import type { ClusterEvent } from "../../../../src/operator/crd/api-types.ts";
+import { suspensionStage } from "../../../../src/operator/crd/archive-suspension.ts";
+import type { FakeWorld } from "../reconcile/fake-world.ts";
+import { settle, startCluster } from "../reconcile/scaling-world.ts";
+
+const FOLDER = "s3://b/demo/";
+const BACKUP = {
+  schedule: "@daily",
+  destination: { s3: { bucket: "b" } },
+  continuous: { days: 7 },
+  keep: 7,
+  suspend: false,
+};
+
+/** What works during ten seconds, and how much clients write. */
+const TURN = fc.record({
+  writes: fc.nat(3),
+  canRead: fc.nat(3).map((value) => value > 0),
+  canUpload: fc.nat(3).map((value) => value > 0),
+  operatorLooks: fc.nat(3).map((value) => value > 0),
+});
+const HEALTHY = { writes: 2, canRead: true, canUpload: true, operatorLooks: true };
+
+/** The real reconciler of clusters and the real decision about the archive, with a model pod. */
+class Suspension {
+  readonly events: ClusterEvent[] = [];
+  readonly revisions = { written: 10, read: 7, uploaded: 5 };
+  readonly #world: FakeWorld;
+  #nowMs = 5_000_000;
+
+  constructor(world: FakeWorld) {
+    this.#world = world;
+    const archive = { folder: FOLDER, reason: "Archiving" };
+    world.setStatus({ ...world.current().status, archive });
+    world.setField({ suspend: true });
+  }
+
+  async take(turn: typeof HEALTHY): Promise<void> {
+    const [world, revisions, nowMs] = [this.#world, this.revisions, this.#nowMs];
+    await settle(world, { nowMs: () => nowMs });
+    const isConnected = turn.canRead && world.pods.size > 0;
+    const stage = suspensionStage(world.current());
+    if (stage !== null) {
+      revisions.uploaded = turn.canUpload ? revisions.read : revisions.uploaded;
+      revisions.written += world.pods.size > 0 ? turn.writes : 0;
+      revisions.read = isConnected ? revisions.written : revisions.read;
+    }
+    if (stage !== null && turn.operatorLooks) {
+      const { read, uploaded } = revisions;
+      const progress = {
+        revision: uploaded,
+        clusterRevision: read,
+        bufferedBytes: read - uploaded,
+      };
+      const reading = isConnected ? "Archiving" : "ClusterUnavailable";
+      const reason = turn.canUpload ? reading : "DestinationUnavailable";
+      const seen = { folder: FOLDER, reason, progress };
+      const { report, events } = judgeLastUploads(world.current(), { stage, seen, nowMs });
+      world.setStatus({ ...world.current().status, archive: report });
+      this.events.push(...events);
+    }
+    this.#nowMs += 10_000;
+  }
+}
+
+it("ends every suspension in time, with all earlier writes archived or with a warning", async () => {
+  const outcomes = new Set<string>();
+  const turns = fc.array(TURN, { minLength: 12, maxLength: 12 });
+  const examples = [HEALTHY, { ...HEALTHY, canUpload: false }].map((turn): [(typeof HEALTHY)[]] => [
+    Array.from({ length: 12 }, () => turn),
+  ]);
+  await fc.assert(
+    fc.asyncProperty(turns, async (chosen) => {
+      const world = await startCluster(1, { backup: BACKUP });
+      const suspension = new Suspension(world);
+      for (const turn of [...chosen, HEALTHY, HEALTHY]) {
+        await suspension.take(turn);
+      }
+
+      expect([world.current().status?.phase, world.pods.size]).toEqual(["Suspended", 0]);
+      expect(suspension.events).toHaveLength(1);
+      const reason = suspension.events[0]?.reason ?? "";
+      const { written, uploaded } = suspension.revisions;
+      expect(reason === "ArchiveIncomplete" || uploaded === written).toBe(true);
+      outcomes.add(reason);
+    }),
+    { numRuns: 60, examples },
+  );
+  expect([...outcomes].toSorted()).toEqual(["ArchiveComplete", "ArchiveIncomplete"]);
+});
