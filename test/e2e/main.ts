@@ -68,7 +68,11 @@ import { DNS_OUTAGE } from "./scenarios/dns-outage.ts";
 import { MEMORY_RESIZE } from "./scenarios/memory-resize.ts";
 import { SUSPENSION } from "./scenarios/suspension.ts";
 import { TENANTS } from "./scenarios/tenants.ts";
-import { ARCHIVE_OUTAGE, CONTINUOUS_BACKUP } from "./scenarios/continuous-backup.ts";
+import {
+  ARCHIVE_OUTAGE,
+  ARCHIVE_SUSPENSION,
+  CONTINUOUS_BACKUP,
+} from "./scenarios/continuous-backup.ts";
 import { TLS } from "./scenarios/tls.ts";
 import { USERS } from "./scenarios/users.ts";
 import { VOLUME_GROWTH } from "./scenarios/volume-growth.ts";
@@ -129,6 +133,7 @@ const SCENARIOS: readonly Scenario[] = [
   S3_BACKUPS,
   CONTINUOUS_BACKUP,
   ARCHIVE_OUTAGE,
+  ARCHIVE_SUSPENSION,
   SIDECARS,
   IDENTITY,
   BLOCKED_SCALING,
