@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { judgeLastUploads } from "../../../../src/operator/backup/last-uploads.ts";
 import type { ClusterEvent } from "../../../../src/operator/crd/api-types.ts";
