@@ -73,6 +73,7 @@ import {
   ARCHIVE_SUSPENSION,
   CONTINUOUS_BACKUP,
 } from "./scenarios/continuous-backup.ts";
+import { KEY_ROTATION } from "./scenarios/key-rotation.ts";
 import { TLS } from "./scenarios/tls.ts";
 import { USERS } from "./scenarios/users.ts";
 import { VOLUME_GROWTH } from "./scenarios/volume-growth.ts";
@@ -134,6 +135,7 @@ const SCENARIOS: readonly Scenario[] = [
   CONTINUOUS_BACKUP,
   ARCHIVE_OUTAGE,
   ARCHIVE_SUSPENSION,
+  KEY_ROTATION,
   SIDECARS,
   IDENTITY,
   BLOCKED_SCALING,

@@ -56,10 +56,10 @@ export class SteadyLoad implements Disposable {
     return ((this.#count - first) * 1000) / (Date.now() - startMs);
   }
 
-  /** All history. */
-  async compact(): Promise<void> {
+  /** Drops the history before a revision, by default before the current one. */
+  async compact(revision?: number): Promise<void> {
     const { header } = await this.#client.call(RANGE, { key: Buffer.from("none") });
-    await this.#client.call(COMPACT, { revision: header?.revision ?? 0 });
+    await this.#client.call(COMPACT, { revision: revision ?? header?.revision ?? 0 });
   }
 
   /** Checks that another cluster has exactly the state of one revision, and returns that. */

@@ -1,6 +1,6 @@
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
 import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
@@ -50,6 +50,11 @@ export function installS3Server(): string | null {
   }
 }
 
+export interface AccessKeys {
+  readonly AWS_ACCESS_KEY_ID: string;
+  readonly AWS_SECRET_ACCESS_KEY: string;
+}
+
 /** A real S3 server with the bucket `backups`, in a folder of its own. */
 export class S3Server {
   readonly endpoint: string;
@@ -89,6 +94,7 @@ export class S3Server {
     });
     this.#folder = folder;
     this.#ports = ports;
+    this.#writeIdentities([]);
     this.#child = spawn(
       program,
       [
@@ -97,6 +103,7 @@ export class S3Server {
         `-ip=${address}`,
         `-ip.bind=${address}`,
         "-bucket=backups",
+        `-s3.config=${this.#identitiesFile}`,
         "-s3.autoCreateBucket=false",
         ...PORTS.map((name, at) => `-${name}=${ports[at]}`),
         "-admin.ui=false",
@@ -122,6 +129,28 @@ export class S3Server {
     const patience = { maxWaitTime: WAIT_MAX_MS / 1000, minDelay: 0.1, maxDelay: 1 };
     await waitUntilBucketExists({ client: server.client, ...patience }, { Bucket: "backups" });
     return server;
+  }
+
+  /**
+   * Makes the server accept these keys beside those of `environment`, and revokes all others. The
+   * change takes effect a moment later.
+   */
+  acceptOnly(keys: AccessKeys): void {
+    this.#writeIdentities([keys]);
+    this.#child.kill("SIGHUP");
+  }
+
+  get #identitiesFile(): string {
+    return join(this.#folder, "identities.json");
+  }
+
+  #writeIdentities(more: readonly AccessKeys[]): void {
+    const identities = [this.environment, ...more].map((keys, at) => ({
+      name: `user-${at}`,
+      credentials: [{ accessKey: keys.AWS_ACCESS_KEY_ID, secretKey: keys.AWS_SECRET_ACCESS_KEY }],
+      actions: ["Admin", "Read", "Write", "List"],
+    }));
+    writeFileSync(this.#identitiesFile, JSON.stringify({ identities }));
   }
 
   async close(): Promise<void> {

@@ -2,7 +2,9 @@ import { SERVER_SIDE_KINDS, type ServerSideEncryption } from "../../backup/s3-se
 import { type Command, usage } from "./command-line.ts";
 
 /** Reads `--s3-sse` and `--s3-kms-key-id`. Returns null if neither is given. @throws CliError */
-export function serverSideEncryptionOf({ values }: Command): ServerSideEncryption | null {
+export function serverSideEncryptionOf({
+  values,
+}: Pick<Command, "values">): ServerSideEncryption | null {
   const kmsKeyId = values.get("s3-kms-key-id")?.trim() ?? null;
   const given = values.get("s3-sse") ?? (kmsKeyId === null ? null : "aws:kms");
   if (given === null) {

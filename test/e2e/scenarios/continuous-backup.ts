@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ArchiveStatus } from "../../../src/operator/crd/api-types.ts";
-import { ARCHIVE_LABEL, CLIENT_PORT, podName } from "../../../src/operator/crd/names.ts";
+import { ARCHIVE_LABEL } from "../../../src/operator/crd/names.ts";
 import { rfc3339 } from "../../../src/operator/crd/rfc3339.ts";
-import { textAt } from "../../../src/utils/json.ts";
 import type { S3Server } from "../../support/s3-server.ts";
 import { TcpProxy } from "../../support/tcp-proxy.ts";
+import { addressOf, untilArchive } from "../archives.ts";
 import { BUCKET, createKeys, unableToReachS3, withS3Server } from "../backups.ts";
 import { type ClusterRef, patchSpec, put, raftCluster, waitReady } from "../clients.ts";
 import { waitFor } from "../kubernetes.ts";
@@ -56,7 +56,7 @@ async function suspend(scene: Scene): Promise<void> {
       const { status } = (await context.kubernetes.raftCluster(cluster)) ?? {};
       return status?.phase === "Suspended" ? true : null;
     });
-    return await until(scene, "the suspension", ({ reason }) => reason === "Suspended");
+    return await untilArchive(scene, "the suspension", ({ reason }) => reason === "Suspended");
   };
   await context.step("every write before the suspension can be restored", async () => {
     await load.during(100, () => sleep(7000));
@@ -69,7 +69,7 @@ async function suspend(scene: Scene): Promise<void> {
   await context.step("without the bucket, the cluster stops and says what is missing", async () => {
     await patchSpec(context, cluster, { suspend: null });
     await waitReady(context, cluster);
-    await until(scene, "the resumed archive", ({ reason }) => reason === "Archiving");
+    await untilArchive(scene, "the resumed archive", ({ reason }) => reason === "Archiving");
     way.blackHole();
     await put(context, cluster, { key: "late", value: "not archived" });
     const { message = "" } = await suspendNow();
@@ -81,11 +81,15 @@ async function loseEverything(scene: Scene): Promise<void> {
   const { context, cluster, load, way } = scene;
   await context.step("a trial restore succeeds", async () => {
     await patchSpec(context, cluster, { backup: { trialRestore: "* * * * *" } });
-    const { lastTrialRestore } = await until(scene, "a trial", (now) => "lastTrialRestore" in now);
+    const { lastTrialRestore } = await untilArchive(
+      scene,
+      "a trial",
+      (now) => "lastTrialRestore" in now,
+    );
     check(lastTrialRestore?.succeeded === true, lastTrialRestore?.message ?? "");
     await patchSpec(context, cluster, { backup: { trialRestore: null } });
   });
-  const { folder = "" } = await until(scene, "the folder", () => true);
+  const { folder = "" } = await untilArchive(scene, "the folder", () => true);
   let lostAtMs = 0;
   await context.step(
     "from one moment on, nothing reaches the bucket, and all is deleted",
@@ -135,7 +139,7 @@ async function loseBucket(scene: Scene): Promise<void> {
   };
   const caughtUp = (): Promise<ArchiveStatus> => {
     const last = Math.max(...load.writes.slice(-1000).map(({ revision }) => revision));
-    return until(
+    return untilArchive(
       scene,
       `revision ${last}`,
       ({ periods }) => (periods?.at(-1)?.untilRevision ?? 0) >= last,
@@ -144,7 +148,7 @@ async function loseBucket(scene: Scene): Promise<void> {
   await context.step(`for ${OUTAGE_MS / 1000} s: the pod's buffer bridges it`, async () => {
     way.blackHole();
     await writeAndCompact(OUTAGE_MS);
-    await until(scene, "the reason", ({ reason }) => reason === "DestinationUnavailable");
+    await untilArchive(scene, "the reason", ({ reason }) => reason === "DestinationUnavailable");
     way.heal();
     const { gaps = [], folder = "" } = await caughtUp();
     check(gaps.length === 0, `there are gaps: ${JSON.stringify(gaps)}`);
@@ -158,8 +162,9 @@ async function loseBucket(scene: Scene): Promise<void> {
       way.blackHole();
       const fromMs = Date.now();
       await writeAndCompact(1);
+      // After an orderly deletion, the next pod would take over the buffer.
       const pods = ["pods", "--namespace", cluster.namespace, "--selector", ARCHIVE_LABEL];
-      await context.kubernetes.kubectl(["delete", ...pods]);
+      await context.kubernetes.kubectl(["delete", ...pods, "--force", "--grace-period=0"]);
       await writeAndCompact(1);
       way.heal();
       const { gaps = [] } = await caughtUp();
@@ -188,7 +193,11 @@ async function withArchive(
       await context.step("a cluster whose changes are archived", async () => {
         await context.kubernetes.apply(raftCluster(cluster, { replicas, backup }));
         await waitReady(context, cluster);
-        await until({ context, cluster }, "the first snapshot", (now) => "recoverableUntil" in now);
+        await untilArchive(
+          { context, cluster },
+          "the first snapshot",
+          (now) => "recoverableUntil" in now,
+        );
       });
       using load = new SteadyLoad(await addressOf(context, cluster));
       await use({ context, server, way, cluster, load });
@@ -217,23 +226,4 @@ async function restore(
 
 function bucketAt(endpoint: string): object {
   return { s3: { bucket: BUCKET, endpoint, credentialsSecretName: KEYS } };
-}
-
-async function addressOf({ kubernetes }: ScenarioContext, cluster: ClusterRef): Promise<string> {
-  const pod = await kubernetes.get("pod", { ...cluster, name: podName(cluster.name, 0) });
-  const host = textAt(pod, "status", "podIP");
-  check(host !== null, `the first pod of ${cluster.name} has no address`);
-  return `${host}:${CLIENT_PORT}`;
-}
-
-function until(
-  { context, cluster }: Pick<Scene, "context" | "cluster">,
-  what: string,
-  isThere: (archive: ArchiveStatus) => boolean,
-): Promise<ArchiveStatus> {
-  return waitFor(`${what} in status.archive`, WAIT_MAX_MS, async () => {
-    const archive = (await context.kubernetes.raftCluster(cluster))?.status?.archive ?? {};
-    check(isThere(archive), JSON.stringify(archive));
-    return archive;
-  });
 }
