@@ -19,11 +19,14 @@ import { answerDowngrade } from "./maintenance/downgrade.ts";
 import { SNAPSHOT_CHUNK_BYTES, snapshotFile } from "./maintenance/snapshot-file.ts";
 import { SnapshotReaders } from "./maintenance/snapshot-readers.ts";
 import { Turns } from "./maintenance/turns.ts";
+import { TENANT_HEADER } from "./auth/named-tenant.ts";
 import { type NodeAccess, runningKv } from "./node-access.ts";
 import type { ProcessControl } from "./process-control.ts";
 import { ResponseHeaders } from "./response-header.ts";
 import type { ServiceRegistration } from "./service-host.ts";
 import { rejectionError, toEtcdStatus } from "./status.ts";
+import { RESTORE_FACTS_TRAILER, restoreFactsFor } from "./tenants/restore-facts.ts";
+import type { UserMeters } from "./tenants/user-meters.ts";
 
 /** Hashes that are computed or wait; they run one after another. */
 const HASHES_MAX = 16;
@@ -34,6 +37,8 @@ export interface MaintenanceDependencies {
   /** The cluster's. A client that shows it gets a snapshot also while others read theirs. */
   readonly token: Pick<AdminToken, "accepts">;
   readonly etcdRelease: () => EtcdRelease;
+  readonly meters: Pick<UserMeters, "of">;
+  readonly requestBytesMax: number;
 }
 
 export const registration: ServiceRegistration = {
@@ -48,6 +53,8 @@ export const registration: ServiceRegistration = {
         clock: host.clock,
         token: host.adminToken,
         etcdRelease: () => host.etcdRelease(),
+        meters: host.meters,
+        requestBytesMax: host.requestBytesMax,
       },
     ),
 };
@@ -129,13 +136,19 @@ class MaintenanceService {
   }
 
   /** A tenant sees its own size, and the revision in place of the log's indexes. */
-  statusFor({ caller }: RpcContext): etcdserverpb.StatusResponse.$Shape {
+  statusFor(context: RpcContext): etcdserverpb.StatusResponse.$Shape {
+    const { caller } = context;
     const status = this.#status();
     const tenant = tenantOfCaller(caller);
     if (tenant === null) {
       return status;
     }
     const { machine } = runningKv(this.#dependencies.access);
+    if (context.header(TENANT_HEADER) !== null) {
+      const { spareBytes } = this.#dependencies.control.status();
+      const facts = restoreFactsFor(caller, { ...this.#dependencies, machine, spareBytes });
+      context.setTrailer(RESTORE_FACTS_TRAILER, JSON.stringify(facts));
+    }
     const bytes = machine.storedBytes(tenant.prefix) ?? 0;
     const limits = caller?.kind === "user" ? machine.auth.state.limitsOf(caller.name) : null;
     return {

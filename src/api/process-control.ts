@@ -32,6 +32,8 @@ export interface ProcessStatus {
   readonly spaceShortage: string | null;
   /** The size of the database from which writes are refused; null if there is no limit. */
   readonly quotaBytes: number | null;
+  /** What a bulk write may add without making the volume nearly full; null if it has no limit. */
+  readonly spareBytes: number | null;
   /** Null unless this member has other committed entries, or another state, than the majority. */
   readonly divergence: MemberDivergence | null;
   /** The command that changes the size of this cluster; null if no operator has reported one. */

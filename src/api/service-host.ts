@@ -23,6 +23,7 @@ export interface ServiceHost extends NodeAccess {
   /** Null if the option is not set. */
   readonly advertisePeerAddress: string | null;
   readonly requestTimeoutMs: number;
+  readonly requestBytesMax: number;
   readonly streamProposalsMax: number;
   /** For reads of a single key, so that they do not wait for lists. */
   readonly keyBudget: RangeBudget;

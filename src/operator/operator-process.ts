@@ -28,6 +28,7 @@ import type { AdminDial } from "./kubernetes/observation.ts";
 import { WATCHED_KINDS } from "./kubernetes/watched-kinds.ts";
 import { UserAdminClient } from "./facts/user-admin.ts";
 import { SharedClusters } from "./users/shared-clusters.ts";
+import { findUndeclaredUsers } from "./users/undeclared-users.ts";
 import { registerUserMetrics } from "./users/user-metrics.ts";
 import { UserReconciler } from "./users/user-reconciler.ts";
 import { WATCHED_USERS } from "./users/watched-users.ts";
@@ -284,6 +285,15 @@ export class OperatorProcess {
         isWatched: () => this.#loop.seesAll,
         admin: this.#admin,
         leaders: this.#leaders,
+        undeclaredUsers: (observation, signal) =>
+          findUndeclaredUsers(
+            observation,
+            {
+              users: new UserAdminClient(),
+              raftUsers: () => (this.#users.seesAll ? this.#users.objects : null),
+            },
+            signal,
+          ),
         isRunning: (path, signal) => isLeaseHeld(client, { path, nowMs: Date.now() }, signal),
         logger: dependencies.logger,
         now: Date.now,

@@ -54,7 +54,7 @@ import { ownNames } from "./own-names.ts";
 import { type ProcessOutcome, failedOutcome } from "./process-outcome.ts";
 import { type NodeCondition, Readiness, runningCondition } from "./readiness.ts";
 import { ABANDONED, checkGivingUp, whyNotRecovered } from "./recovery-refusal.ts";
-import { quotaBytesOf, spaceShortageOf } from "./space-status.ts";
+import { quotaBytesOf, spaceShortageOf, spareBytesOf } from "./space-status.ts";
 import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
 import { createProcessMetrics, createWatchHubs } from "./service-parts.ts";
 
@@ -223,6 +223,7 @@ export class NodeProcess implements ProcessControl {
       diskBytes: this.#storage.usage().diskBytes,
       spaceShortage: spaceShortageOf(this.#storage),
       quotaBytes: quotaBytesOf(this.#storage),
+      spareBytes: spareBytesOf(this.#storage),
       divergence: this.#divergence,
       scaleCommand: this.#scaleCommand,
       historyBounds: this.#history.bounds,
@@ -490,6 +491,7 @@ export class NodeProcess implements ProcessControl {
       isKv: this.#options.stateMachine.kind === "kv",
       advertisePeerAddress: this.#options.advertisePeerAddress,
       requestTimeoutMs: this.#options.requestTimeoutMs,
+      requestBytesMax: this.#options.limits.requestBytesMax,
       streamProposalsMax: this.#options.limits.streamProposalsMax,
       ...createRangeBudgets(shares, { clock, metrics }),
       watchHubs,

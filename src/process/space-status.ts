@@ -14,3 +14,14 @@ export function quotaBytesOf(storage: Storage): number | null {
     ? null
     : Math.floor(space.volumeBytes - space.marginBytes);
 }
+
+/** A bulk write leaves this many margins free, so that other clients can go on writing. */
+const MARGINS_LEFT = 1.25;
+
+/** What a bulk write may add without making the volume nearly full; null if it has no limit. */
+export function spareBytesOf(storage: Storage): number | null {
+  const space = storage.space?.();
+  return space === undefined || !Number.isFinite(space.freeBytes)
+    ? null
+    : Math.max(0, Math.floor(space.freeBytes - MARGINS_LEFT * space.marginBytes));
+}

@@ -22,6 +22,7 @@ export const COMMAND_NAMES = [
   "tenant save",
   "tenant restore",
   "tenant export",
+  "user remove",
   "member list",
   "member read",
   "member recover",
@@ -514,6 +515,13 @@ export const COMMANDS: Readonly<Record<CommandName, CommandSpec>> = {
     arguments: { min: 2, max: 2 },
     options: [...ENCRYPTION, ...S3, ...CLIENT],
     summary: "save the keys of one tenant as a snapshot of etcd, for etcdutl snapshot restore",
+  },
+  "user remove": {
+    usage: "USER",
+    arguments: { min: 1, max: 1 },
+    options: ["yes", ...ADMIN],
+    summary:
+      "remove a managed user that has no RaftUser, for example after a restore, and keep its data",
   },
   "member list": {
     ...NO_ARGUMENT,

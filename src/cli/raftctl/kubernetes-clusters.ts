@@ -1,5 +1,6 @@
 import { Registry } from "prom-client";
 import { FINALIZER, type RaftCluster, RECOVER_FROM } from "../../operator/crd/api-types.ts";
+import type { ClusterKey } from "../../operator/crd/names.ts";
 import { HostError } from "../../operator/crd/host-error.ts";
 import { ClusterConfigError } from "../../operator/kube/cluster-config.ts";
 import { toRaftCluster } from "../../operator/kubernetes/raft-cluster.ts";
@@ -111,6 +112,11 @@ export class KubernetesClusters {
         }
       }
     }
+  }
+
+  /** Returns null if there is no such RaftUser. @throws HostError if it may not be read. */
+  async findUser(key: ClusterKey, signal: AbortSignal): Promise<KubeObject | null> {
+    return await this.#client.get({ kind: RAFT_USERS, ...key }, signal);
   }
 
   /** @throws CliError if it does not exist, or if the user may not read it. */

@@ -104,6 +104,8 @@ async function runCommand(context: CommandContext): Promise<ExitCode> {
       return await (await import("./tenant-restore.ts")).tenantRestore(context);
     case "tenant export":
       return await (await import("./tenant-save.ts")).tenantExport(context);
+    case "user remove":
+      return await (await import("./user-remove.ts")).userRemove(context);
     case "member list":
       return await (await import("./members.ts")).memberList(context);
     case "member read":

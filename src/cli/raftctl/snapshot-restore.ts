@@ -9,6 +9,7 @@ import {
 } from "../../operator/local/local-host.ts";
 import { LocalStore } from "../../operator/local/local-store.ts";
 import { laterSnapshot } from "../../process/snapshots/later-snapshot.ts";
+import { namingManagedUsers } from "../../process/snapshots/restored-users.ts";
 import { restoreVolume } from "../../process/snapshots/restored-volume.ts";
 import type { Snapshot } from "../../process/snapshots/snapshot.ts";
 import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
@@ -99,7 +100,10 @@ async function restore(
   snapshot: Snapshot,
 ): Promise<void> {
   try {
-    for (const lost of await restoreVolume(dataDir, { snapshot, signal })) {
+    for (const lost of await restoreVolume(dataDir, {
+      snapshot: namingManagedUsers(snapshot),
+      signal,
+    })) {
       terminal.note(lost);
     }
   } catch (error) {

@@ -1,8 +1,12 @@
 import { TENANT_HEADER } from "../../api/auth/named-tenant.ts";
+import {
+  parseRestoreFacts,
+  RESTORE_FACTS_TRAILER,
+  type RestoreFacts,
+} from "../../api/tenants/restore-facts.ts";
 import { etcdserverpb as pb, mvccpb } from "../../gen/proto.js";
 import { RPC_CODE } from "../../grpc/rpc-error.ts";
 import { clientMethod, isCallError } from "../../grpc/unary-client.ts";
-import type { TenantKey } from "../../process/snapshots/tenant-keys.ts";
 import type { TenantState } from "../../process/snapshots/tenant-snapshot.ts";
 import type { Int64 } from "../../utils/bytes.ts";
 import { EXIT_CODE } from "../exit-codes.ts";
@@ -11,8 +15,9 @@ import { CliError } from "./cli-error.ts";
 import { clientTarget } from "./client-target.ts";
 import { usage } from "./command-line.ts";
 import type { CommandContext } from "./context.ts";
-import { kvClient } from "./kv.ts";
+import { KvClient } from "./kv-client.ts";
 import type { MemberConnection } from "./member-connection.ts";
+import type { TenantChange } from "./tenant-difference.ts";
 
 const [KV, LEASE] = ["etcdserverpb.KV", "etcdserverpb.Lease"];
 const RANGE = clientMethod<pb.IRangeRequest, pb.RangeResponse>(KV, "Range", {
@@ -27,6 +32,19 @@ const DELETE = clientMethod<pb.IDeleteRangeRequest, pb.DeleteRangeResponse>(KV, 
   request: pb.DeleteRangeRequest,
   response: pb.DeleteRangeResponse,
 });
+const PUT = clientMethod<pb.IPutRequest, pb.PutResponse>(KV, "Put", {
+  request: pb.PutRequest,
+  response: pb.PutResponse,
+});
+const STATUS = clientMethod<object, pb.StatusResponse>("etcdserverpb.Maintenance", "Status", {
+  request: pb.StatusRequest,
+  response: pb.StatusResponse,
+});
+const KEEP_ALIVE = clientMethod<pb.ILeaseKeepAliveRequest, pb.LeaseKeepAliveResponse>(
+  LEASE,
+  "LeaseKeepAlive",
+  { request: pb.LeaseKeepAliveRequest, response: pb.LeaseKeepAliveResponse },
+);
 const TXN = clientMethod<pb.ITxnRequest, pb.TxnResponse>(KV, "Txn", {
   request: pb.TxnRequest,
   response: pb.TxnResponse,
@@ -52,10 +70,20 @@ const REVOKE = clientMethod<pb.ILeaseRevokeRequest, pb.LeaseRevokeResponse>(LEAS
 const ALL = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
 /** Few enough that the other tenants do not notice. */
 const CALLS_AT_ONCE = 16;
-/** For a call that reads or deletes all keys. */
-const LONG_CALL = { timeoutMs: 600_000 };
+/** How long a member that does not get the writes may take to accept a connection. */
+const CONNECT_OTHER_MS = 3000;
+/** What a command may take with the default `--request-bytes-max`, after the name of its caller. */
+const OLDER_COMMAND_BYTES_MAX = 1.5 * 1024 * 1024 - 8;
 /** A short lease may end between its grant and the puts. */
 const PUT_ATTEMPTS_MAX = 3;
+
+export interface MemberCapacity extends RestoreFacts {
+  readonly endpoint: string;
+  /** What the tenant stores now, including history. */
+  readonly storedBytes: number;
+  /** An older release tells root neither the tenant's limit nor its watches. */
+  readonly isOlderRelease: boolean;
+}
 
 /** Acts as one tenant: the member confines every call to that tenant's keys and leases. */
 export class TenantClient implements Disposable {
@@ -72,7 +100,50 @@ export class TenantClient implements Disposable {
   /** `name`: that of its user, or its prefix. @throws CliError */
   static async open(context: CommandContext, name: string): Promise<TenantClient> {
     requireTenantName(name);
-    const member = await (await kvClient(context)).open();
+    return await TenantClient.#connect(new KvClient((await clientTarget(context)).options), name);
+  }
+
+  /**
+   * Runs `use` with a connection to each member that answers. The first one is for writes.
+   *
+   * @throws CliError, and the errors of `use`.
+   */
+  static async withAllMembers<Result>(
+    context: CommandContext,
+    name: string,
+    use: (members: readonly [TenantClient, ...TenantClient[]]) => Promise<Result>,
+  ): Promise<Result> {
+    const { options } = await clientTarget(context);
+    using first = await TenantClient.#connect(new KvClient(options), name);
+    const others: TenantClient[] = [];
+    try {
+      for (const endpoint of options.endpoints.filter((one) => one !== first.#member.endpoint)) {
+        const client = new KvClient({
+          ...options,
+          endpoints: [endpoint],
+          connectMaxMs: CONNECT_OTHER_MS,
+        });
+        try {
+          others.push(await TenantClient.#connect(client, name));
+        } catch (error) {
+          if (!(error instanceof CliError)) {
+            throw error;
+          }
+          context.terminal.note(
+            `the free space and the clients of ${endpoint} are not checked: ${error.message}`,
+          );
+        }
+      }
+      return await use([first, ...others]);
+    } finally {
+      for (const other of others) {
+        other[Symbol.dispose]();
+      }
+    }
+  }
+
+  static async #connect(client: KvClient, name: string): Promise<TenantClient> {
+    const member = await client.open();
     try {
       return await TenantClient.#on(member, name);
     } catch (error) {
@@ -118,17 +189,39 @@ export class TenantClient implements Disposable {
     return new TenantClient(member, { name, prefix });
   }
 
-  /** The number of its keys, and the cluster's revision. */
-  async count(): Promise<{ readonly count: number; readonly revision: number }> {
-    const answer = await this.#member.call(RANGE, { ...ALL, countOnly: true }, LONG_CALL);
-    return { count: answer.count, revision: answer.header?.revision ?? 0 };
+  async capacity(): Promise<MemberCapacity> {
+    const { endpoint } = this.#member;
+    const [facts] = (await this.#member.trailersOf(STATUS, {})).get(RESTORE_FACTS_TRAILER);
+    const { dbSize: storedBytes, dbSizeQuota: limitBytes } = await this.#member.call(STATUS, {});
+    if (typeof facts === "string") {
+      return { ...parseRestoreFacts(facts), endpoint, storedBytes, isOlderRelease: false };
+    }
+    const volume = await this.#outsideTenant(() => this.#member.call(STATUS, {}));
+    return {
+      endpoint,
+      storedBytes,
+      limitBytes,
+      commandBytesMax: OLDER_COMMAND_BYTES_MAX,
+      watches: 0,
+      spareBytes:
+        limitBytes > 0 || volume.dbSizeQuota === 0
+          ? null
+          : Math.max(0, volume.dbSizeQuota - volume.dbSize),
+      isOwnLogin: limitBytes > 0,
+      isOlderRelease: true,
+    };
+  }
+
+  /** Returns the cluster's revision. */
+  async revision(): Promise<number> {
+    const { header } = await this.#member.call(RANGE, { key: ALL.key, countOnly: true });
+    return header?.revision ?? 0;
   }
 
   /** A key whose lease ends meanwhile is left out, as it is in the next revision. */
   async state(progress: (keys: number) => void): Promise<TenantState> {
     const member = this.#member;
-    const { header } = await member.call(RANGE, { key: ALL.key, countOnly: true });
-    const revision = header?.revision ?? 0;
+    const revision = await this.revision();
     const leases = new Map<Int64, number>();
     await inGroups(await this.#leaseIds(), async (ID) => {
       const { TTL, grantedTTL } = await member.call(TIME_TO_LIVE, { ID });
@@ -148,26 +241,47 @@ export class TenantClient implements Disposable {
     return { name: this.name, revision, leases, pages };
   }
 
-  /** Deletes all its keys and leases. */
-  async clear(): Promise<void> {
-    await this.#member.call(DELETE, ALL, LONG_CALL);
-    await inGroups(await this.#leaseIds(), (ID) =>
-      unless(RPC_CODE.NOT_FOUND, this.#member.call(REVOKE, { ID })),
-    );
+  async revoke(ids: readonly Int64[]): Promise<void> {
+    await inGroups(ids, (ID) => unless(RPC_CODE.NOT_FOUND, this.#member.call(REVOKE, { ID })));
   }
 
-  /** In one transaction, after their leases. */
-  async put(keys: readonly TenantKey[]): Promise<void> {
-    const leases = new Map(keys.flatMap(({ lease }) => (lease ? [[lease.id, lease.ttl]] : [])));
-    const success = keys.map(({ key, value, lease }) => ({
-      requestPut: { key, value, lease: lease?.id ?? 0 },
-    }));
+  /** Gives leases their full time to live again. */
+  async renew(ids: readonly Int64[]): Promise<void> {
+    await inGroups(ids, async (ID) => {
+      const answers = this.#member.stream(KEEP_ALIVE, { ID });
+      await answers.next();
+      await answers.return();
+    });
+  }
+
+  /** Stops counting the tenant's present history against its limit: see `StoredBytes`. */
+  async releaseHistory(): Promise<void> {
+    const key = Buffer.from(this.prefix);
+    await this.#outsideTenant(async () => {
+      await this.#member.call(PUT, { key });
+      await this.#member.call(DELETE, { key });
+    });
+  }
+
+  /** Makes the changes in one revision, after granting their leases. */
+  async write(changes: readonly TenantChange[]): Promise<void> {
+    const puts = changes.filter((change) => change.kind === "put");
+    const leases = new Map(puts.flatMap(({ lease }) => (lease ? [[lease.id, lease.ttl]] : [])));
+    const success: pb.IRequestOp[] = changes.map((change) =>
+      change.kind === "put"
+        ? { requestPut: { key: change.key, value: change.value, lease: change.lease?.id ?? 0 } }
+        : { requestDeleteRange: { key: change.key } },
+    );
+    // A transaction adds a few bytes, so it cannot carry the largest value that Put accepts.
+    const onlyPut = success.length === 1 ? success[0]?.requestPut : null;
     for (let attempt = 1; ; attempt += 1) {
       await inGroups([...leases], ([ID, TTL]) =>
         // It exists already if earlier keys have it too.
         unless(RPC_CODE.FAILED_PRECONDITION, this.#member.call(GRANT, { ID, TTL })),
       );
-      const writing = this.#member.call(TXN, { success });
+      const writing: Promise<object> = onlyPut
+        ? this.#member.call(PUT, onlyPut)
+        : this.#member.call(TXN, { success });
       const answer = await (attempt < PUT_ATTEMPTS_MAX
         ? unless(RPC_CODE.NOT_FOUND, writing)
         : writing);
@@ -179,6 +293,16 @@ export class TenantClient implements Disposable {
 
   [Symbol.dispose](): void {
     this.#member[Symbol.dispose]();
+  }
+
+  /** Runs calls with the caller's own keys. No other call of this client may start meanwhile. */
+  async #outsideTenant<T>(calls: () => Promise<T>): Promise<T> {
+    this.#member.metadata.remove(TENANT_HEADER);
+    try {
+      return await calls();
+    } finally {
+      this.#member.metadata.set(TENANT_HEADER, this.name);
+    }
   }
 
   async #leaseIds(): Promise<readonly Int64[]> {

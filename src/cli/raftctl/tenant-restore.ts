@@ -1,10 +1,6 @@
 import { tmpdir } from "node:os";
 import type { Snapshot } from "../../process/snapshots/snapshot.ts";
-import {
-  type TenantKey,
-  type TenantKeys,
-  withTenantKeys,
-} from "../../process/snapshots/tenant-keys.ts";
+import { type TenantKeys, withTenantKeys } from "../../process/snapshots/tenant-keys.ts";
 import { errorText } from "../../utils/thrown.ts";
 import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
 import { CliError } from "./cli-error.ts";
@@ -13,13 +9,23 @@ import type { CommandContext } from "./context.ts";
 import { progressNotes } from "./progress-notes.ts";
 import { readState } from "./snapshot-source.ts";
 import { asCliError } from "./snapshot-status.ts";
+import { TenantCapacity } from "./tenant-capacity.ts";
 import { TenantClient } from "./tenant-client.ts";
+import {
+  type Difference,
+  storedBytesOf,
+  type TenantChange,
+  withDifference,
+} from "./tenant-difference.ts";
 
-/** Of one transaction. The writes of other tenants wait behind at most one. */
+/** The limits of one transaction. The writes of other tenants wait behind at most one. */
 const GROUP_KEYS = 128;
 const GROUP_BYTES = 256 * 1024;
 
-/** Replaces one tenant's keys. Nothing is deleted before the whole backup is read and checked. */
+/**
+ * Makes one tenant's keys equal to those of a backup, by writing only what differs. Nothing is
+ * changed before the whole backup is read and it is known that the members can take it.
+ */
 export async function tenantRestore(context: CommandContext): Promise<ExitCode> {
   const { command, signal } = context;
   const [name = "", path = ""] = command.arguments;
@@ -32,11 +38,12 @@ export async function tenantRestore(context: CommandContext): Promise<ExitCode> 
     isRequired: from !== undefined,
   };
   try {
-    return await withTenantKeys({ snapshot, parent, signal, ...choice }, async (saved) => {
-      // Reading may have taken longer than a login lasts.
-      using tenant = await TenantClient.open(context, name);
-      return await replace(context, tenant, { snapshot, saved });
-    });
+    return await withTenantKeys({ snapshot, parent, signal, ...choice }, (saved) =>
+      // These are new connections, because reading may have taken longer than a login lasts.
+      TenantClient.withAllMembers(context, name, (members) =>
+        new TenantRestore(context, { members, snapshot, saved, parent }).run(),
+      ),
+    );
   } catch (error) {
     throw asCliError(error, parent);
   }
@@ -48,77 +55,194 @@ async function prefixOf(context: CommandContext, name: string): Promise<string> 
   return tenant.prefix;
 }
 
-async function replace(
-  context: CommandContext,
-  tenant: TenantClient,
-  { snapshot, saved }: { readonly snapshot: Snapshot; readonly saved: TenantKeys },
-): Promise<ExitCode> {
-  const { command, terminal } = context;
-  const { name } = tenant;
-  const before = await tenant.count();
-  const source = saved.prefix === null ? snapshot.origin : `tenant ${saved.prefix}`;
-  const question = `The ${before.count} keys of ${name} will be replaced by the ${saved.count} that ${source} had at revision ${snapshot.revision}. Stop its clients first.`;
-  if (before.count > 0 && !(await confirm(context, question))) {
-    terminal.note("nothing was changed");
-    return EXIT_CODE.failure;
-  }
-  const revision = await write(context, tenant, saved);
-  terminal.out(
-    command.flags.has("json")
-      ? JSON.stringify({ keys: saved.count, fromRevision: snapshot.revision, revision })
-      : `${name} has the ${saved.count} keys of revision ${snapshot.revision}: start its clients`,
-  );
-  if (snapshot.revision > revision) {
-    terminal.note(
-      `the cluster's revision ${revision} is lower than that of the backup: also restart clients that remember revisions, such as controllers and kubelets`,
-    );
-  }
-  return EXIT_CODE.ok;
+interface RestoreParts {
+  /** The first member gets the writes. */
+  readonly members: readonly [TenantClient, ...TenantClient[]];
+  readonly snapshot: Snapshot;
+  readonly saved: TenantKeys;
+  readonly parent: string;
 }
 
-/** Returns the cluster's revision afterwards. @throws CliError */
-async function write(
-  context: CommandContext,
-  tenant: TenantClient,
-  saved: TenantKeys,
-): Promise<number> {
-  const progress = progressNotes(context);
-  let written = 0;
-  try {
-    await tenant.clear();
-    for await (const group of groupsOf(saved.keys())) {
-      await tenant.put(group);
-      written += group.length;
-      progress(`wrote ${written} of ${saved.count} keys`);
+class TenantRestore {
+  readonly #context: CommandContext;
+  readonly #parts: RestoreParts;
+  readonly #tenant: TenantClient;
+  /** The changes that the cluster has confirmed. One more transaction may have taken effect. */
+  readonly #done = { written: 0, deleted: 0 };
+  #planned = 0;
+  #hasBegun = false;
+
+  constructor(context: CommandContext, parts: RestoreParts) {
+    this.#context = context;
+    this.#parts = parts;
+    [this.#tenant] = parts.members;
+  }
+
+  /** @throws CliError that says in which state the tenant is left. */
+  async run(): Promise<ExitCode> {
+    try {
+      return await this.#restore();
+    } catch (error) {
+      const isStopped = this.#context.signal.aborted;
+      const failure = isStopped ? error : asCliError(error, this.#parts.parent);
+      if (!(failure instanceof CliError || isStopped)) {
+        throw error;
+      }
+      const { written, deleted } = this.#done;
+      const state =
+        this.#planned > 0
+          ? `${this.#tenant.name} may now have a mix of its earlier keys and those of the backup: at least ${written + deleted} of ${this.#planned} changes were made. Run this command again before its clients start; it writes only what is still missing`
+          : "no key was changed";
+      throw new CliError(
+        `${failure instanceof CliError ? errorText(failure) : "stopped"}\n${state}`,
+        failure instanceof CliError ? failure.exitCode : EXIT_CODE.interrupted,
+        { cause: error },
+      );
     }
-    return (await tenant.count()).revision;
-  } catch (error) {
-    if (!(error instanceof CliError || context.signal.aborted)) {
-      throw error;
+  }
+
+  async #restore(): Promise<ExitCode> {
+    const { terminal } = this.#context;
+    const { name } = this.#tenant;
+    const isConfirmed = await this.#compare(async (difference, capacity) => {
+      this.#warn(capacity);
+      if (difference.presentKeys > 0 && !(await this.#confirm(difference))) {
+        return false;
+      }
+      await this.#write(difference, capacity);
+      return true;
+    });
+    if (!isConfirmed) {
+      terminal.note("nothing was changed");
+      return EXIT_CODE.failure;
     }
-    throw new CliError(
-      `${errorText(error)}\n${tenant.name} may have only ${written} of ${saved.count} keys now: run this command again before its clients start`,
-      error instanceof CliError ? error.exitCode : EXIT_CODE.interrupted,
-      { cause: error },
+    // Keys that seemed right may have changed since they were compared.
+    await this.#compare(async (difference, capacity) => {
+      const changed = difference.puts + difference.deletions;
+      if (changed > 0) {
+        terminal.note(
+          `warning: ${changed} keys of ${name} changed during the restore, and are restored once more. Unless their leases expired, ${name} still has clients: stop them, and run this command again`,
+        );
+      }
+      await this.#write(difference, capacity);
+      if (capacity.own.limitBytes > 0 && capacity.releasesHistory) {
+        await this.#tenant.releaseHistory();
+      }
+    });
+    this.#report(await this.#tenant.revision());
+    return EXIT_CODE.ok;
+  }
+
+  /** Calls `use` only if the members can take the difference. */
+  async #compare<T>(
+    use: (difference: Difference, capacity: TenantCapacity) => Promise<T>,
+  ): Promise<T> {
+    const { members, saved, parent } = this.#parts;
+    const progress = progressNotes(this.#context);
+    const capacity = await TenantCapacity.ask(this.#context, members);
+    return await withDifference(
+      {
+        present: await this.#tenant.state((keys) => progress(`compared ${keys} keys`)),
+        saved,
+        parent,
+        prefix: this.#tenant.prefix,
+        signal: this.#context.signal,
+        comparesTtl: !this.#hasBegun,
+        checkPut: (key) => capacity.checkPut(key),
+      },
+      async (difference) => {
+        capacity.check(difference);
+        return await use(difference, capacity);
+      },
     );
+  }
+
+  #warn({ watches, own }: TenantCapacity): void {
+    const { terminal } = this.#context;
+    const { name } = this.#tenant;
+    if (watches > 0) {
+      terminal.note(
+        `warning: ${name} still has clients (open watches: ${watches}). Stop them first, or they will see a mix of old and restored keys and may overwrite the restored ones`,
+      );
+    }
+    if (own.isOlderRelease) {
+      terminal.note(
+        `warning: ${own.endpoint} runs an older release, so the limit and the clients of ${name} are not checked, and the replaced keys count against its limit until the next compaction`,
+      );
+    }
+  }
+
+  async #confirm({ presentKeys, puts, deletions }: Difference): Promise<boolean> {
+    const { snapshot, saved } = this.#parts;
+    const source = saved.prefix === null ? snapshot.origin : `tenant ${saved.prefix}`;
+    return await confirm(
+      this.#context,
+      `The ${presentKeys} keys of ${this.#tenant.name} will be replaced by the ${saved.count} that ${source} had at revision ${snapshot.revision}, with ${puts} puts and ${deletions} deletions. Stop its clients first.`,
+    );
+  }
+
+  async #write(difference: Difference, capacity: TenantCapacity): Promise<void> {
+    const tenant = this.#tenant;
+    const done = this.#done;
+    const progress = progressNotes(this.#context);
+    const sizeOf = (change: TenantChange): number => storedBytesOf(tenant.prefix, change);
+    const bytesMax = Math.min(GROUP_BYTES, capacity.own.commandBytesMax);
+    this.#hasBegun = true;
+    this.#planned += difference.puts + difference.deletions;
+    await tenant.renew(difference.leases.kept);
+    await tenant.revoke(difference.leases.replaced);
+    for await (const { changes, bytes } of groupsOf(difference.changes(), { sizeOf, bytesMax })) {
+      await capacity.reserve(bytes);
+      await tenant.write(changes);
+      for (const { kind } of changes) {
+        done[kind === "put" ? "written" : "deleted"] += 1;
+      }
+      progress(`made ${done.written + done.deleted} of ${this.#planned} changes`);
+    }
+    await tenant.revoke(difference.leases.ended);
+  }
+
+  #report(revision: number): void {
+    const { command, terminal } = this.#context;
+    const { snapshot, saved } = this.#parts;
+    terminal.out(
+      command.flags.has("json")
+        ? JSON.stringify({
+            keys: saved.count,
+            fromRevision: snapshot.revision,
+            revision,
+            ...this.#done,
+          })
+        : `${this.#tenant.name} has the ${saved.count} keys of revision ${snapshot.revision}: start its clients`,
+    );
+    if (snapshot.revision > revision) {
+      terminal.note(
+        `the cluster's revision ${revision} is lower than that of the backup: also restart clients that remember revisions, such as controllers and kubelets`,
+      );
+    }
   }
 }
 
 async function* groupsOf(
-  keys: AsyncIterable<TenantKey>,
-): AsyncGenerator<readonly TenantKey[], void, void> {
-  let group: TenantKey[] = [];
+  all: AsyncIterable<TenantChange>,
+  limit: { readonly sizeOf: (change: TenantChange) => number; readonly bytesMax: number },
+): AsyncGenerator<
+  { readonly changes: readonly TenantChange[]; readonly bytes: number },
+  void,
+  void
+> {
+  let changes: TenantChange[] = [];
   let bytes = 0;
-  for await (const one of keys) {
-    const size = one.key.length + one.value.length;
-    if (group.length >= GROUP_KEYS || (group.length > 0 && bytes + size > GROUP_BYTES)) {
-      yield group;
-      [group, bytes] = [[], 0];
+  for await (const change of all) {
+    const size = limit.sizeOf(change);
+    if (changes.length >= GROUP_KEYS || (changes.length > 0 && bytes + size > limit.bytesMax)) {
+      yield { changes, bytes };
+      [changes, bytes] = [[], 0];
     }
-    group.push(one);
+    changes.push(change);
     bytes += size;
   }
-  if (group.length > 0) {
-    yield group;
+  if (changes.length > 0) {
+    yield { changes, bytes };
   }
 }

@@ -26,6 +26,7 @@ const OTHER_WORDS: Partial<Record<CommandName, string>> = {
   "snapshot verify": "test trial validate",
   "tenant save": "backup dump snapshot",
   "tenant restore": "fill import load",
+  "user remove": "del delete drop rm",
   "member list": "get info ls show status",
 };
 

@@ -49,6 +49,7 @@ export type ConditionType =
   | "DataIntact"
   | "Encrypted"
   | "Authenticated"
+  | "UsersDeclared"
   | "BackupsScheduled";
 
 export interface Condition {

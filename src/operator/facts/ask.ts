@@ -38,6 +38,8 @@ export interface ClusterObservation
   readonly certificates?: Credentials | null;
   /** Only looked up while a member reports damage that a backup may have to repair. */
   readonly latestBackup?: CompleteBackup | null;
+  /** The names of managed users that have no RaftUser; null or absent if that is not known. */
+  readonly undeclaredUsers?: readonly string[] | null;
   /** Why the nodes do not adopt the mode of users that the spec asks for; absent if they do. */
   readonly authRefusal?: string;
   /** Of the last look at the certificates; absent if they were not looked at. */

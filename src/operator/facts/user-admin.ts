@@ -82,6 +82,19 @@ const ACCESS = {
 
 /** `raft.v1.ManagedUsers` over gRPC. */
 export class UserAdminClient implements UserAdmin {
+  /** Returns each managed user with the command that changes it. @throws AdminError */
+  async listUsers(
+    target: AdminTarget,
+    options: AdminCallOptions,
+  ): Promise<readonly Pick<ManagedUser, "name" | "keyPrefix" | "command">[]> {
+    const { users } = await call(target, LIST_USERS, {}, options);
+    return users.map(({ name, keyPrefix, command }) => ({
+      name: name ?? "",
+      keyPrefix: keyPrefix ?? "",
+      command: command ?? "",
+    }));
+  }
+
   async readUser(
     target: AdminTarget,
     name: string,

@@ -1,4 +1,5 @@
 import type { AdminApi } from "../facts/admin-client.ts";
+import type { ClusterObservation } from "../facts/ask.ts";
 import type { Host } from "../facts/host.ts";
 import type { LeaderWatch } from "./leader-watch.ts";
 import type { Logger } from "../../utils/logger.ts";
@@ -49,6 +50,11 @@ export interface ClusterReconcilerDependencies {
    * a reconcile of a healthy cluster sends the host no request. Absent: it is never called.
    */
   readonly isWatched?: () => boolean;
+  /** Finds the managed users that have no RaftUser. Returns null if that is not known now. */
+  readonly undeclaredUsers?: (
+    observation: ClusterObservation,
+    signal: AbortSignal,
+  ) => Promise<readonly string[] | null>;
   /** Watches the leaders of settled clusters until their next reconcile. */
   readonly leaders?: Pick<LeaderWatch, "follow" | "forget">;
   /** Whether the operator with this name still runs, if that can be found out. Default: it does. */

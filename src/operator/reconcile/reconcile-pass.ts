@@ -132,7 +132,10 @@ export class ReconcilePass {
     const { admin } = this.#dependencies;
     const deadlineMs = this.#options.adminDeadlineMs;
     const answers = await ask(seen, { admin, deadlineMs }, this.#signal);
-    const asked = await withLatestBackup(answers, this.#dependencies, this.#signal);
+    const asked = {
+      ...(await withLatestBackup(answers, this.#dependencies, this.#signal)),
+      undeclaredUsers: (await this.#dependencies.undeclaredUsers?.(answers, this.#signal)) ?? null,
+    };
     const observation = await this.#keepAuthMode(await this.#keepCertificates(asked));
     if (observation === null) {
       return null;

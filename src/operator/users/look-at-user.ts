@@ -87,12 +87,12 @@ async function readLabels(
   }
 }
 
-async function askLeader(
-  user: RaftUser,
-  observation: ClusterObservation,
-  { clusters, users }: LookDependencies,
-  signal: AbortSignal,
-): Promise<LeaderAnswer> {
+export type UsersLeader =
+  | { readonly kind: "found"; readonly target: AdminTarget; readonly podName: string }
+  | Exclude<LeaderAnswer, { readonly kind: "answered" }>;
+
+/** Finds the member to ask about managed users. */
+export function usersLeader(observation: ClusterObservation): UsersLeader {
   const { cluster, adminToken, pods } = observation;
   const leader = leaderOf(
     assignedPods(observation).filter(({ node }) => node.clusterId === cluster.status?.clusterID),
@@ -105,6 +105,20 @@ async function askLeader(
   }
   const security = pods.find(({ pod }) => pod.uid === leader.pod.uid)?.security ?? null;
   const target = { address: leader.pod.adminAddress, token: adminToken, security };
+  return { kind: "found", target, podName: leader.pod.name };
+}
+
+async function askLeader(
+  user: RaftUser,
+  observation: ClusterObservation,
+  { clusters, users }: LookDependencies,
+  signal: AbortSignal,
+): Promise<LeaderAnswer> {
+  const leader = usersLeader(observation);
+  if (leader.kind !== "found") {
+    return leader;
+  }
+  const { target } = leader;
   try {
     const options = { deadlineMs: CALL_DEADLINE_MS, signal };
     const stored = await users.readUser(target, userNameOf(user), options);
@@ -114,7 +128,7 @@ async function askLeader(
     if (!(error instanceof AdminError)) {
       throw error;
     }
-    clusters.forget(cluster.metadata);
-    return { kind: "unavailable", why: `${leader.pod.name} does not answer` };
+    clusters.forget(observation.cluster.metadata);
+    return { kind: "unavailable", why: `${leader.podName} does not answer` };
   }
 }

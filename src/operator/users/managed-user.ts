@@ -1,4 +1,5 @@
 import type { RaftCluster } from "../crd/api-types.ts";
+import type { ClusterKey } from "../crd/names.ts";
 import { capLimits, type SpecLimits, toUserLimits } from "../crd/user-limits.ts";
 import type { ManagedUser } from "../facts/user-admin.ts";
 import {
@@ -64,4 +65,10 @@ function rangeOf({
     at === all.length - 1 ? byte + 1 : byte,
   );
   return { key: Buffer.from(prefix), rangeEnd, ...rights };
+}
+
+/** Returns the RaftUser that once declared a managed user, or null if something else did. */
+export function declaringResource({ command }: Pick<ManagedUser, "command">): ClusterKey | null {
+  const [, name, namespace] = /^kubectl edit raftuser (\S+) --namespace (\S+)$/.exec(command) ?? [];
+  return name === undefined || namespace === undefined ? null : { namespace, name };
 }

@@ -57,7 +57,7 @@ export function isGuest(user: RaftUser): boolean {
 }
 
 /** `NAMESPACE/NAME`. If that is too long, its end is a hash, after a sign that no name has. */
-export function userNameOf({ metadata }: RaftUser): string {
+export function userNameOf({ metadata }: { readonly metadata: ClusterKey }): string {
   const name = keyText(metadata);
   if (name.length <= USER_NAME_LENGTH_MAX) {
     return name;

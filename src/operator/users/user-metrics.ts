@@ -2,10 +2,11 @@ import { Gauge, type Registry } from "prom-client";
 import { textAt } from "../../utils/json.ts";
 import { conditionOf, type KubeObject } from "../kube/kube-object.ts";
 
-/** The part of a RaftUser that the metrics show. */
+/** The part of a RaftUser that the metrics and the condition UsersDeclared need. */
 export function shownUser(object: KubeObject): Readonly<Record<string, unknown>> {
   return {
     clusterName: textAt(object, "spec", "clusterName"),
+    clusterNamespace: textAt(object, "spec", "clusterNamespace"),
     reason: textAt(conditionOf(object, "Ready"), "reason"),
   };
 }

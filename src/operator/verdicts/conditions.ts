@@ -9,6 +9,7 @@ import { degradedVerdict, scaleBlockedVerdict, stalledVerdict } from "./problems
 import { progressingVerdict, readyVerdict } from "./ready.ts";
 import { suspendedVerdicts } from "./suspended.ts";
 import type { FilteredType, Transients, Verdict } from "./transients.ts";
+import { usersDeclaredVerdict } from "./users-declared.ts";
 import { type ConditionFacts, conditionOf, no, unknown, yes } from "./verdict.ts";
 import { volumeGrowth } from "./volume-growth.ts";
 
@@ -22,7 +23,12 @@ export type ConditionVerdicts = Readonly<
     Record<OptionalType, Verdict | null>
 >;
 
-type OptionalType = "DataIntact" | "Encrypted" | "Authenticated" | "BackupsScheduled";
+type OptionalType =
+  | "DataIntact"
+  | "Encrypted"
+  | "Authenticated"
+  | "UsersDeclared"
+  | "BackupsScheduled";
 
 export function judgeConditions(facts: ConditionFacts): ConditionVerdicts {
   const { observation, nowMs } = facts;
@@ -46,6 +52,7 @@ export function judgeConditions(facts: ConditionFacts): ConditionVerdicts {
     DataIntact: dataIntactVerdict(facts),
     Encrypted: status?.tls === undefined ? null : encryptedVerdict(observation),
     Authenticated: authenticatedVerdict(observation),
+    UsersDeclared: usersDeclaredVerdict(observation),
     BackupsScheduled: backupsVerdict(observation, nowMs),
   };
 }
@@ -84,6 +91,7 @@ export function reportConditions(
     ["DataIntact", verdicts.DataIntact],
     ["Encrypted", verdicts.Encrypted],
     ["Authenticated", verdicts.Authenticated],
+    ["UsersDeclared", verdicts.UsersDeclared],
     ["BackupsScheduled", verdicts.BackupsScheduled],
   ];
   const isAway = isSuspended(cluster.spec) && cluster.metadata.deletionTimestamp === undefined;

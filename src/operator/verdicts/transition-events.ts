@@ -16,6 +16,7 @@ const REPORTED: ReadonlySet<ConditionType> = new Set([
   "Paused",
   "Encrypted",
   "Authenticated",
+  "UsersDeclared",
   "BackupsScheduled",
 ]);
 
@@ -40,11 +41,11 @@ const ASKED_FOR: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Reasons of Encrypted, Authenticated and BackupsScheduled that need human action, also of new
- * conditions.
+ * Reasons of Encrypted, Authenticated, UsersDeclared and BackupsScheduled that need human action,
+ * also of new conditions.
  */
 const NEEDS_ACTION =
-  /^Certificate|^AuthModeRefused$|^AnonymousClients$|^InvalidSchedule$|^BackupsNotSupported$/;
+  /^Certificate|^AuthModeRefused$|^AnonymousClients$|^UsersWithoutRaftUser$|^InvalidSchedule$|^BackupsNotSupported$/;
 
 /** The events that tell of the differences between the resource's status and the next one. */
 export function statusEvents(

@@ -15,8 +15,8 @@ import type { BboltEntry } from "./bbolt-format.ts";
 import { appendDigest, BboltWriter, emptyBucket, inlineBucket } from "./bbolt-writer.ts";
 import { eventKey } from "./etcd-keys.ts";
 import { etcdUserBuckets, lostInEtcd } from "./etcd-users.ts";
-import { type ScratchStore, withScratchStore } from "./scratch-store.ts";
 import type { Snapshot } from "./snapshot.ts";
+import { type SortedState, withSortedState } from "./sorted-state.ts";
 
 /** What every etcd has, besides its keys and `meta`. */
 const EMPTY_BUCKETS = ["alarm", "cluster", "members", "members_removed"];
@@ -26,7 +26,7 @@ const EMPTY_BUCKETS = ["alarm", "cluster", "members", "members_removed"];
  * data, in the folder of the new file.
  *
  * @returns sentences about what the etcd will not have.
- * @throws ConfigurationError or StorageError; the reason of the signal's abort.
+ * @throws ConfigurationError; the reason of the signal's abort.
  */
 export async function exportToEtcd(
   path: string,
@@ -35,7 +35,7 @@ export async function exportToEtcd(
   const folder = await mkdtemp(join(dirname(path), ".raftctl-export-"));
   try {
     const file = join(folder, "file");
-    const lost = await withScratchStore({ snapshot, parent: folder, signal }, async (store) => {
+    const lost = await withSortedState({ snapshot, parent: folder, signal }, async (store) => {
       await writeFile(file, { ...store, signal });
       return lostInEtcd(store.machine.auth.state);
     });
@@ -49,10 +49,9 @@ export async function exportToEtcd(
 
 async function writeFile(
   path: string,
-  { storage, machine, signal }: ScratchStore & { readonly signal: AbortSignal },
+  { view, machine, signal }: SortedState & { readonly signal: AbortSignal },
 ): Promise<void> {
   const compactedRevision = machine.compaction().revision;
-  const view = storage.stateView();
   const past = { view, deletions: LargeDeletions.load(view) };
   const writer = await BboltWriter.create(path);
   try {
@@ -76,7 +75,6 @@ async function writeFile(
     await writer.finish(buckets.toSorted(([left], [right]) => (left < right ? -1 : 1)));
   } finally {
     await writer.close();
-    view.close();
   }
 }
 

@@ -5,24 +5,12 @@ import { DEFAULT_ROCKSDB_STORAGE_OPTIONS } from "../../storage/rocksdb-options.t
 import { RocksDbStorage } from "../../storage/rocksdb-storage.ts";
 import { ConfigurationError } from "../process-outcome.ts";
 import { restoreVolume } from "./restored-volume.ts";
-import type { Snapshot } from "./snapshot.ts";
-
-export interface ScratchRequest {
-  readonly snapshot: Snapshot;
-  /** Gets a folder of its own, which is deleted afterwards. */
-  readonly parent: string;
-  readonly signal: AbortSignal;
-}
-
-export interface ScratchStore {
-  readonly storage: RocksDbStorage;
-  readonly machine: KvStateMachine;
-}
+import type { ScratchRequest } from "./sorted-state.ts";
 
 /** Restores a snapshot as for a new cluster, only to read it. @throws as `restoreVolume` */
-export async function withScratchStore<T>(
+async function withScratchStore<T>(
   { snapshot, parent, signal }: ScratchRequest,
-  read: (store: ScratchStore) => Promise<T>,
+  read: (machine: KvStateMachine) => Promise<T>,
 ): Promise<T> {
   await mkdir(parent, { recursive: true, mode: 0o700 });
   const path = await mkdtemp(join(parent, ".raftctl-scratch-"));
@@ -31,7 +19,7 @@ export async function withScratchStore<T>(
     const storage = await RocksDbStorage.open({ ...DEFAULT_ROCKSDB_STORAGE_OPTIONS, path });
     try {
       const machine = new KvStateMachine({}, { store: { view: () => storage.stateView() } });
-      return await read({ storage, machine });
+      return await read(machine);
     } finally {
       await storage.close();
     }
@@ -42,7 +30,7 @@ export async function withScratchStore<T>(
 
 /** What `HashKV` would answer in a cluster that is restored from the snapshot. */
 export async function restoredHash(request: ScratchRequest): Promise<number> {
-  return await withScratchStore(request, async ({ machine }) => {
+  return await withScratchStore(request, async (machine) => {
     const answer = await machine.hashInTurns(request.snapshot.revision, request);
     if (answer.type === "rejected") {
       throw new ConfigurationError(`the restored state cannot be hashed: ${answer.message}`);

@@ -1,5 +1,4 @@
 import { compareBytes, fromByteString } from "../../state-machine/bytes.ts";
-import { storedAuth } from "../../state-machine/kv/auth/auth-rows.ts";
 import type { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
 import { tenantLeaseId } from "../../state-machine/kv/auth/tenants.ts";
 import type { LeaseId } from "../../state-machine/kv/commands/operations.ts";
@@ -13,13 +12,13 @@ import {
   TABLE_LATEST,
   TABLE_LEASE_KEYS,
 } from "../../state-machine/kv/rows/layout.ts";
-import { MemoryStateBatch, MemoryStateStore } from "../../state-machine/memory-state-store.ts";
 import type { Tenant } from "../../utils/caller.ts";
 import type { KeyValue } from "../../utils/key-value.ts";
 import { ConfigurationError } from "../process-outcome.ts";
+import { stageWithAuth } from "./restored-users.ts";
 import { rowsStage } from "./row-stages.ts";
-import { type ScratchRequest, withScratchStore } from "./scratch-store.ts";
 import type { Snapshot } from "./snapshot.ts";
+import { type ScratchRequest, withSortedState } from "./sorted-state.ts";
 
 /** For keys whose lease had ended when the snapshot was saved. They must not stay for ever. */
 const ENDED_LEASE_TTL = 60;
@@ -58,7 +57,8 @@ export async function withTenantKeys<T>(
   use: (keys: TenantKeys) => Promise<T>,
 ): Promise<T> {
   const { snapshot, signal } = request;
-  const tenant = chooseTenant(await authOf(snapshot, signal), request);
+  const { auth } = await stageWithAuth(snapshot, { write: async () => signal.throwIfAborted() });
+  const tenant = chooseTenant(auth, request);
   const prefix = fromByteString(tenant?.prefix ?? "");
   const part: Snapshot = {
     ...snapshot,
@@ -67,7 +67,7 @@ export async function withTenantKeys<T>(
         rowsStage(stage, (row) => (isNeeded(row, prefix) ? [{ op: "put", ...row }] : [])),
       ),
   };
-  return await withScratchStore({ ...request, snapshot: part }, async ({ machine }) => {
+  return await withSortedState({ ...request, snapshot: part }, async ({ machine }) => {
     const all = { ...KV_RANGE_DEFAULTS, key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
     const range = await machine.openRange(all, { signal });
     const leaseIn = (stored: LeaseId): TenantKey["lease"] => ({
@@ -110,21 +110,6 @@ function isNeeded({ key }: KeyValue, prefix: Uint8Array): boolean {
     default:
       return true;
   }
-}
-
-async function authOf(snapshot: Snapshot, signal: AbortSignal): Promise<AuthState> {
-  const batch = new MemoryStateBatch();
-  await snapshot.stageTo({
-    write: async (writes) => {
-      signal.throwIfAborted();
-      for (const write of writes.filter(({ key }) => key[0] === TABLE_AUTH)) {
-        batch.write(write);
-      }
-    },
-  });
-  const store = new MemoryStateStore();
-  store.commit(batch, 1);
-  return storedAuth(store.view());
 }
 
 /** The keys of all tenants must never be given to one of them. */

@@ -5,8 +5,8 @@ import { ImportedHistory } from "../../state-machine/kv/snapshots/imported-histo
 import { FORMAT_VERSION_LEASES } from "../../utils/format-versions.ts";
 import { readVersion } from "../version.ts";
 import { writeInGroups } from "./row-stages.ts";
-import { type ScratchRequest, withScratchStore } from "./scratch-store.ts";
 import type { Snapshot } from "./snapshot.ts";
+import { type ScratchRequest, withSortedState } from "./sorted-state.ts";
 
 /** All that one tenant sees at a revision. */
 export interface TenantState {
@@ -42,13 +42,13 @@ export function tenantSnapshot({ name, revision, leases, pages }: TenantState): 
   };
 }
 
-/** Gives `save` the pieces of a snapshot file. Rows must be sorted for it, in a scratch store. */
+/** Gives `save` the pieces of a snapshot file. Its rows are sorted in temporary files. */
 export async function saveTenantFile<T>(
   request: ScratchRequest & { readonly tenant: string },
   save: (pieces: AsyncIterable<Uint8Array>) => Promise<T>,
 ): Promise<T> {
   const { snapshot, tenant, signal } = request;
-  return await withScratchStore(request, async ({ machine }) => {
+  return await withSortedState(request, async ({ machine }) => {
     const { chunks } = machine.openSnapshot({ chunkBytesMax: SNAPSHOT_CHUNK_BYTES, signal });
     const { formatVersion, revision } = snapshot;
     const header = { program: readVersion(), clusterId: "", tenant, formatVersion, revision };

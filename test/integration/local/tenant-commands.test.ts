@@ -12,6 +12,7 @@ import { eventually } from "../../support/eventually.ts";
 import { RunningArchive } from "../../support/running-archive.ts";
 import { latin1, textOf, UserClient } from "../../support/user-client.ts";
 import { serve } from "../../unit/cli/raftctl/fake-kv-server.ts";
+import { repositoryPath } from "../../unit/manifests/repository.ts";
 import { SharedNode } from "../tenants/shared-node.ts";
 import { type Finished, RaftctlProcess } from "./raftctl-process.ts";
 
@@ -33,11 +34,17 @@ async function leasedKeys(client: UserClient, ID: number): Promise<readonly stri
   return answer.keys.map(textOf);
 }
 
-/** Returns an address that leads to the member, until that has sent so many bytes. */
-async function droppingAfter(bytes: number, endpoint: string): Promise<string> {
+/** Returns an address that leads to the member, until it has sent or got so many bytes. */
+async function droppingAfter(
+  bytes: number,
+  endpoint: string,
+  counter: "bytesRead" | "bytesWritten" = "bytesRead",
+): Promise<string> {
   const server = createServer((client) => {
     const member = connect(Number(endpoint.split(":")[1]), "127.0.0.1");
-    member.on("data", () => member.bytesRead > bytes && client.destroy());
+    for (const socket of [member, client]) {
+      socket.on("data", () => member[counter] > bytes && client.destroy());
+    }
     // Both sockets end with an error, which is the purpose of this proxy.
     pipeline(client, member, client, () => member.destroy());
   });
@@ -144,6 +151,189 @@ describe("raftctl tenant", () => {
     expect(await bob.list()).toEqual([`count=${writes}`, "lock=bob"]);
     expect(await leasedKeys(bob, 7)).toEqual(["lock"]);
     expect((await readdir(raftctl.root)).filter((name) => name.includes("scratch"))).toEqual([]);
+  });
+
+  it("restores the largest value that Put accepts, and refuses a larger one first", async () => {
+    const { raftctl, run } = await asRoot();
+    const big = await shared.add({ name: "big" });
+    const lease = await big.grant(3);
+    for (const [key, id] of [
+      ["plain", 0],
+      ["leased", lease],
+    ] as const) {
+      let size = 1.5 * 1024 * 1024 - 20;
+      while (!(await big.put(key, "x".repeat(size), id).then(Boolean, () => false))) {
+        size -= 1;
+      }
+    }
+    const [before, file] = [await big.list(), join(raftctl.root, "big.snapshot")];
+    await done(run("tenant", "save", "big", file));
+    await big.delete("a", "z");
+
+    await done(run("tenant", "restore", "big", file));
+    expect((await big.list()).join() === before.join()).toBe(true);
+
+    // The longer prefix makes the same keys too large.
+    const longer = await shared.add({ name: "a-much-longer-name" });
+    await longer.put("own", "1");
+    expect(await run("tenant", "restore", "a-much-longer-name", file, "--yes")).toMatchObject({
+      code: 78,
+      stderr: expect.stringMatching(/"leased" has \d+ bytes.*at most \d+[^]*no key was changed/),
+    });
+    expect(await longer.list()).toEqual(["own=1"]);
+  });
+
+  it("checks the limit first, and lets the tenant write at once without a compaction", async () => {
+    const { raftctl, run } = await asRoot();
+    const limits = { storageBytes: 1_000_000 };
+    const [source, ida] = [
+      await shared.add({ name: "src" }),
+      await shared.add({ name: "ida", limits }),
+    ];
+    const revision = (await source.put("a", "1".repeat(600_000))).header?.revision ?? 0;
+    const [fits, tooLarge] = [join(raftctl.root, "fits"), join(raftctl.root, "too-large")];
+    await done(run("tenant", "save", "src", fits));
+    await source.put("a", "2".repeat(1_000_000));
+    await done(run("tenant", "save", "src", tooLarge));
+    await ida.put("b", "3".repeat(600_000));
+
+    expect(await run("tenant", "restore", "ida", tooLarge, "--yes")).toMatchObject({
+      code: 78,
+      stderr: expect.stringMatching(/storage limit of ida is 1000000 bytes[^]*no key was changed/),
+    });
+    expect((await ida.list()).map((line) => line.slice(0, 3))).toEqual(["b=3"]);
+    await done(run("tenant", "restore", "ida", fits, "--yes"));
+
+    await ida.put("c", "4".repeat(300_000));
+    await expect(ida.put("d", "5".repeat(300_000))).rejects.toThrow("space exceeded");
+    await expect(ida.put("", "")).rejects.toThrow("key is not provided");
+    expect((await ida.list()).map((line) => line.slice(0, 3))).toEqual(["a=1", "c=4"]);
+    expect((await source.range({ key: latin1("a"), revision })).kvs[0]?.value).toHaveLength(
+      600_000,
+    );
+  });
+
+  it("says what an interrupted restore left, and then writes only the rest", async () => {
+    const { raftctl, run } = await asRoot();
+    const jon = await shared.add({ name: "jon" });
+    for (const key of "abcdef") {
+      await jon.put(key, key.repeat(300_000));
+    }
+    const [before, file] = [await jon.list(), join(raftctl.root, "jon.snapshot")];
+    await done(run("tenant", "save", "jon", file));
+    await jon.delete("b", "z");
+    await jon.put("surplus", "");
+    const cut = await droppingAfter(750_000, shared.node.addresses.client, "bytesWritten");
+
+    const { code, stderr } = await run(
+      "tenant",
+      "restore",
+      "jon",
+      file,
+      "--yes",
+      `--endpoint=${cut}`,
+    );
+
+    expect(code).not.toBe(0);
+    expect(stderr).toContain("at least 2 of 6 changes were made");
+    expect((await jon.list()).map((line) => line[0]).join("")).toBe("abcs");
+    const again = await done(run("tenant", "restore", "jon", file, "--yes", "--json"));
+    expect(JSON.parse(again)).toMatchObject({ keys: 6, written: 3, deleted: 1 });
+    expect((await jon.list()).join() === before.join()).toBe(true);
+  });
+
+  it("warns only while the tenant has clients, and restores a lease's time to live", async () => {
+    const { raftctl, run } = await asRoot();
+    const kim = await shared.add({ name: "kim" });
+    await kim.put("a", "1", await kim.grant(4));
+    const file = join(raftctl.root, "kim.snapshot");
+    await done(run("tenant", "save", "kim", file));
+    const lease = "etcdserverpb.Lease/Lease";
+    await kim.call(`${lease}Revoke`, [pb.LeaseRevokeRequest, pb.LeaseRevokeResponse], { ID: 4 });
+    await kim.call(`${lease}Grant`, [pb.LeaseGrantRequest, pb.LeaseGrantResponse], {
+      ID: 4,
+      TTL: 9000,
+    });
+    await kim.put("a", "1", 4);
+
+    expect(await run("tenant", "restore", "kim", file, "--yes")).toMatchObject({
+      code: 0,
+      stderr: expect.not.stringContaining("warning"),
+    });
+    expect(await leasedKeys(kim, 4)).toEqual(["a"]);
+    const watch = kim.watch();
+    watch.create({ key: "a" });
+    expect(await watch.receive()).toMatchObject({ created: true });
+    expect(await run("tenant", "restore", "kim", file, "--yes")).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining("kim still has clients (open watches: 1)"),
+    });
+  });
+
+  it("saves, exports and restores with the single-file plugin, which has no RocksDB", async () => {
+    const { raftctl, environment } = await asRoot();
+    const program = join(raftctl.root, "kubectl-raft.js");
+    await promisify(execFile)(process.execPath, [
+      repositoryPath("scripts/bundle-plugin.mjs"),
+      program,
+    ]);
+    const node = (...args: readonly string[]): Promise<unknown> =>
+      promisify(execFile)(process.execPath, args, {
+        cwd: raftctl.root,
+        env: { ...environment, RAFTCTL_DIR: raftctl.root },
+      });
+    const plugin = (...args: readonly string[]): Promise<unknown> =>
+      node(program, ...args, `--endpoint=${shared.node.addresses.client}`, "--timeout=600");
+    await expect(node("-e", 'require.resolve("rocksdb")')).rejects.toThrow("Cannot find module");
+    const lea = await shared.add({ name: "lea" });
+    await lea.put("a", "1", await lea.grant(6));
+    await lea.put("b", "2");
+
+    await plugin("tenant", "save", "lea", "own");
+    await plugin("tenant", "export", "lea", "etcd");
+    await plugin("snapshot", "save", "whole");
+    await node(program, "snapshot", "export", "own", "converted");
+
+    for (const file of ["own", "etcd", "whole", "converted"]) {
+      await lea.delete("a");
+      await lea.put("c", "3");
+      await plugin("tenant", "restore", "lea", file, "--yes");
+      expect([await lea.list(), await leasedKeys(lea, 6)]).toEqual([["a=1", "b=2"], ["a"]]);
+    }
+  });
+
+  it("names the users that a restore brings back, and removes one without its data", async () => {
+    const { raftctl, environment, run } = await asRoot();
+    const command = "kubectl edit raftuser gone --namespace team";
+    const gone = await shared.add({ name: "gone", command });
+    await gone.put("a", "kept");
+    const file = join(raftctl.root, "whole");
+    await done(run("snapshot", "save", file));
+    const remove = (...args: readonly string[]): Promise<Finished> =>
+      run(
+        "user",
+        "remove",
+        ...args,
+        `--admin-endpoint=${shared.node.addresses.admin}`,
+        `--admin-token-file=${environment["RAFT_ADMIN_TOKEN_FILE"]}`,
+      );
+
+    expect(await raftctl.run("snapshot", "restore", file, "back")).toMatchObject({
+      code: 0,
+      stderr: expect.stringMatching(/managed users can log in.*\bgone\b.*user remove USER/),
+    });
+    expect(await remove("gone")).toMatchObject({
+      code: 64,
+      stderr: expect.stringContaining("whether the RaftUser team/gone still exists"),
+    });
+    expect(await gone.list()).toEqual(["a=kept"]);
+    expect(await done(remove("gone", "--yes"))).toContain("tenants/gone/ are kept");
+    await expect(gone.list()).rejects.toThrow(/user|permission/);
+    expect(await remove("gone")).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining('no managed user "gone"'),
+    });
+    expect(await (await shared.add({ name: "gone" })).list()).toEqual(["a=kept"]);
   });
 
   it("takes one tenant out of the cluster's archive, and never the keys of all", async () => {

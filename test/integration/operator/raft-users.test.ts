@@ -23,6 +23,28 @@ beforeAll(async () => {
 });
 afterAll(() => node[Symbol.asyncDispose]());
 
+describe("a managed user without a RaftUser", () => {
+  it("is named by a condition, and can still log in", async () => {
+    await using own = await startSharedNode();
+    const world = await UserWorld.start(own);
+    await world.create("default/kept");
+    await world.create("default/lost");
+    expect(await world.usersDeclared(["kept", "lost"])).toBeNull();
+    expect(await world.usersDeclared(null)).toBeNull();
+
+    const named = {
+      status: "False",
+      reason: "UsersWithoutRaftUser",
+      message: expect.stringContaining("no RaftUser: default/lost. Apply") as string,
+    };
+    expect(await world.usersDeclared(["kept"])).toEqual(named);
+    expect(await world.client("default/lost").put("a")).toBe("OK");
+    // After a restore beside the original, the RaftUser belongs to another cluster.
+    world.patch("raftusers", "default/lost", { spec: { clusterName: "original" } });
+    expect(await world.usersDeclared(["kept", "lost"])).toEqual(named);
+  });
+});
+
 describe("a RaftUser", () => {
   it("is a tenant with a Secret in the layout that its platform expects", async () => {
     const world = await UserWorld.start(node);

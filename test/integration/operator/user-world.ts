@@ -8,6 +8,12 @@ import { type UserAdmin, UserAdminClient } from "../../../src/operator/facts/use
 import type { RaftUserStatus } from "../../../src/operator/users/raft-user.ts";
 import { SharedClusters } from "../../../src/operator/users/shared-clusters.ts";
 import { UserReconciler } from "../../../src/operator/users/user-reconciler.ts";
+import { RAFT_USERS } from "../../../src/operator/kube/kube-kinds.ts";
+import { findUndeclaredUsers } from "../../../src/operator/users/undeclared-users.ts";
+import { shownUser } from "../../../src/operator/users/user-metrics.ts";
+import type { Verdict } from "../../../src/operator/verdicts/transients.ts";
+import { usersDeclaredVerdict } from "../../../src/operator/verdicts/users-declared.ts";
+import { assert } from "../../../src/utils/assert.ts";
 import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
 import { eventually } from "../../support/eventually.ts";
 import { type FakeObject, type Json, mergePatch } from "../../support/fake-api-objects.ts";
@@ -185,6 +191,34 @@ export class UserWorld {
     this.server.objects.delete(this.#scope(plural, path), {});
   }
 
+  /** The condition UsersDeclared, as the cluster's own reconcile would judge it. */
+  async usersDeclared(raftUsers: readonly string[] | null): Promise<Verdict | null> {
+    const found = await this.#clusters().read(keyOf("default/demo"), SIGNAL);
+    assert(found.kind === "found", "the cluster exists");
+    const { items } = await this.#world.api.client.list(RAFT_USERS, { namespace: null }, SIGNAL);
+    const watched = items
+      .filter(({ metadata }) => raftUsers?.includes(metadata.name))
+      .map((user) => ({ metadata: user.metadata, ...shownUser(user) }));
+    const undeclaredUsers = await findUndeclaredUsers(
+      found.observation,
+      {
+        users: { listUsers: () => new UserAdminClient().listUsers(this.#target(), PATIENT) },
+        raftUsers: () => raftUsers && watched,
+      },
+      SIGNAL,
+    );
+    return usersDeclaredVerdict({ ...found.observation, undeclaredUsers });
+  }
+
+  #clusters(): SharedClusters {
+    return new SharedClusters({
+      client: this.#world.api.client,
+      host: this.#world.host,
+      admin: { status: (target) => new AdminClient().status(this.#target(target), PATIENT) },
+      nowMs: () => this.nowMs,
+    });
+  }
+
   #scope(plural: string, path: string) {
     return { kind: this.server.kind(plural), ...keyOf(path) };
   }
@@ -200,8 +234,8 @@ export class UserWorld {
   }
 
   #createReconciler(): UserReconciler {
-    const { api, host } = this.#world;
-    const [admin, real] = [new AdminClient(), new UserAdminClient()];
+    const { api } = this.#world;
+    const real = new UserAdminClient();
     const nowMs = (): number => this.nowMs;
     const users: UserAdmin = {
       readUser: (target, name) => real.readUser(this.#target(target), name, PATIENT),
@@ -209,15 +243,9 @@ export class UserWorld {
       deleteUser: (target, name) => real.deleteUser(this.#target(target), name, PATIENT),
       deleteKeys: (target, prefix) => real.deleteKeys(this.#target(target), prefix, PATIENT),
     };
-    const clusters = new SharedClusters({
-      client: api.client,
-      host,
-      admin: { status: (target) => admin.status(this.#target(target), PATIENT) },
-      nowMs,
-    });
     return new UserReconciler({
       client: api.client,
-      clusters,
+      clusters: this.#clusters(),
       users,
       events: { record: (_subject, event) => this.events.push(event) },
       logger: SILENT_LOGGER,

@@ -146,6 +146,7 @@ export class NodeControl implements ProcessControl {
       divergence: null,
       spaceShortage: null,
       quotaBytes: null,
+      spareBytes: null,
       scaleCommand: null,
       historyBounds: UNBOUNDED_HISTORY,
       restartReason: null,

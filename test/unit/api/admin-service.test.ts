@@ -27,6 +27,7 @@ function setup(
       divergence: null,
       spaceShortage: null,
       quotaBytes: null,
+      spareBytes: null,
       scaleCommand: null,
       historyBounds: UNBOUNDED_HISTORY,
       restartReason: null,

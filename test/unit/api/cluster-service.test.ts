@@ -23,6 +23,7 @@ function setup(scaleCommand: string | null = null) {
         diskBytes: 0,
         spaceShortage: null,
         quotaBytes: null,
+        spareBytes: null,
         divergence: null,
         scaleCommand,
         historyBounds: UNBOUNDED_HISTORY,

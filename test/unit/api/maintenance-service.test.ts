@@ -69,6 +69,8 @@ function setup(facts: Facts = {}) {
     { version: "1.2.3" },
     {
       clock,
+      meters: { of: () => null },
+      requestBytesMax: 1024,
       etcdRelease: () => ETCD_3_7,
       token: { accepts: (found) => found === "Bearer token" },
       access: fakeAccess({
@@ -85,6 +87,7 @@ function setup(facts: Facts = {}) {
           diskBytes: 4096,
           spaceShortage: facts.spaceShortage ?? null,
           quotaBytes: 9000,
+          spareBytes: null,
           divergence: null,
           scaleCommand: null,
           historyBounds: UNBOUNDED_HISTORY,

@@ -67,6 +67,7 @@ function services(facts: { readonly isKv: boolean }): ReturnType<typeof createPo
     version: "1.2.3",
     advertisePeerAddress: null,
     requestTimeoutMs: 1000,
+    requestBytesMax: 1024,
     streamProposalsMax: 10,
     keyBudget: budget,
     rangeBudget: budget,

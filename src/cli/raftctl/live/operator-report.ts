@@ -18,6 +18,7 @@ const CALM: Readonly<Record<ConditionType, Condition["status"] | null>> = {
   DataIntact: "True",
   Encrypted: null,
   Authenticated: null,
+  UsersDeclared: "True",
   BackupsScheduled: null,
 };
 

@@ -32,8 +32,10 @@ interface Account {
   /** Null once all keys are counted. */
   nextKey: string | null;
   /** Up to `openedAt`, and after it. */
-  readonly earlier: HistoryBytes;
-  readonly later: HistoryBytes;
+  earlier: HistoryBytes;
+  later: HistoryBytes;
+  /** Changes up to this revision do not count as the tenant's history. */
+  chargedAfter: number;
   isEarlierCounted: boolean;
 }
 
@@ -48,6 +50,10 @@ interface Pass {
  * The bytes that each tenant stores, including history. Each member counts them in memory, so no
  * write, restore or import has to keep a row right. It reads what was there before in small steps,
  * and follows all changes meanwhile.
+ *
+ * A put of the key that equals a tenant's prefix releases the tenant's history up to that put from
+ * its count. Only root can write this key, and `tenant restore` does so when it has finished. The
+ * put stays in the history as long as the changes before it, so a restarted member finds it again.
  */
 export class StoredBytes {
   #tenants: ReadonlyMap<string, Tenant> | null = null;
@@ -96,7 +102,11 @@ export class StoredBytes {
         account.latestBytes += sizeOf(key, record) - before;
       }
       const bytes = (isUndoing ? 0 : before) + (record === null ? deletionSize(key) : 0);
-      if (bytes > 0 && revision > account.tenant.since) {
+      if (record !== null && key === account.tenant.prefix) {
+        account.earlier = new HistoryBytes();
+        account.later = new HistoryBytes();
+        account.chargedAfter = revision;
+      } else if (bytes > 0 && revision > account.chargedAfter) {
         account.later.add(bytes, { revision, compacted });
       }
     }
@@ -130,6 +140,11 @@ export class StoredBytes {
       const account = this.#accountOf(key);
       pass.next = { revision, sub: sub + 1 };
       if (account !== null && pass.accounts.has(account) && isEarlier(revision, account)) {
+        if (change.kind !== "delete" && key === account.tenant.prefix) {
+          account.earlier = new HistoryBytes();
+          account.chargedAfter = revision;
+          continue;
+        }
         const own = change.kind === "delete" ? deletionSize(key) : 0;
         const bytes = own + sizeOf(key, replacedRecord(view, change));
         account.earlier.add(bytes, { revision, compacted });
@@ -158,6 +173,7 @@ function newAccount(tenant: Tenant, openedAt: number): Account {
     nextKey: tenant.prefix,
     earlier: new HistoryBytes(),
     later: new HistoryBytes(),
+    chargedAfter: tenant.since,
     isEarlierCounted: false,
   };
 }
@@ -175,8 +191,8 @@ function newPass(accounts: readonly Account[]): Pass | null {
   };
 }
 
-function isEarlier(revision: number, { tenant, openedAt }: Account): boolean {
-  return revision > tenant.since && revision <= openedAt;
+function isEarlier(revision: number, { chargedAfter, openedAt }: Account): boolean {
+  return revision > chargedAfter && revision <= openedAt;
 }
 
 function countKeys(account: Account, { view, start }: { view: KeyValueView; start: string }): void {

@@ -1,0 +1,66 @@
+import { userOfTenant } from "../../state-machine/kv/auth/managed-users.ts";
+import { encodeCalled } from "../../state-machine/kv/commands/command.ts";
+import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
+import { type Caller, tenantOfCaller } from "../../utils/caller.ts";
+import { valueAt } from "../../utils/json.ts";
+import type { UserMeters } from "./user-meters.ts";
+
+/**
+ * The trailer of a `Status` response to a caller that names a tenant. It has `RestoreFacts` as
+ * JSON. Releases up to 0.3.0 do not send it.
+ */
+export const RESTORE_FACTS_TRAILER = "raft-tenant-facts";
+
+/** What one member knows about whether a tenant's keys can be replaced. */
+export interface RestoreFacts {
+  /** The tenant's storage limit, or 0 if it has none. */
+  readonly limitBytes: number;
+  /** The size of the largest encoded command that this caller can propose. */
+  readonly commandBytesMax: number;
+  /** The watches that the tenant has open at this member. */
+  readonly watches: number;
+  /** What the volume can take before it is nearly full. Null if unlimited, or told to a tenant. */
+  readonly spareBytes: number | null;
+  /** Whether the caller is the tenant's own user, rather than root. */
+  readonly isOwnLogin: boolean;
+}
+
+export interface RestoreFactsSources {
+  readonly machine: Pick<KvStateMachine, "auth">;
+  readonly meters: Pick<UserMeters, "of">;
+  readonly requestBytesMax: number;
+  readonly spareBytes: number | null;
+}
+
+/** Returns null unless the caller acts as a tenant. */
+export function restoreFactsFor(
+  caller: Caller | null,
+  { machine, meters, requestBytesMax, spareBytes }: RestoreFactsSources,
+): RestoreFacts | null {
+  const tenant = tenantOfCaller(caller);
+  if (caller === null || tenant === null) {
+    return null;
+  }
+  const { state } = machine.auth;
+  const name = userOfTenant(state.users, tenant.prefix);
+  const isOwnLogin = caller.kind === "user" && caller.name === name;
+  return {
+    limitBytes: name === null ? 0 : state.limitsOf(name).storageBytes,
+    commandBytesMax: requestBytesMax - encodeCalled(caller, new Uint8Array(0)).length,
+    watches: name === null ? 0 : (meters.of({ kind: "user", name, revision: 0 })?.watches ?? 0),
+    spareBytes: isOwnLogin ? null : spareBytes,
+    isOwnLogin,
+  };
+}
+
+export function parseRestoreFacts(text: string): RestoreFacts {
+  const json: unknown = JSON.parse(text);
+  const spareBytes = valueAt(json, "spareBytes");
+  return {
+    limitBytes: Number(valueAt(json, "limitBytes")),
+    commandBytesMax: Number(valueAt(json, "commandBytesMax")),
+    watches: Number(valueAt(json, "watches")),
+    spareBytes: typeof spareBytes === "number" ? spareBytes : null,
+    isOwnLogin: valueAt(json, "isOwnLogin") === true,
+  };
+}

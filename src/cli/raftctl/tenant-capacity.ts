@@ -1,0 +1,170 @@
+import { Buffer } from "node:buffer";
+import { setTimeout as sleep } from "node:timers/promises";
+import { COPIES } from "../../core/volume-space.ts";
+import type { TenantKey } from "../../process/snapshots/tenant-keys.ts";
+import { encodeKvCommand } from "../../state-machine/kv/commands/command.ts";
+import { escapeControls } from "../../utils/printable.ts";
+import { EXIT_CODE } from "../exit-codes.ts";
+import { CliError } from "./cli-error.ts";
+import type { CommandContext } from "./context.ts";
+import type { MemberCapacity, TenantClient } from "./tenant-client.ts";
+import type { Difference } from "./tenant-difference.ts";
+
+/** A volume that has filled up gets this many seconds to free the space of logs and merges. */
+const SETTLING_SECONDS = 15;
+/** The members are asked again after this many bytes at the latest, since others write too. */
+const UNCHECKED_BYTES_MAX = 16 * 1024 * 1024;
+/** The part of a put that is neither key nor value is smaller than this. */
+const PUT_OVERHEAD_BYTES_MAX = 100;
+const KEY_BYTES_SHOWN = 200;
+const SPACE_ADVICE =
+  "Grow the volumes with spec.storage.size, or free space with kv compact, which removes the history of all tenants";
+
+/** Decides whether the members can take a tenant's restore, before and while it is written. */
+export class TenantCapacity {
+  readonly #context: CommandContext;
+  readonly #members: readonly TenantClient[];
+  readonly #tenant: TenantClient;
+  readonly #facts: readonly MemberCapacity[];
+  /** The facts of the member that gets the writes. */
+  readonly own: MemberCapacity;
+  #uncheckedBytes = 0;
+
+  private constructor(
+    context: CommandContext,
+    members: readonly [TenantClient, ...TenantClient[]],
+    facts: readonly [MemberCapacity, ...MemberCapacity[]],
+  ) {
+    this.#context = context;
+    this.#members = members;
+    this.#facts = facts;
+    [this.#tenant] = members;
+    [this.own] = facts;
+  }
+
+  /** The first member gets the writes. @throws CliError */
+  static async ask(
+    context: CommandContext,
+    members: readonly [TenantClient, ...TenantClient[]],
+  ): Promise<TenantCapacity> {
+    const [first, ...others] = members;
+    const facts = await Promise.all([first.capacity(), ...others.map((one) => one.capacity())]);
+    return new TenantCapacity(context, members, facts);
+  }
+
+  get watches(): number {
+    return this.#facts.reduce((sum, { watches }) => sum + watches, 0);
+  }
+
+  /** Whether every member can leave the replaced keys out of the tenant's stored bytes. */
+  get releasesHistory(): boolean {
+    return this.#facts.every(({ isOlderRelease, isOwnLogin }) => !isOlderRelease && !isOwnLogin);
+  }
+
+  /** @throws CliError if the members would refuse a put of this key for its size. */
+  checkPut({ key, value, lease }: TenantKey): void {
+    const { prefix } = this.#tenant;
+    const { commandBytesMax } = this.own;
+    if (prefix.length + key.length + value.length + PUT_OVERHEAD_BYTES_MAX <= commandBytesMax) {
+      return;
+    }
+    const id = lease?.id ?? 0;
+    const { length } = encodeKvCommand({
+      type: "put",
+      key: Buffer.concat([Buffer.from(prefix), key]),
+      value,
+      // The stored id is combined with a secret of 53 bits, so a short id becomes longer.
+      lease: typeof id === "number" && id > 0 ? Number.MAX_SAFE_INTEGER : id,
+      prevKv: false,
+      ignoreValue: false,
+      ignoreLease: false,
+    });
+    if (length > commandBytesMax) {
+      const shown = JSON.stringify(Buffer.from(key.subarray(0, KEY_BYTES_SHOWN)).toString());
+      throw refusal(
+        `the value of ${escapeControls(shown)} has ${value.length} bytes, but the members accept at most ${value.length - (length - commandBytesMax)} for this key. Raise their --request-bytes-max`,
+      );
+    }
+  }
+
+  /** @throws CliError if the changes would exceed the tenant's limit, or fill a volume. */
+  check({ savedBytes, addedBytes, volumeBytes }: Difference): void {
+    const { name } = this.#tenant;
+    const { limitBytes, storedBytes } = this.own;
+    if (limitBytes > 0 && savedBytes > limitBytes) {
+      throw refusal(
+        `the backup's keys take ${size(savedBytes)}, but the storage limit of ${name} is ${size(limitBytes)}. Raise spec.limits.storage of its RaftUser`,
+      );
+    }
+    const total = storedBytes + addedBytes;
+    if (limitBytes > 0 && !this.releasesHistory && addedBytes > 0 && total > limitBytes) {
+      throw refusal(
+        `${name} would store ${size(total)} including the replaced keys, but its limit is ${size(limitBytes)}. Raise spec.limits.storage of its RaftUser, or restore as the cluster's owner once all members run this release`,
+      );
+    }
+    const tightest = tightestOf(this.#facts);
+    if (volumeBytes > 0 && tightest.spareBytes < volumeBytes) {
+      throw refusal(
+        `the restore needs about ${size(volumeBytes)} on each volume, but ${tightest.endpoint} can spare only ${size(tightest.spareBytes)}. ${SPACE_ADVICE}`,
+      );
+    }
+  }
+
+  /**
+   * Call this before each write. The estimate of `check` may be too low and other tenants write
+   * too, so the restore must stop before a volume is so full that their writes are refused.
+   *
+   * @throws CliError
+   */
+  async reserve(bytes: number): Promise<void> {
+    for (let waited = 0; this.#uncheckedBytes < bytes; waited += 1) {
+      const tightest = tightestOf(await Promise.all(this.#members.map((one) => this.#ask(one))));
+      this.#uncheckedBytes = Math.min(
+        tightest.spareBytes / COPIES,
+        Math.max(bytes, UNCHECKED_BYTES_MAX),
+      );
+      if (this.#uncheckedBytes < bytes) {
+        if (waited >= SETTLING_SECONDS) {
+          throw refusal(
+            `the restore stopped, because the volume of ${tightest.endpoint} is nearly full. ${SPACE_ADVICE}`,
+          );
+        }
+        await sleep(1000, undefined, { signal: this.#context.signal });
+      }
+    }
+    this.#uncheckedBytes -= bytes;
+  }
+
+  /** A member that is away stores nothing, so it does not stop the restore. */
+  async #ask(member: TenantClient): Promise<MemberCapacity | null> {
+    try {
+      return await member.capacity();
+    } catch (error) {
+      if (error instanceof CliError && error.exitCode === EXIT_CODE.unavailable) {
+        return null;
+      }
+      throw error;
+    }
+  }
+}
+
+function tightestOf(facts: readonly (MemberCapacity | null)[]): {
+  readonly endpoint: string;
+  readonly spareBytes: number;
+} {
+  let tightest = { endpoint: "", spareBytes: Number.POSITIVE_INFINITY };
+  for (const { endpoint, spareBytes } of facts.filter((one) => one !== null)) {
+    if (spareBytes !== null && spareBytes < tightest.spareBytes) {
+      tightest = { endpoint, spareBytes };
+    }
+  }
+  return tightest;
+}
+
+function refusal(message: string): CliError {
+  return new CliError(message, EXIT_CODE.configuration);
+}
+
+function size(bytes: number): string {
+  return bytes < 2 ** 20 ? `${bytes} bytes` : `${(bytes / 2 ** 20).toFixed(1)} MiB`;
+}

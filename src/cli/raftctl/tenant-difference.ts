@@ -1,0 +1,150 @@
+import { Buffer } from "node:buffer";
+import type { mvccpb } from "../../gen/proto.js";
+import { SortedRows, type SortedRowsOptions } from "../../process/snapshots/sorted-rows.ts";
+import type { TenantKey, TenantKeys } from "../../process/snapshots/tenant-keys.ts";
+import type { TenantState } from "../../process/snapshots/tenant-snapshot.ts";
+import { STORED_OVERHEAD_BYTES } from "../../state-machine/kv/counting/stored-bytes.ts";
+import { scanPages } from "../../state-machine/kv/rows/pages.ts";
+import type { Int64 } from "../../utils/bytes.ts";
+import { LARGE_VALUE_BYTES } from "../../utils/key-value.ts";
+
+const NOTHING = new Uint8Array(0);
+
+export type TenantChange =
+  | ({ readonly kind: "put" } & TenantKey)
+  | { readonly kind: "delete"; readonly key: Uint8Array };
+
+/** What must be written to turn a tenant's present keys into those of a backup. */
+export interface Difference {
+  readonly presentKeys: number;
+  readonly puts: number;
+  readonly deletions: number;
+  /** The size of the backup's keys, as the tenant's storage limit counts it. */
+  readonly savedBytes: number;
+  /** How much the changes add to the tenant's stored bytes, which include history. */
+  readonly addedBytes: number;
+  /** An estimate of the space that the changes take on each member's volume. */
+  readonly volumeBytes: number;
+  /** Present leases by what happens to them. Replaced ones have another time to live. */
+  readonly leases: Readonly<Record<"kept" | "replaced" | "ended", readonly Int64[]>>;
+  /** Puts come first, so that an interrupted restore has deleted as little as possible. */
+  readonly changes: () => AsyncIterable<TenantChange>;
+}
+
+export interface Comparison extends SortedRowsOptions {
+  readonly present: TenantState;
+  readonly saved: TenantKeys;
+  readonly prefix: string;
+  /** False once the leases are restored, since a member may have raised a short time to live. */
+  readonly comparesTtl: boolean;
+  /** Throws if the key cannot be written. */
+  readonly checkPut: (key: TenantKey) => void;
+}
+
+/** Reads both states once. Keeps one byte for each key of the backup, and all leases, in memory. */
+export async function withDifference<T>(
+  comparison: Comparison,
+  use: (difference: Difference) => Promise<T>,
+): Promise<T> {
+  const { present, saved, prefix } = comparison;
+  using surplus = new SortedRows(comparison);
+  const isPut = new Uint8Array(saved.count);
+  const totals = { presentKeys: 0, puts: 0, deletions: 0, savedBytes: 0, addedBytes: 0 };
+  const usedLeases = new Set<Int64>();
+  const replacedLeases = new Set<Int64>();
+  let volumeBytes = 0;
+  let index = 0;
+  for await (const { old, wanted } of pairs(present, saved)) {
+    totals.presentKeys += old === null ? 0 : 1;
+    if (wanted === null) {
+      await surplus.write([{ op: "put", key: old.key, value: NOTHING }]);
+      totals.deletions += 1;
+      totals.addedBytes += storedBytesOf(prefix, { kind: "delete", key: old.key });
+      volumeBytes += volumeBytesOf(prefix, { kind: "delete", key: old.key });
+      continue;
+    }
+    const { lease } = wanted;
+    if (lease !== null) {
+      usedLeases.add(lease.id);
+      if (comparison.comparesTtl && (present.leases.get(lease.id) ?? lease.ttl) !== lease.ttl) {
+        replacedLeases.add(lease.id);
+      }
+    }
+    const put = { kind: "put", ...wanted } as const;
+    totals.savedBytes += storedBytesOf(prefix, put);
+    const isSame =
+      old !== null &&
+      old.lease === (lease?.id ?? 0) &&
+      !replacedLeases.has(old.lease) &&
+      Buffer.compare(old.value, wanted.value) === 0;
+    if (!isSame) {
+      comparison.checkPut(wanted);
+      isPut[index] = 1;
+      totals.puts += 1;
+      totals.addedBytes += storedBytesOf(prefix, put);
+      volumeBytes += volumeBytesOf(prefix, put);
+    }
+    index += 1;
+  }
+  const deleted = await surplus.finish();
+  async function* changes(): AsyncGenerator<TenantChange, void, void> {
+    let at = 0;
+    for await (const key of totals.puts === 0 ? [] : saved.keys()) {
+      if (isPut[at] === 1) {
+        yield { kind: "put", ...key };
+      }
+      at += 1;
+    }
+    for (const page of scanPages(deleted, { start: NOTHING, end: null })) {
+      yield* page.map(({ key }) => ({ kind: "delete", key }) as const);
+    }
+  }
+  const ids = [...present.leases.keys()];
+  const leases = {
+    kept: ids.filter((id) => usedLeases.has(id) && !replacedLeases.has(id)),
+    replaced: [...replacedLeases],
+    ended: ids.filter((id) => !usedLeases.has(id)),
+  };
+  return await use({ ...totals, volumeBytes, leases, changes });
+}
+
+/** The size of a change, as the tenant's storage limit counts it. */
+export function storedBytesOf(prefix: string, change: TenantChange): number {
+  const valueBytes = change.kind === "put" ? change.value.length : 0;
+  return prefix.length + change.key.length + valueBytes + STORED_OVERHEAD_BYTES;
+}
+
+/** A large value is stored once, in a value file. All else is in the log and in the state. */
+function volumeBytesOf(prefix: string, change: TenantChange): number {
+  const valueBytes = change.kind === "put" ? change.value.length : 0;
+  return 2 * storedBytesOf(prefix, change) - (valueBytes >= LARGE_VALUE_BYTES ? valueBytes : 0);
+}
+
+type Pair =
+  | { readonly old: PresentKey; readonly wanted: null }
+  | { readonly old: PresentKey | null; readonly wanted: TenantKey };
+
+type PresentKey = Pick<mvccpb.KeyValue, "key" | "value" | "lease">;
+
+/** Joins the two states by key. Both are sorted. */
+async function* pairs(present: TenantState, saved: TenantKeys): AsyncGenerator<Pair, void, void> {
+  const wanted = saved.keys()[Symbol.asyncIterator]();
+  let next = await wanted.next();
+  for await (const page of present.pages()) {
+    for (const old of page) {
+      while (next.done !== true && Buffer.compare(next.value.key, old.key) < 0) {
+        yield { old: null, wanted: next.value };
+        next = await wanted.next();
+      }
+      if (next.done !== true && Buffer.compare(next.value.key, old.key) === 0) {
+        yield { old, wanted: next.value };
+        next = await wanted.next();
+      } else {
+        yield { old, wanted: null };
+      }
+    }
+  }
+  for (; next.done !== true; next = await wanted.next()) {
+    yield { old: null, wanted: next.value };
+  }
+}

@@ -1,0 +1,91 @@
+import { keyText } from "../../operator/crd/names.ts";
+import { AdminError } from "../../operator/facts/admin-client.ts";
+import { type ManagedUser, UserAdminClient } from "../../operator/facts/user-admin.ts";
+import { declaringResource } from "../../operator/users/managed-user.ts";
+import { clusterKeyOf, toRaftUser } from "../../operator/users/raft-user.ts";
+import { someNames } from "../../utils/some-names.ts";
+import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
+import { CliError } from "./cli-error.ts";
+import { leaderOf } from "./cluster-view.ts";
+import { timeoutSeconds } from "./command-line.ts";
+import type { CommandContext } from "./context.ts";
+import { isInKubernetes } from "./in-kubernetes.ts";
+import { type Asked, askedOf, askNodes, describeAll, requirePods } from "./node-answers.ts";
+
+/** Removes a managed user that has no RaftUser. The keys and leases of a tenant are kept. */
+export async function userRemove(context: CommandContext): Promise<ExitCode> {
+  const { command, terminal, signal } = context;
+  const [name = ""] = command.arguments;
+  const asked = requirePods(await askedOf(context));
+  const options = { deadlineMs: timeoutSeconds(command) * 1000, signal };
+  const answers = await askNodes(asked.endpoints, options);
+  const leader = leaderOf(answers);
+  // Any member accepts these calls, so the leader need not be among the given endpoints.
+  const member =
+    answers.find(({ status }) => leader !== null && status === leader) ??
+    answers.find(({ status }) => status !== null);
+  if (member === undefined) {
+    const why = describeAll(answers, asked.advice);
+    throw new CliError(`no member responds: ${why}`, EXIT_CODE.unavailable);
+  }
+  const admin = new UserAdminClient();
+  try {
+    const users = await admin.listUsers(member.endpoint, options);
+    const user = users.find((one) => one.name === name);
+    if (user === undefined) {
+      const known = users.length === 0 ? "none" : someNames(users.map((one) => one.name));
+      throw new CliError(
+        `there is no managed user ${JSON.stringify(name)}; the cluster has ${known}. Other users are removed with etcdctl user delete`,
+        EXIT_CODE.failure,
+      );
+    }
+    await requireNoRaftUser(context, asked, user);
+    await admin.deleteUser(member.endpoint, name, options);
+    const kept = user.keyPrefix === "" ? "" : `; its keys below ${user.keyPrefix} are kept`;
+    terminal.out(
+      command.flags.has("json")
+        ? JSON.stringify({ name, keyPrefix: user.keyPrefix })
+        : `${name} is removed and can no longer log in${kept}`,
+    );
+    return EXIT_CODE.ok;
+  } catch (error) {
+    throw error instanceof AdminError
+      ? new CliError(error.message, EXIT_CODE.unavailable, { cause: error })
+      : error;
+  }
+}
+
+/** @throws CliError if the user has a RaftUser, or may have one; HostError. */
+async function requireNoRaftUser(
+  context: CommandContext,
+  { resource }: Asked,
+  user: Pick<ManagedUser, "name" | "command">,
+): Promise<void> {
+  const { command, clock, signal } = context;
+  const key = declaringResource(user);
+  if (key === null) {
+    return;
+  }
+  if (resource === null) {
+    if (!command.flags.has("yes")) {
+      throw new CliError(
+        `without Kubernetes it cannot be checked whether the RaftUser ${keyText(key)} still exists: use kubectl raft user remove, or add --yes if you know that it is gone`,
+        EXIT_CODE.usage,
+      );
+    }
+    return;
+  }
+  // A local cluster has no RaftUsers.
+  if (!isInKubernetes(context)) {
+    return;
+  }
+  // This takes half a second to load, which a local cluster should not pay for.
+  const { KubernetesClusters } = await import("./kubernetes-clusters.ts");
+  const found = await new KubernetesClusters(command, { clock }).findUser(key, signal);
+  if (found !== null && keyText(clusterKeyOf(toRaftUser(found))) === keyText(resource.metadata)) {
+    throw new CliError(
+      `${user.name} has a RaftUser, so the operator would create it again. Check its spec.retentionPolicy, and run kubectl delete raftuser ${key.name} --namespace ${key.namespace}`,
+      EXIT_CODE.failure,
+    );
+  }
+}

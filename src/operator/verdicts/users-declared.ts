@@ -1,0 +1,30 @@
+import { someNames } from "../../utils/some-names.ts";
+import type { ClusterObservation } from "../facts/ask.ts";
+import type { Verdict } from "./transients.ts";
+import { conditionOf, no, yes } from "./verdict.ts";
+
+/**
+ * Names the managed users that have no RaftUser, for example after a restore. A cluster has this
+ * condition only once such a user was found.
+ */
+export function usersDeclaredVerdict({
+  cluster,
+  undeclaredUsers = null,
+}: Pick<ClusterObservation, "cluster" | "undeclaredUsers">): Verdict | null {
+  const before = conditionOf(cluster, "UsersDeclared");
+  if (undeclaredUsers === null) {
+    return before === undefined
+      ? null
+      : { status: before.status, reason: before.reason, message: before.message };
+  }
+  if (undeclaredUsers.length === 0) {
+    return before === undefined
+      ? null
+      : yes("AllUsersDeclared", "every managed user has a RaftUser");
+  }
+  const { name, namespace } = cluster.metadata;
+  return no(
+    "UsersWithoutRaftUser",
+    `these managed users can log in, but have no RaftUser: ${someNames(undeclaredUsers)}. Apply their RaftUsers, or remove a user and keep its data with kubectl raft user remove USER --cluster ${name} --namespace ${namespace}`,
+  );
+}

@@ -1,0 +1,41 @@
+import { storedAuth } from "../../state-machine/kv/auth/auth-rows.ts";
+import type { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
+import { TABLE_AUTH } from "../../state-machine/kv/rows/layout.ts";
+import { MemoryStateStage, MemoryStateStore } from "../../state-machine/memory-state-store.ts";
+import type { StateStage } from "../../state-machine/types.ts";
+import { someNames } from "../../utils/some-names.ts";
+import type { Snapshot } from "./snapshot.ts";
+
+/** Writes a snapshot to a stage, and also returns the users, roles and tenants that it has. */
+export async function stageWithAuth(
+  snapshot: Snapshot,
+  stage: StateStage,
+): Promise<{ readonly notes: readonly string[]; readonly auth: AuthState }> {
+  const rows = new MemoryStateStage();
+  const notes = await snapshot.stageTo({
+    write: async (writes) => {
+      await rows.write(writes.filter(({ key }) => key[0] === TABLE_AUTH));
+      await stage.write(writes);
+    },
+  });
+  const store = new MemoryStateStore();
+  store.install(rows, 1);
+  return { notes, auth: storedAuth(store.view()) };
+}
+
+/** The same snapshot, whose restore also names the managed users that it brings back. */
+export function namingManagedUsers(snapshot: Snapshot): Snapshot {
+  return {
+    ...snapshot,
+    stageTo: async (stage) => {
+      const { notes, auth } = await stageWithAuth(snapshot, stage);
+      const names = [...auth.users].flatMap(([name, { managed }]) => (managed ? [name] : []));
+      return names.length === 0
+        ? notes
+        : [
+            ...notes,
+            `these managed users can log in to the restored cluster, even if they have no RaftUser or were deleted after the backup: ${someNames(names)}. To remove a user and keep its data, run raftctl user remove USER`,
+          ];
+    },
+  };
+}

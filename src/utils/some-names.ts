@@ -1,0 +1,10 @@
+import { escapeControls } from "./printable.ts";
+
+/** This many user names of 64 characters still fit into the message of a condition. */
+const NAMES_MAX = 100;
+
+/** Lists names in order for a message, and counts those that do not fit. */
+export function someNames(names: readonly string[]): string {
+  const more = names.length > NAMES_MAX ? `, and ${names.length - NAMES_MAX} more` : "";
+  return escapeControls(names.toSorted().slice(0, NAMES_MAX).join(", ")) + more;
+}
