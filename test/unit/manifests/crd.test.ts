@@ -61,6 +61,8 @@ const DESTINATION = {
     forcePathStyle: true,
     credentialsSecretName: "x",
     authoritySecretName: "x",
+    serverSideEncryption: "aws:kms" as const,
+    kmsKeyId: "x",
   },
   volume: { claimName: "x", path: "x" },
 };
@@ -122,6 +124,7 @@ const SPEC: DeepRequired<RaftClusterSpec> = {
     schedule: "0 3 * * *",
     timeZone: "UTC",
     destination: DESTINATION,
+    encryption: { secretName: "x" },
     keep: 1,
     keepDays: 1,
     continuous: { days: 1 },
@@ -146,6 +149,7 @@ const SPEC: DeepRequired<RaftClusterSpec> = {
     restore: {
       backupName: "x",
       source: DESTINATION,
+      encryption: { secretName: "x" },
       path: "x",
       toTime: "x",
       toRevision: 1,
@@ -396,6 +400,8 @@ describe("the definition of RaftCluster", () => {
   it("has only these rules that a stored resource must keep too", () => {
     const DESTINATION_RULES = [
       "must have either s3 or volume",
+      // This rule came together with its fields, so no stored resource can break it.
+      "cannot have kmsKeyId together with serverSideEncry",
       "must be the name of a bucket; give a folder in it ",
       "must be a URL such as https://minio.storage:9000",
       "must be a path inside of it, without ..",
