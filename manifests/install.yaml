@@ -951,9 +951,9 @@ spec:
                             - rule: "!self.matches('(^|/)[.][.](/|$)')"
                               message: "must be a path inside of it, without .."
                         toTime:
-                          description: The second to go back to, such as "2026-03-10T14:31:59Z".
+                          description: The second to go back to, such as "2026-03-10T14:31:59Z" or "2026-03-10 16:31:59+02".
                           type: string
-                          format: date-time
+                          pattern: '^(\d{4}-((0[1-9]|1[0-2])-(0[1-9]|1\d|2[0-8])|(0[13-9]|1[0-2])-(29|30)|(0[13578]|1[02])-31)|(\d\d(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)[Tt ]([01]\d|2[0-3]):[0-5]\d:([0-5]\d|60)([.,]\d+)? ?([Zz]|UTC|[+-]([01]\d|2[0-3])(:?[0-5]\d)?)$'
                         toRevision:
                           description: The revision to go back to, as far as the folder or the history in the snapshot reaches. If unset, the latest.
                           type: integer

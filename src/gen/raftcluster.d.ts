@@ -523,7 +523,7 @@ export interface SpecFields {
       };
       /** The snapshot in this place, as the key of an object or the path in the volume. With a slash at its end, a cluster's folder, from which the snapshot and the changes after it are chosen. */
       readonly path?: string;
-      /** The second to go back to, such as "2026-03-10T14:31:59Z". */
+      /** The second to go back to, such as "2026-03-10T14:31:59Z" or "2026-03-10 16:31:59+02". */
       readonly toTime?: string;
       /** The revision to go back to, as far as the folder or the history in the snapshot reaches. If unset, the latest. */
       readonly toRevision?: number;

@@ -10,6 +10,8 @@ export interface RaftctlOptions {
   readonly folder: string;
   /** The file with the token of the cluster at `--endpoints`. */
   readonly tokenFile?: string;
+  /** The age identity file with which backups are encrypted and decrypted. */
+  readonly encryptionKey?: string | undefined;
   /** Another build of `raftctl`. The default is this package's. */
   readonly program?: string;
 }
@@ -28,7 +30,7 @@ export interface RaftctlChild {
 
 /** Starts `raftctl` for a suite that does not run in vitest. It sees no cluster of the user. */
 export function startRaftctl(args: readonly string[], options: RaftctlOptions): RaftctlChild {
-  const { folder, tokenFile = "", program } = options;
+  const { folder, tokenFile = "", program, encryptionKey } = options;
   const [file, ...first] =
     program === undefined ? commandOf("raftctl") : [process.execPath, program];
   const child = spawn(file, [...first, ...args], {
@@ -39,6 +41,7 @@ export function startRaftctl(args: readonly string[], options: RaftctlOptions): 
       TMPDIR: folder,
       RAFTCTL_DIR: join(folder, "local-clusters"),
       RAFT_ADMIN_TOKEN_FILE: tokenFile,
+      RAFT_ENCRYPTION_KEY: encryptionKey,
     },
   });
   const output = { stdout: "", stderr: "" };

@@ -13,6 +13,8 @@ export interface Restore {
   readonly revision?: number;
   /** The folder in which the new volume is made. */
   readonly folder: string;
+  /** The age identity file, if the backup is encrypted. */
+  readonly encryptionKey?: string;
   /** Other builds than this package's. */
   readonly programs?: { readonly raftctl: string; readonly node: string };
 }
@@ -24,7 +26,7 @@ export interface Restore {
  * @throws Error if the restore fails, or if the member does not become ready.
  */
 export async function withRestoredNode<T>(
-  { source, revision, folder: parent, programs }: Restore,
+  { source, revision, folder: parent, programs, encryptionKey }: Restore,
   read: (node: RaftNodeProcess) => Promise<T>,
 ): Promise<T> {
   const folder = await mkdtemp(join(parent, "restored-"));
@@ -33,7 +35,7 @@ export async function withRestoredNode<T>(
     const until = revision === undefined ? [] : [`--to-revision=${revision}`];
     await runRaftctl(
       ["snapshot", "restore", source, `--data-dir=${join(folder, "data")}`, ...until],
-      { folder, ...(programs && { program: programs.raftctl }) },
+      { folder, encryptionKey, ...(programs && { program: programs.raftctl }) },
     );
     node = await RaftNodeProcess.spawn({ folder, ...(programs && { program: programs.node }) });
     await beginCluster(node, source);

@@ -12,8 +12,8 @@ import { timelineLines } from "./timeline-lines.ts";
 /** Shows what can be restored. Exit code 1 if nothing can. */
 export async function backups(context: CommandContext): Promise<ExitCode> {
   const [given] = context.command.arguments;
-  // No name of a cluster has a slash.
-  if (given?.includes("/") === true) {
+  // No name of a cluster has a slash or begins with a dot, and only Kubernetes needs a name.
+  if (given !== undefined && (/^\.|\//.test(given) || !isInKubernetes(context))) {
     return await folderBackups(context, given);
   }
   if (!isInKubernetes(context)) {

@@ -11,6 +11,7 @@ import {
   RESTORED_ANNOTATION,
   RESTORED_FOR_ANNOTATION,
 } from "../crd/names.ts";
+import { plainTime } from "../crd/rfc3339.ts";
 import { dataClaim } from "../kubernetes/manifests/stateful-set.ts";
 import type { KubeClient } from "../kube/kube-client.ts";
 import { JOBS, RAFT_BACKUPS, VOLUME_CLAIMS } from "../kube/kube-kinds.ts";
@@ -171,7 +172,7 @@ async function findSource(
     encryption,
     toRevision,
     bumpRevision,
-    ...(toTime === undefined ? {} : { toTime }),
+    ...(toTime === undefined ? {} : { toTime: plainTime(toTime) }),
     ...(skipHashCheck === true ? { skipHashCheck } : {}),
   };
   if (source !== undefined && path !== undefined) {

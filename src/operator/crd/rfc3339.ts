@@ -28,3 +28,9 @@ export function parseTime(text: string): number | null {
   const seconds = second === "60" ? "59.999" : `${second}.${fraction.padEnd(3, "0").slice(0, 3)}`;
   return Date.parse(`${day}T${minute}:${seconds}${hours}:${minutes}`);
 }
+
+/** Rewrites a time that `parseTime` accepts in UTC, a form that every release of raftctl reads. */
+export function plainTime(text: string): string {
+  const unixMs = parseTime(text);
+  return unixMs === null ? text : new Date(unixMs).toISOString().replace(".000Z", "Z");
+}

@@ -1,3 +1,6 @@
+import { createReadStream } from "node:fs";
+import { AGE_START_BYTES, isEncrypted } from "../../../src/backup/encryption/age-format.ts";
+import { readStart } from "../../../src/utils/peek.ts";
 import { type Restore, withRestoredNode } from "../../support/restored-node.ts";
 import { ChaosViolation } from "../violation.ts";
 import { readState } from "./readers.ts";
@@ -14,7 +17,7 @@ export async function checkRestore(
   expectedRevision: number,
 ): Promise<void> {
   const state = await withRestoredNode(
-    { ...restore, folder: stage.options.folder },
+    { ...restore, folder: stage.options.folder, encryptionKey: stage.raftctl.encryptionKey },
     async ({ addresses, token }) => await readState({ address: addresses.client, token }),
   );
   const name = `the restore of ${restore.source}`;
@@ -22,4 +25,11 @@ export async function checkRestore(
     throw new ChaosViolation(`${name} has revision ${state.revision}, not ${expectedRevision}`);
   }
   await stage.checkState(name, state);
+}
+
+/** @throws ChaosViolation if the file was written in plaintext. */
+export async function checkEncrypted(path: string): Promise<void> {
+  if (!isEncrypted(await readStart(createReadStream(path), AGE_START_BYTES))) {
+    throw new ChaosViolation(`${path} is not encrypted`);
+  }
 }

@@ -68,9 +68,9 @@ export class Stage {
     };
   }
 
-  get raftctl(): RaftctlOptions & { readonly tokenFile: string } {
+  get raftctl(): RaftctlOptions & { readonly tokenFile: string; readonly encryptionKey: string } {
     const { folder } = this.options;
-    return { folder, tokenFile: join(folder, "token") };
+    return { folder, tokenFile: join(folder, "token"), encryptionKey: join(folder, "backup-key") };
   }
 
   /** The option of `raftctl` that names all members, in a random order. */

@@ -1,6 +1,7 @@
 import { cp, mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { generateIdentity } from "age-encryption";
 import { Random } from "../../support/random.ts";
 import { pause } from "../faults.ts";
 import { ChaosCluster } from "../members.ts";
@@ -76,6 +77,7 @@ export async function runTogether(
   );
   try {
     await writeFile(stage.raftctl.tokenFile, cluster.token, { mode: 0o600 });
+    await writeFile(stage.raftctl.encryptionKey, await generateIdentity(), { mode: 0o600 });
     await cluster.start();
     await perform(stage, options, { failed, fail: (error) => failure.abort(error) });
   } catch (error) {

@@ -1,4 +1,4 @@
-import { mkdir } from "node:fs/promises";
+import { mkdir, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { startRaftctl } from "../../../support/raftctl-child.ts";
 import { restorablePeriods } from "../../../support/restored-node.ts";
@@ -6,7 +6,7 @@ import { pause } from "../../faults.ts";
 import { ChaosViolation } from "../../violation.ts";
 import type { Feature } from "../feature.ts";
 import { OwnerClient } from "../owner-client.ts";
-import { checkRestore } from "../restores.ts";
+import { checkEncrypted, checkRestore } from "../restores.ts";
 import type { Stage } from "../stage.ts";
 
 /**
@@ -65,6 +65,10 @@ export function archive(stage: Stage): Feature {
         return periods.at(-1)?.untilRevision === revision;
       });
       await checkRestore(stage, { source }, revision);
+      const names = await readdir(source, { recursive: true });
+      for (const name of names.filter((one) => /\.(snapshot|hash|changes)$/.test(one))) {
+        await checkEncrypted(join(source, name));
+      }
     },
   };
 }

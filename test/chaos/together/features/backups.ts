@@ -4,11 +4,11 @@ import { startRaftctl } from "../../../support/raftctl-child.ts";
 import { pause } from "../../faults.ts";
 import { ChaosViolation } from "../../violation.ts";
 import type { Feature } from "../feature.ts";
-import { checkRestore } from "../restores.ts";
+import { checkEncrypted, checkRestore } from "../restores.ts";
 import type { Stage } from "../stage.ts";
 
 /**
- * Saves backups with `raftctl`, and restores each one. A backup may fail while there are faults,
+ * Saves encrypted backups with `raftctl`, and restores each one. A backup may fail during faults,
  * but one that succeeds must have every write that was acknowledged before it began.
  */
 export function backups(stage: Stage): Feature {
@@ -30,6 +30,7 @@ export function backups(stage: Stage): Feature {
         `a backup has revision ${revision}, although ${lastRevision} was acknowledged before it`,
       );
     }
+    await checkEncrypted(source);
     await checkRestore(stage, { source }, revision);
     await rm(source);
     restored.add();
