@@ -1,10 +1,13 @@
 import { execFile } from "node:child_process";
+import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { readdir, readFile, writeFile } from "node:fs/promises";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { dirname, join } from "node:path";
 import { pipeline } from "node:stream";
 import { promisify } from "node:util";
+import { gzipSync } from "node:zlib";
+import { generateIdentity } from "age-encryption";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { etcdserverpb as pb } from "../../../src/gen/proto.js";
 import { EtcdProcess, findEtcd, findEtcdutl } from "../../support/etcd-process.ts";
@@ -62,17 +65,17 @@ describe("raftctl tenant", () => {
   afterAll(() => shared?.close());
 
   /** The program, with the cluster's token. */
-  async function asRoot(): Promise<{
+  async function asRoot({ node }: SharedNode = shared): Promise<{
     readonly raftctl: RaftctlProcess;
     readonly environment: Readonly<Record<string, string>>;
     readonly run: (...args: readonly string[]) => Promise<Finished>;
   }> {
     const raftctl = await RaftctlProcess.create("");
     const tokenFile = join(raftctl.root, "token");
-    await writeFile(tokenFile, shared.node.token);
+    await writeFile(tokenFile, node.token);
     const environment = {
       RAFT_ADMIN_TOKEN_FILE: tokenFile,
-      ETCDCTL_ENDPOINTS: shared.node.addresses.client,
+      ETCDCTL_ENDPOINTS: node.addresses.client,
       TMPDIR: raftctl.root,
     };
     const run = (...args: readonly string[]): Promise<Finished> =>
@@ -213,6 +216,29 @@ describe("raftctl tenant", () => {
     );
   });
 
+  it("refuses a restore that would fill the volume, but not one that changes little", async () => {
+    const small = await SharedNode.start({ hasUsers: true, nodeArgs: ["--disk-limit-mb=128"] });
+    onTestFinished(() => small.close());
+    const { raftctl, run } = await asRoot(small);
+    const [ann, bob] = [await small.add({ name: "ann" }), await small.add({ name: "bob" })];
+    for (let at = 0; at < 60; at += 1) {
+      await ann.put(`key/${at}`, randomBytes(1_000_000).toString("latin1"));
+    }
+    await bob.put("own", "1");
+    const file = join(raftctl.root, "ann.snapshot");
+    await done(run("tenant", "save", "ann", file));
+    await ann.delete("key/7");
+
+    expect(await run("tenant", "restore", "bob", file, "--yes")).toMatchObject({
+      code: 78,
+      stderr: expect.stringMatching(/needs about 57.\d MiB on each volume[^]*no key was changed/),
+    });
+    const restored = await done(run("tenant", "restore", "ann", file, "--yes", "--json"));
+    expect(JSON.parse(restored)).toMatchObject({ keys: 60, written: 1, deleted: 0 });
+    await bob.put("later", "2");
+    expect(await bob.list()).toEqual(["later=2", "own=1"]);
+  });
+
   it("says what an interrupted restore left, and then writes only the rest", async () => {
     const { raftctl, run } = await asRoot();
     const jon = await shared.add({ name: "jon" });
@@ -300,6 +326,37 @@ describe("raftctl tenant", () => {
       await plugin("tenant", "restore", "lea", file, "--yes");
       expect([await lea.list(), await leasedKeys(lea, 6)]).toEqual([["a=1", "b=2"], ["a"]]);
     }
+  });
+
+  it("encrypts, and reads compressed files and pipes", async () => {
+    const { raftctl, run } = await asRoot();
+    const max = await shared.add({ name: "max" });
+    await max.put("a", "a-secret-value");
+    const at = (name: string): string => join(raftctl.root, name);
+    await writeFile(at("key"), await generateIdentity());
+    const key = `--encryption-key=${at("key")}`;
+    await done(run("tenant", "save", "max", at("own"), key));
+    await done(run("tenant", "export", "max", at("etcd"), key));
+    await promisify(execFile)("mkfifo", [at("pipe")]);
+    const [piped] = await Promise.all([
+      readFile(at("pipe")),
+      done(run("tenant", "save", "max", at("pipe"))),
+    ]);
+    await max.put("a", "changed");
+    expect((await run("tenant", "restore", "max", at("own"), "--yes")).code).toBe(78);
+    expect(await max.list()).toEqual(["a=changed"]);
+
+    for (const name of ["own", "etcd"]) {
+      expect(await readFile(at(name), "latin1")).toMatch(/^age-encryption(?![^]*a-secret-value)/);
+      await done(run("tenant", "restore", "max", at(name), key, "--yes"));
+      expect(await max.list()).toEqual(["a=a-secret-value"]);
+      await max.put("a", "changed");
+    }
+    await Promise.all([
+      writeFile(at("pipe"), gzipSync(piped)),
+      done(run("tenant", "restore", "max", at("pipe"), "--yes")),
+    ]);
+    expect(await max.list()).toEqual(["a=a-secret-value"]);
   });
 
   it("names the users that a restore brings back, and removes one without its data", async () => {

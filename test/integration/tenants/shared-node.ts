@@ -30,7 +30,13 @@ export class SharedNode {
     this.root = this.connect({ headers: clusterLogin(node) });
   }
 
-  static async start({ hasUsers }: { readonly hasUsers: boolean }): Promise<SharedNode> {
+  static async start({
+    hasUsers,
+    nodeArgs = [],
+  }: {
+    readonly hasUsers: boolean;
+    readonly nodeArgs?: readonly string[];
+  }): Promise<SharedNode> {
     const folder = await createNodeFolder();
     const cas = { member: await TestCa.create("members"), client: await TestCa.create("clients") };
     await writeCertificates(join(folder, "tls"), {
@@ -38,7 +44,7 @@ export class SharedNode {
       trusted: [cas.member],
       clientAuthorities: [cas.client],
     });
-    const args = [`--tls-dir=${join(folder, "tls")}`, PATIENT_NODE];
+    const args = [`--tls-dir=${join(folder, "tls")}`, PATIENT_NODE, ...nodeArgs];
     const node = await RaftNodeProcess.spawn({ folder, args });
     expect(await node.listening()).toBe(true);
     await node.bootstrap();

@@ -200,6 +200,23 @@ describe("the stored bytes of a tenant", () => {
     }
   });
 
+  it("leave out the history before a put of the prefix, also after a restart", async () => {
+    const driver = new KvDriver();
+    const [large, small] = ["x".repeat(9000), "y".repeat(100)];
+    await driver.apply(tenant("a"), tenant("b"), put("a/k", large), put("b/k", large));
+    await driver.apply(put("a/k", small), put("b/k", small));
+    const counting = new KvDriver({}, { before: driver });
+    await counting.apply(put("a/", ""), remove("a/"), put("a/k", small));
+
+    for (const member of [counting, new KvDriver({}, { before: counting })]) {
+      countAll(member);
+      // Two records of the key remain, and the put and the deletion of the prefix.
+      const bytes = 2 * (3 + small.length) + 2 * 2 + 4 * STORED_OVERHEAD_BYTES;
+      expect(member.machine.storedBytes("a/")).toBe(bytes);
+      expect(member.machine.storedBytes("b/")).toBe(readable(member, "b/"));
+    }
+  });
+
   it("keep nothing of a key that one transaction has put and deleted", async () => {
     const driver = new KvDriver();
     await driver.apply(tenant("a"), put("a/key", "older"));
