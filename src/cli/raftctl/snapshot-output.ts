@@ -5,7 +5,8 @@ import { dirname, join } from "node:path";
 import { AGE_START_BYTES, isEncrypted } from "../../backup/encryption/age-format.ts";
 import { type BackupEncryption, KEY_OPTION } from "../../backup/encryption/backup-encryption.ts";
 import { exportToEtcd } from "../../process/snapshots/etcd-export.ts";
-import { factsOf, openOwnSnapshot } from "../../process/snapshots/own-snapshot.ts";
+import { openSnapshot } from "../../process/snapshots/open-snapshot.ts";
+import { factsOf } from "../../process/snapshots/own-snapshot.ts";
 import type { Snapshot, SnapshotFacts } from "../../process/snapshots/snapshot.ts";
 import { readSnapshotStream } from "../../process/snapshots/snapshot-stream.ts";
 import { renameDurably } from "../../utils/durable-file.ts";
@@ -99,7 +100,8 @@ export class SnapshotOutput implements Disposable {
     const target = this.#target;
     if (target.kind === "file") {
       return await this.#writeFile(target.path, pieces, (part) =>
-        openOwnSnapshot({
+        openSnapshot({
+          kind: "object",
           name,
           read: () => this.#encryption.decrypt(name, createReadStream(part)),
         }),
