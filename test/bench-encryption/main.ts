@@ -27,7 +27,9 @@ async function measure([folder = "", mode, size, step]: readonly string[]): Prom
   const { user, system } = process.cpuUsage(before);
   const speed = Math.round(Number(size) / ((user + system) / 1e6));
   const peak = Math.round(process.resourceUsage().maxRSS / 1024);
-  console.log(`${size} MiB, ${mode}, ${step}: ${speed} MiB per CPU second, peak ${peak} MiB`);
+  process.stdout.write(
+    `${size} MiB, ${mode}, ${step}: ${speed} MiB per CPU second, peak ${peak} MiB\n`,
+  );
 }
 
 async function measureAll(): Promise<void> {
