@@ -198,7 +198,7 @@ export class UserWorld {
     const { items } = await this.#world.api.client.list(RAFT_USERS, { namespace: null }, SIGNAL);
     const watched = items
       .filter(({ metadata }) => raftUsers?.includes(metadata.name))
-      .map((user) => ({ metadata: user.metadata, ...shownUser(user) }));
+      .map((user) => ({ ...user, ...shownUser(user) }));
     const undeclaredUsers = await findUndeclaredUsers(
       found.observation,
       {
