@@ -173,3 +173,8 @@ function isKeygenMessage(text: string): boolean {
 function refused(message: string): BackupError {
   return new BackupError("REFUSED", message);
 }
+
+/** Whether a file that begins like this holds a private key. Snapshots are never plain text. */
+export function isKeyFile(start: Buffer): boolean {
+  return start.includes(IDENTITY_PREFIX) && !start.includes(0);
+}

@@ -2,8 +2,9 @@ import { createReadStream } from "node:fs";
 import { lstat, mkdtemp, open, realpath, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { AGE_START_BYTES, isEncrypted } from "../../backup/encryption/age-format.ts";
+import { isEncrypted } from "../../backup/encryption/age-format.ts";
 import { type BackupEncryption, KEY_OPTION } from "../../backup/encryption/backup-encryption.ts";
+import { isKeyFile } from "../../backup/encryption/key-files.ts";
 import { exportToEtcd } from "../../process/snapshots/etcd-export.ts";
 import { openSnapshot } from "../../process/snapshots/open-snapshot.ts";
 import { factsOf } from "../../process/snapshots/own-snapshot.ts";
@@ -20,6 +21,9 @@ import { encryptionOf } from "./encryption-options.ts";
 import { saveObject } from "./save-backup.ts";
 import { findDestination, isFolderKey, type SnapshotObject } from "./snapshot-destination.ts";
 import { isStandardOutput, openOutputPipe, type OutputPipe } from "./snapshot-pipes.ts";
+
+/** So much of an existing file is examined before it is replaced. */
+const START_BYTES: number = 64 * 1024;
 
 type OutputContext = Pick<CommandContext, "command" | "environment" | "terminal" | "signal">;
 
@@ -245,7 +249,14 @@ async function findTarget(
   }
   // A symbolic link stays, and the file that it leads to is replaced.
   const real = await realpath(path);
-  if (!encryption.isOn && isEncrypted(await readStart(createReadStream(real), AGE_START_BYTES))) {
+  const start = await readStart(createReadStream(real), START_BYTES);
+  if (isKeyFile(start)) {
+    throw new CliError(
+      `${path} holds a private key, which backups may depend on, so it is not replaced: use another name`,
+      EXIT_CODE.configuration,
+    );
+  }
+  if (!encryption.isOn && isEncrypted(start)) {
     throw new CliError(
       `${path} is encrypted, so it is not replaced by plaintext: give ${KEY_OPTION}, or use another name`,
       EXIT_CODE.configuration,

@@ -19,6 +19,8 @@ describe("encrypted backups", () => {
     const wrong = "raftctl snapshot restore file --data-dir volume --encryption-key other";
     await shell.fails(wrong, 78, "no key in other can decrypt it");
     await shell.fails("raftctl snapshot save file", 78, "not replaced by plaintext");
+    await shell.fails("raftctl snapshot save key --encryption-key key", 78, "holds a private key");
+    await shell.fails("raftctl snapshot save other", 78, "holds a private key");
     await shell.fails("raftctl snapshot save new --encryption-key typo", 78, "cannot be read");
     await shell.fails("raftctl snapshot save new --encryption-key ''", 64, "is empty");
     await shell.fails("RAFT_ENCRYPTION_KEY= raftctl snapshot save new", 64, "is empty");
