@@ -25,13 +25,17 @@ export const registration: ServiceRegistration = {
 /** `raft.v1.Archive`: the parts of the state that watches do not carry. */
 export function createArchiveService({ access }: { readonly access: NodeAccess }): RpcService {
   const { ObserveRequest, ObserveResponse } = raft.v1;
+  const startedMs = performance.now();
   return {
     name: "raft.v1.Archive",
     toStatus: toEtcdStatus,
     methods: [
       unaryMethod(
         { name: "Observe", request: ObserveRequest, response: ObserveResponse },
-        (request, context) => observe(request, context, access),
+        async (request, context) => ({
+          ...(await observe(request, context, access)),
+          uptimeMs: Math.floor(performance.now() - startedMs),
+        }),
       ),
     ],
   };

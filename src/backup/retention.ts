@@ -1,6 +1,11 @@
 import { BackupError } from "./backup-error.ts";
 import type { BackupDestination } from "./backup-destination.ts";
-import { HASH_SUFFIX, parseSnapshotName } from "./snapshot-names.ts";
+import {
+  HASH_SUFFIX,
+  parseBaseMarkerName,
+  parseSnapshotName,
+  REWOUND_SUFFIX,
+} from "./snapshot-names.ts";
 
 export { snapshotName } from "./snapshot-names.ts";
 
@@ -11,6 +16,12 @@ export interface PrunedFolder {
   readonly oldest: string;
   /** Why an outdated one is left, such as a bucket's Object Lock; null if none is. */
   readonly refusal: string | null;
+}
+
+interface NamedSnapshot {
+  readonly key: string;
+  readonly timeMs: number;
+  readonly revision: number;
 }
 
 /**
@@ -28,18 +39,30 @@ export async function pruneFolder(
 ): Promise<PrunedFolder> {
   const { key, keep, keepDays, nowMs } = request;
   const folder = key.slice(0, key.lastIndexOf("/") + 1);
-  const listed = await destination.list(folder);
-  const others = listed
-    .filter((other) => other !== key && timeOf(other.slice(folder.length)) !== null)
-    .reverse();
-  const isKept = (other: string, at: number): boolean =>
-    at < keep - 1 && nowMs - (timeOf(other.slice(folder.length)) ?? 0) <= keepDays * DAY_MS;
-  for (const old of others.filter((other, at) => !isKept(other, at)).reverse()) {
+  const listed = new Set(await destination.list(folder));
+  const all = newestFirst(
+    [...listed].flatMap((other) => {
+      const found = parseSnapshotName(other.slice(folder.length));
+      return found === null ? [] : [{ ...found, key: other }];
+    }),
+    nowMs,
+  );
+  const furthest = furthestOfHistory(all, listed);
+  const others = all.filter((other) => other.key !== key);
+  const isKept = (other: NamedSnapshot, at: number): boolean =>
+    other === furthest || (at < keep - 1 && nowMs - other.timeMs <= keepDays * DAY_MS);
+  const markers = [...listed].flatMap((marker) => {
+    const snapshot = parseBaseMarkerName(marker.slice(folder.length))?.snapshot;
+    return snapshot === undefined ? [] : [{ marker, of: `${folder}${snapshot}` }];
+  });
+  for (const { key: old } of others.filter((other, at) => !isKept(other, at)).reverse()) {
+    const own = markers.filter(({ of }) => of === old).map(({ marker }) => marker);
     try {
-      if (listed.includes(`${old}${HASH_SUFFIX}`)) {
-        await destination.delete(`${old}${HASH_SUFFIX}`);
+      for (const name of [`${old}${HASH_SUFFIX}`, old, `${old}${REWOUND_SUFFIX}`, ...own]) {
+        if (listed.has(name)) {
+          await destination.delete(name);
+        }
       }
-      await destination.delete(old);
     } catch (error) {
       if (!(error instanceof BackupError)) {
         throw error;
@@ -47,10 +70,30 @@ export async function pruneFolder(
       return { oldest: old, refusal: error.message };
     }
   }
-  return { oldest: others.filter(isKept).at(-1) ?? key, refusal: null };
+  return { oldest: others.filter(isKept).at(-1)?.key ?? key, refusal: null };
 }
 
-/** Null for a file that is none of these snapshots. */
-function timeOf(name: string): number | null {
-  return parseSnapshotName(name)?.timeMs ?? null;
+/** A time in the future comes from a wrong clock, so such a snapshot is placed by its revision. */
+function newestFirst(snapshots: readonly NamedSnapshot[], nowMs: number): readonly NamedSnapshot[] {
+  const timeOf = ({ timeMs, revision }: NamedSnapshot): number =>
+    timeMs <= nowMs
+      ? timeMs
+      : Math.min(
+          timeMs,
+          ...snapshots.filter((one) => one.revision > revision).map((one) => one.timeMs),
+        );
+  return snapshots.toSorted((a, b) => timeOf(b) - timeOf(a) || b.revision - a.revision);
+}
+
+/**
+ * The snapshot with the highest revision since the cluster was last known to have gone back. It is
+ * not the newest in time if a later one was saved from a member that lagged behind.
+ */
+function furthestOfHistory(
+  snapshots: readonly NamedSnapshot[],
+  listed: ReadonlySet<string>,
+): NamedSnapshot | undefined {
+  const rewound = snapshots.findIndex(({ key }) => listed.has(`${key}${REWOUND_SUFFIX}`));
+  const recent = rewound < 0 ? snapshots : snapshots.slice(0, rewound + 1);
+  return recent.toSorted((a, b) => b.revision - a.revision)[0];
 }

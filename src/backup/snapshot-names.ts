@@ -3,6 +3,27 @@ const NAME = /^(\d{8}T\d{6})Z-(\d+)\.snapshot$/;
 /** After a snapshot's name: the file with the hash that the cluster had at its revision. */
 export const HASH_SUFFIX = ".hash";
 
+/**
+ * After a snapshot's name: a marker which says that the folder already had a higher revision than
+ * the cluster. The earlier backups are then from another history, however high their revisions are.
+ */
+export const REWOUND_SUFFIX = ".rewound";
+
+const BASE_MARKER = /^changes\/([^/]+\.snapshot)\.([0-9A-Za-z]+)\.base$/;
+
+/** The marker which says that a snapshot is a state of the history that an archiver's run follows. */
+export function baseMarkerName(snapshot: string, run: string): string {
+  return `changes/${snapshot}.${run}.base`;
+}
+
+/** Returns null for a file with another name. */
+export function parseBaseMarkerName(
+  name: string,
+): { readonly snapshot: string; readonly run: string } | null {
+  const [, snapshot, run] = BASE_MARKER.exec(name) ?? [];
+  return snapshot === undefined || run === undefined ? null : { snapshot, run };
+}
+
 /** A name in a folder of snapshots. Names sort by time. */
 export function snapshotName(unixMs: number, revision: number): string {
   return `${compactTime(unixMs)}Z-${revision}.snapshot`;

@@ -18729,6 +18729,9 @@ export namespace raft {
             /** ObserveResponse leases. */
             leases: raft.v1.StateRow.$Properties[];
 
+            /** ObserveResponse uptimeMs. */
+            uptimeMs: number;
+
             /**
              * Creates a new ObserveResponse instance using the specified properties.
              * @param [properties] Properties to set
@@ -18785,6 +18788,9 @@ export namespace raft {
 
                 /** ObserveResponse leases */
                 leases?: (raft.v1.StateRow.$Properties[]|null);
+
+                /** ObserveResponse uptimeMs */
+                uptimeMs?: (number|null);
 
                 /** Unknown fields preserved while decoding when enabled */
                 $unknowns?: Uint8Array[];

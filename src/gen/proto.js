@@ -43201,6 +43201,7 @@ export const raft = $root.raft = (() => {
              * @property {string|null} [usersVersion] ObserveResponse usersVersion
              * @property {Array.<raft.v1.StateRow.$Properties>|null} [users] ObserveResponse users
              * @property {Array.<raft.v1.StateRow.$Properties>|null} [leases] ObserveResponse leases
+             * @property {number|null} [uptimeMs] ObserveResponse uptimeMs
              * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
              */
 
@@ -43283,6 +43284,14 @@ export const raft = $root.raft = (() => {
             ObserveResponse.prototype.leases = $util.emptyArray;
 
             /**
+             * ObserveResponse uptimeMs.
+             * @member {number} uptimeMs
+             * @memberof raft.v1.ObserveResponse
+             * @instance
+             */
+            ObserveResponse.prototype.uptimeMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
              * Creates a new ObserveResponse instance using the specified properties.
              * @function create
              * @memberof raft.v1.ObserveResponse
@@ -43328,6 +43337,8 @@ export const raft = $root.raft = (() => {
                 if (message.leases != null && message.leases.length)
                     for (let i = 0; i < message.leases.length; ++i)
                         $root.raft.v1.StateRow.encode(message.leases[i], writer.uint32(/* id 6, wireType 2 =*/50).fork(), _depth + 1).ldelim();
+                if (message.uptimeMs != null && $Object.hasOwnProperty.call(message, "uptimeMs") && (typeof message.uptimeMs === "object" ? message.uptimeMs.low || message.uptimeMs.high : message.uptimeMs !== 0))
+                    writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.uptimeMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -43422,6 +43433,15 @@ export const raft = $root.raft = (() => {
                             if (!(message.leases && message.leases.length))
                                 message.leases = [];
                             message.leases.push($root.raft.v1.StateRow.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.uptimeMs = value;
+                            else
+                                delete message.uptimeMs;
                             continue;
                         }
                     }

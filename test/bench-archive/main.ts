@@ -8,13 +8,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { snapshotFile } from "../../src/api/maintenance/snapshot-file.ts";
-import { changeFileEntry } from "../../src/backup/archive/archive-index.ts";
 import type { SourceConnection, WatchStep } from "../../src/backup/archive/change-source.ts";
 import { Follower } from "../../src/backup/archive/follower.ts";
 import { timeText } from "../../src/backup/archive/timeline.ts";
 import { onePiece } from "../../src/backup/backup-destination.ts";
 import { S3Destination } from "../../src/backup/s3-destination.ts";
-import { snapshotName } from "../../src/backup/snapshot-names.ts";
+import { baseMarkerName, snapshotName } from "../../src/backup/snapshot-names.ts";
 import { commandOf } from "../support/programs.ts";
 import { installS3Server, S3Server } from "../support/s3-server.ts";
 import { KvDriver } from "../unit/state-machine/kv/kv-driver.ts";
@@ -51,7 +50,8 @@ async function archive(
     signal: stop.signal,
   });
   const snapshot = snapshotFile({ ...CLUSTER, program: "bench", revision: 1 }, chunks);
-  await destination.write(`${FOLDER}${snapshotName(START_MS - 1000, 1)}`, snapshot);
+  const base = snapshotName(START_MS - 1000, 1);
+  await destination.write(`${FOLDER}${base}`, snapshot);
   const written = { objects: 0, bytes: 0 };
   let elapsedMs = 0;
   const nothing = { [Symbol.dispose]: () => undefined };
@@ -59,19 +59,22 @@ async function archive(
     ...nothing,
     observe: async () => {
       const revision = 1 + (elapsedMs * WRITES_A_SECOND) / 1000;
-      return { ...CLUSTER, revision, users, leases: [] };
+      return { ...CLUSTER, revision, users, leases: [], uptimeMs: 0 };
     },
+    leaseIds: async () => [],
+    hash: async () => 1,
     watch: (first) => {
       let next = first;
-      return { ...nothing, next: async () => revisionStep(next++) };
+      return { ...nothing, check: () => undefined, next: async () => revisionStep(next++) };
     },
   };
   const users: readonly [] = [];
   const follower = new Follower(
-    { start: null, clusterId: null, fileBytes: Infinity },
+    { writer: "w", last: null, clusterIds: [], fileBytes: Infinity },
     {
       clock: {
         now: () => START_MS + elapsedMs,
+        steadyMs: () => elapsedMs,
         sleep: async (delayMs) => {
           elapsedMs += delayMs;
           if (elapsedMs > minutes * 60_000) {
@@ -80,15 +83,17 @@ async function archive(
         },
       },
       store: async (file, bytes) => {
-        await destination.write(`${FOLDER}${changeFileEntry(file, "w").name}`, onePiece(bytes));
+        await destination.write(`${FOLDER}${file.name}`, onePiece(bytes));
         written.objects += 1;
         written.bytes += bytes.length;
       },
       observed: () => undefined,
-      lost: () => null,
+      beginTimeline: () => 1,
     },
   );
   await follower.follow(connection, stop.signal);
+  const marker = baseMarkerName(base, follower.run ?? "");
+  await destination.write(`${FOLDER}${marker}`, onePiece(Buffer.of()));
   return written;
 }
 

@@ -2,8 +2,10 @@ import type { BackupDestination } from "../backup-destination.ts";
 import {
   compactTime,
   HASH_SUFFIX,
+  parseBaseMarkerName,
   parseCompactTime,
   parseSnapshotName,
+  REWOUND_SUFFIX,
 } from "../snapshot-names.ts";
 
 /** The place of one cluster's snapshots and changes. */
@@ -20,6 +22,23 @@ export interface SnapshotEntry {
   /** The end of the second in which it was begun: its state is no newer than that. */
   readonly timeMs: number;
   readonly hasHash: boolean;
+  /** True if the folder had a higher revision than the cluster when the snapshot was saved. */
+  readonly isRewound: boolean;
+}
+
+/**
+ * Says which history a change file continues. A run is what one archiver process writes into one
+ * timeline. Runs are never joined, except at a point where the later one has proved that the
+ * cluster has the state of the earlier one.
+ */
+export interface Place {
+  readonly timeline: number;
+  /** Consists of letters and digits, and is never used twice. */
+  readonly run: string;
+  /** Counts the files of the run from 0. */
+  readonly number: number;
+  /** The file that the run continues. It is null if the run has begun its timeline. */
+  readonly parent: Pick<Place, "run" | "number"> | null;
 }
 
 export interface ChangeFileEntry {
@@ -29,47 +48,87 @@ export interface ChangeFileEntry {
   readonly last: number;
   /** With this file, the archive has every change up to this time. */
   readonly untilMs: number;
+  /** The cluster was observed without a break from this time to `untilMs`. */
+  readonly sinceMs: number;
+  readonly place: Place;
 }
 
-/** What the names in a folder say. Both lists are sorted by revision, then by time. */
+/** A file of release 0.3.0, whose name tells neither its history nor when it was observed. */
+interface UnplacedFileEntry extends Omit<ChangeFileEntry, "sinceMs" | "place"> {
+  readonly writer: string;
+}
+
+/** Says that a snapshot is a state of the history that a run follows. */
+export interface BaseMarker {
+  readonly name: string;
+  readonly snapshot: string;
+  readonly run: string;
+}
+
+/** What the names in a folder say. Snapshots and files are sorted by revision, then by time. */
 export interface ArchiveIndex {
   readonly snapshots: readonly SnapshotEntry[];
   readonly files: readonly ChangeFileEntry[];
+  readonly markers: readonly BaseMarker[];
 }
 
-const CHANGE_FILE = /^changes\/(\d{16})-(\d{16})-(\d{8}T\d{6})\.(\d{3})Z-\w+\.changes$/;
-const REVISION_DIGITS = 16;
+/** The files of release 0.3.0 form one run, which cannot have the name of another. */
+export const UNPLACED_RUN = "0.3.0";
 
-/** `writer` differs between processes, so a name that exists has the same content. */
-export function changeFileEntry(
-  { first, last, untilMs }: Omit<ChangeFileEntry, "name">,
-  writer: string,
-): ChangeFileEntry {
+const CHANGE_FILE = /^changes\/(\d{16})-(\d{16})-(\d{8}T\d{6})\.(\d{3})Z-(\w+)\.changes$/;
+const PLACE = /^([^_]+)_(\d{1,9})_(\d{1,15})_(\d{1,15})(?:_([^_]+)_(\d{1,15}))?$/;
+const REVISION_DIGITS = 16;
+/** While release 0.3.0 could observe the cluster, it wrote a file at least once a minute. */
+const UNPLACED_APART_MAX_MS = 63_000;
+
+/** The last part of a file's name. Release 0.3.0 takes it for the name of a writer. */
+export function placeText({ place, sinceMs, untilMs }: Omit<ChangeFileEntry, "name">): string {
+  const { run, timeline, number, parent } = place;
+  const continued = parent === null ? [] : [parent.run, parent.number];
+  return [run, timeline, number, untilMs - sinceMs, ...continued].join("_");
+}
+
+export function changeFileEntry(file: Omit<ChangeFileEntry, "name">): ChangeFileEntry {
+  const { first, last, untilMs } = file;
   const revisions = [first, last].map((one) => String(one).padStart(REVISION_DIGITS, "0"));
   const time = `${compactTime(untilMs)}.${String(untilMs % 1000).padStart(3, "0")}Z`;
-  return { name: `changes/${revisions.join("-")}-${time}-${writer}.changes`, first, last, untilMs };
+  return { ...file, name: `changes/${revisions.join("-")}-${time}-${placeText(file)}.changes` };
 }
 
 /** Ignores files with other names. @throws BackupError */
 export async function listArchive({ destination, key }: ArchiveFolder): Promise<ArchiveIndex> {
   const names = (await destination.list(key)).map((listed) => listed.slice(key.length));
-  const hashes = new Set(names.filter((name) => name.endsWith(HASH_SUFFIX)));
-  const snapshots = names.flatMap((name) => {
+  const besideSnapshots = new Set(names.filter((name) => !name.startsWith("changes/")));
+  const snapshots = [...besideSnapshots].flatMap((name) => {
     const found = parseSnapshotName(name);
-    const hasHash = hashes.has(`${name}${HASH_SUFFIX}`);
-    return found === null ? [] : [{ ...found, name, timeMs: found.timeMs + 1000, hasHash }];
+    const hasHash = besideSnapshots.has(`${name}${HASH_SUFFIX}`);
+    const isRewound = besideSnapshots.has(`${name}${REWOUND_SUFFIX}`);
+    return found === null
+      ? []
+      : [{ ...found, name, timeMs: found.timeMs + 1000, hasHash, isRewound }];
   });
   return {
     snapshots: snapshots.sort((a, b) => a.revision - b.revision || a.timeMs - b.timeMs),
-    files: sortedFiles(names.flatMap(parseChangeFileName)),
+    files: withPlaces(sortedFiles(names.flatMap(parseChangeFileName))),
+    markers: names.flatMap((name) => {
+      const found = parseBaseMarkerName(name);
+      return found === null ? [] : [{ ...found, name }];
+    }),
   };
 }
 
-export function sortedFiles(files: readonly ChangeFileEntry[]): readonly ChangeFileEntry[] {
+/** The start of the second in which a snapshot was begun. */
+export function begunMs({ timeMs }: Pick<SnapshotEntry, "timeMs">): number {
+  return timeMs - 1000;
+}
+
+export function sortedFiles<File extends Pick<ChangeFileEntry, "first" | "untilMs">>(
+  files: readonly File[],
+): readonly File[] {
   return files.toSorted((a, b) => a.first - b.first || a.untilMs - b.untilMs);
 }
 
-/** The file that reaches furthest; null if there is none. */
+/** The file of one history that reaches furthest; null if there is none. */
 export function newestFile(files: readonly ChangeFileEntry[]): ChangeFileEntry | null {
   return files.reduce<ChangeFileEntry | null>(
     (best, file) => (best === null || file.last >= best.last ? file : best),
@@ -77,8 +136,57 @@ export function newestFile(files: readonly ChangeFileEntry[]): ChangeFileEntry |
   );
 }
 
-function parseChangeFileName(name: string): readonly ChangeFileEntry[] {
-  const [, first, last, time = "", milliseconds] = CHANGE_FILE.exec(name) ?? [];
+function parseChangeFileName(name: string): readonly (ChangeFileEntry | UnplacedFileEntry)[] {
+  const [, first, last, time = "", milliseconds, writer = ""] = CHANGE_FILE.exec(name) ?? [];
   const untilMs = parseCompactTime(time) + Number(milliseconds);
-  return Number.isNaN(untilMs) ? [] : [{ name, first: Number(first), last: Number(last), untilMs }];
+  if (Number.isNaN(untilMs)) {
+    return [];
+  }
+  const file = { name, first: Number(first), last: Number(last), untilMs };
+  const [, run, timeline, number, observedMs, parentRun, parentNumber] = PLACE.exec(writer) ?? [];
+  if (run === undefined) {
+    return [{ ...file, writer }];
+  }
+  const parent = parentRun === undefined ? null : { run: parentRun, number: Number(parentNumber) };
+  const place = { timeline: Number(timeline), run, number: Number(number), parent };
+  return [{ ...file, sinceMs: untilMs - Number(observedMs), place }];
+}
+
+/**
+ * Gives the files of release 0.3.0 a place. They form timeline 0, unless their writer has continued
+ * the file of a later release, as it does after a downgrade.
+ */
+function withPlaces(
+  files: readonly (ChangeFileEntry | UnplacedFileEntry)[],
+): readonly ChangeFileEntry[] {
+  const endingAt = new Map<number, ChangeFileEntry>();
+  const lastOfWriter = new Map<string, ChangeFileEntry>();
+  let unplacedUntilMs = -Infinity;
+  return files.map((file) => {
+    if ("place" in file) {
+      endingAt.set(file.last, file);
+      return file;
+    }
+    const { writer, ...facts } = file;
+    const own = lastOfWriter.get(writer);
+    const before = own ?? endingAt.get(file.first - 1);
+    let place: Place = { timeline: 0, run: UNPLACED_RUN, number: 0, parent: null };
+    let beforeMs = unplacedUntilMs;
+    if (before !== undefined && before.place.run !== UNPLACED_RUN) {
+      const parent = own === undefined ? before.place : own.place.parent;
+      const number = own === undefined ? 0 : own.place.number + 1;
+      place = { timeline: before.place.timeline, run: writer, number, parent };
+      beforeMs = before.untilMs;
+    } else {
+      unplacedUntilMs = Math.max(unplacedUntilMs, file.untilMs);
+    }
+    // The first file of a writer has the changes that it caught up with, and no times for them.
+    const isFirst = own === undefined && file.last >= file.first;
+    const sinceMs = Math.min(own?.untilMs ?? beforeMs, file.untilMs);
+    const isObserved = !isFirst && file.untilMs - sinceMs <= UNPLACED_APART_MAX_MS;
+    const entry = { ...facts, place, sinceMs: isObserved ? sinceMs : file.untilMs };
+    endingAt.set(file.last, entry);
+    lastOfWriter.set(writer, entry);
+    return entry;
+  });
 }

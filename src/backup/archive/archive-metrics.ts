@@ -56,7 +56,7 @@ export class ArchiveMetrics {
     this.#lagSeconds.set(Math.max(0, nowMs - (untilMs ?? startedMs)) / 1000);
     this.#gaps.set(gaps.length);
     this.#lastGap.set(gap === undefined ? 0 : (gap.untilMs ?? nowMs) / 1000);
-    this.#from.set((periods[0]?.fromMs ?? 0) / 1000);
+    this.#from.set((periods.toSorted((a, b) => a.fromMs - b.fromMs)[0]?.fromMs ?? 0) / 1000);
     this.#until.set((untilMs ?? 0) / 1000);
     this.#bufferedBytes.set(bufferedBytes);
   }

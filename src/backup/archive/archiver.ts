@@ -1,29 +1,29 @@
 import { exponentialMs } from "../../utils/backoff.ts";
 import { onAbort } from "../../utils/on-abort.ts";
 import { BackupError } from "../backup-error.ts";
-import {
-  type ArchiveFolder,
-  type ChangeFileEntry,
-  changeFileEntry,
-  newestFile,
-} from "./archive-index.ts";
+import type { ArchiveFolder, ChangeFileEntry } from "./archive-index.ts";
+import { BaseSnapshots } from "./base-snapshots.ts";
 import { type ChangeSource, SourceError, type WallClock } from "./change-source.ts";
 import { type FileBuffer, writeOnce } from "./file-buffer.ts";
-import { Follower, type Position } from "./follower.ts";
-import { KnownIndex } from "./known-index.ts";
+import { Follower } from "./follower.ts";
+import { findStart } from "./follower-start.ts";
+import { KnownIndex, type OwnHistory } from "./known-index.ts";
 import { outdatedNames } from "./outdated.ts";
 import type { Timeline } from "./timeline.ts";
 
 const IDLE_MS = 200;
+const STOP_POLL_MS = 50;
 const RETRY = { baseMs: 250, maxMs: 5000 };
 /** A snapshot that fails near its end must not keep a member busy all the time. */
 const UPKEEP_RETRY = { baseMs: 1000, maxMs: 300_000 };
-const LIST_INTERVAL_MS = 3_600_000;
+/** A bucket lists 1,000 names in a request, so this costs about one request in 30 seconds. */
+const LIST_INTERVAL = { minMs: 30_000, perFileMs: 30, maxMs: 3_600_000 };
 const DELETIONS_AT_ONCE = 16;
 const DELETIONS_IN_A_TURN = 1024;
 /** An upload that takes longer is reported, long before the client of S3 gives up. */
 const UPLOAD_SLOW_MS = 15_000;
-const LAST_UPLOADS_MAX_MS = 10_000;
+/** The limits after a stop, all counted from it. Kubernetes kills a pod after 30 seconds. */
+const STOP = { snapshotMaxMs: 6000, readMaxMs: 12_000, uploadMaxMs: 20_000 };
 
 export interface ArchiverOptions {
   /** Differs between processes; letters and digits. */
@@ -36,7 +36,7 @@ export interface ArchiverOptions {
 }
 
 export interface ArchiveEvent {
-  readonly event: "snapshot" | "gap" | "problem" | "recovery";
+  readonly event: "snapshot" | "timeline" | "gap" | "problem" | "recovery";
   readonly message: string;
 }
 
@@ -62,27 +62,33 @@ export type ArchiveReason =
 export interface ArchiveState extends Timeline {
   readonly reason: ArchiveReason;
   readonly message: string;
+  /** The last revision of the cluster's present history that can be restored. */
+  readonly revision: number | null;
   readonly clusterRevision: number | null;
   readonly bufferedBytes: number;
   /** The name of the oldest snapshot. */
   readonly oldestKept: string | null;
 }
 
-type Task = "buffer" | "upload" | "follow" | "upkeep" | "delete";
+type Task = "buffer" | "upload" | "follow" | "upkeep" | "list" | "delete";
 type Problem = Pick<ArchiveState, "reason" | "message">;
 
 /**
  * Keeps a folder up to date with a cluster, by three loops that do not wait for each other: one
  * follows the cluster into the buffer, one uploads, one saves snapshots and deletes old files.
- * Several archivers may share a folder: files are never replaced, and overlaps are harmless.
+ * Several archivers may share a folder: files are never replaced, and each has a run of its own.
  */
 export class Archiver {
   readonly #options: ArchiverOptions;
   readonly #dependencies: ArchiverDependencies;
   readonly #known: KnownIndex;
   readonly #problems = new Map<Task, Problem>();
+  #follower: Follower | null = null;
+  /** The run that continues the folder's last file, if there is one. */
+  #firstRun: string | null = null;
+  #lastTimeline = 0;
   #clusterRevision: number | null = null;
-  #listedMs = 0;
+  #lookedMs = 0;
   #outdated: readonly string[] = [];
   #uploadBegunMs: number | null = null;
 
@@ -93,100 +99,163 @@ export class Archiver {
   }
 
   state(): ArchiveState {
+    const { timeline, index } = this.#known;
+    const own = this.#ownHistory();
+    const [oldest] = index.snapshots.toSorted((a, b) => a.timeMs - b.timeMs);
+    const inherited = this.#isNewTimeline()
+      ? null
+      : (timeline.periods.at(-1)?.untilRevision ?? null);
     return {
-      ...this.#known.timeline,
+      ...timeline,
       ...this.#reason(),
+      revision: own === null ? inherited : own.restorableRevision,
       clusterRevision: this.#clusterRevision,
       bufferedBytes: this.#dependencies.buffer.bytes,
-      oldestKept: this.#known.index.snapshots[0]?.name ?? null,
+      oldestKept: oldest?.name ?? null,
     };
   }
 
   /**
-   * Runs until the signal aborts, and then uploads what is left for a few seconds.
+   * Runs until the signal aborts. Then it reads the cluster's last changes, if the cluster still
+   * answers, and uploads what is left for a limited time.
    *
+   * @returns a sentence about what the folder lacks, or null if it has all that the cluster reported.
    * @throws BackupError REFUSED if the folder belongs to another cluster.
    */
-  async run(signal: AbortSignal): Promise<void> {
-    const [working, uploading] = [new AbortController(), new AbortController()];
-    using _stopping = onAbort(signal, () => working.abort());
-    if (signal.aborted) {
-      return;
-    }
-    const followed = this.#follow(working.signal);
-    const loops = [followed, this.#upload(uploading.signal), this.#keepUp(working.signal)];
+  async run(signal: AbortSignal): Promise<string | null> {
+    const { clock } = this.#dependencies;
+    const [stop, reading, uploading] = [
+      new AbortController(),
+      new AbortController(),
+      new AbortController(),
+    ];
+    const followed = this.#follow({ stop: stop.signal, signal: reading.signal });
+    const loops = [followed, this.#upload(uploading.signal), this.#keepUp(stop.signal)];
     try {
-      await Promise.race([...loops, aborted(working.signal)]);
+      await Promise.race([...loops, aborted(signal)]);
     } finally {
-      working.abort();
-      const { clock } = this.#dependencies;
-      // Calls to the destination cannot be cancelled.
-      await Promise.race([
-        Promise.allSettled([followed]).then(() => this.#drained(uploading.signal)),
-        clock.sleep(LAST_UPLOADS_MAX_MS, uploading.signal),
-      ]);
+      const read = async (): Promise<void> => {
+        await this.#waitWhile(() => signal.aborted && this.#awaitsSnapshot(), STOP.snapshotMaxMs);
+        stop.abort();
+        await Promise.allSettled([followed]);
+      };
+      const stoppedMs = clock.steadyMs();
+      // Calls to the destination cannot be cancelled, so nothing waits for them without a limit.
+      await Promise.race([read(), clock.sleep(STOP.readMaxMs, reading.signal)]);
+      reading.abort();
+      let isFollowing = true;
+      void Promise.allSettled([followed]).then(() => (isFollowing = false));
+      await this.#waitWhile(
+        () => isFollowing || this.#dependencies.buffer.oldest !== null,
+        STOP.uploadMaxMs - (clock.steadyMs() - stoppedMs),
+      );
       uploading.abort();
     }
+    return this.#shortfall();
   }
 
-  async #drained(signal: AbortSignal): Promise<void> {
-    const { buffer, clock } = this.#dependencies;
-    while (buffer.oldest !== null && !signal.aborted) {
-      await clock.sleep(IDLE_MS, signal);
+  async #waitWhile(isBusy: () => boolean, maxMs: number): Promise<void> {
+    const { clock } = this.#dependencies;
+    const { signal } = new AbortController();
+    for (const endMs = clock.steadyMs() + maxMs; isBusy() && clock.steadyMs() < endMs; ) {
+      await clock.sleep(STOP_POLL_MS, signal);
     }
   }
 
-  async #follow(signal: AbortSignal): Promise<void> {
+  /** True if the changes that are being read cannot be restored until a snapshot is complete. */
+  #awaitsSnapshot(): boolean {
+    const own = this.#ownHistory();
+    const isConnected = (this.#follower?.proved ?? null) !== null;
+    return isConnected && (own?.lacksSnapshot ?? this.#isNewTimeline());
+  }
+
+  #isNewTimeline(): boolean {
+    return (this.#follower?.run ?? null) !== this.#firstRun;
+  }
+
+  #shortfall(): string | null {
+    const first = this.#dependencies.buffer.oldest?.first ?? this.#follower?.firstUnstored ?? null;
+    if (first !== null) {
+      const { message } = this.#reason();
+      return `the changes from revision ${first} on were not uploaded${message === "" ? "" : ` (${message})`}`;
+    }
+    const own = this.#ownHistory();
+    return own?.lacksSnapshot === true
+      ? `the last changes of timeline ${own.timeline} cannot be restored, because its snapshot was not complete`
+      : null;
+  }
+
+  #ownHistory(): OwnHistory | null {
+    const run = this.#follower?.run ?? null;
+    return run === null ? null : this.#known.historyOf(run);
+  }
+
+  /** After `stop`, it makes at most one more attempt to connect. `signal` ends all attempts. */
+  async #follow({ stop, signal }: Readonly<Record<"stop" | "signal", AbortSignal>>): Promise<void> {
     const { source, clock } = this.#dependencies;
-    const follower = await this.#retrying("follow", signal, () => this.#createFollower(signal));
+    const follower = await this.#retrying("follow", stop, () => this.#createFollower(signal));
     if (follower === null) {
       return;
     }
     for (let failures = 0; !signal.aborted; failures += 1) {
+      const isLastAttempt = stop.aborted;
       try {
         using connection = await source.connect(signal);
-        await follower.follow(connection, signal);
+        await follower.follow(connection, stop);
+        return;
       } catch (error) {
         if (!(error instanceof SourceError || signal.aborted)) {
           throw error;
         }
         failures = this.#problems.has("follow") ? failures : 0;
         this.#fail("follow", error, signal);
-        await clock.sleep(exponentialMs(RETRY, failures), signal);
       }
+      if (isLastAttempt) {
+        return;
+      }
+      await clock.sleep(exponentialMs(RETRY, failures), stop);
     }
   }
 
-  /** It continues after the last file, whoever has written it. */
   async #createFollower(signal: AbortSignal): Promise<Follower> {
-    const { source, buffer, clock, report } = this.#dependencies;
+    const { buffer, clock } = this.#dependencies;
+    // A file that is uploaded during the listing may be missing from it.
+    const buffered = buffer.entries;
     await this.#list();
-    const { snapshots, files } = this.#known.index;
-    const snapshot = snapshots.at(-1) ?? null;
-    const file = newestFile([...files, ...buffer.entries]);
-    const options = {
-      start: file === null ? snapshot : { revision: file.last, timeMs: file.untilMs },
-      clusterId: snapshot === null ? null : await source.clusterOf(snapshot.name),
-      fileBytes: this.#options.fileBytes,
-    };
-    return new Follower(options, {
-      clock,
-      store: (revisions, bytes) =>
-        this.#store(changeFileEntry(revisions, this.#options.writer), bytes, signal),
-      observed: (revision) => {
-        this.#clusterRevision = revision;
-        this.#succeed("follow");
+    const index = this.#known.indexWith(buffered);
+    this.#lastTimeline = lastTimelineOf(index.files);
+    const start = await findStart(index, this.#dependencies);
+    this.#follower = new Follower(
+      { ...this.#options, ...start },
+      {
+        clock,
+        store: (entry, bytes) => this.#store(entry, bytes, signal),
+        observed: (revision) => {
+          this.#clusterRevision = revision;
+          this.#succeed("follow");
+        },
+        beginTimeline: (why) => this.#beginTimeline(why),
       },
-      lost: (revision, why): Position | null => {
-        report({ event: "gap", message: `changes after revision ${revision} are lost: ${why}` });
-        return this.#known.index.snapshots.find((later) => later.revision > revision) ?? null;
-      },
-    });
+    );
+    this.#firstRun = this.#follower.run;
+    return this.#follower;
+  }
+
+  #beginTimeline(why: string | null): number {
+    this.#lastTimeline = Math.max(this.#lastTimeline, lastTimelineOf(this.#known.index.files)) + 1;
+    if (why !== null) {
+      const message = `timeline ${this.#lastTimeline} begins with a new snapshot, because ${why}`;
+      this.#dependencies.report({ event: "timeline", message });
+    }
+    return this.#lastTimeline;
   }
 
   /** While the buffer is full the follower waits, and the cluster's history keeps the changes. */
   async #store(entry: ChangeFileEntry, bytes: Buffer, signal: AbortSignal): Promise<void> {
-    await this.#retrying("buffer", signal, () => this.#dependencies.buffer.add(entry, bytes));
+    const add = (): Promise<void> => this.#dependencies.buffer.add(entry, bytes);
+    if ((await this.#retrying("buffer", signal, add)) === null) {
+      signal.throwIfAborted();
+    }
   }
 
   async #upload(signal: AbortSignal): Promise<void> {
@@ -224,39 +293,78 @@ export class Archiver {
 
   async #keepUp(signal: AbortSignal): Promise<void> {
     const { clock } = this.#dependencies;
+    let bases: BaseSnapshots | null = null;
     while (!signal.aborted) {
-      if (this.#clusterRevision !== null) {
-        await this.#retrying("upkeep", signal, () => this.#saveIfNeeded(signal));
+      const follower = this.#follower;
+      if (follower !== null && this.#clusterRevision !== null) {
+        const own = (bases ??= new BaseSnapshots({
+          ...this.#dependencies,
+          known: this.#known,
+          follower,
+        }));
+        await this.#lookForSnapshots(own, signal);
+        await this.#retrying("upkeep", signal, () => this.#saveIfNeeded(own, signal));
         await this.#deleteSome(signal);
       }
       await clock.sleep(IDLE_MS, signal);
     }
   }
 
-  async #saveIfNeeded(signal: AbortSignal): Promise<void> {
-    const { source, clock, report } = this.#dependencies;
+  /** Finds the snapshots of other programs. After a failure, it waits for the next listing. */
+  async #lookForSnapshots(bases: BaseSnapshots, signal: AbortSignal): Promise<void> {
+    const nowMs = this.#dependencies.clock.now();
+    const { minMs, perFileMs, maxMs } = LIST_INTERVAL;
+    const intervalMs = Math.min(maxMs, Math.max(minMs, perFileMs * this.#known.index.files.length));
+    if (this.#connectedHistory() === null || Math.abs(nowMs - this.#lookedMs) < intervalMs) {
+      return;
+    }
+    this.#lookedMs = nowMs;
+    try {
+      await this.#listAndAdopt(bases);
+    } catch (error) {
+      this.#fail("list", error, signal);
+    }
+  }
+
+  async #listAndAdopt(bases: BaseSnapshots): Promise<void> {
+    await this.#list();
+    const own = this.#connectedHistory();
+    if (own !== null) {
+      await bases.adopt(own);
+    }
+    this.#succeed("list");
+  }
+
+  async #saveIfNeeded(bases: BaseSnapshots, signal: AbortSignal): Promise<void> {
+    const { report } = this.#dependencies;
     // Another program may have saved one.
-    if (this.#needsSnapshot() || Math.abs(clock.now() - this.#listedMs) >= LIST_INTERVAL_MS) {
-      await this.#list();
+    if (this.#needsSnapshot()) {
+      await this.#listAndAdopt(bases);
     }
     if (this.#needsSnapshot()) {
-      report({ event: "snapshot", message: `saved ${await source.saveSnapshot(signal)}` });
+      const location = await bases.save(signal);
       await this.#list();
+      report({ event: "snapshot", message: `saved ${location}` });
     }
+  }
+
+  /** Returns null unless changes are being read and some are uploaded. */
+  #connectedHistory(): OwnHistory | null {
+    return (this.#follower?.proved ?? null) === null ? null : this.#ownHistory();
   }
 
   /** Only once changes are followed, so that they continue the snapshot however long it takes. */
   #needsSnapshot(): boolean {
-    const { snapshots, files } = this.#known.index;
-    const newestMs = snapshots.reduce((latest, { timeMs }) => Math.max(latest, timeMs), 0);
+    const own = this.#connectedHistory();
+    const newestMs = Math.max(0, ...(own?.snapshots ?? []).map(({ timeMs }) => timeMs));
     const isOld = this.#dependencies.clock.now() - newestMs >= this.#options.snapshotAgeMaxMs;
-    return files.length > 0 && (isOld || this.#known.lacksSnapshot);
+    return own !== null && (isOld || own.lacksSnapshot);
   }
 
   async #list(): Promise<void> {
     await this.#known.list();
-    this.#listedMs = this.#dependencies.clock.now();
-    this.#outdated = outdatedNames(this.#known.index, this.#listedMs - this.#options.keepMs);
+    const sinceMs = this.#dependencies.clock.now() - this.#options.keepMs;
+    this.#outdated = outdatedNames(this.#known.index, sinceMs);
   }
 
   /** After a refusal, such as by Object Lock, the rest waits for the next listing. */
@@ -342,14 +450,16 @@ export class Archiver {
     if (problem !== undefined) {
       return problem;
     }
-    if (this.#known.lacksSnapshot) {
+    const own = this.#ownHistory();
+    if (own?.lacksSnapshot === true) {
       const message = "later changes can be restored once a new snapshot is complete";
       return this.#problems.get("upkeep") ?? { reason: "SavingSnapshot", message };
     }
-    if (this.#clusterRevision === null || this.#known.index.files.length === 0) {
+    if (this.#clusterRevision === null || own === null) {
       return { reason: "Starting", message: "no changes are archived yet" };
     }
-    const minor = this.#problems.get("upkeep") ?? this.#problems.get("delete");
+    const minor =
+      this.#problems.get("upkeep") ?? this.#problems.get("delete") ?? this.#problems.get("list");
     return { reason: "Archiving", message: minor?.message ?? "" };
   }
 }
@@ -359,6 +469,7 @@ const FAILURES: Readonly<Record<Task, string>> = {
   upload: "changes wait in the buffer",
   follow: "changes are not read",
   upkeep: "no snapshot is saved",
+  list: "the snapshots of other programs are not found",
   delete: "outdated files are not deleted",
 };
 
@@ -367,11 +478,19 @@ const RECOVERIES: Readonly<Record<Task, string>> = {
   upload: "changes are uploaded again",
   follow: "changes are read again",
   upkeep: "snapshots can be saved again",
+  list: "the snapshots of other programs are found again",
   delete: "outdated files are deleted again",
 };
 
+function lastTimelineOf(files: readonly ChangeFileEntry[]): number {
+  return files.reduce((last, { place }) => Math.max(last, place.timeline), 0);
+}
+
 function aborted(signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
+    if (signal.aborted) {
+      resolve();
+    }
     onAbort(signal, resolve);
   });
 }

@@ -9,14 +9,17 @@ import { BackupError } from "../backup-error.ts";
  *
  * | bytes | what |
  * |---|---|
- * | a line | `raftcluster changes 1` |
+ * | a line | `raftcluster changes 1`, or `2` in a timeline that has diverged |
  * | after its length | gzip of a `ChangeFileHead` |
  * | after its length | gzip of the changes, in order |
  * | 32 | SHA-256 of all of this |
+ *
+ * Both formats have the same layout. Release 0.3.0 ignores the `HistoryFacts` at the end of the
+ * head and would join all timelines of a folder, so format 2 makes it refuse the files instead.
  */
 const MAGIC = "raftcluster changes ";
-const FORMAT = 1;
-const FIRST_LINE = Buffer.from(`${MAGIC}${FORMAT}\n`);
+const FIRST_LINE = Buffer.from(`${MAGIC}1\n`);
+const DIVERGED_FIRST_LINE = Buffer.from(`${MAGIC}2\n`);
 const DIGEST_BYTES = 32;
 
 /** A put or deletion of one key. */
@@ -32,12 +35,48 @@ export interface Change {
   } | null;
 }
 
+/** If marks are further apart, the time between them counts as not observed. */
+export const MARKS_APART_MAX_MS = 3000;
+
 /** The result of a linearizable read: at `timeMs` the cluster had reached this state. */
 export interface Mark {
   readonly timeMs: number;
   readonly revision: number;
   /** The rows of users, roles and tenants. Marks with the same users share the array. */
   readonly users: readonly KeyValue[];
+}
+
+/** Identifies the keys and values at the end of a file, so that a cluster can be compared with it. */
+export interface Fingerprint {
+  /** The revision of the hash. It is not later than the file's last revision. */
+  readonly revision: number;
+  /** The cluster's response to `HashKV` for that revision. */
+  readonly hash: number;
+  /** A chained SHA-256 of all changes after that revision. It is empty if there are none. */
+  readonly digest: Uint8Array;
+}
+
+/** What the archiver has read about leases at one mark. Watches do not report leases. */
+export interface LeaseReading {
+  readonly timeMs: number;
+  readonly revision: number;
+  /** True if the cluster was not observed just before, so that the changes may be much older. */
+  readonly isLate: boolean;
+  /** True if `rows` has all leases of the cluster. */
+  readonly isComplete: boolean;
+  /** The rows of new leases, and of those that the changes since the previous reading name. */
+  readonly rows: readonly KeyValue[];
+  readonly ended: readonly Int64[];
+}
+
+export interface HistoryFacts {
+  /** The file's place in its timeline, as in its name. */
+  readonly place: string;
+  /** True if the timeline is known to contradict an earlier one of the folder. */
+  readonly hasDiverged: boolean;
+  /** Null if the cluster had not delivered a hash yet. */
+  readonly fingerprint: Fingerprint | null;
+  readonly leaseReadings: readonly LeaseReading[];
 }
 
 export interface ChangeFileHead {
@@ -51,6 +90,8 @@ export interface ChangeFileHead {
   readonly marks: readonly Mark[];
   /** The rows of the leases that the changes name, unless they ended before they were read. */
   readonly leases: readonly KeyValue[];
+  /** Null in a file of release 0.3.0. */
+  readonly history: HistoryFacts | null;
 }
 
 export interface ChangeFile extends ChangeFileHead {
@@ -78,7 +119,8 @@ export function encodeChangeFile(head: ChangeFileHead, changes: readonly Uint8Ar
   const parts = new ByteWriter()
     .bytes(gzipSync(encodeHead(head), options))
     .bytes(gzipSync(Buffer.concat(changes), options));
-  const content = Buffer.concat([FIRST_LINE, parts.finish()]);
+  const line = head.history?.hasDiverged === true ? DIVERGED_FIRST_LINE : FIRST_LINE;
+  const content = Buffer.concat([line, parts.finish()]);
   return Buffer.concat([content, digestOf(content)]);
 }
 
@@ -94,6 +136,18 @@ function encodeHead(head: ChangeFileHead): Uint8Array {
     writer.varint(timeMs).varint(revision).varint(versions.indexOf(users)),
   );
   writeRows(head.leases);
+  if (head.history !== null) {
+    const { place, hasDiverged, fingerprint, leaseReadings } = head.history;
+    writer.text(place).byte(Number(hasDiverged));
+    writer.list(fingerprint === null ? [] : [fingerprint], ({ revision, hash, digest }) =>
+      writer.varint(revision).varint(hash).bytes(digest),
+    );
+    writer.list(leaseReadings, ({ timeMs, revision, isLate, isComplete, rows, ended }) => {
+      writer.varint(timeMs).varint(revision).byte(Number(isLate)).byte(Number(isComplete));
+      writeRows(rows);
+      writer.list(ended, (id) => writer.int64(id));
+    });
+  }
   return writer.finish();
 }
 
@@ -105,10 +159,11 @@ export function decodeChangeFile(name: string, bytes: Buffer): ChangeFile {
   if (!digestOf(content).equals(bytes.subarray(-DIGEST_BYTES))) {
     throw fail("its content does not have the digest at its end");
   }
-  if (!content.subarray(0, FIRST_LINE.length).equals(FIRST_LINE)) {
+  const line = content.subarray(0, FIRST_LINE.length);
+  if (!line.equals(FIRST_LINE) && !line.equals(DIVERGED_FIRST_LINE)) {
     throw new BackupError(
       "REFUSED",
-      `${name} is not a change file of format ${FORMAT}: use the release that wrote it, or a newer one`,
+      `${name} is not a change file of format 1 or 2: use the release that wrote it, or a newer one`,
     );
   }
   const parts = new ByteReader(content, { start: FIRST_LINE.length, fail });
@@ -135,7 +190,25 @@ function decodeHead(reader: ByteReader, fail: (reason: string) => Error): Change
     }
     return { timeMs, revision, users };
   });
-  return { ...facts, marks, leases: readRows() };
+  const leases = readRows();
+  if (reader.left() === 0) {
+    return { ...facts, marks, leases, history: null };
+  }
+  const [place, hasDiverged] = [reader.text("the place"), reader.boolean("the divergence")];
+  const [fingerprint = null] = reader.list("fingerprints", () => ({
+    revision: reader.varint("the revision of the hash"),
+    hash: reader.varint("the hash"),
+    digest: reader.bytes("the digest of the changes"),
+  }));
+  const leaseReadings = reader.list("readings of leases", () => ({
+    timeMs: reader.varint("a time"),
+    revision: reader.varint("a revision"),
+    isLate: reader.boolean("the lateness of a reading"),
+    isComplete: reader.boolean("the completeness of a reading"),
+    rows: readRows(),
+    ended: reader.list("ended leases", () => reader.int64("a lease")),
+  }));
+  return { ...facts, marks, leases, history: { place, hasDiverged, fingerprint, leaseReadings } };
 }
 
 function* decodeChanges(reader: ByteReader): Generator<Change, void, void> {

@@ -11,6 +11,8 @@ export interface Observation {
   readonly clusterId: string;
   readonly formatVersion: number;
   readonly revision: number;
+  /** How long the member's process has been running. It is 0 for a member of release 0.3.0. */
+  readonly uptimeMs: number;
   /** The same array as long as they do not change. */
   readonly users: readonly KeyValue[];
   /** The rows of those of the requested leases that exist. */
@@ -26,12 +28,21 @@ export type WatchStep =
 export interface ChangeWatch extends Disposable {
   /** Waits for the next revision. @throws SourceError */
   next(): Promise<WatchStep>;
+  /** @throws SourceError if the watch has broken, even though nobody was waiting for it. */
+  check(): void;
 }
 
-/** A connection to one member. Its calls fail once the signal that it was opened with aborts. */
+/**
+ * A connection to one process of one member, so that all responses are from the same history. Its
+ * calls fail once that process has ended, or the signal that it was opened with aborts.
+ */
 export interface SourceConnection extends Disposable {
   /** A linearizable read. @throws SourceError */
   observe(leases: readonly Int64[]): Promise<Observation>;
+  /** Returns the ids of all leases. @throws SourceError */
+  leaseIds(): Promise<readonly Int64[]>;
+  /** Calls `HashKV`. Returns null if the member does not have the revision. @throws SourceError */
+  hash(revision: number): Promise<number | null>;
   /** Watches all keys. */
   watch(firstRevision: number): ChangeWatch;
 }
@@ -40,8 +51,13 @@ export interface SourceConnection extends Disposable {
 export interface ChangeSource {
   /** @throws SourceError */
   connect(signal: AbortSignal): Promise<SourceConnection>;
-  /** Saves a snapshot to the archive's folder; returns where. @throws SourceError, BackupError */
-  saveSnapshot(signal: AbortSignal): Promise<string>;
+  /**
+   * Saves a snapshot to the archive's folder and returns its location. `begun` is called with the
+   * snapshot's name once its state is fixed, and before it is written.
+   *
+   * @throws SourceError, BackupError
+   */
+  saveSnapshot(signal: AbortSignal, begun: (name: string) => Promise<void>): Promise<string>;
   /** The cluster of a snapshot in that folder; null if it is damaged. @throws BackupError */
   clusterOf(snapshotName: string): Promise<string | null>;
 }
@@ -50,6 +66,8 @@ export interface ChangeSource {
 export interface WallClock {
   /** Whole milliseconds since 1970. */
   now(): number;
+  /** Milliseconds since any start, which setting the clock does not change. */
+  steadyMs(): number;
   /** Resolves early when the signal aborts. */
   sleep(delayMs: number, signal: AbortSignal): Promise<void>;
 }

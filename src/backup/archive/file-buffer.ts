@@ -1,6 +1,6 @@
 import { type BackupDestination, joinPieces, onePiece } from "../backup-destination.ts";
 import { BackupError } from "../backup-error.ts";
-import { type ChangeFileEntry, listArchive } from "./archive-index.ts";
+import { type ArchiveFolder, type ChangeFileEntry, listArchive } from "./archive-index.ts";
 import { decodeChangeFile } from "./change-file.ts";
 
 /** Change files that wait for their upload, on the writer's own disk. They survive a restart. */
@@ -23,6 +23,10 @@ export class FileBuffer {
       opened.#count(entry, (await joinPieces(disk.read(entry.name))).length);
     }
     return opened;
+  }
+
+  get folder(): ArchiveFolder {
+    return { destination: this.#disk, key: "" };
   }
 
   get bytes(): number {
@@ -66,7 +70,13 @@ export class FileBuffer {
   }
 }
 
-/** If the file exists, an earlier attempt has written it, and only its answer was lost. */
+/**
+ * Writes a file whose name nobody else uses. If the destination says that it exists, an earlier
+ * attempt may have written it and only its response was lost. That is checked, because a bucket
+ * also answers so while a write that later fails is in progress.
+ *
+ * @throws BackupError, UNAVAILABLE if the write must be repeated.
+ */
 export async function writeOnce(
   destination: BackupDestination,
   key: string,
@@ -78,5 +88,37 @@ export async function writeOnce(
     if (!(error instanceof BackupError && error.code === "EXISTS")) {
       throw error;
     }
+    const found = await compareStored(destination, key, bytes);
+    if (found === "different") {
+      await destination.delete(key);
+    }
+    if (found !== "stored") {
+      throw new BackupError(
+        "UNAVAILABLE",
+        `${destination.locationOf(key)} was reported to exist, but it is ${found}, so it is written again`,
+        { cause: error },
+      );
+    }
+  }
+}
+
+async function compareStored(
+  destination: BackupDestination,
+  key: string,
+  bytes: Uint8Array,
+): Promise<"stored" | "missing" | "different"> {
+  try {
+    return (await joinPieces(destination.read(key))).equals(bytes) ? "stored" : "different";
+  } catch (error) {
+    const code = error instanceof BackupError ? error.code : null;
+    if (code === "MISSING" || code === "DAMAGED") {
+      return code === "MISSING" ? "missing" : "different";
+    }
+    if (code !== "REFUSED") {
+      throw error;
+    }
+    // An archiver that only has the public encryption key cannot read its own files.
+    const listed = await destination.list(key.slice(0, key.lastIndexOf("/") + 1));
+    return listed.includes(key) ? "stored" : "missing";
   }
 }

@@ -1,7 +1,15 @@
 import { BackupError } from "../backup-error.ts";
 import type { ChangeFileEntry } from "./archive-index.ts";
-import type { Mark } from "./change-file.ts";
-import type { ChangeWatch, Observation, SourceConnection, WallClock } from "./change-source.ts";
+import { encodeChanges, type HistoryFacts, type Mark } from "./change-file.ts";
+import {
+  type ChangeWatch,
+  type Observation,
+  type SourceConnection,
+  SourceError,
+  type WallClock,
+} from "./change-source.ts";
+import { type Continuity, Fingerprints } from "./fingerprints.ts";
+import { LeaseReader } from "./lease-reader.ts";
 import { OpenFile } from "./open-file.ts";
 
 /** A restore to a time lands at most this much too early. */
@@ -9,19 +17,26 @@ const OBSERVE_INTERVAL_MS = 200;
 const FILE_AGE_MAX_MS = 5000;
 /** Without any change, a file only proves that there was none. */
 const QUIET_FILE_AGE_MAX_MS = 60_000;
-const LEASES_MAX = 10_000;
+/** After a break, the next file follows soon, so that a whole second can be restored again. */
+const RESUMED_FILE_AGE_MAX_MS = 1000;
+/** A stopping archiver waits this long for the hash that lets its successor continue. */
+const LAST_HASH_MAX_MS = 3000;
+const UPTIME_MARGIN_MS = 1000;
 
-/** The archive has everything up to here. */
-export interface Position {
-  readonly revision: number;
-  readonly timeMs: number;
+/** The last file of the folder's newest history. */
+export interface LastFile {
+  readonly entry: ChangeFileEntry;
+  /** Instead of the facts, a sentence says why the file cannot be continued. */
+  readonly history: HistoryFacts | string;
 }
 
 export interface FollowerOptions {
-  /** Null: begin with the cluster's current state. */
-  readonly start: Position | null;
-  /** Null if the folder belongs to no cluster yet. */
-  readonly clusterId: string | null;
+  /** Differs between processes; letters and digits. */
+  readonly writer: string;
+  /** Null if the folder has no changes yet. */
+  readonly last: LastFile | null;
+  /** The clusters whose changes the folder accepts. If it is empty, any cluster will do. */
+  readonly clusterIds: readonly string[];
   /** A file is closed once its changes have this size. */
   readonly fileBytes: number;
 }
@@ -29,159 +44,304 @@ export interface FollowerOptions {
 export interface FollowerDependencies {
   readonly clock: WallClock;
   /** Waits until the file is safe. */
-  readonly store: (file: Omit<ChangeFileEntry, "name">, bytes: Buffer) => Promise<void>;
+  readonly store: (entry: ChangeFileEntry, bytes: Buffer) => Promise<void>;
   /** The cluster has answered. */
   readonly observed: (revision: number) => void;
-  /** The changes after `revision` are lost. Returns a later snapshot to continue from, if any. */
-  readonly lost: (revision: number, why: string) => Position | null;
+  /** Returns the number for a new timeline. `why` is null for the first one of a folder. */
+  readonly beginTimeline: (why: string | null) => number;
 }
+
+/** A connection whose member is proved to have the history that the run has archived. */
+export interface ProvedConnection {
+  readonly run: string;
+  readonly clusterId: string;
+  readonly connection: SourceConnection;
+}
+
+/** What this process writes into one timeline. */
+interface Run {
+  file: OpenFile;
+  readonly fingerprints: Fingerprints;
+  readonly hasDiverged: boolean;
+  /** Describes the last stored file, in order to decide when the next one is due. */
+  closed: (Pick<Mark, "timeMs" | "users"> & { readonly isLate: boolean }) | null;
+  closedHashRevision: number | null;
+}
+
+interface Session {
+  readonly run: Run;
+  readonly connection: SourceConnection;
+  readonly watch: ChangeWatch;
+  readonly leases: LeaseReader;
+}
+
+type Break = Exclude<Continuity, { readonly kind: "same" }>;
 
 /**
  * Turns a cluster's changes into files. It asks for the current revision, takes the changes up to
  * it from a watch, and then notes the time. So a lagging watch never makes the archive look newer
- * than it is.
+ * than it is. On each new connection it first proves that the cluster still has the archived
+ * history, and starts a new timeline if it cannot.
  */
 export class Follower {
-  readonly #fileBytes: number;
+  readonly #options: FollowerOptions;
   readonly #dependencies: FollowerDependencies;
-  #clusterId: string | null;
-  /** Null until the first revision is known. */
-  #file: OpenFile | null = null;
-  /** The time of the last mark whose changes are all there. */
-  #untilMs = 0;
+  #clusterIds: readonly string[];
+  #run: Run | null = null;
+  #runCount = 0;
+  #proved: ProvedConnection | null = null;
   #latest: { readonly mark: Mark; readonly observation: Observation } | null = null;
-  #closed: Pick<Mark, "timeMs" | "users"> | null = null;
+  /** When the last successful observation of the run's history was requested, by both clocks. */
+  #asked: { readonly nowMs: number; readonly steadyMs: number } | null = null;
+  #storedRevision = 0;
 
   constructor(options: FollowerOptions, dependencies: FollowerDependencies) {
-    this.#fileBytes = options.fileBytes;
-    this.#clusterId = options.clusterId;
+    this.#options = options;
     this.#dependencies = dependencies;
-    this.#moveTo(options.start);
+    this.#clusterIds = options.clusterIds;
+    if (options.last !== null) {
+      const { entry, history } = options.last;
+      const { timeline, run, number } = entry.place;
+      const place = { timeline, run: this.#nextRunName(), number: 0, parent: { run, number } };
+      const file = new OpenFile(place, { revision: entry.last, timeMs: entry.untilMs });
+      const facts = typeof history === "string" ? NO_FACTS : history;
+      this.#begin(file, facts);
+    }
+  }
+
+  /** The name of the run that is being written; null before the first one. */
+  get run(): string | null {
+    return this.#run?.file.place.run ?? null;
+  }
+
+  /** Null while the follower is not connected, or has not finished its comparison. */
+  get proved(): ProvedConnection | null {
+    return this.#proved;
+  }
+
+  /** The first revision that the cluster has reported but that is in no stored file, if any. */
+  get firstUnstored(): number | null {
+    const reported = this.#latest?.mark.revision ?? 0;
+    return reported > this.#storedRevision ? this.#storedRevision + 1 : null;
   }
 
   /**
-   * Follows until the signal aborts. What it has received is stored before it ends, since the
-   * cluster may be gone for good.
+   * Follows until `stop` aborts, and then reads the last changes. What it has received is stored
+   * before it ends, even by an error, since the cluster may be gone for good.
    *
    * @throws SourceError; BackupError REFUSED if the folder belongs to another cluster.
    */
-  async follow(connection: SourceConnection, signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) {
-      let why: string | null;
+  async follow(connection: SourceConnection, stop: AbortSignal): Promise<void> {
+    const { revision, clusterId, uptimeMs } = await this.#observeOwnCluster(connection);
+    let run = this.#run ?? this.#beginTimeline(revision, null);
+    const found = await this.#compare(connection, run, { revision, uptimeMs });
+    let broken = found.kind === "same" ? null : found;
+    do {
+      if (broken !== null) {
+        run = this.#beginTimeline((await this.#observeOwnCluster(connection)).revision, broken);
+      }
+      this.#proved = { run: run.file.place.run, clusterId, connection };
       try {
-        why = await this.#watch(connection, signal);
+        const why = await this.#watch(connection, run, stop);
+        const lost = `the changes after revision ${run.file.last} are lost: ${why}`;
+        broken = why === null ? null : { kind: "unknown", why: lost };
       } finally {
-        await this.#close();
+        this.#proved = null;
+        await this.#close(run);
       }
-      if (why !== null) {
-        this.#moveTo(this.#dependencies.lost(this.#file?.last ?? 0, why));
-      }
+    } while (broken !== null);
+  }
+
+  async #compare(
+    connection: SourceConnection,
+    run: Run,
+    { revision, uptimeMs }: Pick<Observation, "revision" | "uptimeMs">,
+  ): Promise<Continuity> {
+    const { last, place } = run.file;
+    if (place.parent === null && place.number === 0) {
+      // Nothing has been stored in this timeline, so it can begin anywhere.
+      run.file = new OpenFile(place, { revision, timeMs: this.#dependencies.clock.now() });
+      this.#storedRevision = revision;
+      return { kind: "same" };
     }
+    if (revision < last) {
+      const why = `the cluster has revision ${revision}, but revision ${last} is already archived`;
+      return { kind: "different", why };
+    }
+    const inherited = this.#options.last?.history;
+    if (place.parent !== null && typeof inherited === "string") {
+      return { kind: "unknown", why: inherited };
+    }
+    const ranThroughout = uptimeMs > this.#sinceAskedMs() + UPTIME_MARGIN_MS;
+    const found = await run.fingerprints.compare(connection, last);
+    // Setting volumes back stops all members, so one that has kept running has the same history.
+    return found.kind === "unknown" && ranThroughout ? { kind: "same" } : found;
   }
 
-  #moveTo(position: Position | null): void {
-    this.#file = position === null ? null : new OpenFile(position.revision + 1);
-    this.#untilMs = position?.timeMs ?? 0;
-    this.#closed = null;
+  /** The steady clock may stand still while the machine is suspended, and the other may be set. */
+  #sinceAskedMs(): number {
+    const { clock } = this.#dependencies;
+    return this.#asked === null
+      ? Infinity
+      : Math.max(clock.now() - this.#asked.nowMs, clock.steadyMs() - this.#asked.steadyMs);
   }
 
-  /** Returns why changes are lost; null once the signal aborts. */
-  async #watch(connection: SourceConnection, signal: AbortSignal): Promise<string | null> {
-    let mark = await this.#observe(connection);
-    this.#file ??= new OpenFile(mark.revision + 1);
-    using watch = connection.watch(this.#file.last + 1);
+  #beginTimeline(revision: number, broken: Break | null): Run {
+    const { clock, beginTimeline } = this.#dependencies;
+    const timeline = beginTimeline(broken?.why ?? null);
+    const place = { timeline, run: this.#nextRunName(), number: 0, parent: null };
+    const hasDiverged = broken?.kind === "different" || this.#run?.hasDiverged === true;
+    this.#latest = null;
+    this.#asked = null;
+    const file = new OpenFile(place, { revision, timeMs: clock.now() });
+    return this.#begin(file, { fingerprint: null, hasDiverged });
+  }
+
+  #begin(file: OpenFile, facts: Pick<HistoryFacts, "fingerprint" | "hasDiverged">): Run {
+    const fingerprints = new Fingerprints(facts.fingerprint, this.#dependencies);
+    const { hasDiverged } = facts;
+    this.#run = { file, fingerprints, hasDiverged, closed: null, closedHashRevision: null };
+    this.#storedRevision = file.last;
+    return this.#run;
+  }
+
+  #nextRunName(): string {
+    this.#runCount += 1;
+    return `${this.#options.writer}r${this.#runCount}`;
+  }
+
+  /** Returns why changes are lost, or null after the last changes. */
+  async #watch(connection: SourceConnection, run: Run, stop: AbortSignal): Promise<string | null> {
+    const { clock } = this.#dependencies;
+    using watch = connection.watch(run.file.last + 1);
+    const session = { run, connection, watch, leases: new LeaseReader({ connection, clock }) };
     for (;;) {
-      const why = await this.#catchUp(mark, { connection, watch });
+      const isLast = stop.aborted;
+      const why = await this.#catchUp(await this.#nextMark(session), session, isLast);
       if (why !== null) {
         return why;
       }
-      await this.#dependencies.clock.sleep(OBSERVE_INTERVAL_MS, signal);
-      if (signal.aborted) {
+      if (isLast) {
         return null;
       }
-      mark = await this.#observe(connection);
+      await clock.sleep(OBSERVE_INTERVAL_MS, stop);
     }
   }
 
-  async #observe(connection: SourceConnection): Promise<Mark> {
+  async #observeOwnCluster(connection: SourceConnection): Promise<Observation> {
     const observation = await connection.observe([]);
-    const { clusterId, revision, users } = observation;
-    this.#clusterId ??= clusterId;
-    const archived = this.#file?.last ?? 0;
-    if (clusterId !== this.#clusterId || revision < archived) {
+    const { clusterId } = observation;
+    if (this.#clusterIds.length > 0 && !this.#clusterIds.includes(clusterId)) {
       throw new BackupError(
         "REFUSED",
-        `the folder has revision ${archived} of cluster ${this.#clusterId}, but the members have revision ${revision} of cluster ${clusterId}: give each cluster a folder of its own`,
+        `the folder has the backups of cluster ${this.#clusterIds.join(" and ")}, but the members belong to cluster ${clusterId}: give each cluster a folder of its own, or, if this cluster replaces the other, save a snapshot of it into the folder first`,
       );
     }
-    const mark = { timeMs: this.#dependencies.clock.now(), revision, users };
+    this.#clusterIds = [clusterId];
+    return observation;
+  }
+
+  async #nextMark({ run, connection, watch }: Session): Promise<Mark> {
+    const { clock, observed } = this.#dependencies;
+    const asked = { nowMs: clock.now(), steadyMs: clock.steadyMs() };
+    const observation = await this.#observeOwnCluster(connection);
+    const { revision, users } = observation;
+    // A proxy may hide a restart of the member from all calls but the watch.
+    watch.check();
+    if (revision < run.file.last) {
+      throw new SourceError(`the member went back from revision ${run.file.last} to ${revision}`);
+    }
+    const mark = { timeMs: clock.now(), revision, users };
+    if (run.file.isLate(mark)) {
+      await this.#close(run);
+    }
+    this.#asked = asked;
     this.#latest = { mark, observation };
-    this.#dependencies.observed(revision);
+    observed(revision);
     return mark;
   }
 
   /** Returns why changes are lost, or null. */
-  async #catchUp(
-    mark: Mark,
-    { connection, watch }: { readonly connection: SourceConnection; readonly watch: ChangeWatch },
-  ): Promise<string | null> {
-    let file = this.#file;
-    for (; file !== null && file.last < mark.revision; file = this.#file) {
-      if (file.bytes >= this.#fileBytes) {
-        await readLeases(connection, file);
-        await this.#close();
+  async #catchUp(mark: Mark, session: Session, isLast: boolean): Promise<string | null> {
+    const { run, connection, watch, leases } = session;
+    const isLate = run.file.isLate(mark);
+    const readLeases = async (mustList: boolean): Promise<void> => {
+      const reading = await leases.read({ mustList });
+      if (reading !== null) {
+        run.file.addLeases({ ...reading, timeMs: mark.timeMs, revision: mark.revision, isLate });
+      }
+    };
+    while (run.file.last < mark.revision) {
+      if (run.file.bytes >= this.#options.fileBytes) {
+        await readLeases(false);
+        await this.#close(run);
         continue;
       }
       const step = await watch.next();
       if (step.kind === "lost") {
         return step.why;
       }
-      if (step.revision !== file.last + 1) {
+      if (step.revision !== run.file.last + 1) {
         return `the watch has continued with revision ${step.revision}`;
       }
-      file.addRevision(step.changes);
+      const changes = encodeChanges(step.changes);
+      run.file.addRevision(changes);
+      run.fingerprints.add(changes);
+      leases.noteChanges(step.changes);
     }
-    if (file !== null) {
-      file.addMark(mark);
-      this.#untilMs = mark.timeMs;
-      await readLeases(connection, file);
-      if (this.#isDue(file, mark)) {
-        await this.#close();
-      }
+    run.file.addMark(mark);
+    run.fingerprints.renewIfDue(connection, mark.revision);
+    await readLeases(isLast);
+    if (isLast) {
+      await this.#awaitLastHash(session);
+    } else if (isLate || isDue(run, mark)) {
+      await this.#close(run, isLate);
     }
     return null;
   }
 
-  #isDue(file: OpenFile, { timeMs, users }: Mark): boolean {
-    if (this.#closed === null) {
-      return true;
-    }
-    const isQuiet = file.bytes === 0 && users === this.#closed.users;
-    // The clock may have been set back.
-    const ageMs = Math.abs(timeMs - this.#closed.timeMs);
-    return ageMs >= (isQuiet ? QUIET_FILE_AGE_MAX_MS : FILE_AGE_MAX_MS);
+  async #awaitLastHash({ run, connection }: Session): Promise<void> {
+    const waiting = new AbortController();
+    await Promise.race([
+      run.fingerprints.renewNow(connection, run.file.last),
+      this.#dependencies.clock.sleep(LAST_HASH_MAX_MS, waiting.signal),
+    ]);
+    waiting.abort();
   }
 
-  async #close(): Promise<void> {
-    const [file, latest] = [this.#file, this.#latest];
-    if (file === null || file.isEmpty || latest === null) {
+  async #close(run: Run, isLate = false): Promise<void> {
+    const latest = this.#latest;
+    if (run.file.isEmpty || latest === null) {
       return;
     }
-    const { first, last } = file;
-    const bytes = file.encode(latest.observation, latest.mark);
-    await this.#dependencies.store({ first, last, untilMs: this.#untilMs }, bytes);
-    this.#file = new OpenFile(last + 1);
-    this.#closed = latest.mark;
+    const { hasDiverged, fingerprints } = run;
+    const fingerprint = fingerprints.current;
+    const facts = { ...latest.observation, hasDiverged, fingerprint };
+    const { entry, bytes } = run.file.encode(latest.mark, facts);
+    await this.#dependencies.store(entry, bytes);
+    this.#storedRevision = entry.last;
+    run.file = run.file.next();
+    run.closed = { ...latest.mark, isLate };
+    run.closedHashRevision = fingerprint?.revision ?? null;
   }
 }
 
-/** Watches name leases, but do not tell their times to live. */
-async function readLeases(connection: SourceConnection, file: OpenFile): Promise<void> {
-  for (;;) {
-    const ids = file.takeUnreadLeases(LEASES_MAX);
-    if (ids.length === 0) {
-      return;
-    }
-    file.addLeases((await connection.observe(ids)).leases);
+const NO_FACTS = { fingerprint: null, hasDiverged: false };
+
+function isDue({ file, closed, closedHashRevision, fingerprints }: Run, mark: Mark): boolean {
+  if (closed === null) {
+    return true;
   }
+  const hashRevision = fingerprints.current?.revision ?? null;
+  // Without a stored hash, a successor would have to start another timeline.
+  if (closedHashRevision === null && hashRevision !== null) {
+    return true;
+  }
+  const ageMs = mark.timeMs - closed.timeMs;
+  if (closed.isLate) {
+    return ageMs >= RESUMED_FILE_AGE_MAX_MS;
+  }
+  const isQuiet =
+    file.isQuiet && mark.users === closed.users && hashRevision === closedHashRevision;
+  return ageMs >= (isQuiet ? QUIET_FILE_AGE_MAX_MS : FILE_AGE_MAX_MS);
 }

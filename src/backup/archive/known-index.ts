@@ -1,68 +1,100 @@
 import {
   type ArchiveFolder,
   type ArchiveIndex,
+  type BaseMarker,
   type ChangeFileEntry,
   listArchive,
-  newestFile,
   sortedFiles,
 } from "./archive-index.ts";
+import { historiesOf, type History, historyOfRun, lacksSnapshot, reachesOf } from "./histories.ts";
 import { type Timeline, timelineOf } from "./timeline.ts";
+
+/** The history that an archiver is writing, as far as it is uploaded. */
+export interface OwnHistory extends History {
+  readonly run: string;
+  /** True if it ends with changes to which no snapshot leads. */
+  readonly lacksSnapshot: boolean;
+  /** The last revision that can be restored; null if there is none. */
+  readonly restorableRevision: number | null;
+}
 
 /** What a writer knows of its folder: the last listing, and what it has done since. */
 export class KnownIndex {
   readonly #folder: ArchiveFolder;
-  #listed: ArchiveIndex = { snapshots: [], files: [] };
+  #listed: ArchiveIndex = { snapshots: [], files: [], markers: [] };
   #uploaded: ChangeFileEntry[] = [];
-  /** Null after a change. A week has over 100,000 files. */
-  #derived: { index: ArchiveIndex; timeline: Timeline; last: number } | null = null;
+  /** Emptied by each change, and filled when it is asked for. A week has over 100,000 files. */
+  #derived: {
+    index?: ArchiveIndex;
+    timeline?: Timeline;
+    own?: { readonly run: string; readonly history: OwnHistory | null };
+  } = {};
 
   constructor(folder: ArchiveFolder) {
     this.#folder = folder;
   }
 
   get index(): ArchiveIndex {
-    return this.#derive().index;
+    this.#derived.index ??= this.indexWith([]);
+    return this.#derived.index;
   }
 
   get timeline(): Timeline {
-    return this.#derive().timeline;
+    this.#derived.timeline ??= timelineOf(historiesOf(this.index));
+    return this.#derived.timeline;
   }
 
-  /** True if there are changes to which no snapshot leads. */
-  get lacksSnapshot(): boolean {
-    const { timeline, last } = this.#derive();
-    return last > (timeline.periods.at(-1)?.untilRevision ?? 0);
+  /** The index as it will be once these files are uploaded. */
+  indexWith(buffered: readonly ChangeFileEntry[]): ArchiveIndex {
+    const added = new Map([...this.#uploaded, ...buffered].map((file) => [file.name, file]));
+    const listed = this.#listed.files.filter(({ name }) => !added.has(name));
+    return { ...this.#listed, files: sortedFiles([...listed, ...added.values()]) };
+  }
+
+  /** Returns null until the run has uploaded a file. */
+  historyOf(run: string): OwnHistory | null {
+    if (this.#derived.own?.run !== run) {
+      const found = historyOfRun(this.index, run);
+      const history = found && {
+        ...found,
+        run,
+        lacksSnapshot: lacksSnapshot(found),
+        restorableRevision: reachesOf(found).at(-1)?.untilRevision ?? null,
+      };
+      this.#derived.own = { run, history };
+    }
+    return this.#derived.own.history;
   }
 
   /** @throws BackupError */
   async list(): Promise<void> {
-    const before = this.#uploaded.length;
+    const before = new Set(this.#uploaded);
     this.#listed = await listArchive(this.#folder);
     // The listing may lack what was uploaded meanwhile.
-    this.#uploaded = this.#uploaded.slice(before);
-    this.#derived = null;
+    this.#uploaded = this.#uploaded.filter((file) => !before.has(file));
+    this.#derived = {};
   }
 
   uploaded(entry: ChangeFileEntry): void {
     this.#uploaded.push(entry);
-    this.#derived = null;
+    this.#derived = {};
+  }
+
+  marked(marker: BaseMarker): void {
+    this.#listed = { ...this.#listed, markers: [...this.#listed.markers, marker] };
+    this.#derived = {};
   }
 
   deleted(names: readonly string[]): void {
     const gone = new Set(names);
     const isLeft = ({ name }: { readonly name: string }): boolean => !gone.has(name);
-    const { snapshots, files } = this.#listed;
-    this.#listed = { snapshots: snapshots.filter(isLeft), files: files.filter(isLeft) };
+    const { snapshots, files, markers } = this.#listed;
+    this.#listed = {
+      snapshots: snapshots.filter(isLeft),
+      files: files.filter(isLeft),
+      markers: markers.filter(isLeft),
+    };
     this.#uploaded = this.#uploaded.filter(isLeft);
-    this.#derived = null;
-  }
-
-  #derive(): { index: ArchiveIndex; timeline: Timeline; last: number } {
-    if (this.#derived === null) {
-      const files = sortedFiles([...this.#listed.files, ...this.#uploaded]);
-      const index = { ...this.#listed, files };
-      this.#derived = { index, timeline: timelineOf(index), last: newestFile(files)?.last ?? 0 };
-    }
-    return this.#derived;
+    this.#derived = {};
   }
 }

@@ -1,25 +1,36 @@
-import type { Int64 } from "../../utils/bytes.ts";
-import type { KeyValue } from "../../utils/key-value.ts";
+import { type ChangeFileEntry, changeFileEntry, type Place, placeText } from "./archive-index.ts";
 import {
-  type Change,
   type ChangeFileHead,
   encodeChangeFile,
-  encodeChanges,
+  type HistoryFacts,
+  type LeaseReading,
   type Mark,
+  MARKS_APART_MAX_MS,
 } from "./change-file.ts";
+
+/** The archive has everything up to here. */
+export interface Position {
+  readonly revision: number;
+  /** The time of the last mark whose changes are all there. It is 0 if there is no such mark. */
+  readonly timeMs: number;
+}
 
 /** The change file that is being filled, in memory. */
 export class OpenFile {
+  readonly place: Place;
   readonly first: number;
   readonly #changes: Uint8Array[] = [];
   readonly #marks: Mark[] = [];
-  readonly #leases: KeyValue[] = [];
-  readonly #namedLeases = new Set<Int64>();
-  readonly #unreadLeases: Int64[] = [];
+  readonly #leaseReadings: LeaseReading[] = [];
   #bytes = 0;
+  #sinceMs: number;
+  #untilMs: number;
 
-  constructor(first: number) {
-    this.first = first;
+  constructor(place: Place, after: Position) {
+    this.place = place;
+    this.first = after.revision + 1;
+    this.#sinceMs = after.timeMs;
+    this.#untilMs = after.timeMs;
   }
 
   get last(): number {
@@ -34,43 +45,60 @@ export class OpenFile {
     return this.#changes.length === 0 && this.#marks.length === 0;
   }
 
-  /** Adds the changes of the next revision. */
-  addRevision(changes: readonly Change[]): void {
-    const encoded = encodeChanges(changes);
-    this.#changes.push(encoded);
-    this.#bytes += encoded.length;
-    for (const { record } of changes) {
-      if (record !== null && record.lease !== 0 && !this.#namedLeases.has(record.lease)) {
-        this.#namedLeases.add(record.lease);
-        this.#unreadLeases.push(record.lease);
-      }
-    }
+  /** True if neither keys nor leases have changed. */
+  get isQuiet(): boolean {
+    return this.#changes.length === 0 && this.#leaseReadings.length === 0;
   }
 
-  /** Of each second, only the last mark is kept. */
+  /** True if the cluster was not observed for a while before this mark. */
+  isLate({ timeMs }: Mark): boolean {
+    return timeMs < this.#untilMs || timeMs - this.#untilMs > MARKS_APART_MAX_MS;
+  }
+
+  /** Adds the encoded changes of the next revision. */
+  addRevision(changes: Uint8Array): void {
+    this.#changes.push(changes);
+    this.#bytes += changes.length;
+  }
+
+  /** Of each second, only the last mark is kept. A late mark must be the first of its file. */
   addMark(mark: Mark): void {
     const before = this.#marks.at(-1);
     if (before !== undefined && secondOf(before) === secondOf(mark)) {
       this.#marks.pop();
     }
     this.#marks.push(mark);
+    this.#sinceMs = this.isLate(mark) ? mark.timeMs : this.#sinceMs;
+    this.#untilMs = mark.timeMs;
   }
 
-  /** Leases that the changes name, each once. */
-  takeUnreadLeases(countMax: number): readonly Int64[] {
-    return this.#unreadLeases.splice(0, countMax);
+  addLeases(reading: LeaseReading): void {
+    this.#leaseReadings.push(reading);
   }
 
-  addLeases(rows: readonly KeyValue[]): void {
-    this.#leases.push(...rows);
-  }
-
-  /** `latest`: the mark up to which changes are being added. */
-  encode(cluster: Pick<ChangeFileHead, "clusterId" | "formatVersion">, latest: Mark): Buffer {
-    const { first, last } = this;
+  /** `latest` is the mark up to which changes are being added. */
+  encode(
+    latest: Mark,
+    facts: Pick<ChangeFileHead, "clusterId" | "formatVersion"> &
+      Pick<HistoryFacts, "hasDiverged" | "fingerprint">,
+  ): { readonly entry: ChangeFileEntry; readonly bytes: Buffer } {
+    const { clusterId, formatVersion, hasDiverged, fingerprint } = facts;
+    const { first, last, place } = this;
+    const times = { sinceMs: this.#sinceMs, untilMs: this.#untilMs };
+    const entry = changeFileEntry({ first, last, place, ...times });
     const marks = this.#marks.at(-1) === latest ? this.#marks : [...this.#marks, latest];
-    const head = { ...cluster, first, last, marks, leases: this.#leases };
-    return encodeChangeFile(head, this.#changes);
+    const leaseReadings = this.#leaseReadings;
+    const history = { place: placeText(entry), hasDiverged, fingerprint, leaseReadings };
+    // Release 0.3.0 reads the leases from this field.
+    const leases = leaseReadings.flatMap(({ rows }) => rows);
+    const head = { clusterId, formatVersion, first, last, marks, leases, history };
+    return { entry, bytes: encodeChangeFile(head, this.#changes) };
+  }
+
+  /** The empty file that follows this one in its run. */
+  next(): OpenFile {
+    const place = { ...this.place, number: this.place.number + 1 };
+    return new OpenFile(place, { revision: this.last, timeMs: this.#untilMs });
   }
 }
 

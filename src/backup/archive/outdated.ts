@@ -1,24 +1,49 @@
-import { HASH_SUFFIX } from "../snapshot-names.ts";
-import type { ArchiveIndex } from "./archive-index.ts";
+import { HASH_SUFFIX, parseSnapshotName, REWOUND_SUFFIX } from "../snapshot-names.ts";
+import { type ArchiveIndex, begunMs, type SnapshotEntry } from "./archive-index.ts";
+import { historiesOf, type History } from "./histories.ts";
 
 /**
- * The names that no restore to `sinceMs` or later needs: all before the newest snapshot that is at
- * least as old. Snapshots come first, so that none is left without the changes after it.
+ * The names that no restore to `sinceMs` or later needs. A history is kept from its newest snapshot
+ * that is at least that old, and not at all if it ended before such a snapshot of the folder.
+ * Snapshots come first, so that none is left without the changes after it.
  */
-export function outdatedNames(
-  { snapshots, files }: ArchiveIndex,
-  sinceMs: number,
-): readonly string[] {
-  const old = snapshots.filter(({ timeMs }) => timeMs <= sinceMs);
-  const kept = old.pop();
-  if (kept === undefined) {
+export function outdatedNames(index: ArchiveIndex, sinceMs: number): readonly string[] {
+  const old = index.snapshots.filter(({ timeMs }) => timeMs <= sinceMs);
+  if (old.length === 0) {
     return [];
   }
-  const begunMs = kept.timeMs - 1000;
+  const keptMs = Math.max(...old.map(begunMs));
+  const needed = new Set(
+    historiesOf(index)
+      .filter(({ untilMs }) => untilMs >= keptMs)
+      .flatMap((history) => neededNames(history, sinceMs)),
+  );
+  // The marker of a snapshot that is still being written has no snapshot yet.
+  const isOrphan = (snapshot: string): boolean =>
+    !needed.has(snapshot) && (parseSnapshotName(snapshot)?.timeMs ?? Infinity) < keptMs;
   return [
-    ...old.flatMap(({ name, hasHash }) => (hasHash ? [`${name}${HASH_SUFFIX}`, name] : [name])),
-    ...files
-      .filter(({ last, untilMs }) => last <= kept.revision && untilMs < begunMs)
-      .map(({ name }) => name),
+    ...old.filter(({ name }) => !needed.has(name)).flatMap(namesOf),
+    ...index.files.filter(({ name }) => !needed.has(name)).map(({ name }) => name),
+    ...index.markers.filter(({ snapshot }) => isOrphan(snapshot)).map(({ name }) => name),
+  ];
+}
+
+function neededNames({ snapshots, files }: History, sinceMs: number): readonly string[] {
+  const kept = snapshots.findLast(({ timeMs }) => timeMs <= sinceMs);
+  const needed =
+    kept === undefined
+      ? [...snapshots, ...files]
+      : [
+          ...snapshots.filter((snapshot) => snapshot === kept || snapshot.timeMs > sinceMs),
+          ...files.filter(({ last, untilMs }) => last > kept.revision || untilMs >= begunMs(kept)),
+        ];
+  return needed.map(({ name }) => name);
+}
+
+function namesOf({ name, hasHash, isRewound }: SnapshotEntry): readonly string[] {
+  return [
+    ...(hasHash ? [`${name}${HASH_SUFFIX}`] : []),
+    name,
+    ...(isRewound ? [`${name}${REWOUND_SUFFIX}`] : []),
   ];
 }

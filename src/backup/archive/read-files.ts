@@ -32,7 +32,8 @@ export async function* readChangeFiles(
   }
 }
 
-async function readChangeFile(
+/** @throws BackupError if the folder cannot be read. */
+export async function readChangeFile(
   { destination, key }: ArchiveFolder,
   entry: ChangeFileEntry,
 ): Promise<ReadFile> {
@@ -46,6 +47,12 @@ async function readChangeFile(
       throw new BackupError(
         "DAMAGED",
         `${location} is damaged: it has the revisions ${file.first} to ${file.last}`,
+      );
+    }
+    if (file.history !== null && !entry.name.endsWith(`-${file.history.place}.changes`)) {
+      throw new BackupError(
+        "DAMAGED",
+        `${location} is damaged: it was written as ${file.history.place}, for another place in the archive`,
       );
     }
     return { entry, file };

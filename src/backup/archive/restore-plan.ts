@@ -3,17 +3,15 @@ import type { KeyValue } from "../../utils/key-value.ts";
 import { BackupError } from "../backup-error.ts";
 import {
   type ArchiveFolder,
-  type ArchiveIndex,
   type ChangeFileEntry,
   newestFile,
   type SnapshotEntry,
 } from "./archive-index.ts";
-import type { ChangeFile, Mark } from "./change-file.ts";
+import { type ChangeFile, type Mark, MARKS_APART_MAX_MS } from "./change-file.ts";
+import type { History } from "./histories.ts";
 import { readChangeFiles } from "./read-files.ts";
 import { timeText } from "./timeline.ts";
 
-/** A writer that runs leaves a mark in each second. */
-const MARKS_APART_MAX_MS = 2000;
 /** With a mark that is further from the time, the files of other writers are read too. */
 const CLOSE_ENOUGH_MS = 500;
 
@@ -38,7 +36,7 @@ export interface RestorePlan {
 
 /** The snapshots from which the target may be reached, the closest first. */
 export function snapshotsBefore(
-  { snapshots }: ArchiveIndex,
+  { snapshots }: History,
   target: RestoreTarget,
 ): readonly SnapshotEntry[] {
   const isBefore = ({ revision, timeMs }: SnapshotEntry): boolean =>
@@ -48,7 +46,7 @@ export function snapshotsBefore(
 }
 
 interface PlanRequest {
-  readonly index: ArchiveIndex;
+  readonly history: History;
   readonly base: SnapshotEntry & { readonly clusterId: string };
   readonly target: RestoreTarget;
   readonly signal: AbortSignal;
@@ -65,9 +63,9 @@ export async function planRestore(
   folder: ArchiveFolder,
   request: PlanRequest,
 ): Promise<RestorePlan> {
-  const { index, base, signal, progress } = request;
+  const { history, base, signal, progress } = request;
   const walk = new Walk(request);
-  const files = index.files.filter(({ last }) => last >= base.revision);
+  const files = history.files.filter(({ last }) => last >= base.revision);
   for await (const { entry, file } of readChangeFiles(folder, files)) {
     signal.throwIfAborted();
     if (!walk.needs(entry)) {
@@ -110,9 +108,9 @@ class Walk {
   #afterHole: number | null = null;
 
   constructor(request: PlanRequest) {
-    const { index, base, target } = request;
+    const { history, base, target } = request;
     this.#request = request;
-    this.#revision = revisionOf(target, index);
+    this.#revision = revisionOf(target, history);
     this.#timeMs = target.kind === "time" ? target.timeMs : Infinity;
     this.#reach = base.revision;
     this.#untilMs = base.timeMs;
@@ -141,13 +139,18 @@ class Walk {
   }
 
   take(entry: ChangeFileEntry, file: ChangeFile): void {
-    if (entry.last > this.#reach) {
+    if (entry.last > this.#reach || (file.history?.leaseReadings.length ?? 0) > 0) {
       this.#files.push(entry);
-      this.#reach = entry.last;
+      this.#reach = Math.max(this.#reach, entry.last);
     }
     this.#untilMs = Math.max(this.#untilMs, entry.untilMs);
     this.#formatVersion = Math.max(this.#formatVersion, file.formatVersion);
     for (const mark of file.marks) {
+      // A mark beyond the file's end says nothing about later files, since the volumes may have
+      // been set back before those were written.
+      if (mark.revision > file.last && this.#revision > file.last && mark.timeMs <= this.#timeMs) {
+        continue;
+      }
       if (mark.revision > this.#revision || mark.timeMs > this.#timeMs) {
         this.#after = this.#after === null || isLater(this.#after, mark) ? mark : this.#after;
       } else if (isLater(mark, this.#before)) {
@@ -158,11 +161,18 @@ class Walk {
 
   finish(): RestorePlan {
     const point = this.#request.target.kind === "time" ? this.#pointAtTime() : this.#pointAt();
-    const files = this.#files.filter(({ first }) => first <= point.revision);
+    const files = this.#files.filter(({ first }) => first <= point.revision + 1);
     const notes = this.#skipped.map(({ why }) => `${why}; the restore does without it`);
-    if (Number.isFinite(this.#timeMs) && this.#timeMs - point.timeMs > MARKS_APART_MAX_MS) {
+    const unobservedMs = (Number.isFinite(this.#timeMs) ? this.#timeMs : 0) - point.timeMs;
+    if (unobservedMs > MARKS_APART_MAX_MS) {
       notes.push(
-        `nothing was recorded between ${timeText(point.timeMs)} and ${timeText(this.#timeMs)}, so the state is that of the earlier time`,
+        `nothing was recorded between ${timeText(point.timeMs)} and ${timeText(this.#timeMs)}, but the keys and users were the same before and afterwards`,
+      );
+    }
+    const before = this.#before;
+    if (before.revision < point.revision && point.timeMs - before.timeMs > MARKS_APART_MAX_MS) {
+      notes.push(
+        `revision ${point.revision} was written while the archiver was away, so the users are those of ${timeText(point.timeMs)}, and leases without keys are those of ${timeText(before.timeMs)}`,
       );
     }
     return { ...point, formatVersion: this.#formatVersion, files, notes };
@@ -186,7 +196,7 @@ class Walk {
     const point = this.#before;
     const isPassed =
       this.#untilMs >= this.#timeMs ||
-      this.#request.index.snapshots.some(
+      this.#request.history.snapshots.some(
         ({ revision, timeMs }) => revision <= this.#reach && timeMs >= this.#timeMs,
       );
     const isUnsure =
@@ -195,15 +205,26 @@ class Walk {
     if (!isPassed || isUnsure || point.revision > this.#reach) {
       throw this.#unreachable();
     }
-    return point;
+    const after = this.#after;
+    if (this.#timeMs - point.timeMs <= MARKS_APART_MAX_MS || isUnchanged(point, after)) {
+      return point;
+    }
+    if (after === null) {
+      throw this.#unreachable();
+    }
+    const [from, until] = [timeText(point.timeMs), timeText(after.timeMs + 999)];
+    throw new BackupError(
+      "MISSING",
+      `${targetText(this.#request.target)} cannot be restored: the archiver did not observe the cluster between ${from} and ${until}, so the times of those changes are unknown; restore one of these two times, or a revision from ${point.revision} to ${after.revision}`,
+    );
   }
 
   #unreachable(): BackupError {
-    const { index, target } = this.#request;
+    const { history, target } = this.#request;
     const reach = this.#reach;
     const damage =
       this.#skipped.find(({ entry }) => entry.last > reach) ?? this.#skipped.at(-1) ?? null;
-    const resumed = index.snapshots.find(({ revision }) => revision > reach);
+    const resumed = history.snapshots.find(({ revision }) => revision > reach);
     const holeEnd = Math.min((this.#afterHole ?? Infinity) - 1, resumed?.revision ?? Infinity);
     const cause =
       damage !== null && (damage.entry.last > reach || holeEnd === Infinity)
@@ -222,11 +243,29 @@ class Walk {
   }
 }
 
+function isUnchanged({ revision, users }: Point, after: Mark | null): boolean {
+  return after?.revision === revision && users !== null && isSameRows(users, after.users);
+}
+
+function isSameRows(left: readonly KeyValue[], right: readonly KeyValue[]): boolean {
+  return (
+    left.length === right.length &&
+    left.every(({ key, value }, at) => {
+      const other = right[at];
+      return (
+        other !== undefined &&
+        Buffer.compare(key, other.key) === 0 &&
+        Buffer.compare(value, other.value) === 0
+      );
+    })
+  );
+}
+
 function isLater(left: Omit<Point, "users">, right: Omit<Point, "users">): boolean {
   return (left.revision - right.revision || left.timeMs - right.timeMs) > 0;
 }
 
-function revisionOf(target: RestoreTarget, { snapshots, files }: ArchiveIndex): number {
+function revisionOf(target: RestoreTarget, { snapshots, files }: History): number {
   switch (target.kind) {
     case "newest":
       return Math.max(snapshots.at(-1)?.revision ?? 0, newestFile(files)?.last ?? 0);

@@ -1,4 +1,4 @@
-import type { ArchiveIndex } from "./archive-index.ts";
+import { type History, lacksSnapshot, type Reach, reachesOf } from "./histories.ts";
 
 /** Every second and every revision of it can be restored. The times are whole seconds. */
 export interface Period {
@@ -6,6 +6,8 @@ export interface Period {
   readonly untilMs: number;
   readonly fromRevision: number;
   readonly untilRevision: number;
+  /** Null for a single snapshot that no changes continue. */
+  readonly timeline: string | null;
 }
 
 export interface Gap {
@@ -14,48 +16,163 @@ export interface Gap {
   readonly untilMs: number | null;
 }
 
+/** What can be restored from all timelines of a folder. Each list ends with its newest entry. */
 export interface Timeline {
-  /** The oldest comes first. A snapshot that no changes follow is a period of one moment. */
+  /** A snapshot that no changes follow is a period of one moment. */
   readonly periods: readonly Period[];
+  /** The archiver caught up with these revisions later, so it does not know their times. */
+  readonly byRevisionOnly: readonly Period[];
   /** Only since changes are archived. */
   readonly gaps: readonly Gap[];
 }
 
-/** What can be restored, as far as the names tell. */
-export function timelineOf({ snapshots, files }: ArchiveIndex): Timeline {
-  const periods: Period[] = [];
-  const gaps: Gap[] = [];
-  let next = 0;
-  let isArchived = false;
-  for (const { revision, timeMs } of snapshots) {
-    const before = periods.at(-1);
-    if (before !== undefined && revision <= before.untilRevision) {
-      periods[periods.length - 1] = { ...before, untilMs: Math.max(before.untilMs, timeMs) };
-      continue;
-    }
-    if (before !== undefined && isArchived) {
-      gaps.push({ fromMs: before.untilMs, untilMs: timeMs });
-    }
-    let [untilRevision, untilMs] = [revision, timeMs];
-    for (let file = files[next]; file && file.first <= untilRevision + 1; file = files[next]) {
-      next += 1;
-      if (file.last >= revision) {
-        isArchived = true;
-        untilRevision = Math.max(untilRevision, file.last);
-        untilMs = Math.max(untilMs, wholeSecond(file.untilMs));
-      }
-    }
-    periods.push({ fromMs: timeMs, untilMs, fromRevision: revision, untilRevision });
-  }
-  const newest = periods.at(-1);
-  if (newest !== undefined && next < files.length && isArchived) {
-    gaps.push({ fromMs: newest.untilMs, untilMs: null });
-  }
-  return { periods, gaps };
+/** Revisions of one timeline without a hole, and the parts of their time that were observed. */
+interface Stretch extends Period {
+  readonly observed: readonly Period[];
 }
 
-function wholeSecond(unixMs: number): number {
-  return unixMs - (unixMs % 1000);
+/** What can be restored, as far as the names tell. The newest history must come first. */
+export function timelineOf(histories: readonly History[]): Timeline {
+  const stretches = joinStretches(histories.flatMap(stretchesOf));
+  const parts = stretches.map(splitStretch);
+  const byTime = (a: Period, b: Period): number =>
+    a.untilMs - b.untilMs || a.fromMs - b.fromMs || a.untilRevision - b.untilRevision;
+  const archived = stretches.filter(({ timeline }) => timeline !== null);
+  const newest = histories.find(({ timeline }) => timeline !== null);
+  return {
+    periods: parts.flatMap(({ periods }) => periods).sort(byTime),
+    byRevisionOnly: parts.flatMap(({ byRevisionOnly }) => byRevisionOnly).sort(byTime),
+    gaps: gapsBetween(archived, newest !== undefined && lacksSnapshot(newest) ? newest : null),
+  };
+}
+
+function stretchesOf(history: History): readonly Stretch[] {
+  return reachesOf(history).flatMap((reach) => stretchOf(history, reach) ?? []);
+}
+
+/** Leaves out what the history shares with a newer one. Returns null if that is everything. */
+function stretchOf({ timeline, sharedCount }: History, reach: Reach): Stretch | null {
+  const { base, untilRevision } = reach;
+  const files = reach.files.slice(Math.max(0, sharedCount - reach.start));
+  const isShared = reach.start < sharedCount;
+  if (isShared && files.length === 0) {
+    return null;
+  }
+  const fromRevision = isShared
+    ? Math.max(base.revision, (files[0]?.first ?? 0) - 1)
+    : base.revision;
+  const ofSnapshots = reach.snapshots
+    .filter(({ revision }) => !isShared || revision > fromRevision)
+    .map(({ timeMs, revision }) => ({
+      fromMs: timeMs,
+      untilMs: timeMs,
+      fromRevision: revision,
+      untilRevision: revision,
+      timeline,
+    }));
+  const ofFiles = files
+    .filter(({ untilMs }) => untilMs >= base.timeMs)
+    .map(({ first, last, sinceMs, untilMs }) => ({
+      fromMs: Math.max(sinceMs, base.timeMs),
+      untilMs,
+      fromRevision: Math.max(sinceMs === untilMs ? last : first - 1, base.revision),
+      untilRevision: Math.max(last, base.revision),
+      timeline,
+    }));
+  const observed = joinPeriods([...ofSnapshots, ...ofFiles]);
+  const fromMs = observed[0]?.fromMs ?? base.timeMs;
+  const untilMs = observed.at(-1)?.untilMs ?? base.timeMs;
+  return { fromMs, untilMs, fromRevision, untilRevision, timeline, observed };
+}
+
+/** Joins the periods that overlap or touch in time. */
+function joinPeriods(periods: readonly Period[]): readonly Period[] {
+  const joined: Period[] = [];
+  for (const period of periods.toSorted((a, b) => a.fromMs - b.fromMs)) {
+    const before = joined.at(-1);
+    if (before !== undefined && period.fromMs <= before.untilMs) {
+      joined[joined.length - 1] = around(before, period);
+    } else {
+      joined.push(period);
+    }
+  }
+  return joined;
+}
+
+/** Joins what several archivers have written into the same timeline. */
+function joinStretches(stretches: readonly Stretch[]): readonly Stretch[] {
+  const joined: Stretch[] = [];
+  for (const stretch of stretches.toSorted((a, b) => a.fromRevision - b.fromRevision)) {
+    const at = joined.findLastIndex(({ timeline }) => timeline === stretch.timeline);
+    const before = stretch.timeline === null ? undefined : joined[at];
+    if (before !== undefined && stretch.fromRevision <= before.untilRevision) {
+      const observed = joinPeriods([...before.observed, ...stretch.observed]);
+      joined[at] = { ...around(before, stretch), observed };
+    } else {
+      joined.push(stretch);
+    }
+  }
+  return joined;
+}
+
+function around(left: Period, right: Period): Period {
+  return {
+    fromMs: Math.min(left.fromMs, right.fromMs),
+    untilMs: Math.max(left.untilMs, right.untilMs),
+    fromRevision: Math.min(left.fromRevision, right.fromRevision),
+    untilRevision: Math.max(left.untilRevision, right.untilRevision),
+    timeline: left.timeline,
+  };
+}
+
+/** Rounds the observed parts to whole seconds. All revisions outside them have no times. */
+function splitStretch(stretch: Stretch): Pick<Timeline, "periods" | "byRevisionOnly"> {
+  const { timeline } = stretch;
+  const periods = stretch.observed
+    .map((part) => ({
+      ...part,
+      fromMs: nextSecond(part.fromMs),
+      untilMs: lastSecond(part.untilMs),
+    }))
+    .filter(({ fromMs, untilMs }) => fromMs <= untilMs);
+  const byRevisionOnly: Period[] = [];
+  let before = { untilMs: lastSecond(stretch.fromMs), untilRevision: stretch.fromRevision };
+  const end = { fromMs: nextSecond(stretch.untilMs), fromRevision: stretch.untilRevision };
+  for (const next of [...periods, { ...stretch, ...end }]) {
+    if (next.fromRevision > before.untilRevision) {
+      const revisions = { fromRevision: before.untilRevision, untilRevision: next.fromRevision };
+      byRevisionOnly.push({ fromMs: before.untilMs, untilMs: next.fromMs, ...revisions, timeline });
+    }
+    before = next;
+  }
+  return { periods, byRevisionOnly };
+}
+
+/** `unfinished` is the newest history if it is still waiting for a snapshot. */
+function gapsBetween(stretches: readonly Stretch[], unfinished: History | null): readonly Gap[] {
+  const gaps: Gap[] = [];
+  let untilMs: number | null = null;
+  let isArchived = false;
+  for (const stretch of stretches.toSorted((a, b) => a.fromMs - b.fromMs)) {
+    if (untilMs !== null && isArchived && stretch.fromMs > untilMs) {
+      gaps.push({ fromMs: lastSecond(untilMs), untilMs: nextSecond(stretch.fromMs) });
+    }
+    untilMs = Math.max(untilMs ?? 0, stretch.untilMs);
+    // Release 0.3.0 took the snapshots from before its first start into its timeline, too.
+    isArchived ||= stretch.timeline !== "0" || stretch.untilMs > stretch.fromMs;
+  }
+  if (untilMs !== null && isArchived && unfinished !== null && unfinished.untilMs > untilMs) {
+    gaps.push({ fromMs: lastSecond(untilMs), untilMs: null });
+  }
+  return gaps;
+}
+
+function lastSecond(unixMs: number): number {
+  return Math.floor(unixMs / 1000) * 1000;
+}
+
+function nextSecond(unixMs: number): number {
+  return Math.ceil(unixMs / 1000) * 1000;
 }
 
 /** Such as `2026-03-10T14:31:59Z`. */
@@ -63,27 +180,34 @@ export function timeText(unixMs: number): string {
   return new Date(unixMs).toISOString().replace(/\.\d+Z$/, "Z");
 }
 
+export interface PeriodText {
+  readonly from: string;
+  readonly until: string;
+  readonly fromRevision: number;
+  readonly untilRevision: number;
+  /** Absent for a single snapshot, and in the status of an archiver of release 0.3.0. */
+  readonly timeline?: string;
+}
+
 /** As `/status`, `--json` and the status of a RaftCluster have it. */
 export interface TimelineText {
-  readonly periods: readonly {
-    readonly from: string;
-    readonly until: string;
-    readonly fromRevision: number;
-    readonly untilRevision: number;
-  }[];
+  readonly periods: readonly PeriodText[];
+  readonly byRevisionOnly?: readonly PeriodText[];
   readonly gaps: readonly { readonly from: string; readonly until: string | null }[];
 }
 
-export function timelineText({ periods, gaps }: Timeline): TimelineText {
+export function timelineText({ periods, byRevisionOnly, gaps }: Timeline): Required<TimelineText> {
   return {
-    periods: periods.map(({ fromMs, untilMs, ...revisions }) => ({
-      from: timeText(fromMs),
-      until: timeText(untilMs),
-      ...revisions,
-    })),
+    periods: periods.map(periodText),
+    byRevisionOnly: byRevisionOnly.map(periodText),
     gaps: gaps.map(({ fromMs, untilMs }) => ({
       from: timeText(fromMs),
       until: untilMs === null ? null : timeText(untilMs),
     })),
   };
+}
+
+function periodText({ fromMs, untilMs, timeline, ...revisions }: Period): PeriodText {
+  const times = { from: timeText(fromMs), until: timeText(untilMs) };
+  return { ...times, ...revisions, ...(timeline === null ? {} : { timeline }) };
 }

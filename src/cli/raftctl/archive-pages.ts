@@ -74,18 +74,19 @@ export async function serveArchivePages(
 
 /** The document at `/status`. */
 export function statusOf(state: ArchiveState, { destination, key }: ArchiveFolder): object {
-  const { reason, message, clusterRevision, bufferedBytes, oldestKept } = state;
-  const { periods, gaps } = timelineText(state);
+  const { reason, message, revision, clusterRevision, bufferedBytes, oldestKept } = state;
+  const { periods, byRevisionOnly, gaps } = timelineText(state);
   return {
     folder: destination.locationOf(key),
-    recoverableFrom: periods[0]?.from ?? null,
+    recoverableFrom: periods.map(({ from }) => from).sort()[0] ?? null,
     recoverableUntil: periods.at(-1)?.until ?? null,
-    revision: periods.at(-1)?.untilRevision ?? null,
+    revision,
     clusterRevision,
     bufferedBytes,
     reason,
     message,
     periods: periods.slice(-PERIODS_MAX),
+    byRevisionOnly: byRevisionOnly.slice(-PERIODS_MAX),
     gaps: gaps.slice(-PERIODS_MAX),
     oldestKept: oldestKept === null ? null : destination.locationOf(`${key}${oldestKept}`),
   };

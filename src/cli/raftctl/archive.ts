@@ -12,25 +12,31 @@ import {
 } from "../../backup/archive/archiver.ts";
 import type { WallClock } from "../../backup/archive/change-source.ts";
 import { FileBuffer } from "../../backup/archive/file-buffer.ts";
+import { removeLeftovers } from "../../backup/archive/leftovers.ts";
 import { timeText } from "../../backup/archive/timeline.ts";
 import { FolderDestination } from "../../backup/folder-destination.ts";
+import { errorText } from "../../utils/thrown.ts";
 import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
 import { listenAddress, serveArchivePages } from "./archive-pages.ts";
 import { takeOverBuffers } from "./buffer-takeover.ts";
+import { CliError } from "./cli-error.ts";
 import { ClusterSource } from "./cluster-source.ts";
 import { type Command, integerOption } from "./command-line.ts";
 import type { CommandContext } from "./context.ts";
+import { quoteWord } from "./invocation.ts";
 import { pause } from "./pause.ts";
 import { findFolder } from "./snapshot-destination.ts";
 import { asCliError } from "./snapshot-status.ts";
 
 const MIB = 1024 * 1024;
 const HOUR_MS = 3_600_000;
+const CLEANING_INTERVAL_MS = 600_000;
 const FILE_BYTES = 8 * MIB;
 
 /** Its timers keep the process alive, also while it has no connection. */
 const WALL_CLOCK: WallClock = {
   now: () => Date.now(),
+  steadyMs: () => performance.now(),
   sleep: pause,
 };
 
@@ -46,10 +52,12 @@ export async function archive(context: CommandContext): Promise<ExitCode> {
   const source = await ClusterSource.find(context, folder);
   const given = command.values.get("buffer-dir");
   const root = given ?? (await mkdtemp(join(tmpdir(), "raftctl-archive-")));
+  let buffer: FileBuffer | null = null;
   try {
     const disk = bufferFor(folder, root);
+    using _cleaning = await keepClean(context, [disk.locationOf(""), ...localPathOf(folder)]);
     using _offered = await takeOverBuffers(context, { disk, folder });
-    const buffer = await FileBuffer.open(disk, bytesMax);
+    buffer = await FileBuffer.open(disk, bytesMax);
     const registry = new Registry();
     const metrics = new ArchiveMetrics({ registry });
     const archiver = new Archiver(options, {
@@ -69,19 +77,46 @@ export async function archive(context: CommandContext): Promise<ExitCode> {
     });
     const served = pages === null ? "" : `; see http://${pages.address}/status`;
     terminal.note(`archiving to ${path} until Ctrl-C${served}`);
-    await archiver.run(context.signal);
-    if (buffer.oldest !== null) {
-      terminal.note(`the changes from revision ${buffer.oldest.first} on were not uploaded`);
+    const shortfall = await archiver.run(context.signal);
+    if (shortfall !== null) {
+      throw new CliError(shortfall, EXIT_CODE.unavailable);
     }
     return EXIT_CODE.ok;
   } catch (error) {
     throw asCliError(error, root);
   } finally {
     folder.destination[Symbol.dispose]?.();
-    if (given === undefined) {
+    if (buffer !== null && buffer.oldest !== null) {
+      terminal.note(
+        `the buffer is kept: to upload it, run this command again with --buffer-dir ${quoteWord(root)}`,
+      );
+    } else if (given === undefined) {
       await rm(root, { recursive: true, force: true });
     }
   }
+}
+
+/** Removes the unfinished files of killed processes, at once and then every ten minutes. */
+async function keepClean(
+  { terminal }: CommandContext,
+  folders: readonly string[],
+): Promise<Disposable> {
+  const clean = async (): Promise<void> => {
+    for (const folder of folders) {
+      await removeLeftovers(folder, Date.now()).catch((error: unknown) =>
+        terminal.note(`unfinished files in ${folder} were not removed: ${errorText(error)}`),
+      );
+    }
+  };
+  await clean();
+  const timer = setInterval(() => void clean(), CLEANING_INTERVAL_MS);
+  return { [Symbol.dispose]: () => clearInterval(timer) };
+}
+
+/** A bucket has no unfinished files, so the list is empty for it. */
+function localPathOf({ destination, key }: ArchiveFolder): readonly string[] {
+  const location = destination.locationOf(key);
+  return location.startsWith("s3://") ? [] : [location];
 }
 
 /** @throws CliError */

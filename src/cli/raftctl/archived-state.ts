@@ -1,10 +1,12 @@
 import {
   type ArchiveFolder,
-  type ArchiveIndex,
+  begunMs,
   listArchive,
   type SnapshotEntry,
 } from "../../backup/archive/archive-index.ts";
 import type { ChangeFile } from "../../backup/archive/change-file.ts";
+import { historiesFor, historiesNamed } from "../../backup/archive/choose-history.ts";
+import { historiesOf, type History } from "../../backup/archive/histories.ts";
 import { readChangeFiles } from "../../backup/archive/read-files.ts";
 import {
   planRestore,
@@ -13,13 +15,17 @@ import {
   snapshotsBefore,
   targetText,
 } from "../../backup/archive/restore-plan.ts";
-import { timeText } from "../../backup/archive/timeline.ts";
 import { BackupError } from "../../backup/backup-error.ts";
 import { ConfigurationError } from "../../process/process-outcome.ts";
+import { earlierSnapshot } from "../../process/snapshots/earlier-snapshot.ts";
 import type { OwnSnapshot } from "../../process/snapshots/own-snapshot.ts";
-import { replayedSnapshot } from "../../process/snapshots/replayed-snapshot.ts";
+import type { ReadLeases } from "../../process/snapshots/replayed-leases.ts";
+import { type ChangeGroup, replayedSnapshot } from "../../process/snapshots/replayed-snapshot.ts";
+import { haveSameKeys } from "../../process/snapshots/same-keys.ts";
 import type { Snapshot } from "../../process/snapshots/snapshot.ts";
 import { FORMAT_VERSIONS } from "../../utils/format-versions.ts";
+import { clusterOfSnapshot } from "./snapshot-cluster.ts";
+import type { SnapshotObject } from "./snapshot-destination.ts";
 import { readObject } from "./snapshot-status.ts";
 
 export interface ArchivedState {
@@ -37,13 +43,13 @@ export interface ArchivedStateRequest {
   readonly note: (sentence: string) => void;
   /** What is being done. */
   readonly progress?: (sentence: string) => void;
-  /** Default: all that the folder has. */
-  readonly index?: ArchiveIndex;
+  /** The name of the only timeline to use. By default it is the newest one that has the target. */
+  readonly timeline?: string | undefined;
 }
 
 /**
  * A state from a folder's snapshots and changes. All of these are read and checked before anybody
- * uses a part of it.
+ * uses a part of it, and all belong to one history.
  *
  * @throws BackupError; ConfigurationError if no snapshot is intact.
  */
@@ -51,11 +57,141 @@ export async function openArchivedState(
   folder: ArchiveFolder,
   request: ArchivedStateRequest,
 ): Promise<ArchivedState> {
+  const { target, timeline, note } = request;
+  const index = await listArchive(folder);
+  if (index.snapshots.length === 0) {
+    throw new BackupError(
+      "MISSING",
+      `${folder.destination.locationOf(folder.key)} has no snapshot: give the folder of one cluster's backups`,
+    );
+  }
+  const all = historiesOf(index);
+  const allowed =
+    timeline !== undefined
+      ? historiesNamed(all, timeline)
+      : target.kind === "newest"
+        ? await newestFirst(folder, all, request)
+        : all;
+  const matching = historiesFor(allowed, target);
+  const { state, history } = await openFirst(folder, matching, request);
+  const others = new Set(all.flatMap((other) => other.timeline ?? []));
+  if (history.timeline !== null && others.delete(history.timeline) && others.size > 0) {
+    note(
+      `the state is from timeline ${history.timeline}; to restore from another one (${[...others].join(", ")}), add --timeline`,
+    );
+  }
+  return state;
+}
+
+/**
+ * Corrects the order of time where it is misleading: within one history the highest revision is the
+ * newest, even if a lagging member or a wrong clock has given a later time to a lower one. Snapshots
+ * are only read in that rare case.
+ *
+ * @throws BackupError; ConfigurationError
+ */
+export async function newestFirst(
+  folder: ArchiveFolder,
+  histories: readonly History[],
+  request: Pick<ArchivedStateRequest, "signal" | "note">,
+): Promise<readonly History[]> {
+  let [newest] = histories;
+  for (const history of histories) {
+    const [single] = newest?.timeline === null ? newest.snapshots : [];
+    if (single === undefined || single.isRewound) {
+      break;
+    }
+    if (history.revision > single.revision) {
+      if (!(await passesThrough(folder, { history, single }, request))) {
+        break;
+      }
+      request.note(
+        `${single.name} has a later time, but is an earlier state of the history that reaches revision ${history.revision}`,
+      );
+      newest = history;
+    }
+    if (history.snapshots.some(({ isRewound }) => isRewound)) {
+      break;
+    }
+  }
+  return newest === undefined ? [] : [newest, ...histories.filter((other) => other !== newest)];
+}
+
+/** True if the history is proved to have had the state of the snapshot. */
+async function passesThrough(
+  folder: ArchiveFolder,
+  { history, single }: { readonly history: History; readonly single: SnapshotEntry },
+  { signal, note }: Pick<ArchivedStateRequest, "signal" | "note">,
+): Promise<boolean> {
+  const objectOf = ({ name }: SnapshotEntry): SnapshotObject => ({
+    ...folder,
+    key: `${folder.key}${name}`,
+  });
+  const { revision } = single;
+  const target = { kind: "revision", revision } as const;
+  const [base] = history.snapshots;
+  try {
+    if (
+      base === undefined ||
+      (await clusterOfSnapshot(objectOf(base))) !== (await clusterOfSnapshot(objectOf(single)))
+    ) {
+      return false;
+    }
+    const earlier =
+      base.revision > revision
+        ? await earlierSnapshot(await readObject(objectOf(base), signal), target)
+        : (await openHistory(folder, history, { target, signal, note: () => undefined })).snapshot;
+    return await haveSameKeys(earlier, await readObject(objectOf(single), signal));
+  } catch (error) {
+    if (!isUnusable(error) && !(error instanceof BackupError && error.code === "REFUSED")) {
+      throw error;
+    }
+    note(
+      `${single.name} counts as the newest because of its time; an earlier backup has revision ${history.revision}, but cannot be compared with it: ${error.message}`,
+    );
+    return false;
+  }
+}
+
+/**
+ * If a file is damaged, those of another archiver in the same timeline may do instead.
+ */
+async function openFirst(
+  folder: ArchiveFolder,
+  [best, ...others]: readonly [History, ...History[]],
+  request: ArchivedStateRequest,
+): Promise<{ readonly state: ArchivedState; readonly history: History }> {
+  try {
+    return { state: await openHistory(folder, best, request), history: best };
+  } catch (error) {
+    const [next, ...rest] = others.filter(
+      ({ timeline }) => timeline !== null && timeline === best.timeline,
+    );
+    if (next === undefined || !isUnusable(error)) {
+      throw error;
+    }
+    request.note(`${error.message}; other files of timeline ${next.timeline} are tried`);
+    return await openFirst(folder, [next, ...rest], request);
+  }
+}
+
+function isUnusable(error: unknown): error is Error {
+  return (
+    error instanceof ConfigurationError ||
+    (error instanceof BackupError && (error.code === "DAMAGED" || error.code === "MISSING"))
+  );
+}
+
+/** Like `openArchivedState`, for a history that is already chosen. */
+export async function openHistory(
+  folder: ArchiveFolder,
+  history: History,
+  request: ArchivedStateRequest,
+): Promise<ArchivedState> {
   const { target, signal, note, progress } = request;
-  const index = request.index ?? (await listArchive(folder));
-  const { entry, saved } = await openBase(folder, index, request);
+  const { entry, saved } = await openBase(folder, history, request);
   const plan = await planRestore(folder, {
-    index,
+    history,
     base: { ...entry, clusterId: saved.clusterId },
     target,
     signal,
@@ -69,9 +205,19 @@ export async function openArchivedState(
   for (const sentence of plan.notes) {
     note(sentence);
   }
-  const groups = (): AsyncIterable<ChangeFile> => plannedFiles(folder, plan, request);
+  const groups = (): AsyncIterable<ChangeGroup> =>
+    plannedGroups(folder, { plan, base: entry }, request);
+  // The state may be written several times.
+  const noted = new Set<string>();
+  const noteOnce = (sentence: string): void => {
+    if (!noted.has(sentence)) {
+      noted.add(sentence);
+      note(sentence);
+    }
+  };
   return {
-    snapshot: plan.users === null ? saved : replayedSnapshot(saved, { ...plan, groups }),
+    snapshot:
+      plan.users === null ? saved : replayedSnapshot(saved, { ...plan, groups, note: noteOnce }),
     timeMs: plan.timeMs,
     base: folder.destination.locationOf(`${folder.key}${entry.name}`),
   };
@@ -80,10 +226,10 @@ export async function openArchivedState(
 /** In place of a damaged snapshot, an older one may do, with more changes. */
 async function openBase(
   { destination, key }: ArchiveFolder,
-  index: ArchiveIndex,
+  history: History,
   { target, signal, note }: ArchivedStateRequest,
 ): Promise<{ readonly entry: SnapshotEntry; readonly saved: OwnSnapshot }> {
-  const entries = snapshotsBefore(index, target);
+  const entries = snapshotsBefore(history, target);
   for (const entry of entries) {
     try {
       const saved = await readObject({ destination, key: `${key}${entry.name}` }, signal);
@@ -99,26 +245,41 @@ async function openBase(
       note(`${error.message}; an older snapshot is tried`);
     }
   }
-  const [oldest] = index.snapshots;
   throw new BackupError(
     "MISSING",
-    oldest === undefined
-      ? `${destination.locationOf(key)} has no snapshot: give the folder of one cluster's backups`
-      : `${targetText(target)} cannot be restored: the oldest snapshot has revision ${oldest.revision} (${timeText(oldest.timeMs)})`,
+    `${targetText(target)} cannot be restored: no snapshot of timeline ${history.timeline} is that old`,
   );
 }
 
-async function* plannedFiles(
+async function* plannedGroups(
   folder: ArchiveFolder,
-  { files, revision }: RestorePlan,
+  { plan, base }: { readonly plan: RestorePlan; readonly base: SnapshotEntry },
   { signal, progress }: ArchivedStateRequest,
-): AsyncGenerator<ChangeFile, void, void> {
-  for await (const { file } of readChangeFiles(folder, files)) {
+): AsyncGenerator<ChangeGroup, void, void> {
+  for await (const { file } of readChangeFiles(folder, plan.files)) {
     signal.throwIfAborted();
     if (file instanceof BackupError) {
       throw file;
     }
-    yield file;
-    progress?.(`applied the changes up to revision ${file.last} of ${revision}`);
+    yield { changes: () => file.changes(), leases: leasesOf(file, { plan, base }) };
+    progress?.(`applied the changes up to revision ${file.last} of ${plan.revision}`);
   }
+}
+
+/** Leaves out the readings that are older than the snapshot. */
+function leasesOf(
+  { history, leases, last }: ChangeFile,
+  { plan, base }: { readonly plan: RestorePlan; readonly base: SnapshotEntry },
+): readonly ReadLeases[] {
+  if (history === null) {
+    // Release 0.3.0 has only read the leases that changes name.
+    const nothingElse = { isRestored: false, isLate: false, isComplete: false, ended: [] };
+    return [{ revision: last, rows: leases, ...nothingElse }];
+  }
+  return history.leaseReadings
+    .filter(({ revision, timeMs }) => revision > base.revision || timeMs >= begunMs(base))
+    .map((reading) => ({
+      ...reading,
+      isRestored: reading.revision <= plan.revision && reading.timeMs <= plan.timeMs,
+    }));
 }

@@ -1,13 +1,20 @@
 import { listArchive } from "../../backup/archive/archive-index.ts";
-import { timelineOf, type TimelineText, timelineText } from "../../backup/archive/timeline.ts";
+import { historiesOf } from "../../backup/archive/histories.ts";
+import {
+  type PeriodText,
+  timelineOf,
+  type TimelineText,
+  timelineText,
+} from "../../backup/archive/timeline.ts";
 import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
+import { newestFirst } from "./archived-state.ts";
 import { usage } from "./command-line.ts";
 import { type CommandContext, givenOptions } from "./context.ts";
 import { isInKubernetes } from "./in-kubernetes.ts";
 import { quoteWord } from "./invocation.ts";
 import { findFolder } from "./snapshot-destination.ts";
 import { asCliError } from "./snapshot-status.ts";
-import { timelineLines } from "./timeline-lines.ts";
+import { timelineLines, timelineNames } from "./timeline-lines.ts";
 
 /** Shows what can be restored. Exit code 1 if nothing can. */
 export async function backups(context: CommandContext): Promise<ExitCode> {
@@ -27,17 +34,22 @@ export async function backups(context: CommandContext): Promise<ExitCode> {
 }
 
 async function folderBackups(context: CommandContext, path: string): Promise<ExitCode> {
-  const { command, terminal, invocation } = context;
+  const { command, terminal, invocation, signal } = context;
   const folder = await findFolder(context, path);
   let timeline: TimelineText;
+  let newest: PeriodText | undefined;
   try {
-    timeline = timelineText(timelineOf(await listArchive(folder)));
+    const listed = historiesOf(await listArchive(folder));
+    timeline = timelineText(timelineOf(listed));
+    const note = (sentence: string): void => terminal.note(sentence);
+    const [first] = await newestFirst(folder, listed, { signal, note });
+    const own = first === undefined ? [] : timelineText(timelineOf([first])).periods;
+    newest = own.at(-1) ?? timeline.periods.at(-1);
   } catch (error) {
     throw asCliError(error, path);
   }
-  const newest = timeline.periods.at(-1);
   if (command.flags.has("json")) {
-    terminal.out(JSON.stringify({ folder: path, ...timeline }));
+    terminal.out(JSON.stringify({ folder: path, ...timeline, newest: newest ?? null }));
   } else if (newest === undefined) {
     terminal.note(`${path} has no snapshot: give the folder of one cluster's backups`);
   } else {
@@ -48,6 +60,9 @@ async function folderBackups(context: CommandContext, path: string): Promise<Exi
       terminal.out(line);
     }
     terminal.out(`  ${restore}`);
+    if (timelineNames(timeline).length > 1) {
+      terminal.out("To restore the end or a revision of an older timeline, use --timeline NAME.");
+    }
   }
   return newest === undefined ? EXIT_CODE.failure : EXIT_CODE.ok;
 }

@@ -86,6 +86,12 @@ export class GrpcChangeWatch implements ChangeWatch {
     }
   }
 
+  check(): void {
+    if (this.#end instanceof SourceError) {
+      throw this.#end;
+    }
+  }
+
   [Symbol.dispose](): void {
     this.#listening[Symbol.dispose]();
     this.#call.cancel();

@@ -1,3 +1,4 @@
+import { connectivityState } from "@grpc/grpc-js";
 import type { ArchiveFolder } from "../../backup/archive/archive-index.ts";
 import {
   type ChangeSource,
@@ -6,12 +7,11 @@ import {
   type SourceConnection,
   SourceError,
 } from "../../backup/archive/change-source.ts";
-import { raft } from "../../gen/proto.js";
+import { etcdserverpb, raft } from "../../gen/proto.js";
 import { RPC_CODE } from "../../grpc/rpc-error.ts";
 import { clientMethod, isCallError } from "../../grpc/unary-client.ts";
 import { HostError } from "../../operator/crd/host-error.ts";
 import { ConfigurationError } from "../../process/process-outcome.ts";
-import { readSnapshotStream } from "../../process/snapshots/snapshot-stream.ts";
 import { CertificateError } from "../../tls/pem.ts";
 import type { Int64 } from "../../utils/bytes.ts";
 import type { KeyValue } from "../../utils/key-value.ts";
@@ -22,13 +22,23 @@ import type { CommandContext } from "./context.ts";
 import { isInKubernetes } from "./in-kubernetes.ts";
 import { KvClient, type KvClientOptions } from "./kv-client.ts";
 import type { MemberConnection } from "./member-connection.ts";
-import { saveBackup } from "./save-backup.ts";
+import { askHash, saveBackup } from "./save-backup.ts";
+import { clusterOfSnapshot } from "./snapshot-cluster.ts";
 
 const OBSERVE = clientMethod<raft.v1.ObserveRequest.$Shape, raft.v1.ObserveResponse>(
   "raft.v1.Archive",
   "Observe",
   { request: raft.v1.ObserveRequest, response: raft.v1.ObserveResponse },
 );
+const LEASES = clientMethod<
+  etcdserverpb.LeaseLeasesRequest.$Shape,
+  etcdserverpb.LeaseLeasesResponse
+>("etcdserverpb.Lease", "LeaseLeases", {
+  request: etcdserverpb.LeaseLeasesRequest,
+  response: etcdserverpb.LeaseLeasesResponse,
+});
+/** Enough for a list of millions of leases. */
+const LEASES_MAX_MS = 30_000;
 /** A member that takes longer is left for another one, well before ten seconds are lost. */
 const OBSERVE_MAX_MS = 4000;
 
@@ -55,7 +65,7 @@ export class ClusterSource implements ChangeSource {
     return new ObservedMember(member, signal);
   }
 
-  async saveSnapshot(signal: AbortSignal): Promise<string> {
+  async saveSnapshot(signal: AbortSignal, begun: (name: string) => Promise<void>): Promise<string> {
     return await asking(async () => {
       const { key } = await saveBackup(this.#folder, {
         options: await this.#nextOptions(signal),
@@ -63,32 +73,21 @@ export class ClusterSource implements ChangeSource {
         note: (sentence) => this.#context.terminal.note(sentence),
         // The archiver repeats a failed snapshot by itself, with growing pauses.
         roundPausesMs: [],
+        begun,
       });
       return this.#folder.destination.locationOf(key);
     });
   }
 
   async clusterOf(snapshotName: string): Promise<string | null> {
-    const pieces = this.#folder.destination.read(`${this.#folder.key}${snapshotName}`);
-    try {
-      const stream = await readSnapshotStream(snapshotName, pieces);
-      // Only a generator that has begun closes its source.
-      await stream.pieces.next();
-      await stream.pieces.return({ bytes: 0, sha256: "" });
-      return stream.header.clusterId;
-    } catch (error) {
-      if (error instanceof ConfigurationError) {
-        return null;
-      }
-      throw error;
-    }
+    return await clusterOfSnapshot({ ...this.#folder, key: `${this.#folder.key}${snapshotName}` });
   }
 
   /** Each attempt begins with another member, and uses the current certificates and members. */
   async #nextOptions(signal: AbortSignal): Promise<KvClientOptions> {
     // Port-forwards stay open, so they are made only once.
     if (this.#attempts > 0 && !isInKubernetes(this.#context)) {
-      this.#options = (await clientTarget(this.#context)).options;
+      this.#options = (await clientTarget({ ...this.#context, signal })).options;
     }
     const { endpoints } = this.#options;
     const first = this.#attempts % endpoints.length;
@@ -103,26 +102,53 @@ class ObservedMember implements SourceConnection {
   readonly #signal: AbortSignal;
   #usersVersion = "";
   #users: readonly KeyValue[] = [];
+  #wasInterrupted = false;
 
   constructor(member: MemberConnection, signal: AbortSignal) {
     this.#member = member;
     this.#signal = signal;
+    // The channel would connect again by itself, possibly to a member with another history.
+    const channel = member.client.getChannel();
+    channel.watchConnectivityState(connectivityState.READY, Infinity, () => {
+      this.#wasInterrupted = true;
+    });
   }
 
   async observe(leaseIds: readonly Int64[]): Promise<Observation> {
     const leases = Buffer.alloc(8 * leaseIds.length);
     leaseIds.forEach((id, at) => leases.writeBigInt64BE(BigInt(id), 8 * at));
     const request = { usersVersion: this.#usersVersion, leases };
-    const answer = await asking(() =>
+    const answer = await this.#asking(() =>
       this.#member.call(OBSERVE, request, { timeoutMs: OBSERVE_MAX_MS }),
     );
     if (answer.usersVersion !== this.#usersVersion) {
       this.#usersVersion = answer.usersVersion;
       this.#users = answer.users.map(toRow);
     }
-    const { clusterId, formatVersion, revision } = answer;
-    const users = this.#users;
-    return { clusterId, formatVersion, revision, users, leases: answer.leases.map(toRow) };
+    const { clusterId, formatVersion, revision, uptimeMs } = answer;
+    const rows = { users: this.#users, leases: answer.leases.map(toRow) };
+    return { clusterId, formatVersion, revision, uptimeMs, ...rows };
+  }
+
+  async leaseIds(): Promise<readonly Int64[]> {
+    const { leases } = await this.#asking(() =>
+      this.#member.call(LEASES, {}, { timeoutMs: LEASES_MAX_MS }),
+    );
+    return leases.map(({ ID }) => ID ?? 0);
+  }
+
+  async hash(revision: number): Promise<number | null> {
+    return await this.#asking(async () => {
+      try {
+        return await askHash(this.#member, revision);
+      } catch (error) {
+        const cause = error instanceof CliError ? error.cause : null;
+        if (isCallError(cause) && cause.code === RPC_CODE.OUT_OF_RANGE) {
+          return null;
+        }
+        throw error;
+      }
+    });
   }
 
   watch(firstRevision: number): ChangeWatch {
@@ -131,6 +157,14 @@ class ObservedMember implements SourceConnection {
 
   [Symbol.dispose](): void {
     this.#member[Symbol.dispose]();
+  }
+
+  async #asking<T>(ask: () => Promise<T>): Promise<T> {
+    const answer = this.#wasInterrupted ? null : { value: await asking(ask) };
+    if (answer === null || this.#wasInterrupted) {
+      throw new SourceError(`the connection to ${this.#member.endpoint} was interrupted`);
+    }
+    return answer.value;
   }
 }
 

@@ -49,6 +49,7 @@ export type OptionName =
   | "bump-revision"
   | "to-revision"
   | "to-time"
+  | "timeline"
   | "from-tenant"
   | "skip-hash-check"
   | "detach"
@@ -129,6 +130,11 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
     type: "string",
     placeholder: "TIME",
     help: "from FOLDER/, the state at this second, such as 2026-03-10T14:31:59Z",
+  },
+  timeline: {
+    type: "string",
+    placeholder: "NAME",
+    help: "from FOLDER/, use this timeline of those that backups shows, instead of the newest",
   },
   "from-tenant": {
     type: "string",
@@ -349,7 +355,7 @@ const ADMIN = ["admin-endpoint", "admin-token-file", ...TLS, ...REQUEST, ...KUBE
 
 const S3 = ["s3-endpoint", "s3-virtual-host", "s3-sse", "s3-kms-key-id"] as const;
 const ENCRYPTION = ["encryption-key", "recipient"] as const;
-const EARLIER = ["to-revision", "to-time"] as const;
+const EARLIER = ["to-revision", "to-time", "timeline"] as const;
 
 type Arguments = Pick<CommandSpec, "usage" | "arguments">;
 

@@ -63,13 +63,22 @@ async function* piecesOf(member: MemberConnection): AsyncGenerator<Uint8Array, v
   }
 }
 
+/** Returns the cluster's revision, by a linearizable read. @throws CliError */
+export async function currentRevision(
+  member: MemberConnection,
+  limit: { readonly timeoutMs?: number } = {},
+): Promise<number> {
+  const { header } = await member.call(RANGE, { key: Uint8Array.of(0), countOnly: true }, limit);
+  return header?.revision ?? 0;
+}
+
 /** A member responds to a linearizable read once it has applied all earlier entries. */
 async function catchUp(
   member: MemberConnection,
   limit: { readonly timeoutMs: number },
 ): Promise<void> {
   try {
-    await member.call(RANGE, { key: Uint8Array.of(0), countOnly: true }, limit);
+    await currentRevision(member, limit);
   } catch (error) {
     if (!(error instanceof CliError) || isOtherMachine(error.cause)) {
       throw error;

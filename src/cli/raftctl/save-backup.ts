@@ -1,7 +1,8 @@
-import type { BackupDestination } from "../../backup/backup-destination.ts";
+import { listArchive } from "../../backup/archive/archive-index.ts";
+import { type BackupDestination, onePiece } from "../../backup/backup-destination.ts";
 import { BackupError } from "../../backup/backup-error.ts";
 import { writeHash } from "../../backup/snapshot-hash.ts";
-import { snapshotName } from "../../backup/snapshot-names.ts";
+import { REWOUND_SUFFIX, snapshotName } from "../../backup/snapshot-names.ts";
 import { etcdserverpb } from "../../gen/proto.js";
 import { clientMethod } from "../../grpc/unary-client.ts";
 import type { Snapshot } from "../../process/snapshots/snapshot.ts";
@@ -10,8 +11,9 @@ import {
   type SnapshotStream,
 } from "../../process/snapshots/snapshot-stream.ts";
 import { errorText } from "../../utils/thrown.ts";
+import { CliError } from "./cli-error.ts";
 import type { MemberConnection } from "./member-connection.ts";
-import { saveFromAnyMember, type SnapshotRequest } from "./member-snapshot.ts";
+import { currentRevision, saveFromAnyMember, type SnapshotRequest } from "./member-snapshot.ts";
 import type { SnapshotObject } from "./snapshot-destination.ts";
 import { readObject } from "./snapshot-status.ts";
 
@@ -33,42 +35,56 @@ interface SavedBackup extends SavedObject {
   readonly noHash: string | null;
 }
 
+interface BackupRequest extends SnapshotRequest {
+  /** Receives a new name in a folder once the snapshot's state is fixed, before it is written. */
+  readonly begun?: (name: string) => Promise<void>;
+}
+
 /**
  * Saves the snapshot of the first member that delivers a complete one. In a folder, the cluster's
  * hash is saved beside it, for trial restores.
  */
 export async function saveBackup(
   target: SnapshotObject,
-  request: SnapshotRequest,
+  request: BackupRequest,
 ): Promise<SavedBackup> {
   return await saveFromAnyMember(request, (pieces, member) =>
-    saveWithHash(target, { pieces, member }, request.options.signal),
+    saveWithHash(target, { pieces, member }, request),
   );
+}
+
+/** Returns the hash of all keys at a revision. @throws CliError */
+export async function askHash(member: MemberConnection, revision: number): Promise<number> {
+  return (await member.call(HASH_KV, { revision }, { timeoutMs: HASH_MAX_MS })).hash;
 }
 
 async function saveWithHash(
   target: SnapshotObject,
   from: { readonly pieces: AsyncIterable<Uint8Array>; readonly member: MemberConnection },
-  signal: AbortSignal,
+  request: BackupRequest,
 ): Promise<SavedBackup> {
   const { pieces, member } = from;
+  const { signal } = request.options;
   const source = await readSnapshotStream("the member's snapshot", pieces);
   if (!isFolder(target.key)) {
     return { ...(await saveObject(target, source, signal)), noHash: null };
   }
   // At once, since the revision may soon be compacted.
   const { revision } = source.header;
-  const hashing = Promise.allSettled([
-    member.call(HASH_KV, { revision }, { timeoutMs: HASH_MAX_MS }),
-  ]);
-  const written = await saveObject(target, source, signal);
+  const hashing = Promise.allSettled([askHash(member, revision)]);
+  const name = snapshotName(Date.now(), revision);
+  await request.begun?.(name);
+  const written = await saveObject({ ...target, key: `${target.key}${name}` }, source, signal);
+  if (!request.serializable) {
+    await markIfRewound(target, { name, revision, member }, request);
+  }
   const [answer] = await hashing;
   signal.throwIfAborted();
   if (answer.status === "rejected") {
     return { ...written, noHash: errorText(answer.reason) };
   }
   try {
-    await writeHash(target.destination, written.key, answer.value.hash);
+    await writeHash(target.destination, written.key, answer.value);
     return { ...written, noHash: null };
   } catch (error) {
     if (!(error instanceof BackupError)) {
@@ -78,18 +94,48 @@ async function saveWithHash(
   }
 }
 
+/**
+ * Marks the new snapshot if the folder has a revision that the cluster has not reached, as after a
+ * restore. Its lower revision then does not make it look older than the abandoned backups. The
+ * snapshot is complete, so a failure is only reported.
+ */
+async function markIfRewound(
+  folder: SnapshotObject,
+  saved: { readonly name: string; readonly revision: number; readonly member: MemberConnection },
+  { note }: BackupRequest,
+): Promise<void> {
+  try {
+    const { snapshots, files } = await listArchive(folder);
+    const highest = files.reduce(
+      (found, { last }) => Math.max(found, last),
+      snapshots.at(-1)?.revision ?? 0,
+    );
+    if (highest > saved.revision && highest > (await currentRevision(saved.member))) {
+      const key = `${folder.key}${saved.name}${REWOUND_SUFFIX}`;
+      await folder.destination.write(key, onePiece(Buffer.from(`${highest}\n`)));
+      note(
+        `the folder also has backups up to revision ${highest}, from a history that this cluster does not continue; the new snapshot counts as the newest`,
+      );
+    }
+  } catch (error) {
+    if (!(error instanceof BackupError || error instanceof CliError)) {
+      throw error;
+    }
+    note(`the snapshot was not compared with the folder's other backups: ${error.message}`);
+  }
+}
+
 /** What was written is read again, so that a complete backup is one that can be restored. */
 export async function saveObject(
   { destination, key }: SnapshotObject,
-  { header, pieces }: SnapshotStream,
+  { pieces }: SnapshotStream,
   signal: AbortSignal,
 ): Promise<SavedObject> {
-  const written = isFolder(key) ? `${key}${snapshotName(Date.now(), header.revision)}` : key;
-  await destination.write(written, pieces);
+  await destination.write(key, pieces);
   try {
-    return { key: written, saved: await readObject({ destination, key: written }, signal) };
+    return { key, saved: await readObject({ destination, key }, signal) };
   } catch (error) {
-    await removeDamaged(destination, written, error);
+    await removeDamaged(destination, key, error);
     throw error;
   }
 }

@@ -48,11 +48,12 @@ async function readSingle(
   target: RestoreTarget,
 ): Promise<Snapshot | null> {
   const { path, object } = place;
-  if (target.kind === "time") {
+  if (target.kind === "time" || context.command.values.has("timeline")) {
     if (object !== null && (await isFolderInBucket(object))) {
       return null;
     }
-    throw usage(`--to-time is for a folder of backups, and ${path} is not one`);
+    const option = target.kind === "time" ? "--to-time" : "--timeline";
+    throw usage(`${option} is for a folder of backups, and ${path} is not one`);
   }
   try {
     return await readSnapshot(context, place);
@@ -74,6 +75,7 @@ async function fromFolder(
   const { terminal, signal } = context;
   const { snapshot, timeMs, base } = await openArchivedState(folder, {
     target,
+    timeline: context.command.values.get("timeline"),
     signal,
     note: (sentence) => terminal.note(sentence),
     progress: progressNotes(context),

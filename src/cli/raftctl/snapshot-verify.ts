@@ -1,24 +1,25 @@
 import { tmpdir } from "node:os";
 import {
   type ArchiveFolder,
-  type ArchiveIndex,
   listArchive,
   type SnapshotEntry,
 } from "../../backup/archive/archive-index.ts";
-import { planRestore } from "../../backup/archive/restore-plan.ts";
-import { timelineOf } from "../../backup/archive/timeline.ts";
+import { historiesOf, type History, reachesOf } from "../../backup/archive/histories.ts";
 import { readHash } from "../../backup/snapshot-hash.ts";
 import { restoredHash } from "../../process/snapshots/scratch-store.ts";
 import type { Snapshot } from "../../process/snapshots/snapshot.ts";
 import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
-import { openArchivedState } from "./archived-state.ts";
+import { newestFirst, openArchivedState, openHistory } from "./archived-state.ts";
 import { CliError } from "./cli-error.ts";
 import type { CommandContext } from "./context.ts";
 import { progressNotes } from "./progress-notes.ts";
 import { findFolder } from "./snapshot-destination.ts";
 import { asCliError, readObject } from "./snapshot-status.ts";
 
-/** A trial restore: of the newest backup with a hash, and of the changes that lead to it. */
+/**
+ * A trial restore of the newest snapshot with a hash, and of the changes that lead to it. It also
+ * reads all files that a restore of the newest state needs.
+ */
 export async function snapshotVerify(context: CommandContext): Promise<ExitCode> {
   const { command, terminal, clock } = context;
   const [path = ""] = command.arguments;
@@ -54,9 +55,14 @@ async function verify(
 ): Promise<Verified> {
   const { terminal, signal } = context;
   const { destination } = folder;
-  const index = await listArchive(folder);
-  const newest = index.snapshots.findLast(({ hasHash }) => hasHash);
-  if (newest === undefined) {
+  const request = {
+    signal,
+    note: (sentence: string) => terminal.note(sentence),
+    progress: progressNotes(context),
+  };
+  const histories = await newestFirst(folder, historiesOf(await listArchive(folder)), request);
+  const { newest, history } = newestWithHash(histories) ?? {};
+  if (newest === undefined || history === undefined) {
     throw new CliError(
       `${destination.locationOf(folder.key)} has no snapshot with a hash: save one to this folder first`,
       EXIT_CODE.configuration,
@@ -77,31 +83,52 @@ async function verify(
   };
   const saved = await readObject({ destination, key }, signal);
   await compare(saved, path);
-  // No hash is known for the changes after it, but each file has a digest.
-  const period = timelineOf(index).periods.find(({ untilRevision }) => untilRevision >= revision);
-  await planRestore(folder, {
-    index,
-    base: { ...newest, clusterId: saved.clusterId },
-    target: { kind: "revision", revision: period?.untilRevision ?? revision },
-    signal,
-  });
-  const earlier = leadingTo(newest, index);
-  if (earlier === null) {
-    return { path, revision, hash, replayedFrom: null };
+  if (histories[0] !== history || history.timeline !== null) {
+    // No hash is known for the changes after it, but each file has a digest.
+    await openArchivedState(folder, { ...request, target: { kind: "newest" } });
   }
-  const { snapshot, base } = await openArchivedState(folder, {
-    index: earlier,
-    target: { kind: "revision", revision },
-    signal,
-    note: (sentence) => terminal.note(sentence),
-    progress: progressNotes(context),
-  });
-  await compare(snapshot, `${base} with its changes`);
-  return { path, revision, hash, replayedFrom: base };
+  // The archiver may not have seen a new snapshot yet. The hash then tells whether it belongs.
+  const archived = [history, ...histories].find(({ timeline }) => timeline !== null);
+  const earlier = archived === undefined ? null : leadingTo(newest, archived);
+  const result = { path, revision, hash, replayedFrom: null };
+  if (earlier === null) {
+    return result;
+  }
+  const target = { kind: "revision", revision } as const;
+  const { snapshot, base } = await openHistory(folder, earlier, { ...request, target });
+  if (archived === history) {
+    await compare(snapshot, `${base} with its changes`);
+  } else if ((await restoredHash({ snapshot, parent, signal })) !== hash) {
+    terminal.note(
+      `timeline ${earlier.timeline} has other data at revision ${revision}, so this snapshot is from another history, and no restore continues it with those changes`,
+    );
+    return result;
+  }
+  return { ...result, replayedFrom: base };
 }
 
-/** The index without this snapshot and later ones; null unless changes lead to it. */
-function leadingTo({ revision }: SnapshotEntry, index: ArchiveIndex): ArchiveIndex | null {
-  const earlier = { ...index, snapshots: index.snapshots.filter((one) => one.revision < revision) };
-  return (timelineOf(earlier).periods.at(-1)?.untilRevision ?? 0) >= revision ? earlier : null;
+/** A single snapshot may be newer than the snapshots of the newest history, yet older than its end. */
+function newestWithHash(
+  histories: readonly History[],
+): { readonly newest: SnapshotEntry; readonly history: History } | null {
+  const [first, ...others] = histories.flatMap((history) => {
+    const newest = history.snapshots.findLast(({ hasHash }) => hasHash);
+    return newest === undefined ? [] : [{ newest, history }];
+  });
+  if (first === undefined || first.history.timeline === null) {
+    return first ?? null;
+  }
+  const { timeMs, revision } = first.newest;
+  const later = others.find(
+    ({ newest, history }) =>
+      history.timeline === null && newest.timeMs >= timeMs && newest.revision > revision,
+  );
+  return later ?? first;
+}
+
+/** The history without this snapshot and later ones; null unless changes lead to it. */
+function leadingTo({ revision }: SnapshotEntry, history: History): History | null {
+  const snapshots = history.snapshots.filter((one) => one.revision < revision);
+  const earlier = { ...history, snapshots };
+  return (reachesOf(earlier).at(-1)?.untilRevision ?? 0) >= revision ? earlier : null;
 }

@@ -23,10 +23,8 @@ import {
   TABLE_LEASES,
 } from "../../state-machine/kv/rows/layout.ts";
 import {
-  decodeLease,
   encodeLease,
   encodeLeaseNumber,
-  type Lease,
   LEASE_KEY_VALUE,
   leaseKey,
   leaseKeyKey,
@@ -41,20 +39,18 @@ import type { StateStage } from "../../state-machine/types.ts";
 import { assert } from "../../utils/assert.ts";
 import { FORMAT_VERSION_COMPACTION } from "../../utils/format-versions.ts";
 import type { KeyValue, KeyValueWrite } from "../../utils/key-value.ts";
+import { type ReadLeases, ReplayedLeases } from "./replayed-leases.ts";
 import { rowsStage, writeInGroups } from "./row-stages.ts";
 import type { Snapshot } from "./snapshot.ts";
 
-/** For a lease that had ended before its time to live was read. Its keys must not stay for ever. */
-const UNKNOWN_LEASE: Lease = { number: 0, ttl: 60 };
 /** Changed keys wait in memory, so that one that changes often is written rarely. */
 const WAITING_BYTES_MAX = 32 * 1024 * 1024;
 const WAITING_ROW_BYTES = 250;
-const UNUSED_LEASES_MAX = 100_000;
 
 /** Some whole revisions. They may begin before the end of those that came before. */
 export interface ChangeGroup {
-  /** Rows of the leases that the changes name. */
-  readonly leases: readonly KeyValue[];
+  /** In the order in which they were read. */
+  readonly leases: readonly ReadLeases[];
   changes(): Iterable<{
     readonly revision: number;
     readonly key: Uint8Array;
@@ -70,6 +66,8 @@ export interface Replay {
   readonly users: readonly KeyValue[] | null;
   /** At least all changes after the snapshot up to `revision`. May be called again. */
   readonly groups: () => AsyncIterable<ChangeGroup>;
+  /** Receives sentences about what is not known, each time that the state is written. */
+  readonly note: (sentence: string) => void;
 }
 
 /**
@@ -106,8 +104,7 @@ class ReplayedRows {
   readonly #replay: Replay;
   /** By key, as a byte string. */
   readonly #leaseOfKey = new Map<string, LeaseId>();
-  readonly #savedLeases = new Map<LeaseId, Lease>();
-  readonly #laterLeases = new Map<LeaseId, Lease>();
+  readonly #leases = new ReplayedLeases();
   #deletions = LargeDeletions.NONE;
 
   constructor(stage: StateStage, replay: Replay) {
@@ -123,7 +120,7 @@ class ReplayedRows {
     }
     for (const [key, id] of this.#leaseOfKey) {
       // After a restore to an earlier revision, keys may have outlived their lease.
-      if (!this.#savedLeases.has(id)) {
+      if (!this.#leases.isAlive(id)) {
         this.#leaseOfKey.delete(key);
       }
     }
@@ -135,11 +132,9 @@ class ReplayedRows {
       case TABLE_LATEST:
         this.#attach(keyOfLatest(row.key), decodeHead(row.value).lease);
         return [{ op: "put", ...row }];
-      case TABLE_LEASES: {
-        const { id, lease } = decodeLease(row);
-        this.#savedLeases.set(id, lease);
+      case TABLE_LEASES:
+        this.#leases.addSaved(row);
         return [];
-      }
       case TABLE_ENDED_LEASES:
         this.#deletions = this.#deletions.with(decodeEndedLease(row));
         return [];
@@ -188,6 +183,9 @@ class ReplayedRows {
           );
           waitingBytes += WAITING_ROW_BYTES + key.length + (value?.length ?? 0);
           this.#attach(key, record?.lease ?? 0);
+          if (record !== null && record.lease !== 0) {
+            this.#leases.name(record.lease, revision);
+          }
         }
       }
       this.#takeLeases(group.leases);
@@ -209,18 +207,9 @@ class ReplayedRows {
     }
   }
 
-  #takeLeases(rows: readonly KeyValue[]): void {
-    for (const { id, lease } of rows.map(decodeLease)) {
-      this.#laterLeases.set(id, lease);
-    }
-    if (this.#laterLeases.size > 2 * this.#leaseOfKey.size + UNUSED_LEASES_MAX) {
-      const used = new Set(this.#leaseOfKey.values());
-      for (const id of this.#laterLeases.keys()) {
-        if (!used.has(id)) {
-          this.#laterLeases.delete(id);
-        }
-      }
-    }
+  #takeLeases(readings: readonly ReadLeases[]): void {
+    readings.forEach((reading) => this.#leases.take(reading));
+    this.#leases.forgetUnused(this.#leaseOfKey.size, () => new Set(this.#leaseOfKey.values()));
   }
 
   async finish(): Promise<void> {
@@ -230,8 +219,9 @@ class ReplayedRows {
   *#lastRows(): Generator<KeyValueWrite, void, void> {
     const { revision, users } = this.#replay;
     const numbers = new Map<LeaseId, number>();
-    for (const id of new Set([...this.#savedLeases.keys(), ...this.#leaseOfKey.values()])) {
-      const lease = this.#laterLeases.get(id) ?? this.#savedLeases.get(id) ?? UNKNOWN_LEASE;
+    const { leases, notes } = this.#leases.finish(new Set(this.#leaseOfKey.values()));
+    notes.forEach((sentence) => this.#replay.note(sentence));
+    for (const [id, lease] of leases) {
       numbers.set(id, numbers.size + 1);
       yield {
         op: "put",

@@ -1,47 +1,15 @@
 import { describe, expect, it } from "vitest";
-import { snapshotName } from "../../../src/backup/snapshot-names.ts";
-import { namedSeeds } from "../../support/differential-seeds.ts";
-import { Random } from "../../support/random.ts";
 import { checkDamage, checkTimeline, restoreAndCompare, timelineIn } from "./checks.ts";
-import { ModelCluster } from "./model-cluster.ts";
 import { OperatedArchive } from "./operated-archive.ts";
-import { VirtualTime } from "./world.ts";
-import { FOLDER, type World, Writer, type WriterSettings } from "./writer.ts";
-
-/** `ARCHIVE_SEEDS=7,8` repeats these; `ARCHIVE_RUNS=1000` plays more. */
-const SEEDS =
-  namedSeeds(process.env["ARCHIVE_SEEDS"]) ??
-  Array.from({ length: Number(process.env["ARCHIVE_RUNS"] ?? 6) }, (_, at) => at + 1);
-const ROOMY: WriterSettings = { bufferBytes: 1e9, keepMs: Infinity, snapshotAgeMaxMs: Infinity };
-
-function createWorld(seed: number): World {
-  const time = new VirtualTime();
-  const cluster = new ModelCluster(time);
-  return { time, cluster, random: new Random(seed), bucket: new Map(), lostPercent: 0 };
-}
-
-async function write({ time, random, cluster }: World, seconds: number): Promise<void> {
-  for (const endMs = time.now() + seconds * 1000; time.now() < endMs; ) {
-    await cluster.change(random);
-    await time.advance(random.below(500));
-  }
-}
-
-async function expectNewest(world: World): Promise<void> {
-  const { revision, userSets } = world.cluster;
-  expect(await restoreAndCompare(world, { kind: "newest" })).toEqual({
-    kind: "restored",
-    revision,
-    users: userSets.at(-1)!.names,
-  });
-}
+import { createWorld, expectNewest, ROOMY, SEEDS, write } from "./scenes.ts";
+import { saveLikeAJob, type World, Writer, type WriterSettings } from "./writer.ts";
 
 /** Outages, kills with and without the buffer, and what other programs do meanwhile. */
 async function disturb(
   world: World,
   run: { writers: Writer[]; ended: Writer[]; settings: WriterSettings; compacts: boolean },
 ): Promise<void> {
-  const { time, random, cluster, bucket } = world;
+  const { time, random, cluster } = world;
   const { writers, settings } = run;
   const at = random.below(writers.length);
   const writer = writers[at]!;
@@ -58,8 +26,7 @@ async function disturb(
     const keepsDisk = fault === "kill" && random.chance(50);
     writers[at] = new Writer(world, settings, keepsDisk ? writer.disk : new Map());
   } else if (fault === "backup") {
-    const { revision, bytes } = await cluster.snapshot();
-    bucket.set(`${FOLDER}${snapshotName(time.now(), revision)}`, bytes);
+    await saveLikeAJob(world);
   } else if (fault === "quiet") {
     await time.advance(random.below(70_000));
   }
@@ -94,7 +61,7 @@ async function disturbOperated(world: World, archive: OperatedArchive): Promise<
 
 /** Both ends of each period in the status can be restored, however old the status is. */
 async function checkStatus(world: World, archive: OperatedArchive): Promise<void> {
-  const copy = { cluster: world.cluster, bucket: new Map(world.bucket) };
+  const copy = { ...world, bucket: new Map(world.bucket) };
   for (const { from, until } of archive.status?.periods ?? []) {
     const timeMs = Date.parse(world.random.pick([from, until]));
     expect(await restoreAndCompare(copy, { kind: "time", timeMs })).toEqual(
@@ -190,12 +157,16 @@ describe("an archive in a simulation", () => {
     await write(world, 15);
     cutOff.bucketAwayUntilMs = Infinity;
     await write(world, 12);
-    await world.time.advance(500);
+    for (let count = 0; count < 5; count += 1) {
+      await world.cluster.change(world.random);
+    }
     writer.stop();
     cutOff.stop();
-    await world.time.advance(10_000);
+    await world.time.advance(21_000);
 
     await Promise.all([writer.ended, cutOff.ended]);
+    expect(writer.shortfall).toBeNull();
+    expect(cutOff.shortfall).toMatch(/^the changes from revision \d+ on were not uploaded/);
     await expectNewest(world);
   });
 
@@ -234,9 +205,9 @@ describe("an archive in a simulation", () => {
     await write(world, 90);
     await world.time.advance(6000);
 
-    const { reason, gaps, periods } = writer.archiver!.state();
+    const { reason, gaps, periods, byRevisionOnly } = writer.archiver!.state();
     expect([reason, gaps.length]).toEqual(["Archiving", expected.gaps]);
-    expect({ periods, gaps }).toEqual(await timelineIn(world.bucket));
+    expect({ periods, byRevisionOnly, gaps }).toEqual(await timelineIn(world.bucket));
     for (const { fromMs, untilMs } of gaps) {
       const timeMs = (fromMs + untilMs!) / 2;
       expect(await restoreAndCompare(world, { kind: "time", timeMs })).toEqual({
@@ -270,7 +241,7 @@ describe("an archive in a simulation", () => {
     expect(refusals).toContain(true);
 
     writer.kill();
-    world.bucket.delete([...world.bucket.keys()].at(-3)!);
+    world.bucket.delete([...world.bucket.keys()].filter((key) => key.endsWith(".changes")).at(-3)!);
     expect(await restoreAndCompare(world, { kind: "newest" })).toMatchObject({
       message: expect.stringMatching(/revisions \d+ to \d+ are missing; the last good revision/),
     });

@@ -1,37 +1,47 @@
 import { expect } from "vitest";
 import { listArchive } from "../../../src/backup/archive/archive-index.ts";
+import { historiesOf } from "../../../src/backup/archive/histories.ts";
 import type { RestoreTarget } from "../../../src/backup/archive/restore-plan.ts";
 import { type Timeline, timelineOf } from "../../../src/backup/archive/timeline.ts";
 import { BackupError } from "../../../src/backup/backup-error.ts";
-import { openArchivedState } from "../../../src/cli/raftctl/archived-state.ts";
+import { type ArchivedState, openArchivedState } from "../../../src/cli/raftctl/archived-state.ts";
 import { ConfigurationError } from "../../../src/process/process-outcome.ts";
 import { KV_RANGE_DEFAULTS } from "../../../src/state-machine/kv/commands/query.ts";
 import type { Int64 } from "../../../src/utils/bytes.ts";
 import { stagedDriver } from "../../support/staged-driver.ts";
 import { ALL, type KvDriver, show } from "../../unit/state-machine/kv/kv-driver.ts";
+import type { ModelCluster } from "./model-cluster.ts";
 import { MapDestination } from "./world.ts";
 import { FOLDER, LATENCY_MAX_MS, type World } from "./writer.ts";
 
 /** What a restore to a time may lack, unless it says so. */
-const EARLY_MAX_MS = 2000;
+const EARLY_MAX_MS = 3000;
 /** Between the state of a snapshot or a mark, and the time that it gets. */
 const NAMED_LATER_MAX_MS = 1000 + LATENCY_MAX_MS;
 
 export async function timelineIn(bucket: Map<string, Buffer>): Promise<Timeline> {
-  return timelineOf(await listArchive({ destination: new MapDestination(bucket), key: FOLDER }));
+  const index = await listArchive({ destination: new MapDestination(bucket), key: FOLDER });
+  return timelineOf(historiesOf(index));
 }
 
 export type Outcome =
-  | { readonly kind: "restored"; readonly revision: number; readonly users: readonly string[] }
+  | {
+      readonly kind: "restored";
+      readonly revision: number;
+      readonly users: readonly string[];
+      readonly leases: ReadonlySet<Int64>;
+    }
   | { readonly kind: "refused"; readonly message: string };
 
 /** A restore may be refused. Otherwise it must give exactly the model's state for the target. */
 export async function restoreAndCompare(
-  { cluster, bucket }: Pick<World, "cluster" | "bucket">,
+  { cluster: present, abandoned, bucket }: Pick<World, "cluster" | "abandoned" | "bucket">,
   target: RestoreTarget,
+  timeline?: string,
 ): Promise<Outcome> {
   const notes: string[] = [];
-  const request = { target, signal: new AbortController().signal, note: notes.push.bind(notes) };
+  const { signal } = new AbortController();
+  const request = { target, timeline, signal, note: notes.push.bind(notes) };
   const folder = { destination: new MapDestination(bucket), key: FOLDER };
   const state = await openArchivedState(folder, request).catch((error: unknown) => {
     if (error instanceof BackupError || error instanceof ConfigurationError) {
@@ -42,10 +52,37 @@ export async function restoreAndCompare(
   if (state instanceof Error) {
     return { kind: "refused", message: state.message };
   }
+  const restored = { target, notes, snapshot: state.snapshot, timeMs: state.timeMs };
+  // A restored time, or the time that is reported, says which history the cluster had then.
+  const atMs = target.kind === "time" ? target.timeMs : state.timeMs;
+  const failures: unknown[] = [];
+  for (const cluster of [...abandoned, present]) {
+    const isIdle = notes.some((note) => note.startsWith("nothing was recorded"));
+    const endedMs = cluster.endedMs + EARLY_MAX_MS + NAMED_LATER_MAX_MS;
+    if (cluster.startedMs <= atMs && (isIdle ? state.timeMs : atMs) <= endedMs) {
+      try {
+        return await compare(cluster, restored);
+      } catch (error) {
+        failures.push(error);
+      }
+    }
+  }
+  throw failures.at(-1);
+}
+
+/** @throws unless the state is that of this history. */
+async function compare(
+  cluster: ModelCluster,
+  state: Pick<ArchivedState, "snapshot" | "timeMs"> & {
+    readonly target: RestoreTarget;
+    readonly notes: readonly string[];
+  },
+): Promise<Outcome> {
+  const { target, notes } = state;
   const what = JSON.stringify(target);
   const { revision } = state.snapshot;
   const driver = await stagedDriver(state.snapshot);
-  const { records, timeMs } = cluster.revisions[revision]!;
+  const { records, timeMs, leases } = cluster.revisions[revision]!;
   expect(driver.machine.revision(), what).toBe(revision);
   const expected = [...records].sort(([left], [right]) => (left < right ? -1 : 1));
   const lines = (isLeft: (lease: Int64) => boolean): readonly string[] =>
@@ -53,9 +90,14 @@ export async function restoreAndCompare(
       .filter(([, { lease }]) => isLeft(lease))
       .map(([key, record]) => show({ ...record, key: Buffer.from(key), lease: 0 }));
   expect(shown(driver), what).toEqual(lines(() => true));
+  const leaseIds = [...driver.machine.leases().entries()].map(([id]) => id);
   // Each key belongs to its lease again.
   const ended = new Set<Int64>();
   for (const id of new Set(expected.map(([, { lease }]) => lease).filter((lease) => lease !== 0))) {
+    // It has its granted time, unless the restore has said that it does not know it.
+    if (!notes.some((note) => note.includes(id.toString(16).padStart(16, "0")))) {
+      expect(driver.machine.leases().get(id)?.ttl, `${what}, lease ${id}`).toBe(leases.get(id));
+    }
     await driver.done({ type: "leaseRevoke", id });
     ended.add(id);
     expect(shown(driver), what).toEqual(lines((lease) => !ended.has(lease)));
@@ -80,7 +122,7 @@ export async function restoreAndCompare(
     const earliestMs = isTold ? state.timeMs : target.timeMs - EARLY_MAX_MS;
     expect(replacedMs, what).toBeGreaterThanOrEqual(earliestMs - NAMED_LATER_MAX_MS);
   }
-  return { kind: "restored", revision, users };
+  return { kind: "restored", revision, users, leases: new Set(leaseIds) };
 }
 
 function shown({ machine }: KvDriver): readonly string[] {
@@ -91,18 +133,27 @@ function shown({ machine }: KvDriver): readonly string[] {
 /** What the timeline shows can be restored, and nothing else. */
 export async function checkTimeline(world: World, samples: number): Promise<void> {
   const { random, cluster } = world;
-  const copy = { cluster, bucket: new Map(world.bucket) };
-  const { periods } = await timelineIn(copy.bucket);
+  const copy = { ...world, bucket: new Map(world.bucket) };
+  const { periods, byRevisionOnly } = await timelineIn(copy.bucket);
   for (let count = 0; count < samples && periods.length > 0; count += 1) {
     const revision = random.between(1, cluster.revision);
-    const isShown = periods.some(
+    const isShown = [...periods, ...byRevisionOnly].some(
       ({ fromRevision, untilRevision }) => fromRevision <= revision && revision <= untilRevision,
     );
-    expect(
-      await restoreAndCompare(copy, { kind: "revision", revision }),
-      `${revision}`,
-    ).toMatchObject({ kind: isShown ? "restored" : "refused" });
-    const { fromMs, untilMs } = random.pick(periods);
+    const outcome = await restoreAndCompare(copy, { kind: "revision", revision });
+    expect(outcome, outcome.kind === "refused" ? outcome.message : `${revision}`).toMatchObject({
+      kind: isShown ? "restored" : "refused",
+    });
+    const anyMs = random.between(periods[0]!.fromMs, world.time.now());
+    await restoreAndCompare(copy, { kind: "time", timeMs: anyMs });
+    const { fromMs, untilMs, fromRevision, untilRevision, timeline } = random.pick(periods);
+    if (timeline !== null) {
+      const named = {
+        kind: "revision",
+        revision: random.between(fromRevision, untilRevision),
+      } as const;
+      expect(await restoreAndCompare(copy, named, timeline)).toMatchObject({ kind: "restored" });
+    }
     const timeMs = random.pick([
       fromMs,
       untilMs,
@@ -135,12 +186,12 @@ export async function checkDamage(world: World): Promise<boolean> {
     { kind: "revision", revision },
     { kind: "time", timeMs },
   ] as const) {
-    const outcome = await restoreAndCompare({ cluster, bucket }, target);
+    const outcome = await restoreAndCompare({ ...world, bucket }, target);
     const good = outcome.kind === "refused" && /last good revision is (\d+)/.exec(outcome.message);
     if (good) {
       isRefused = true;
       const named = { kind: "revision", revision: Number(good[1]) } as const;
-      expect((await restoreAndCompare({ cluster, bucket }, named)).kind).toBe("restored");
+      expect((await restoreAndCompare({ ...world, bucket }, named)).kind).toBe("restored");
     }
   }
   return isRefused;

@@ -6,16 +6,17 @@ import { authWrites } from "../../../src/state-machine/kv/auth/auth-rows.ts";
 import { AuthState } from "../../../src/state-machine/kv/auth/auth-state.ts";
 import { encodeLease, leaseKey } from "../../../src/state-machine/kv/rows/lease-rows.ts";
 import type { Int64 } from "../../../src/utils/bytes.ts";
+import { crc32c } from "../../../src/utils/crc32c.ts";
 import { FORMAT_VERSION_USERS } from "../../../src/utils/format-versions.ts";
 import type { KeyValue } from "../../../src/utils/key-value.ts";
-import type { Random } from "../../support/random.ts";
+import { Random } from "../../support/random.ts";
 import { KvDriver, put, remove } from "../../unit/state-machine/kv/kv-driver.ts";
 import type { VirtualTime } from "./world.ts";
 
-export const CLUSTER_ID = "c1";
-export const LEASE_TTL = 600;
 const KEYS = ["a", "a\0", "b", "c", "d", "e", "f", "g"];
 const LEASES: readonly Int64[] = [1, -7, 2n ** 62n + 1n];
+/** An archiver cannot tell two grants of an id apart if it reads no leases in between. */
+const REGRANT_AFTER_MS = 4000;
 const USERS = ["ann", "bob", "eve"];
 
 type ModelRecord = NonNullable<Change["record"]> & { readonly modRevision: number };
@@ -24,7 +25,16 @@ interface Revision {
   readonly timeMs: number;
   readonly changes: readonly Change[];
   readonly records: ReadonlyMap<string, ModelRecord>;
+  /** The granted time to live of each lease when the revision was written. */
+  readonly leases: ReadonlyMap<Int64, number>;
 }
+
+/** A command or a compaction. Playing the steps again gives the same state. */
+type Step = { readonly timeMs: number } & (
+  | { readonly kind: "change"; readonly seed: number }
+  | { readonly kind: "put"; readonly key: string; readonly value: string }
+  | { readonly kind: "compact" }
+);
 
 /**
  * A cluster that forgets nothing: every revision and every set of users, in plain maps. The real
@@ -35,49 +45,104 @@ export class ModelCluster {
   readonly revisions: Revision[];
   readonly userSets: { readonly timeMs: number; readonly names: readonly string[] }[];
   compactedRevision = 0;
+  readonly clusterId: string;
+  /** When this history was the cluster's. It has the earlier revisions in common with another. */
+  readonly startedMs: number;
+  endedMs = Infinity;
+  readonly leases = new Map<Int64, number>();
   readonly #time: VirtualTime;
   readonly #driver = new KvDriver();
-  readonly #leases = new Set<Int64>();
+  readonly #revokedMs = new Map<Int64, number>();
+  readonly #steps: Step[] = [];
   #userRows: readonly KeyValue[] = [];
 
-  constructor(time: VirtualTime) {
-    const empty = { timeMs: time.now(), changes: [], records: new Map() };
+  constructor(time: VirtualTime, clusterId = "c1") {
+    const empty = { timeMs: 0, changes: [], records: new Map(), leases: new Map() };
+    this.clusterId = clusterId;
+    this.startedMs = time.now();
     this.#time = time;
     this.revisions = [empty, empty];
-    this.userSets = [{ timeMs: time.now(), names: [] }];
+    this.userSets = [{ timeMs: 0, names: [] }];
   }
 
   get revision(): number {
     return this.revisions.length - 1;
   }
 
+  get stepCount(): number {
+    return this.#steps.length;
+  }
+
+  /** A cluster that starts from an earlier state of this one, as a copy of its volumes does. */
+  async copyAt(stepCount: number, clusterId: string): Promise<ModelCluster> {
+    const copy = new ModelCluster(this.#time, clusterId);
+    for (const step of this.#steps.slice(0, stepCount)) {
+      await copy.#play(step);
+    }
+    copy.userSets.push({ timeMs: this.#time.now(), names: copy.userSets.at(-1)!.names });
+    return copy;
+  }
+
   async change(random: Random): Promise<void> {
+    await this.#play({ kind: "change", seed: random.below(1e9), timeMs: this.#time.now() });
+  }
+
+  async put(key: string, value: string): Promise<void> {
+    await this.#play({ kind: "put", key, value, timeMs: this.#time.now() });
+  }
+
+  async compact(): Promise<void> {
+    await this.#play({ kind: "compact", timeMs: this.#time.now() });
+  }
+
+  async #play(step: Step): Promise<void> {
+    this.#steps.push(step);
+    if (step.kind === "put") {
+      await this.#put(step.key, step.value, 0);
+    } else {
+      await (step.kind === "change" ? this.#change(new Random(step.seed)) : this.#compact());
+    }
+  }
+
+  get #stepMs(): number {
+    return this.#steps.at(-1)!.timeMs;
+  }
+
+  async #change(random: Random): Promise<void> {
     const records = this.revisions.at(-1)!.records;
     const [key, id] = [random.pick(KEYS), random.pick(LEASES)];
     const kind = random.below(20);
+    const isFree = this.#stepMs - (this.#revokedMs.get(id) ?? 0) > REGRANT_AFTER_MS;
     if (kind === 0) {
       await this.#toggleUser(random.pick(USERS));
-    } else if (kind === 1 && this.#leases.delete(id)) {
+    } else if (kind === 1 && this.leases.delete(id)) {
+      this.#revokedMs.set(id, this.#stepMs);
       await this.#driver.done({ type: "leaseRevoke", id });
       this.#commit(
         [...records].flatMap(([name, { lease }]) => (lease === id ? [[name, null]] : [])),
       );
-    } else if (kind <= 3 && !this.#leases.has(id)) {
-      this.#leases.add(id);
-      await this.#driver.done({ type: "leaseGrant", id, ttl: LEASE_TTL });
+    } else if (kind <= 3 && !this.leases.has(id) && isFree) {
+      const ttl = random.between(100, 100_000);
+      this.leases.set(id, ttl);
+      await this.#driver.done({ type: "leaseGrant", id, ttl });
     } else if (kind <= 5) {
       await this.#driver.done(remove(key, "e"));
       const deleted = [...records.keys()].filter((name) => name >= key && name < "e");
       this.#commit(deleted.map((name) => [name, null]));
     } else {
-      const lease = this.#leases.has(id) && random.chance(50) ? id : 0;
-      const value = `v${random.below(1e9)}`;
-      await this.#driver.done(put(key, value, { lease }));
-      const { createRevision = this.revision + 1, version = 0 } = records.get(key) ?? {};
-      this.#commit([
-        [key, { createRevision, version: version + 1, lease, value: Buffer.from(value) }],
-      ]);
+      const lease = this.leases.has(id) && random.chance(50) ? id : 0;
+      // Few values, so that two histories sometimes make the same change.
+      await this.#put(key, `v${random.below(3)}`, lease);
     }
+  }
+
+  async #put(key: string, value: string, lease: Int64): Promise<void> {
+    await this.#driver.done(put(key, value, { lease }));
+    const before = this.revisions.at(-1)!.records.get(key);
+    const { createRevision = this.revision + 1, version = 0 } = before ?? {};
+    this.#commit([
+      [key, { createRevision, version: version + 1, lease, value: Buffer.from(value) }],
+    ]);
   }
 
   #commit(changed: readonly (readonly [string, Change["record"]])[]): void {
@@ -94,7 +159,7 @@ export class ModelCluster {
       }
     }
     const changes = changed.map(([key, record]) => ({ revision, key: Buffer.from(key), record }));
-    this.revisions.push({ timeMs: this.#time.now(), changes, records });
+    this.revisions.push({ timeMs: this.#stepMs, changes, records, leases: new Map(this.leases) });
   }
 
   async #toggleUser(name: string): Promise<void> {
@@ -105,13 +170,13 @@ export class ModelCluster {
       : ({ type: "userAdd", name, hash: null } as const);
     await this.#driver.done({ type: "auth", change });
     const names = exists ? before.filter((other) => other !== name) : [...before, name].sort();
-    this.userSets.push({ timeMs: this.#time.now(), names });
+    this.userSets.push({ timeMs: this.#stepMs, names });
     this.#userRows = [...authWrites(AuthState.EMPTY, this.#driver.machine.auth.state)].flatMap(
       (write) => (write.op === "put" ? [{ key: write.key, value: write.value }] : []),
     );
   }
 
-  async compact(): Promise<void> {
+  async #compact(): Promise<void> {
     if (this.revision > this.compactedRevision) {
       this.compactedRevision = this.revision;
       await this.#driver.done({ type: "compact", revision: this.revision });
@@ -120,7 +185,8 @@ export class ModelCluster {
 
   observe(leases: readonly Int64[]): Observation {
     return {
-      clusterId: CLUSTER_ID,
+      clusterId: this.clusterId,
+      uptimeMs: this.#time.now() - this.startedMs,
       formatVersion: FORMAT_VERSION_USERS,
       revision: this.revision,
       users: this.#userRows,
@@ -131,13 +197,23 @@ export class ModelCluster {
     };
   }
 
+  /** Returns null if the cluster does not have the revision. */
+  hash(revision: number): number | null {
+    const records = revision < this.compactedRevision ? null : this.revisions[revision]?.records;
+    const lines = [...(records ?? [])].map(
+      ([key, { value, ...facts }]) =>
+        `${key} ${Buffer.from(value).toString()} ${Object.values(facts).join()}`,
+    );
+    return records ? crc32c(Buffer.from(lines.sort().join("\n"))) : null;
+  }
+
   async snapshot(): Promise<{ readonly revision: number; readonly bytes: Buffer }> {
     const { signal } = new AbortController();
     const { chunks, revision } = this.#driver.machine.openSnapshot({
       chunkBytesMax: 1 << 18,
       signal,
     });
-    const header = { program: "0", formatVersion: FORMAT_VERSION_USERS, clusterId: CLUSTER_ID };
+    const header = { program: "0", formatVersion: FORMAT_VERSION_USERS, clusterId: this.clusterId };
     return { revision, bytes: await joinPieces(snapshotFile({ ...header, revision }, chunks)) };
   }
 }

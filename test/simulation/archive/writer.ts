@@ -2,14 +2,17 @@ import { type ArchiveEvent, Archiver } from "../../../src/backup/archive/archive
 import {
   type ChangeSource,
   type ChangeWatch,
+  type SourceConnection,
   SourceError,
 } from "../../../src/backup/archive/change-source.ts";
 import { FileBuffer } from "../../../src/backup/archive/file-buffer.ts";
 import { onePiece } from "../../../src/backup/backup-destination.ts";
 import { BackupError } from "../../../src/backup/backup-error.ts";
+import { writeHash } from "../../../src/backup/snapshot-hash.ts";
 import { snapshotName } from "../../../src/backup/snapshot-names.ts";
+import { clusterOfSnapshot } from "../../../src/cli/raftctl/snapshot-cluster.ts";
 import type { Random } from "../../support/random.ts";
-import { CLUSTER_ID, type ModelCluster } from "./model-cluster.ts";
+import type { ModelCluster } from "./model-cluster.ts";
 import { type Carrier, MapDestination, type VirtualTime } from "./world.ts";
 
 export const FOLDER = "default/demo/c1/";
@@ -19,7 +22,9 @@ export const LATENCY_MAX_MS = 40;
 export interface World {
   readonly time: VirtualTime;
   readonly random: Random;
-  readonly cluster: ModelCluster;
+  cluster: ModelCluster;
+  /** The histories that were given up, the oldest first. */
+  readonly abandoned: ModelCluster[];
   readonly bucket: Map<string, Buffer>;
   /** Of all requests to the bucket and to the cluster. */
   lostPercent: number;
@@ -38,6 +43,8 @@ export class Writer {
   archiver: Archiver | null = null;
   /** A bug, or a refusal. */
   failure: unknown = null;
+  /** What the archiver said that it had not uploaded when it ended. */
+  shortfall: string | null = null;
   readonly events: ArchiveEvent[] = [];
   readonly disk: Map<string, Buffer>;
   readonly ended: Promise<void>;
@@ -79,12 +86,16 @@ export class Writer {
         source: this.#source(destination),
         folder: { destination, key: FOLDER },
         buffer: await FileBuffer.open(disk, settings.bufferBytes),
-        clock: { now: () => time.now(), sleep: (delayMs, signal) => this.#sleep(delayMs, signal) },
+        clock: {
+          now: () => time.now(),
+          steadyMs: () => time.now(),
+          sleep: (delayMs, signal) => this.#sleep(delayMs, signal),
+        },
         report: (event) => this.events.push(event),
         failed: () => undefined,
       },
     );
-    await this.archiver.run(this.#stop.signal);
+    this.shortfall = await this.archiver.run(this.#stop.signal);
     this.kill();
   }
 
@@ -116,19 +127,47 @@ export class Writer {
   }
 
   #source(destination: MapDestination): ChangeSource {
-    const { time, random, cluster } = this.#world;
+    const { time, random } = this.#world;
     const carry = this.#carrier(
       () => this.clusterAwayUntilMs,
       () => new SourceError("the member does not answer"),
     );
+    return {
+      connect: () => carry(() => this.#connection(this.#world.cluster, carry)),
+      saveSnapshot: async (_signal, begun) => {
+        const { revision, bytes, hash } = await carry(() => snapshotOf(this.#world.cluster));
+        const name = snapshotName(time.now(), revision);
+        await begun(name);
+        await this.#sleep(random.below(8000));
+        await destination.write(`${FOLDER}${name}`, onePiece(bytes));
+        await writeHash(destination, `${FOLDER}${name}`, hash);
+        return name;
+      },
+      clusterOf: (name) => clusterOfSnapshot({ destination, key: `${FOLDER}${name}` }),
+    };
+  }
+
+  /** The connection breaks when the cluster's history is replaced, since its members stop. */
+  #connection(cluster: ModelCluster, carry: Carrier): SourceConnection {
     const nothing = { [Symbol.dispose]: () => undefined };
+    const check = (): void => {
+      if (cluster !== this.#world.cluster) {
+        throw new SourceError("the member has stopped");
+      }
+    };
+    const ask = <T>(request: () => T): Promise<T> =>
+      carry(() => {
+        check();
+        return request();
+      });
     const watch = (first: number): ChangeWatch => {
       let next = first;
       return {
         ...nothing,
+        check,
         next: async () => {
-          if (random.chance(10)) {
-            await carry(() => undefined);
+          if (this.#world.random.chance(10)) {
+            await ask(() => undefined);
           }
           const revision = next;
           next += 1;
@@ -139,16 +178,28 @@ export class Writer {
       };
     };
     return {
-      connect: () =>
-        carry(() => ({ ...nothing, watch, observe: (ids) => carry(() => cluster.observe(ids)) })),
-      saveSnapshot: async () => {
-        const { revision, bytes } = await carry(() => cluster.snapshot());
-        const key = `${FOLDER}${snapshotName(time.now(), revision)}`;
-        await this.#sleep(random.below(8000));
-        await destination.write(key, onePiece(bytes));
-        return key;
-      },
-      clusterOf: async () => CLUSTER_ID,
+      ...nothing,
+      watch,
+      observe: (ids) => ask(() => cluster.observe(ids)),
+      leaseIds: () => ask(() => [...cluster.leases.keys()]),
+      hash: (revision) => ask(() => cluster.hash(revision)),
     };
+  }
+}
+
+async function snapshotOf(
+  cluster: ModelCluster,
+): Promise<{ readonly revision: number; readonly bytes: Buffer; readonly hash: number }> {
+  const hash = cluster.hash(cluster.revision)!;
+  return { ...(await cluster.snapshot()), hash };
+}
+
+/** Saves a snapshot into the folder, as a Job does, without telling any archiver. */
+export async function saveLikeAJob({ cluster, bucket, time }: World): Promise<void> {
+  const { revision, bytes, hash } = await snapshotOf(cluster);
+  const key = `${FOLDER}${snapshotName(time.now(), revision)}`;
+  if (!bucket.has(key)) {
+    bucket.set(key, bytes);
+    await writeHash(new MapDestination(bucket), key, hash);
   }
 }

@@ -2,6 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { onePiece } from "../../../src/backup/backup-destination.ts";
 import { BackupError } from "../../../src/backup/backup-error.ts";
 import { FolderDestination } from "../../../src/backup/folder-destination.ts";
 import { pruneFolder, snapshotName } from "../../../src/backup/retention.ts";
@@ -69,14 +70,69 @@ describe("pruneFolder", () => {
     expect(await agesIn(destination)).toEqual([3, 2, 1, 0, 99]);
   });
 
+  /** Prunes the snapshots that are given by age and revision; the first is the new one. */
+  async function revisionsLeft(
+    snapshots: readonly (readonly [days: number, revision: number, suffix?: string])[],
+    keep: number,
+  ): Promise<readonly string[]> {
+    const destination = await folderOf([]);
+    const keys = snapshots.map(
+      ([days, revision]) => `b/${snapshotName(NOW_MS - days * DAY_MS, revision)}`,
+    );
+    for (const [at, key] of keys.entries()) {
+      for (const suffix of new Set(["", snapshots[at]?.[2] ?? ""])) {
+        await destination.write(`${key}${suffix}`, onePiece(Buffer.of(1)));
+      }
+    }
+    await pruneFolder(destination, { key: keys[0]!, keep, keepDays: 99, nowMs: NOW_MS });
+    return (await destination.list("b/")).map((key) => key.replace(/.*Z-|\.snapshot/g, ""));
+  }
+
   it("never deletes the new one, though the clock was set back", async () => {
-    const destination = await folderOf([30, 0]);
-    const key = `a/${snapshotName(NOW_MS - 30 * DAY_MS, 70)}`;
+    expect(
+      await revisionsLeft(
+        [
+          [30, 9],
+          [0, 8],
+        ],
+        1,
+      ),
+    ).toEqual(["9"]);
+  });
 
-    const pruned = await pruneFolder(destination, { key, keep: 1, keepDays: 1, nowMs: NOW_MS });
+  it("keeps the newest in time after a restore, whatever the abandoned revisions are", async () => {
+    const snapshots = [
+      [0, 4, ".rewound"],
+      [1, 3, ".rewound"],
+      [2, 2, ".rewound"],
+      [3, 90],
+    ] as const;
+    expect(await revisionsLeft(snapshots, 2)).toEqual(["3", "3.rewound", "4", "4.rewound"]);
+  });
 
-    expect(pruned).toEqual({ oldest: key, refusal: null });
+  it("keeps the highest revision if the new snapshot is from a member that lags", async () => {
+    expect(
+      await revisionsLeft(
+        [
+          [0, 8],
+          [1, 9],
+          [2, 7],
+        ],
+        1,
+      ),
+    ).toEqual(["9", "8"]);
+  });
 
-    expect(await agesIn(destination)).toEqual([30, 99]);
+  it("does not prefer an old snapshot whose time is in the future", async () => {
+    expect(
+      await revisionsLeft(
+        [
+          [0, 9],
+          [1, 8],
+          [-5, 2],
+        ],
+        2,
+      ),
+    ).toEqual(["8", "9"]);
   });
 });

@@ -3,15 +3,18 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { parse } from "yaml";
-import { changeFileEntry } from "../../../../src/backup/archive/archive-index.ts";
 import { snapshotName } from "../../../../src/backup/snapshot-names.ts";
 import type { FakeApiServer } from "../../../support/fake-api-server.ts";
 import { raftCluster } from "../../operator/kube/api-harness.ts";
 import { runRaftctl, startServer } from "./in-fake-kubernetes.ts";
 
 const at = (time: string): number => Date.parse(`2026-03-10T${time}Z`);
-const changes = (first: number, last: number, time: string): string =>
-  changeFileEntry({ first, last, untilMs: at(time) }, "w").name;
+/** The name that release 0.3.0 gives to a change file. */
+function changes(first: number, last: number, time: string): string {
+  const revisions = [first, last].map((revision) => String(revision).padStart(16, "0"));
+  const until = new Date(at(time)).toISOString().replaceAll(/[-:]/g, "");
+  return `changes/${revisions.join("-")}-${until}-w.changes`;
+}
 
 it("shows the periods and gaps of a folder, and how to restore its last second", async () => {
   const folder = `${await mkdtemp(join(tmpdir(), "raftctl-backups-"))}/`;
@@ -21,9 +24,11 @@ it("shows the periods and gaps of a folder, and how to restore its last second",
   for (const name of [
     snapshotName(at("01:00:00"), 5),
     snapshotName(at("02:00:00"), 10),
+    changes(9, 8, "01:59:59.900"),
     changes(9, 20, "02:00:05.300"),
     // Another writer's.
     changes(15, 30, "02:00:07.900"),
+    changes(41, 40, "02:59:59"),
     changes(41, 50, "03:00:04"),
     snapshotName(at("03:00:00"), 45),
     changes(60, 70, "04:00:00"),

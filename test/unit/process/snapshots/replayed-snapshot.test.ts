@@ -3,9 +3,15 @@ import { snapshotFile } from "../../../../src/api/maintenance/snapshot-file.ts";
 import type { Change } from "../../../../src/backup/archive/change-file.ts";
 import { joinPieces, onePiece } from "../../../../src/backup/backup-destination.ts";
 import { openOwnSnapshot } from "../../../../src/process/snapshots/own-snapshot.ts";
+import type { ReadLeases } from "../../../../src/process/snapshots/replayed-leases.ts";
 import { replayedSnapshot } from "../../../../src/process/snapshots/replayed-snapshot.ts";
 import { KV_RANGE_DEFAULTS } from "../../../../src/state-machine/kv/commands/query.ts";
 import { LARGE_DELETION_KEYS_MAX } from "../../../../src/state-machine/kv/rows/large-deletions.ts";
+import {
+  encodeLease,
+  type Lease,
+  leaseKey,
+} from "../../../../src/state-machine/kv/rows/lease-rows.ts";
 import { stagedDriver } from "../../../support/staged-driver.ts";
 import { ALL, KvDriver, put } from "../../state-machine/kv/kv-driver.ts";
 
@@ -13,7 +19,15 @@ import { ALL, KvDriver, put } from "../../state-machine/kv/kv-driver.ts";
 async function replayed(
   { machine }: KvDriver,
   puts: readonly (readonly [string, number])[],
-  { skipped = 0 }: { readonly skipped?: number } = {},
+  {
+    skipped = 0,
+    leases = [],
+    notes = [],
+  }: {
+    readonly skipped?: number;
+    readonly leases?: readonly ReadLeases[];
+    readonly notes?: string[];
+  } = {},
 ): Promise<KvDriver> {
   const { signal } = new AbortController();
   const { chunks, revision } = machine.openSnapshot({ chunkBytesMax: 1 << 16, signal });
@@ -30,8 +44,9 @@ async function replayed(
       revision: revision + skipped + puts.length,
       formatVersion: 6,
       users: null,
+      note: (sentence) => notes.push(sentence),
       groups: async function* groups() {
-        yield { leases: [], changes: () => changes };
+        yield { leases, changes: () => changes };
       },
     }),
   );
@@ -40,6 +55,19 @@ async function replayed(
 function keysOf({ machine }: KvDriver): readonly string[] {
   const range = machine.range({ ...KV_RANGE_DEFAULTS, ...ALL });
   return range.kind === "rejected" ? [] : range.kvs.map(({ key }) => Buffer.from(key).toString());
+}
+
+function reading(id: number, lease: Lease, facts: Partial<ReadLeases> = {}): ReadLeases {
+  const rows = [{ key: leaseKey(id), value: encodeLease(lease) }];
+  return {
+    revision: 2,
+    isRestored: true,
+    isLate: false,
+    isComplete: false,
+    rows,
+    ended: [],
+    ...facts,
+  };
 }
 
 describe("a snapshot with later changes", () => {
@@ -61,11 +89,41 @@ describe("a snapshot with later changes", () => {
   });
 
   it("gives a minute to a lease that had ended before its time was read", async () => {
-    const back = await replayed(new KvDriver(), [["lock", 5]]);
+    const notes: string[] = [];
+    const back = await replayed(new KvDriver(), [["lock", 5]], { notes });
 
+    expect(notes).toEqual([
+      expect.stringMatching(/lease 0+5 in time.*60 seconds and without a tenant/),
+    ]);
     expect(back.machine.leases().get(5)?.ttl).toBe(60);
     await back.done({ type: "leaseRevoke", id: 5 });
     expect(keysOf(back)).toEqual([]);
+  });
+
+  it("restores a lease without keys with its time and owner, and drops one that has ended", async () => {
+    const kv = new KvDriver();
+    await kv.done({ type: "leaseGrant", id: 1, ttl: 10 });
+    const leases = [reading(5, { number: 2, ttl: 86_400, owner: 77 }, { ended: [1] })];
+    const notes: string[] = [];
+    const { machine } = await replayed(kv, [["a", 0]], { leases, notes });
+
+    expect(machine.leases().get(5)).toMatchObject({ ttl: 86_400, owner: 77 });
+    expect(machine.leases().get(1)).toBeNull();
+    expect(notes).toEqual([]);
+  });
+
+  it.each([
+    { number: 1, ttl: 10, noted: [] },
+    { number: 2, ttl: 99, noted: [expect.stringContaining("revoked and granted again")] },
+  ])("doubts a lease that was read late only if it was granted again ($number)", async (late) => {
+    const kv = new KvDriver();
+    await kv.done({ type: "leaseGrant", id: 5, ttl: 10 });
+    const leases = [reading(5, late, { revision: 9, isLate: true, isRestored: false })];
+    const notes: string[] = [];
+    const { machine } = await replayed(kv, [["a", 5]], { leases, notes });
+
+    expect(machine.leases().get(5)?.ttl).toBe(10);
+    expect(notes).toEqual(late.noted);
   });
 
   it("is not written if a revision is missing", async () => {

@@ -1,0 +1,127 @@
+import { BackupError } from "../backup-error.ts";
+import { readHash } from "../snapshot-hash.ts";
+import { baseMarkerName } from "../snapshot-names.ts";
+import { type ArchiveFolder, begunMs, type SnapshotEntry } from "./archive-index.ts";
+import { type ChangeSource, SourceError } from "./change-source.ts";
+import { writeOnce } from "./file-buffer.ts";
+import type { Follower, ProvedConnection } from "./follower.ts";
+import type { History } from "./histories.ts";
+import type { KnownIndex, OwnHistory } from "./known-index.ts";
+
+/** The state of a snapshot is a little older than the time in its name. */
+const NAMED_LATER_MS = 2000;
+
+interface Dependencies {
+  readonly source: ChangeSource;
+  readonly folder: ArchiveFolder;
+  readonly known: KnownIndex;
+  readonly follower: Pick<Follower, "proved">;
+}
+
+/**
+ * Decides which snapshots a restore may continue with an archiver's changes, and marks them. The
+ * cluster id and the revision are not enough for that, since a snapshot may have been saved before
+ * or after the volumes were set back.
+ */
+export class BaseSnapshots {
+  readonly #dependencies: Dependencies;
+  /** The names of the markers that must not be written, because the snapshot has other data. */
+  readonly #rejected = new Set<string>();
+
+  constructor(dependencies: Dependencies) {
+    this.#dependencies = dependencies;
+  }
+
+  /** Saves a snapshot for the current run and returns its location. @throws SourceError, BackupError */
+  async save(signal: AbortSignal): Promise<string> {
+    const { run } = this.#proved();
+    // The history is proved before and after the snapshot's state is fixed. The marker is written
+    // first, so that a crash cannot leave a complete snapshot that no restore continues.
+    return await this.#dependencies.source.saveSnapshot(signal, async (name) => {
+      await this.#proved(run).connection.observe([]);
+      await this.#mark(name, run);
+    });
+  }
+
+  /** Marks the new snapshots that others have saved from this history. @throws as `save` */
+  async adopt(history: OwnHistory): Promise<void> {
+    const [first] = history.files;
+    const newestMs = Math.max(
+      first?.untilMs ?? 0,
+      ...history.snapshots.map(({ timeMs }) => timeMs),
+    );
+    const candidates = this.#dependencies.known.index.snapshots.filter(
+      ({ name, hasHash, revision, timeMs }) =>
+        hasHash &&
+        timeMs > newestMs &&
+        revision >= (first?.first ?? 0) - 1 &&
+        !this.#rejected.has(baseMarkerName(name, history.run)),
+    );
+    for (const snapshot of candidates) {
+      const belongs = await this.#belongs(snapshot, history);
+      if (belongs === true) {
+        await this.#mark(snapshot.name, history.run);
+      } else if (belongs === false) {
+        this.#rejected.add(baseMarkerName(snapshot.name, history.run));
+      }
+    }
+  }
+
+  /** Returns null if that cannot be told now. */
+  async #belongs(snapshot: SnapshotEntry, history: OwnHistory): Promise<boolean | null> {
+    const { source, folder } = this.#dependencies;
+    const { connection, clusterId } = this.#proved(history.run);
+    let saved: number;
+    try {
+      if ((await source.clusterOf(snapshot.name)) !== clusterId) {
+        return false;
+      }
+      saved = await readHash(folder.destination, `${folder.key}${snapshot.name}`);
+    } catch (error) {
+      if (!(error instanceof BackupError) || error.code === "UNAVAILABLE") {
+        throw error;
+      }
+      // An archiver that only has the public encryption key cannot read it.
+      return error.code === "REFUSED" ? wasObserved(snapshot, history) || null : false;
+    }
+    const hash = await connection.hash(snapshot.revision);
+    return hash === null ? wasObserved(snapshot, history) || null : hash === saved;
+  }
+
+  async #mark(snapshot: string, run: string): Promise<void> {
+    const { folder, known } = this.#dependencies;
+    const name = baseMarkerName(snapshot, run);
+    await writeOnce(folder.destination, `${folder.key}${name}`, Buffer.from(`${run}\n`));
+    known.marked({ name, snapshot, run });
+  }
+
+  /** @throws SourceError */
+  #proved(run?: string): ProvedConnection {
+    const { proved } = this.#dependencies.follower;
+    if (proved === null || (run !== undefined && proved.run !== run)) {
+      throw new SourceError("the connection to the cluster was interrupted");
+    }
+    return proved;
+  }
+}
+
+/**
+ * True if the cluster was observed without a break while the snapshot was begun, and had its
+ * revision at that time. This replaces the hash once the revision is compacted.
+ */
+function wasObserved(snapshot: SnapshotEntry, { files }: History): boolean {
+  const fromMs = begunMs(snapshot) - NAMED_LATER_MS;
+  const around = files.filter(
+    ({ sinceMs, untilMs }) => untilMs >= fromMs && sinceMs <= snapshot.timeMs,
+  );
+  const [first, last] = [around[0], around.at(-1)];
+  return (
+    first !== undefined &&
+    last !== undefined &&
+    first.sinceMs <= fromMs &&
+    last.untilMs >= snapshot.timeMs &&
+    around.every(({ sinceMs }, at) => sinceMs <= (around[at - 1]?.untilMs ?? Infinity)) &&
+    first.first - 1 <= snapshot.revision &&
+    snapshot.revision <= last.last
+  );
+}

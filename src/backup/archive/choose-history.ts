@@ -1,0 +1,106 @@
+import { assertNever } from "../../utils/assert.ts";
+import { BackupError } from "../backup-error.ts";
+import { type History, lacksSnapshot, reachesOf } from "./histories.ts";
+import { type RestoreTarget, snapshotsBefore, targetText } from "./restore-plan.ts";
+import { timelineOf, timeText } from "./timeline.ts";
+
+/**
+ * The histories that have the target, the best first. If none has it, the result is the closest one,
+ * so that the attempt to restore it explains what is missing.
+ *
+ * @param histories The newest comes first.
+ * @throws BackupError MISSING if no snapshot is old enough.
+ */
+export function historiesFor(
+  histories: readonly History[],
+  target: RestoreTarget,
+): readonly [History, ...History[]] {
+  const [best, ...others] = matching(histories, target);
+  if (best !== undefined) {
+    return [best, ...others];
+  }
+  const earlier = histories.filter((history) => snapshotsBefore(history, target).length > 0);
+  const closest = earlier.find(({ timeline }) => timeline !== null) ?? earlier[0];
+  if (closest !== undefined) {
+    return [closest];
+  }
+  const [oldest] = histories
+    .flatMap(({ snapshots }) => snapshots)
+    .sort((a, b) => (target.kind === "revision" ? a.revision - b.revision : a.timeMs - b.timeMs));
+  const why =
+    oldest === undefined
+      ? "there is no snapshot"
+      : `the oldest snapshot has revision ${oldest.revision} (${timeText(oldest.timeMs)})`;
+  throw new BackupError("MISSING", `${targetText(target)} cannot be restored: ${why}`);
+}
+
+/** @throws BackupError MISSING, with the timelines that exist. */
+export function historiesNamed(histories: readonly History[], name: string): readonly History[] {
+  const named = histories.filter(({ timeline }) => timeline === name);
+  if (named.length === 0) {
+    const names = [...new Set(histories.flatMap(({ timeline }) => timeline ?? []))];
+    throw new BackupError(
+      "MISSING",
+      `there is no timeline ${JSON.stringify(name)}: the folder has ${names.length === 0 ? "only single snapshots" : `the timelines ${names.join(", ")}`}`,
+    );
+  }
+  return named;
+}
+
+function matching(histories: readonly History[], target: RestoreTarget): readonly History[] {
+  switch (target.kind) {
+    case "newest":
+      return newestHistories(histories);
+    case "revision":
+      return histories.filter((history) =>
+        reachesOf(history).some(
+          ({ base, untilRevision }) =>
+            base.revision <= target.revision && target.revision <= untilRevision,
+        ),
+      );
+    case "time":
+      return historiesAt(histories, target.timeMs);
+    default:
+      return assertNever(target);
+  }
+}
+
+/** An older state is never passed off as the newest, even if the newest has no snapshot yet. */
+function newestHistories(histories: readonly History[]): readonly History[] {
+  const [newest] = histories;
+  if (newest === undefined) {
+    return [];
+  }
+  const startMs = newest.files[0]?.untilMs ?? Infinity;
+  // Another archiver may have the same state, and a snapshot may have been saved meanwhile.
+  const equals = histories.filter(
+    (other) =>
+      other === newest || (other.revision === newest.revision && other.untilMs >= startMs - 1000),
+  );
+  const whole = equals.filter((history) => !lacksSnapshot(history));
+  if (whole.length > 0 || newest.snapshots.length > 0) {
+    return whole.length > 0 ? whole : [newest];
+  }
+  const last = timelineOf(histories).periods.at(-1);
+  const advice =
+    last === undefined
+      ? ""
+      : `; the last good revision is ${last.untilRevision} (${timeText(last.untilMs)}), so give that time to restore it`;
+  throw new BackupError(
+    "MISSING",
+    `the newest state cannot be restored: timeline ${newest.timeline} began at ${timeText(startMs)} and has no snapshot yet${advice}`,
+  );
+}
+
+/** Prefers changes to a single snapshot, since they are closer to the time. */
+function historiesAt(histories: readonly History[], timeMs: number): readonly History[] {
+  const covering = histories.filter((history) =>
+    timelineOf([history]).periods.some(
+      ({ fromMs, untilMs }) => fromMs <= timeMs && timeMs <= untilMs,
+    ),
+  );
+  return [
+    ...covering.filter(({ timeline }) => timeline !== null),
+    ...covering.filter(({ timeline }) => timeline === null),
+  ];
+}

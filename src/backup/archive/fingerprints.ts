@@ -1,0 +1,119 @@
+import { createHash } from "node:crypto";
+import { encodeChanges, type Fingerprint } from "./change-file.ts";
+import { type SourceConnection, SourceError, type WallClock } from "./change-source.ts";
+
+const HASH_INTERVAL_MIN_MS = 4000;
+/** A hash reads all keys. This pause keeps it to 2% of one member's time. */
+const PAUSE_PER_HASH_TIME = 50;
+const NO_CHANGES = new Uint8Array(0);
+
+/** The result of comparing a cluster with the end of a timeline. */
+export type Continuity =
+  | { readonly kind: "same" }
+  | { readonly kind: "different" | "unknown"; readonly why: string };
+
+/**
+ * Keeps the fingerprint of what has been archived. Raft's terms and indexes cannot identify a
+ * history, because volumes that were set back count through the same numbers again. So it uses the
+ * content: a recent hash of all keys, and a digest of the changes since.
+ */
+export class Fingerprints {
+  readonly #clock: WallClock;
+  #current: Fingerprint | null;
+  /** The digest of the changes after the revision whose hash is being computed. */
+  #next: { digest: Uint8Array } | null = null;
+  #renewal: Promise<void> = Promise.resolve();
+  #dueMs = -Infinity;
+  #bug: { readonly error: unknown } | null = null;
+
+  constructor(start: Fingerprint | null, dependencies: { readonly clock: WallClock }) {
+    this.#current = start;
+    this.#clock = dependencies.clock;
+  }
+
+  get current(): Fingerprint | null {
+    return this.#current;
+  }
+
+  /** Adds the encoded changes of the next revision. */
+  add(changes: Uint8Array): void {
+    const own = digestOf(changes);
+    if (this.#current !== null) {
+      this.#current = { ...this.#current, digest: digestOf(this.#current.digest, own) };
+    }
+    if (this.#next !== null) {
+      this.#next.digest = digestOf(this.#next.digest, own);
+    }
+  }
+
+  /** Moves the hash up to the last added revision, in the background, before it is compacted. */
+  renewIfDue(connection: SourceConnection, revision: number): void {
+    if (this.#bug !== null) {
+      throw this.#bug.error;
+    }
+    if (this.#next === null && this.#clock.steadyMs() >= this.#dueMs) {
+      this.#renewal = this.#renew(connection, revision);
+    }
+  }
+
+  /** Moves the hash up to the last added revision, whether or not that is due. */
+  async renewNow(connection: SourceConnection, revision: number): Promise<void> {
+    await this.#renewal;
+    await this.#renew(connection, revision);
+  }
+
+  /** Checks whether the cluster had the archived state at revision `last`. @throws SourceError */
+  async compare(connection: SourceConnection, last: number): Promise<Continuity> {
+    if (this.#current === null) {
+      return { kind: "unknown", why: "the last file has no hash to compare the cluster with" };
+    }
+    const { revision, hash, digest } = this.#current;
+    // The watch starts first, so that it receives the changes while the hash is computed.
+    using watch = connection.watch(revision + 1);
+    const found = await connection.hash(revision);
+    if (found === null) {
+      return {
+        kind: "unknown",
+        why: `revision ${revision} is compacted, so it cannot be compared`,
+      };
+    }
+    if (found !== hash) {
+      return { kind: "different", why: `the cluster has other data at revision ${revision}` };
+    }
+    let foundDigest: Uint8Array = NO_CHANGES;
+    for (let next = revision + 1; next <= last; next += 1) {
+      const step = await watch.next();
+      if (step.kind === "lost" || step.revision !== next) {
+        return { kind: "unknown", why: `the cluster no longer has revision ${next} to compare` };
+      }
+      foundDigest = digestOf(foundDigest, digestOf(encodeChanges(step.changes)));
+    }
+    return Buffer.compare(foundDigest, digest) === 0
+      ? { kind: "same" }
+      : { kind: "different", why: `the cluster has other changes after revision ${revision}` };
+  }
+
+  async #renew(connection: SourceConnection, revision: number): Promise<void> {
+    if (this.#current?.revision === revision) {
+      return;
+    }
+    const next = { digest: NO_CHANGES };
+    const begunMs = this.#clock.steadyMs();
+    this.#next = next;
+    try {
+      const hash = await connection.hash(revision);
+      this.#current = hash === null ? this.#current : { revision, hash, digest: next.digest };
+    } catch (error) {
+      // The earlier hash stays valid. The follower notices by itself if the member has failed.
+      this.#bug = error instanceof SourceError ? null : { error };
+    } finally {
+      const nowMs = this.#clock.steadyMs();
+      this.#next = null;
+      this.#dueMs = nowMs + Math.max(HASH_INTERVAL_MIN_MS, PAUSE_PER_HASH_TIME * (nowMs - begunMs));
+    }
+  }
+}
+
+function digestOf(...parts: readonly Uint8Array[]): Uint8Array {
+  return parts.reduce((digest, part) => digest.update(part), createHash("sha256")).digest();
+}

@@ -1,0 +1,65 @@
+import { BackupError } from "../backup-error.ts";
+import type { ArchiveFolder, ArchiveIndex, ChangeFileEntry } from "./archive-index.ts";
+import type { ChangeFile } from "./change-file.ts";
+import type { ChangeSource } from "./change-source.ts";
+import type { FileBuffer } from "./file-buffer.ts";
+import type { FollowerOptions } from "./follower.ts";
+import { historiesOf } from "./histories.ts";
+import { readChangeFile } from "./read-files.ts";
+
+interface Places {
+  readonly source: Pick<ChangeSource, "clusterOf">;
+  readonly folder: ArchiveFolder;
+  readonly buffer: FileBuffer;
+}
+
+/**
+ * Finds the file that a starting archiver tries to continue, whoever has written it. The folder
+ * accepts the cluster of that file, and the cluster of its newest snapshot.
+ *
+ * @param index Includes the files in the buffer.
+ * @throws BackupError
+ */
+export async function findStart(
+  index: ArchiveIndex,
+  places: Places,
+): Promise<Pick<FollowerOptions, "last" | "clusterIds">> {
+  const histories = historiesOf(index);
+  const entry = histories.find(({ timeline }) => timeline !== null)?.files.at(-1);
+  const snapshot = histories.find(({ snapshots }) => snapshots.length > 0)?.snapshots.at(-1);
+  const file = entry && (await unlessUnreadable(readFile(entry, places)));
+  const saved = snapshot && (await unlessUnreadable(places.source.clusterOf(snapshot.name)));
+  const ids = [file instanceof BackupError ? null : file?.clusterId, saved];
+  const clusterIds = [...new Set(ids.filter((id) => typeof id === "string"))];
+  if (entry === undefined || file === undefined) {
+    return { last: null, clusterIds };
+  }
+  const history =
+    file instanceof BackupError
+      ? `the last file cannot be read: ${file.message}`
+      : (file.history ?? "the last file was written by release 0.3.0, and has no hash to compare");
+  return { last: { entry, history }, clusterIds };
+}
+
+/** The buffer is tried first, since a file leaves it only once the folder has it. */
+async function readFile(
+  entry: ChangeFileEntry,
+  { folder, buffer }: Places,
+): Promise<ChangeFile | BackupError> {
+  const buffered = await readChangeFile(buffer.folder, entry);
+  return buffered.file instanceof BackupError
+    ? (await readChangeFile(folder, entry)).file
+    : buffered.file;
+}
+
+/** A missing encryption key must not stop new backups, which go to a new timeline instead. */
+async function unlessUnreadable<T>(reading: Promise<T>): Promise<T | BackupError> {
+  try {
+    return await reading;
+  } catch (error) {
+    if (error instanceof BackupError && error.code !== "UNAVAILABLE") {
+      return error;
+    }
+    throw error;
+  }
+}

@@ -1,0 +1,208 @@
+import {
+  type ArchiveIndex,
+  begunMs,
+  type ChangeFileEntry,
+  newestFile,
+  type SnapshotEntry,
+  UNPLACED_RUN,
+} from "./archive-index.ts";
+
+/** A snapshot's state may be this much older than the time in its name. */
+const NAMED_LATER_MAX_MS = 5000;
+
+/** Snapshots and change files that are known to belong together. A restore uses only one history. */
+export interface History {
+  /** The name that users see. It is null for a single snapshot that no changes continue. */
+  readonly timeline: string | null;
+  /** Sorted by revision, then by time. */
+  readonly snapshots: readonly SnapshotEntry[];
+  /** In the order of their revisions. */
+  readonly files: readonly ChangeFileEntry[];
+  /** How many of the first files also belong to a newer history. */
+  readonly sharedCount: number;
+  /** The time and the revision of its last state. */
+  readonly untilMs: number;
+  readonly revision: number;
+}
+
+/** Revisions that follow a snapshot without a hole. */
+export interface Reach {
+  readonly base: SnapshotEntry;
+  readonly untilRevision: number;
+  /** The base and the later snapshots among these revisions. */
+  readonly snapshots: readonly SnapshotEntry[];
+  /** The position of the first of `files` among those of the history. */
+  readonly start: number;
+  readonly files: readonly ChangeFileEntry[];
+}
+
+type Runs = ReadonlyMap<string, readonly ChangeFileEntry[]>;
+
+/** All histories of a folder. The newest in time comes first, whatever its revision is. */
+export function historiesOf(index: ArchiveIndex): readonly History[] {
+  const runs = runsOf(index.files);
+  const archived: History[] = [];
+  const seen = new Set<ChangeFileEntry>();
+  const paths = lastRuns(runs).map((run) => ({ run, path: pathTo(run, runs, index) }));
+  for (const { run, path } of paths.sort((a, b) => b.path.untilMs - a.path.untilMs)) {
+    const sharedCount = path.files.findIndex((file) => !seen.has(file));
+    const history = { ...path, sharedCount: sharedCount < 0 ? path.files.length : sharedCount };
+    archived.push({ ...history, timeline: timelineName(history, run, archived) });
+    path.files.forEach((file) => seen.add(file));
+  }
+  const bases = new Set(archived.flatMap(({ snapshots }) => snapshots));
+  const single = index.snapshots.filter((snapshot) => !bases.has(snapshot)).map(singleSnapshot);
+  const isRewound = ({ timeline, snapshots }: History): number =>
+    Number(timeline === null && snapshots[0]?.isRewound === true);
+  // The names of snapshots have whole seconds, so within a second the revision decides.
+  const second = ({ untilMs }: History): number => Math.floor(untilMs / 1000);
+  return [...archived, ...single].sort(
+    (a, b) =>
+      second(b) - second(a) ||
+      isRewound(b) - isRewound(a) ||
+      b.revision - a.revision ||
+      b.untilMs - a.untilMs,
+  );
+}
+
+/** The history that a run writes, including what it continues. Null until it has a file. */
+export function historyOfRun(index: ArchiveIndex, run: string): History | null {
+  const runs = runsOf(index.files);
+  return runs.has(run) ? pathTo(run, runs, index) : null;
+}
+
+/** The parts of a history that can be restored, as far as the names tell, the oldest first. */
+export function reachesOf({ snapshots, files }: History): readonly Reach[] {
+  const reaches: (Reach & { readonly snapshots: SnapshotEntry[] })[] = [];
+  let next = 0;
+  for (const base of snapshots) {
+    const before = reaches.at(-1);
+    if (before !== undefined && base.revision <= before.untilRevision) {
+      before.snapshots.push(base);
+      continue;
+    }
+    while ((files[next]?.last ?? Infinity) < base.revision) {
+      next += 1;
+    }
+    const start = next;
+    let untilRevision = base.revision;
+    for (let file = files[next]; file && file.first <= untilRevision + 1; file = files[next]) {
+      next += 1;
+      untilRevision = Math.max(untilRevision, file.last);
+    }
+    reaches.push({
+      base,
+      untilRevision,
+      snapshots: [base],
+      start,
+      files: files.slice(start, next),
+    });
+  }
+  return reaches;
+}
+
+/** True if the history ends with changes to which no snapshot leads. */
+export function lacksSnapshot(history: History): boolean {
+  return history.revision > (reachesOf(history).at(-1)?.untilRevision ?? 0);
+}
+
+function singleSnapshot(snapshot: SnapshotEntry): History {
+  const { revision } = snapshot;
+  const untilMs = begunMs(snapshot);
+  return { timeline: null, snapshots: [snapshot], files: [], sharedCount: 0, untilMs, revision };
+}
+
+function runsOf(files: readonly ChangeFileEntry[]): Runs {
+  const runs = new Map<string, ChangeFileEntry[]>();
+  for (const file of files) {
+    const run = runs.get(file.place.run) ?? [];
+    runs.set(file.place.run, run);
+    run.push(file);
+  }
+  for (const run of runs.values()) {
+    run.sort((a, b) => a.place.number - b.place.number);
+  }
+  return runs;
+}
+
+/** The runs whose last file no other run continues. */
+function lastRuns(runs: Runs): readonly string[] {
+  const continuedAt = new Map<string, number>();
+  for (const [first] of runs.values()) {
+    const parent = first?.place.parent;
+    if (parent !== null && parent !== undefined) {
+      continuedAt.set(parent.run, Math.max(continuedAt.get(parent.run) ?? 0, parent.number));
+    }
+  }
+  return [...runs]
+    .filter(([run, files]) => (files.at(-1)?.place.number ?? 0) > (continuedAt.get(run) ?? -1))
+    .map(([run]) => run);
+}
+
+/** Follows the parents of a run back to the start of its timeline. */
+function pathTo(last: string, runs: Runs, index: ArchiveIndex): History {
+  const parts: (readonly ChangeFileEntry[])[] = [];
+  /** For each run on the path, the last revision that it has in common with this history. */
+  const commonUntil = new Map([[last, Infinity]]);
+  let part = runs.get(last) ?? [];
+  for (let first = part[0]; first !== undefined; first = part[0]) {
+    parts.push(part);
+    const { parent, number, run } = first.place;
+    if (parent === null || commonUntil.has(parent.run)) {
+      break;
+    }
+    part = (runs.get(parent.run) ?? []).filter(({ place }) => place.number <= parent.number);
+    const forkRevision = number === 0 ? first.first - 1 : (part.at(-1)?.last ?? 0);
+    commonUntil.set(parent.run, Math.min(forkRevision, commonUntil.get(run) ?? 0));
+  }
+  const files = parts.reverse().flat();
+  const snapshots = index.snapshots.filter((snapshot) => {
+    const markers = index.markers.filter((marker) => marker.snapshot === snapshot.name);
+    return last === UNPLACED_RUN
+      ? markers.length === 0 && fitsUnplaced(snapshot, files)
+      : markers.some(({ run }) => snapshot.revision <= (commonUntil.get(run) ?? 0));
+  });
+  // The files of one run of this release are in order even if the clock was set back.
+  const lastFile = last === UNPLACED_RUN ? newestFile(files) : files.at(-1);
+  return {
+    timeline: String(lastFile?.place.timeline ?? 0),
+    snapshots,
+    files,
+    sharedCount: 0,
+    untilMs: Math.max(lastFile?.untilMs ?? 0, ...snapshots.map(begunMs)),
+    revision: Math.max(lastFile?.last ?? 0, snapshots.at(-1)?.revision ?? 0),
+  };
+}
+
+/**
+ * Release 0.3.0 wrote no markers. Its changes continue the snapshots that were saved before its last
+ * file, except one whose revision is lower than what had already been archived at that time.
+ */
+function fitsUnplaced(snapshot: SnapshotEntry, files: readonly ChangeFileEntry[]): boolean {
+  const timeMs = begunMs(snapshot);
+  return (
+    !snapshot.isRewound &&
+    files.some(({ untilMs }) => untilMs >= timeMs) &&
+    !files.some(
+      ({ last, untilMs }) => last > snapshot.revision && untilMs < timeMs - NAMED_LATER_MAX_MS,
+    )
+  );
+}
+
+/**
+ * The newest history of a timeline has its number as its name. So has one that was written at the
+ * same time, such as by the pod that was being replaced. Any other may contradict it, so the name of
+ * its run is added.
+ */
+function timelineName(history: History, run: string, newer: readonly History[]): string {
+  const relatives = newer.filter(({ files }) => {
+    return String(files.at(-1)?.place.timeline) === history.timeline;
+  });
+  const forkMs = history.files[history.sharedCount - 1]?.untilMs ?? 0;
+  const concurrent = relatives.find(({ files }) => {
+    const own = files.find((file, at) => file !== history.files[at] && file.untilMs > forkMs);
+    return own !== undefined && own.untilMs <= history.untilMs;
+  });
+  const plain = history.timeline ?? "";
+  return relatives.length === 0 ? plain : (concurrent?.timeline ?? `${plain}-${run}`);
+}

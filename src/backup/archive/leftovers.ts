@@ -1,0 +1,39 @@
+import { readdir, rm, stat } from "node:fs/promises";
+import { join } from "node:path";
+import { errorCode } from "../../utils/thrown.ts";
+
+/** The temporary names of the files that an archiver or a backup writes into a folder. */
+const PART = /\.(changes|base|snapshot|hash|rewound)\.[0-9a-f-]{36}\.part$/;
+/** A snapshot that is being written changes far more often than this. */
+const ABANDONED_AFTER_MS = 600_000;
+
+/**
+ * Deletes the unfinished files that killed processes have left in a folder on this machine. Change
+ * files are deleted at once, because an archiver that is still writing one simply writes it again.
+ * A snapshot is expensive to repeat, so it must have been untouched for ten minutes.
+ *
+ * @throws the errors of the file system.
+ */
+export async function removeLeftovers(folder: string, nowMs: number): Promise<void> {
+  for (const parent of [folder, join(folder, "changes")]) {
+    for (const name of (await ifExists(readdir(parent))) ?? []) {
+      const kind = PART.exec(name)?.[1];
+      const path = join(parent, name);
+      const found = kind === undefined ? null : await ifExists(stat(path));
+      if (found !== null && (kind === "changes" || nowMs - found.mtimeMs > ABANDONED_AFTER_MS)) {
+        await rm(path, { force: true });
+      }
+    }
+  }
+}
+
+async function ifExists<T>(reading: Promise<T>): Promise<T | null> {
+  try {
+    return await reading;
+  } catch (error) {
+    if (errorCode(error) === "ENOENT") {
+      return null;
+    }
+    throw error;
+  }
+}

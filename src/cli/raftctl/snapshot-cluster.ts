@@ -1,0 +1,26 @@
+import { ConfigurationError } from "../../process/process-outcome.ts";
+import { readSnapshotStream } from "../../process/snapshots/snapshot-stream.ts";
+import type { SnapshotObject } from "./snapshot-destination.ts";
+
+/**
+ * Reads only the header of a snapshot, and returns its cluster's id, or null if it is damaged.
+ *
+ * @throws BackupError
+ */
+export async function clusterOfSnapshot({
+  destination,
+  key,
+}: SnapshotObject): Promise<string | null> {
+  try {
+    const stream = await readSnapshotStream(destination.locationOf(key), destination.read(key));
+    // Only a generator that has begun closes its source.
+    await stream.pieces.next();
+    await stream.pieces.return({ bytes: 0, sha256: "" });
+    return stream.header.clusterId;
+  } catch (error) {
+    if (error instanceof ConfigurationError) {
+      return null;
+    }
+    throw error;
+  }
+}

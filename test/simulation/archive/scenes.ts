@@ -1,0 +1,42 @@
+import { expect } from "vitest";
+import { namedSeeds } from "../../support/differential-seeds.ts";
+import { Random } from "../../support/random.ts";
+import { restoreAndCompare } from "./checks.ts";
+import { ModelCluster } from "./model-cluster.ts";
+import { VirtualTime } from "./world.ts";
+import type { World, WriterSettings } from "./writer.ts";
+
+/** `ARCHIVE_SEEDS=7,8` repeats these; `ARCHIVE_RUNS=1000` plays more. */
+export const SEEDS: readonly number[] =
+  namedSeeds(process.env["ARCHIVE_SEEDS"]) ??
+  Array.from({ length: Number(process.env["ARCHIVE_RUNS"] ?? 6) }, (_, at) => at + 1);
+export const ROOMY: WriterSettings = {
+  bufferBytes: 1e9,
+  keepMs: Infinity,
+  snapshotAgeMaxMs: Infinity,
+};
+
+export function createWorld(seed: number): World {
+  const time = new VirtualTime();
+  const cluster = new ModelCluster(time);
+  const random = new Random(seed);
+  return { time, cluster, abandoned: [], random, bucket: new Map(), lostPercent: 0 };
+}
+
+export async function write({ time, random, cluster }: World, seconds: number): Promise<void> {
+  for (const endMs = time.now() + seconds * 1000; time.now() < endMs; ) {
+    await cluster.change(random);
+    await time.advance(random.below(500));
+  }
+}
+
+/** The newest state in the folder must be the cluster's present one, with all its leases. */
+export async function expectNewest(world: World): Promise<void> {
+  const { revision, userSets, leases } = world.cluster;
+  expect(await restoreAndCompare({ ...world, abandoned: [] }, { kind: "newest" })).toEqual({
+    kind: "restored",
+    revision,
+    users: userSets.at(-1)!.names,
+    leases: new Set(leases.keys()),
+  });
+}
