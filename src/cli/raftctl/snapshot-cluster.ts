@@ -1,3 +1,4 @@
+import { BackupError } from "../../backup/backup-error.ts";
 import { ConfigurationError } from "../../process/process-outcome.ts";
 import { readSnapshotStream } from "../../process/snapshots/snapshot-stream.ts";
 import type { SnapshotObject } from "./snapshot-destination.ts";
@@ -18,7 +19,9 @@ export async function clusterOfSnapshot({
     await stream.pieces.return({ bytes: 0, sha256: "" });
     return stream.header.clusterId;
   } catch (error) {
-    if (error instanceof ConfigurationError) {
+    // Damage to an encrypted file is found by its decryption. A wrong key is not damage.
+    const isUndecryptable = error instanceof BackupError && error.code === "DAMAGED";
+    if (error instanceof ConfigurationError || isUndecryptable) {
       return null;
     }
     throw error;
