@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { listArchive } from "../../backup/archive/archive-index.ts";
 import { historiesOf } from "../../backup/archive/histories.ts";
 import {
@@ -20,7 +21,9 @@ import { timelineLines, timelineNames } from "./timeline-lines.ts";
 export async function backups(context: CommandContext): Promise<ExitCode> {
   const [given] = context.command.arguments;
   // No name of a cluster has a slash or begins with a dot, and only Kubernetes needs a name.
-  if (given !== undefined && (/^\.|\//.test(given) || !isInKubernetes(context))) {
+  const isFolder = (path: string): boolean =>
+    /^\.|\//.test(path) || (!isInKubernetes(context) && existsSync(path));
+  if (given !== undefined && isFolder(given)) {
     return await folderBackups(context, given);
   }
   if (!isInKubernetes(context)) {
