@@ -105,10 +105,14 @@ class Backups {
     const source = join(folder, "archive/");
     await mkdir(source, { recursive: true });
     const program = this.#raftctl(version);
+    const countSnapshots = async (): Promise<number> =>
+      (await readdir(source)).filter((name) => name.endsWith(".snapshot")).length;
+    const before = await countSnapshots();
     const archiver = startRaftctl(["archive", source, this.#endpoint], { folder, program });
     try {
-      await this.#cluster.until("the archive has a snapshot", async () => {
-        return (await readdir(source)).some((name) => name.endsWith(".snapshot"));
+      // In a folder of release 0.3.0, this version begins a new timeline with its own snapshot.
+      await this.#cluster.until("the archiver has saved a snapshot", async () => {
+        return (await countSnapshots()) > before;
       });
       const moment = await this.#write();
       const { revision } = await this.#write();
