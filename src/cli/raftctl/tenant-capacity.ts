@@ -1,8 +1,7 @@
 import { Buffer } from "node:buffer";
 import { setTimeout as sleep } from "node:timers/promises";
-import { COPIES } from "../../core/volume-space.ts";
+import { COPIES, encodeKvCommand } from "../../process/snapshots/space-needs.ts";
 import type { TenantKey } from "../../process/snapshots/tenant-keys.ts";
-import { encodeKvCommand } from "../../state-machine/kv/commands/command.ts";
 import { escapeControls } from "../../utils/printable.ts";
 import { EXIT_CODE } from "../exit-codes.ts";
 import { CliError } from "./cli-error.ts";

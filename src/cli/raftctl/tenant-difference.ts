@@ -1,10 +1,13 @@
 import { Buffer } from "node:buffer";
 import type { mvccpb } from "../../gen/proto.js";
-import { SortedRows, type SortedRowsOptions } from "../../process/snapshots/sorted-rows.ts";
+import {
+  pagesOf,
+  SortedRows,
+  type SortedRowsOptions,
+} from "../../process/snapshots/sorted-rows.ts";
 import type { TenantKey, TenantKeys } from "../../process/snapshots/tenant-keys.ts";
 import type { TenantState } from "../../process/snapshots/tenant-snapshot.ts";
-import { STORED_OVERHEAD_BYTES } from "../../state-machine/kv/counting/stored-bytes.ts";
-import { scanPages } from "../../state-machine/kv/rows/pages.ts";
+import { STORED_OVERHEAD_BYTES } from "../../process/snapshots/space-needs.ts";
 import type { Int64 } from "../../utils/bytes.ts";
 import { LARGE_VALUE_BYTES } from "../../utils/key-value.ts";
 
@@ -95,7 +98,7 @@ export async function withDifference<T>(
       }
       at += 1;
     }
-    for (const page of scanPages(deleted, { start: NOTHING, end: null })) {
+    for (const page of pagesOf(deleted)) {
       yield* page.map(({ key }) => ({ kind: "delete", key }) as const);
     }
   }

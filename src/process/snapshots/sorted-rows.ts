@@ -3,6 +3,7 @@ import { randomUUID } from "node:crypto";
 import { closeSync, mkdirSync, openSync, readSync, unlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { scanPages } from "../../state-machine/kv/rows/pages.ts";
 import type { StateStage } from "../../state-machine/types.ts";
 import { assert } from "../../utils/assert.ts";
 import { firstIndex } from "../../utils/first-index.ts";
@@ -234,4 +235,9 @@ function viewOf(file: BlockFile, blocks: readonly Block[]): KeyValueView {
     // The file belongs to the SortedRows, and never changes.
     close: () => undefined,
   };
+}
+
+/** Returns all rows of a view in key order, in pages of limited size. */
+export function pagesOf(view: KeyValueView): Iterable<readonly KeyValue[]> {
+  return scanPages(view, { start: new Uint8Array(0), end: null });
 }
