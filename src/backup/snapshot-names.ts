@@ -11,7 +11,9 @@ export const REWOUND_SUFFIX = ".rewound";
 
 const BASE_MARKER = /^changes\/([^/]+\.snapshot)\.([0-9A-Za-z]+)\.base$/;
 
-/** The marker which says that a snapshot is a state of the history that an archiver's run follows. */
+/**
+ * The marker which says that a snapshot is a state of the history that an archiver's run follows.
+ */
 export function baseMarkerName(snapshot: string, run: string): string {
   return `changes/${snapshot}.${run}.base`;
 }

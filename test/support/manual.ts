@@ -58,6 +58,16 @@ export const BY_HAND: Readonly<Record<string, string>> = {
   "ssh -L": "needs another machine",
   '"type": "LoadBalancer"': "the tests have no load balancer; a scenario uses the node port",
   "tenant restore": "needs a tenant; test/integration/local/tenant-commands.test.ts has one",
+  "user remove": "needs a restored user; test/integration/local/tenant-commands.test.ts has one",
+  "age-keygen -o backup.key": "needs age beside Kubernetes; a scenario creates such a Secret",
+  "age-keygen -o new.key": "the same; that scenario also rotates the key",
+  "--encryption-key backup.key":
+    "needs that key; test/integration/local/backup-encryption.test.ts runs such commands",
+  "age --decrypt": "needs a file of that name; the same test decrypts one with age",
+  "from-gardener":
+    "needs files of k3s and Gardener; test/integration/local/snapshot-files.test.ts packs its own",
+  "zstd -dc": "needs zstd; the same test uses other pipes",
+  "snapshot status db": "needs the volume of an etcd; the same test has such a file",
   "out-of-service=nodeshutdown": "would end all pods of a Kubernetes node that is not dead",
 };
 

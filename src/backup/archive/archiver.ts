@@ -119,7 +119,8 @@ export class Archiver {
    * Runs until the signal aborts. Then it reads the cluster's last changes, if the cluster still
    * answers, and uploads what is left for a limited time.
    *
-   * @returns a sentence about what the folder lacks, or null if it has all that the cluster reported.
+   * @returns a sentence about what the folder lacks, or null if it has all that the cluster
+   * reported.
    * @throws BackupError REFUSED if the folder belongs to another cluster.
    */
   async run(signal: AbortSignal): Promise<string | null> {

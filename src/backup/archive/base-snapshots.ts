@@ -32,7 +32,10 @@ export class BaseSnapshots {
     this.#dependencies = dependencies;
   }
 
-  /** Saves a snapshot for the current run and returns its location. @throws SourceError, BackupError */
+  /**
+   * Saves a snapshot for the current run and returns its location.
+   * @throws SourceError, BackupError
+   */
   async save(signal: AbortSignal): Promise<string> {
     const { run } = this.#proved();
     // The history is proved before and after the snapshot's state is fixed. The marker is written

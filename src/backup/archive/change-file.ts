@@ -46,7 +46,9 @@ export interface Mark {
   readonly users: readonly KeyValue[];
 }
 
-/** Identifies the keys and values at the end of a file, so that a cluster can be compared with it. */
+/**
+ * Identifies the keys and values at the end of a file, so that a cluster can be compared with it.
+ */
 export interface Fingerprint {
   /** The revision of the hash. It is not later than the file's last revision. */
   readonly revision: number;

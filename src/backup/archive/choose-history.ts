@@ -5,8 +5,8 @@ import { type RestoreTarget, snapshotsBefore, targetText } from "./restore-plan.
 import { timelineOf, timeText } from "./timeline.ts";
 
 /**
- * The histories that have the target, the best first. If none has it, the result is the closest one,
- * so that the attempt to restore it explains what is missing.
+ * The histories that have the target, the best first. If none has it, the result is the closest
+ * one, so that the attempt to restore it explains what is missing.
  *
  * @param histories The newest comes first.
  * @throws BackupError MISSING if no snapshot is old enough.

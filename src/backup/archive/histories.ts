@@ -10,7 +10,9 @@ import {
 /** A snapshot's state may be this much older than the time in its name. */
 const NAMED_LATER_MAX_MS = 5000;
 
-/** Snapshots and change files that are known to belong together. A restore uses only one history. */
+/**
+ * Snapshots and change files that are known to belong together. A restore uses only one history.
+ */
 export interface History {
   /** The name that users see. It is null for a single snapshot that no changes continue. */
   readonly timeline: string | null;
@@ -175,8 +177,8 @@ function pathTo(last: string, runs: Runs, index: ArchiveIndex): History {
 }
 
 /**
- * Release 0.3.0 wrote no markers. Its changes continue the snapshots that were saved before its last
- * file, except one whose revision is lower than what had already been archived at that time.
+ * Release 0.3.0 wrote no markers. Its changes continue the snapshots that were saved before its
+ * last file, except one whose revision is lower than what had already been archived at that time.
  */
 function fitsUnplaced(snapshot: SnapshotEntry, files: readonly ChangeFileEntry[]): boolean {
   const timeMs = begunMs(snapshot);
@@ -191,8 +193,8 @@ function fitsUnplaced(snapshot: SnapshotEntry, files: readonly ChangeFileEntry[]
 
 /**
  * The newest history of a timeline has its number as its name. So has one that was written at the
- * same time, such as by the pod that was being replaced. Any other may contradict it, so the name of
- * its run is added.
+ * same time, such as by the pod that was being replaced. Any other may contradict it, so the name
+ * of its run is added.
  */
 function timelineName(history: History, run: string, newer: readonly History[]): string {
   const relatives = newer.filter(({ files }) => {

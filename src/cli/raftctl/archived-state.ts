@@ -85,8 +85,8 @@ export async function openArchivedState(
 
 /**
  * Corrects the order of time where it is misleading: within one history the highest revision is the
- * newest, even if a lagging member or a wrong clock has given a later time to a lower one. Snapshots
- * are only read in that rare case.
+ * newest, even if a lagging member or a wrong clock has given a later time to a lower one.
+ * Snapshots are only read in that rare case.
  *
  * @throws BackupError; ConfigurationError
  */

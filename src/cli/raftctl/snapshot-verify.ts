@@ -107,7 +107,9 @@ async function verify(
   return { ...result, replayedFrom: base };
 }
 
-/** A single snapshot may be newer than the snapshots of the newest history, yet older than its end. */
+/**
+ * A single snapshot may be newer than the snapshots of the newest history, yet older than its end.
+ */
 function newestWithHash(
   histories: readonly History[],
 ): { readonly newest: SnapshotEntry; readonly history: History } | null {

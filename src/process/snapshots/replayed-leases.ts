@@ -11,8 +11,8 @@ const NAMED_IDS_MAX = 5;
 export interface ReadLeases {
   readonly revision: number;
   /**
-   * True if the reading is part of the restored state. Otherwise it only supplies the rows of leases
-   * that restored keys name.
+   * True if the reading is part of the restored state. Otherwise it only supplies the rows of
+   * leases that restored keys name.
    */
   readonly isRestored: boolean;
   /** True if the changes before it may be much older, so that an id may have been granted again. */

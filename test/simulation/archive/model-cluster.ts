@@ -48,8 +48,8 @@ export class ModelCluster {
   readonly clusterId: string;
   /** When this history was the cluster's. It has the earlier revisions in common with another. */
   readonly startedMs: number;
-  endedMs = Infinity;
-  readonly leases = new Map<Int64, number>();
+  endedMs: number = Infinity;
+  readonly leases: Map<Int64, number> = new Map();
   readonly #time: VirtualTime;
   readonly #driver = new KvDriver();
   readonly #revokedMs = new Map<Int64, number>();
