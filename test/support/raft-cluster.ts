@@ -16,6 +16,7 @@ const TOKEN = "test-token-0123456789";
 const ELECTIONS = ["--election-ticks=50", "--heartbeat-ticks=5"];
 
 export interface RaftClusterOptions {
+  readonly clusterId?: string;
   readonly tickMs?: number;
   readonly args?: readonly string[];
   /** Of single nodes, after those of all. */
@@ -58,7 +59,7 @@ export class RaftCluster {
   static async bootstrap(options: RaftClusterOptions = {}): Promise<RaftCluster> {
     const cluster = new RaftCluster(await mkdtemp(join(tmpdir(), "raft-cluster-")), options);
     const node = await cluster.start(1);
-    if (!(await node.bootstrap({ clusterId: CLUSTER_ID }))) {
+    if (!(await node.bootstrap({ clusterId: options.clusterId ?? CLUSTER_ID }))) {
       throw new Error("Bootstrap was refused");
     }
     await cluster.leader();

@@ -4,7 +4,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { etcdserverpb } from "../../../src/gen/proto.js";
 import { DELETE_KEYS_MAX } from "../../../src/state-machine/kv/writing/deletion-rules.ts";
 import { eventually } from "../../support/eventually.ts";
-import { RaftCluster } from "../../support/raft-cluster.ts";
+import { RaftCluster, type RaftClusterOptions } from "../../support/raft-cluster.ts";
 import { RunningArchive } from "../../support/running-archive.ts";
 import { installS3Server, S3Server } from "../../support/s3-server.ts";
 import { TcpProxy } from "../../support/tcp-proxy.ts";
@@ -26,8 +26,8 @@ function connect(endpoint: string): TestClient {
   return client;
 }
 
-async function startCluster(): Promise<RaftCluster> {
-  const cluster = await RaftCluster.bootstrap();
+async function startCluster(options: RaftClusterOptions = {}): Promise<RaftCluster> {
+  const cluster = await RaftCluster.bootstrap(options);
   onTestFinished(() => cluster.close());
   return cluster;
 }
@@ -164,7 +164,7 @@ describe("raftctl archive", () => {
     await writeFile(`${path}.hash`, "7\n");
     expect(await verify()).toMatchObject({ code: 1, stderr: expect.stringContaining("had 7 at") });
 
-    const other = (await startCluster()).node(1).addresses.client;
+    const other = (await startCluster({ clusterId: "other" })).node(1).addresses.client;
     expect(await raftctl.run("archive", folder, `--endpoint=${other}`)).toMatchObject({
       code: 78,
       stderr: expect.stringContaining("give each cluster a folder of its own"),
