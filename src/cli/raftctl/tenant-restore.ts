@@ -1,6 +1,7 @@
 import { tmpdir } from "node:os";
 import type { Snapshot } from "../../process/snapshots/snapshot.ts";
 import { type TenantKeys, withTenantKeys } from "../../process/snapshots/tenant-keys.ts";
+import { escapeControls } from "../../utils/printable.ts";
 import { errorText } from "../../utils/thrown.ts";
 import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
 import { CliError } from "./cli-error.ts";
@@ -33,6 +34,8 @@ export async function tenantRestore(context: CommandContext): Promise<ExitCode> 
   const parent = command.values.get("data-dir") ?? tmpdir();
   const prefix = await prefixOf(context, name);
   const snapshot = await readState(context, path);
+  // The file of another tenant is accepted, since that moves a tenant, but it may be a mistake.
+  context.terminal.note(`restoring ${name} from a backup of ${escapeControls(snapshot.origin)}`);
   const choice = {
     names: from === undefined ? [name, prefix] : [from],
     isRequired: from !== undefined,

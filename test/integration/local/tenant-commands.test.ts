@@ -173,7 +173,10 @@ describe("raftctl tenant", () => {
     await done(run("tenant", "save", "big", file));
     await big.delete("a", "z");
 
-    await done(run("tenant", "restore", "big", file));
+    expect(await run("tenant", "restore", "big", file)).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining("from a backup of tenant big"),
+    });
     expect((await big.list()).join() === before.join()).toBe(true);
 
     // The longer prefix makes the same keys too large.
