@@ -96,7 +96,7 @@ describe.skipIf(program === null)("snapshots in S3 (needs pip)", () => {
     for (const [name, bytes, sentence] of [
       ["flipped", flipped, "is damaged or cut off"],
       ["short", content.subarray(0, 1_000_000), "is cut off"],
-      ["empty", Buffer.alloc(0), "is not a snapshot of a RaftCluster"],
+      ["empty", Buffer.alloc(0), "is empty, so it is not a snapshot"],
     ] as const) {
       await server.client.send(
         new PutObjectCommand({ Bucket: BUCKET, Key: `damage/${name}`, Body: bytes }),
@@ -129,7 +129,7 @@ describe.skipIf(program === null)("snapshots in S3 (needs pip)", () => {
         78,
         `bucket nowhere does not exist at the S3 server ${server.endpoint}`,
       ],
-      [save("s3://backups"), 64, "s3://backups must have the form s3://BUCKET/KEY"],
+      [save("s3://"), 64, "s3:// must have the form s3://BUCKET/KEY"],
       [save("s3://backups/wrong/b", { AWS_SECRET_ACCESS_KEY: "x" }), 78, "AWS_SECRET_ACCESS_KEY"],
       [save("s3://backups/wrong/b", { AWS_ACCESS_KEY_ID: "x" }), 78, "AWS_ACCESS_KEY_ID"],
       [
