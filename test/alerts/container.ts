@@ -94,7 +94,7 @@ export class Container {
         const { fieldRef, secretKeyRef: ref } = valueFrom ?? {};
         const secret = new Map(secretData(server, ref?.name));
         const found = value ?? fields[fieldRef?.fieldPath ?? ""] ?? secret.get(ref?.key ?? "");
-        return [name, found === undefined ? undefined : mounted(found)];
+        return [name, found === undefined ? undefined : mounted(found).replace("[::]", address)];
       }),
     );
     const args = container.args.map((argument) =>
