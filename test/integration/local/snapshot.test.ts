@@ -94,7 +94,7 @@ it("a file that is cut off, damaged or no snapshot is refused before anything is
     [content.subarray(0, -512), "is damaged or cut off"],
     [flipped, "is damaged or cut off"],
     [Buffer.alloc(1056), "is not a snapshot of a RaftCluster"],
-    [Buffer.alloc(0), "is not a snapshot of a RaftCluster"],
+    [Buffer.alloc(0), "is empty, so it is not a snapshot"],
     [startOfEtcd, "is cut off"],
     [null, "no file"],
   ];
