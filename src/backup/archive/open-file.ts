@@ -61,7 +61,7 @@ export class OpenFile {
     this.#bytes += changes.length;
   }
 
-  /** Of each second, only the last mark is kept. A late mark must be the first of its file. */
+  /** The file keeps only the last mark of each second. A late mark must be its first mark. */
   addMark(mark: Mark): void {
     const before = this.#marks.at(-1);
     if (before !== undefined && secondOf(before) === secondOf(mark)) {

@@ -1,10 +1,11 @@
 import { createReadStream } from "node:fs";
-import { lstat, mkdtemp, open, realpath, rm } from "node:fs/promises";
+import { mkdtemp, open, realpath, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { isEncrypted } from "../../backup/encryption/age-format.ts";
 import { type BackupEncryption, KEY_OPTION } from "../../backup/encryption/backup-encryption.ts";
 import { isKeyFile } from "../../backup/encryption/key-files.ts";
+import { exists } from "../../backup/folder-destination.ts";
 import { exportToEtcd } from "../../process/snapshots/etcd-export.ts";
 import { openSnapshot } from "../../process/snapshots/open-snapshot.ts";
 import { factsOf } from "../../process/snapshots/own-snapshot.ts";
@@ -12,7 +13,7 @@ import type { Snapshot, SnapshotFacts } from "../../process/snapshots/snapshot.t
 import { readSnapshotStream } from "../../process/snapshots/snapshot-stream.ts";
 import { renameDurably } from "../../utils/durable-file.ts";
 import { readStart } from "../../utils/peek.ts";
-import { errorCode, errorText } from "../../utils/thrown.ts";
+import { errorText } from "../../utils/thrown.ts";
 import { EXIT_CODE } from "../exit-codes.ts";
 import { CliError } from "./cli-error.ts";
 import { usage } from "./command-line.ts";
@@ -263,16 +264,4 @@ async function findTarget(
     );
   }
   return { kind: "file", path: real };
-}
-
-async function exists(path: string): Promise<boolean> {
-  try {
-    await lstat(path);
-    return true;
-  } catch (error) {
-    if (errorCode(error) === "ENOENT") {
-      return false;
-    }
-    throw error;
-  }
 }

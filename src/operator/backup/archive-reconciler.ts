@@ -92,7 +92,7 @@ export class ArchiveReconciler implements Reconciler {
     }
     await this.#endTrial(cluster, trial, signal);
     if (suspensionStage(cluster) !== null) {
-      // Also after the last stage, because only the next look stops the pod.
+      // The last stage is requeued too, because only the next reconcile stops the pod.
       return { requeueAfterMs: SUSPENDING_MS };
     }
     return { requeueAfterMs: isAsked ? nextLookMs({ ...report, ...trial }) : null };
