@@ -40,6 +40,14 @@ it("watches on ranges that have not changed continue after a compaction and a re
   await cluster.put(leader, "busy/a", "2");
   // The revision of the last put.
   await call("Compact", CompactionRequest.encode({ revision: 7, physical: true }).finish());
+  // A member that restarts between the cluster's first compaction and its sweep has no record of
+  // earlier deletions yet, so it rightly answers "compacted". All members therefore sweep first.
+  await cluster.put(leader, "swept", "1");
+  for (const nodeId of NODES) {
+    await cluster.until(`node ${nodeId} has applied the sweep`, async () => {
+      return (await cluster.get(nodeId, "swept")) === "1";
+    });
+  }
   for (const nodeId of NODES) {
     await cluster.kill(nodeId);
   }
@@ -52,13 +60,13 @@ it("watches on ranges that have not changed continue after a compaction and a re
     });
     const client = WatchClient.connect(cluster.node(nodeId).addresses.client);
     client.create({ key: "quiet/", rangeEnd: "quiet0", startRevision: 4 });
-    expect(await client.take(2)).toEqual(["0 r8 created", "0 r8 | quiet/a=2@8"]);
+    expect(await client.take(2)).toEqual(["0 r9 created", "0 r9 | quiet/a=2@9"]);
     client.create({ key: "busy/", rangeEnd: "busy0", startRevision: 6 });
     client.create({ key: "gone/", rangeEnd: "gone0", startRevision: 6 });
     expect(await client.take(4)).toEqual([
-      "1 r8 created",
+      "1 r9 created",
       "1 r0 canceled compacted 7",
-      "2 r8 created",
+      "2 r9 created",
       "2 r0 canceled compacted 7",
     ]);
     await client.leave();
