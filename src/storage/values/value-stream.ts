@@ -24,7 +24,8 @@ const CREATE_FLAGS = constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL;
 
 interface StreamFile {
   readonly number: number;
-  /** Resolves once the file exists, also after a power failure. */
+  readonly path: string;
+  /** If each append is synced, this resolves once the file would survive a power failure. */
   readonly descriptor: Promise<number>;
   /** The descriptor again, once it is known. */
   opened: number | null;
@@ -167,10 +168,14 @@ export class ValueStream {
     const path = this.#files.pathOf(number);
     const syncFlag = this.#syncsEachAppend && WRITES_ARE_SYNCED ? constants.O_DSYNC : 0;
     const descriptor = openFile(path, CREATE_FLAGS | syncFlag, 0o600).then(async (opened) => {
-      await syncFolder(dirname(path));
+      // Otherwise the folder is synced together with the file. Doing it now would make the first
+      // write wait until the previous file is on the disk.
+      if (this.#syncsEachAppend) {
+        await syncFolder(dirname(path));
+      }
       return opened;
     });
-    return { number, descriptor, opened: null, size: 0 };
+    return { number, path, descriptor, opened: null, size: 0 };
   }
 }
 
@@ -181,6 +186,7 @@ async function syncAndClose(file: StreamFile): Promise<void> {
   } finally {
     await closeFile(descriptor);
   }
+  await syncFolder(dirname(file.path));
 }
 
 async function writeAll(
