@@ -15,11 +15,6 @@ import type { NodeMetrics } from "./node-metrics.ts";
 import { encodeSnapshotDescription } from "./snapshot-description.ts";
 
 /**
- * Several chunks are in transit at a time: here, in the transport and in sockets. A quarter of the
- * allowed size is just as fast and needs less memory.
- */
-const CHUNK_BYTES = SNAPSHOT_CHUNK_BYTES_MAX / 4;
-/**
  * The first failure is reported at once, further ones in a row after a pause that doubles each
  * time.
  */
@@ -119,7 +114,7 @@ export class OutgoingSnapshots {
     try {
       const { formatVersion = FORMAT_VERSION_FIRST } = storage.memberBook();
       chunks = this.#dependencies.stateMachine.createSnapshot({
-        chunkBytesMax: CHUNK_BYTES,
+        chunkBytesMax: SNAPSHOT_CHUNK_BYTES_MAX,
         signal: this.#closing.signal,
         reader: { kind: "peer", formatVersion },
       });
