@@ -1,11 +1,7 @@
+import { indexOf, UNPLACED_APART_MAX_MS, UNPLACED_RUN } from "./archive/archive-index.ts";
 import { BackupError } from "./backup-error.ts";
 import type { BackupDestination } from "./backup-destination.ts";
-import {
-  HASH_SUFFIX,
-  parseBaseMarkerName,
-  parseSnapshotName,
-  REWOUND_SUFFIX,
-} from "./snapshot-names.ts";
+import { HASH_SUFFIX, parseSnapshotName, REWOUND_SUFFIX } from "./snapshot-names.ts";
 
 export { snapshotName } from "./snapshot-names.ts";
 
@@ -14,7 +10,7 @@ const DAY_MS = 86_400_000;
 export interface PrunedFolder {
   /** The key of the oldest snapshot that is left. */
   readonly oldest: string;
-  /** Why an outdated one is left, such as a bucket's Object Lock; null if none is. */
+  /** Why an outdated snapshot is left, such as a bucket's Object Lock. Null if none is left. */
   readonly refusal: string | null;
 }
 
@@ -25,8 +21,9 @@ interface NamedSnapshot {
 }
 
 /**
- * Deletes old snapshots in the folder of `key`, but not that one, which is new and complete. Leaves
- * files with other names alone. Begins with the oldest, and ends at the first that must stay.
+ * Deletes old snapshots in the folder of `key`, which is the snapshot that was just saved. It
+ * begins with the oldest, and stops at the first that cannot be deleted. It never deletes the new
+ * snapshot, the snapshots of an archive, or files with other names.
  */
 export async function pruneFolder(
   destination: Pick<BackupDestination, "list" | "delete">,
@@ -51,14 +48,13 @@ export async function pruneFolder(
   const others = all.filter((other) => other.key !== key);
   const isKept = (other: NamedSnapshot, at: number): boolean =>
     other === furthest || (at < keep - 1 && nowMs - other.timeMs <= keepDays * DAY_MS);
-  const markers = [...listed].flatMap((marker) => {
-    const snapshot = parseBaseMarkerName(marker.slice(folder.length))?.snapshot;
-    return snapshot === undefined ? [] : [{ marker, of: `${folder}${snapshot}` }];
-  });
-  for (const { key: old } of others.filter((other, at) => !isKept(other, at)).reverse()) {
-    const own = markers.filter(({ of }) => of === old).map(({ marker }) => marker);
+  const archived = snapshotsOfArchive([...listed].map((name) => name.slice(folder.length)));
+  const isArchived = (other: NamedSnapshot): boolean => archived.has(other.key.slice(folder.length));
+  const outdated = others.filter((other, at) => !isKept(other, at)).reverse();
+  const spared = outdated.filter(isArchived);
+  for (const { key: old } of outdated.filter((other) => !isArchived(other))) {
     try {
-      for (const name of [`${old}${HASH_SUFFIX}`, old, `${old}${REWOUND_SUFFIX}`, ...own]) {
+      for (const name of [`${old}${HASH_SUFFIX}`, old, `${old}${REWOUND_SUFFIX}`]) {
         if (listed.has(name)) {
           await destination.delete(name);
         }
@@ -67,10 +63,29 @@ export async function pruneFolder(
       if (!(error instanceof BackupError)) {
         throw error;
       }
-      return { oldest: old, refusal: error.message };
+      return { oldest: [old, spared[0]?.key ?? old].sort()[0] ?? old, refusal: error.message };
     }
   }
-  return { oldest: others.filter(isKept).at(-1)?.key ?? key, refusal: null };
+  const oldest = (spared[0] ?? others.filter(isKept).at(-1))?.key ?? key;
+  const count = spared.length === 1 ? "one snapshot belongs" : `${spared.length} snapshots belong`;
+  const why = `${count} to an archive, whose changes could not be restored otherwise; let raftctl archive --keep-days (in Kubernetes, continuous.days) delete what is outdated, or remove the subfolder changes/ if you no longer need the archive`;
+  return { oldest, refusal: spared.length === 0 ? null : why };
+}
+
+/**
+ * Returns the names of the snapshots that archived changes continue. The later ones are needed as
+ * well as the first, because an archiver can only delete the changes before one of them.
+ */
+function snapshotsOfArchive(names: readonly string[]): ReadonlySet<string> {
+  const { snapshots, files, markers } = indexOf(names);
+  // Release 0.3.0 writes no markers, and its next file may still be on its way.
+  const unmarkedUntilMs = files
+    .filter(({ place }) => place.run === UNPLACED_RUN)
+    .reduce((last, { untilMs }) => Math.max(last, untilMs + UNPLACED_APART_MAX_MS), -Infinity);
+  return new Set([
+    ...markers.map(({ snapshot }) => snapshot),
+    ...snapshots.filter(({ timeMs }) => timeMs <= unmarkedUntilMs).map(({ name }) => name),
+  ]);
 }
 
 /** A time in the future comes from a wrong clock, so such a snapshot is placed by its revision. */

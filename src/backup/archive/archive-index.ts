@@ -79,7 +79,7 @@ const CHANGE_FILE = /^changes\/(\d{16})-(\d{16})-(\d{8}T\d{6})\.(\d{3})Z-(\w+)\.
 const PLACE = /^([^_]+)_(\d{1,9})_(\d{1,15})_(\d{1,15})(?:_([^_]+)_(\d{1,15}))?$/;
 const REVISION_DIGITS = 16;
 /** While release 0.3.0 could observe the cluster, it wrote a file at least once a minute. */
-const UNPLACED_APART_MAX_MS = 63_000;
+export const UNPLACED_APART_MAX_MS = 63_000;
 
 /** The last part of a file's name. Release 0.3.0 takes it for the name of a writer. */
 export function placeText({ place, sinceMs, untilMs }: Omit<ChangeFileEntry, "name">): string {
@@ -97,7 +97,11 @@ export function changeFileEntry(file: Omit<ChangeFileEntry, "name">): ChangeFile
 
 /** Ignores files with other names. @throws BackupError */
 export async function listArchive({ destination, key }: ArchiveFolder): Promise<ArchiveIndex> {
-  const names = (await destination.list(key)).map((listed) => listed.slice(key.length));
+  return indexOf((await destination.list(key)).map((listed) => listed.slice(key.length)));
+}
+
+/** Builds the index from names that are relative to the folder. */
+export function indexOf(names: readonly string[]): ArchiveIndex {
   const besideSnapshots = new Set(names.filter((name) => !name.startsWith("changes/")));
   const snapshots = [...besideSnapshots].flatMap((name) => {
     const found = parseSnapshotName(name);

@@ -6,6 +6,7 @@ import { onePiece } from "../../../src/backup/backup-destination.ts";
 import { BackupError } from "../../../src/backup/backup-error.ts";
 import { FolderDestination } from "../../../src/backup/folder-destination.ts";
 import { pruneFolder, snapshotName } from "../../../src/backup/retention.ts";
+import { baseMarkerName } from "../../../src/backup/snapshot-names.ts";
 
 const DAY_MS = 86_400_000;
 const NOW_MS = Date.parse("2026-03-10T03:00:00Z");
@@ -68,6 +69,34 @@ describe("pruneFolder", () => {
       refusal: "it is protected",
     });
     expect(await agesIn(destination)).toEqual([3, 2, 1, 0, 99]);
+  });
+
+  it.each([
+    { keep: 1, keepDays: Infinity },
+    { keep: Infinity, keepDays: 1 },
+  ])("spares the snapshots of an archive with %o, and says why", async (limits) => {
+    const destination = await folderOf([10, 5, 4, 3, 2, 0]);
+    const nameAt = (days: number): string => snapshotName(NOW_MS - days * DAY_MS, 100 - days);
+    const revisions = "0000000000000091-0000000000000092";
+    const archive = [
+      // Release 0.3.0 wrote this file eight days ago, and it continues the oldest snapshot.
+      `a/changes/${revisions}-20260302T030000.000Z-w.changes`,
+      ...[4, 2].map((days) => `a/${baseMarkerName(nameAt(days), "wr1")}`),
+    ];
+    for (const name of archive) {
+      await destination.write(name, onePiece(Buffer.of(1)));
+    }
+    const request = { key: `a/${nameAt(0)}`, ...limits, nowMs: NOW_MS };
+
+    expect(await pruneFolder(destination, request)).toEqual({
+      oldest: `a/${nameAt(10)}`,
+      refusal: expect.stringContaining("3 snapshots belong to an archive") as string,
+    });
+    const left = await destination.list("a/");
+    expect(left.filter((key) => key.startsWith("a/2"))).toEqual(
+      [10, 4, 2, 0].map((days) => `a/${nameAt(days)}`),
+    );
+    expect(left).toEqual(expect.arrayContaining(archive));
   });
 
   /** Prunes the snapshots that are given by age and revision; the first is the new one. */
