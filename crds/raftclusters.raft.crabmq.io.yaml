@@ -905,6 +905,8 @@ spec:
                           message: "spec.bootstrap.restore has both toTime and toRevision: name only one"
                         - rule: "!has(self.toTime) || (has(self.path) && self.path.endsWith('/'))"
                           message: "spec.bootstrap.restore.toTime needs a path that ends with '/': the folder of a continuous backup"
+                        - rule: "!has(self.timeline) || (has(self.path) && self.path.endsWith('/'))"
+                          message: "spec.bootstrap.restore.timeline needs a path that ends with '/': the folder of a continuous backup"
                       properties:
                         backupName:
                           description: A RaftBackup in the same namespace, which is complete.
@@ -939,6 +941,11 @@ spec:
                           type: integer
                           format: int64
                           minimum: 1
+                        timeline:
+                          description: The timeline to restore from, in quotes, such as "1". `kubectl raft backups` lists the names. If unset, the newest timeline that has the requested state is used. Needs an image of release 0.4.0 or newer.
+                          type: string
+                          maxLength: 100
+                          pattern: '^[0-9]+(-[0-9A-Za-z.]+)?$'
                         bumpRevision:
                           description: By how many revisions the new cluster begins later. Clients that saw newer revisions than the snapshot has then read again.
                           type: integer
@@ -1375,51 +1382,59 @@ spec:
                       type: string
                       format: date-time
                     recoverableUntil:
-                      description: The latest one.
+                      description: The latest time that can be restored.
                       type: string
                       format: date-time
                     reason:
-                      description: Why not later. Archiving if all is well.
+                      description: Why the archive reaches no further. It is Archiving if all is well.
                       type: string
                     message:
-                      description: The same in a sentence.
+                      description: Explains the reason in a sentence.
                       type: string
                     periods:
-                      description: The newest periods that can be restored.
+                      description: The newest periods in which every second and every revision can be restored.
                       type: array
                       maxItems: 20
-                      items:
+                      items: &period
                         type: object
                         properties:
                           from:
-                            description: Its first second.
+                            description: The first second of the period.
                             type: string
                             format: date-time
                           until:
-                            description: Its last second.
+                            description: The last second of the period.
                             type: string
                             format: date-time
                           fromRevision:
-                            description: Its first revision.
+                            description: The first revision of the period.
                             type: integer
                             format: int64
                           untilRevision:
-                            description: Its last revision.
+                            description: The last revision of the period.
                             type: integer
                             format: int64
+                          timeline:
+                            description: The timeline that the period belongs to. It is absent for a single snapshot, and if the archive pod runs release 0.3.0.
+                            type: string
+                    byRevisionOnly:
+                      description: The newest periods that can be restored with toRevision but not with toTime, because the archive pod caught up with them after an outage.
+                      type: array
+                      maxItems: 20
+                      items: *period
                     gaps:
-                      description: The periods between them, which cannot.
+                      description: The newest periods that cannot be restored.
                       type: array
                       maxItems: 20
                       items:
                         type: object
                         properties:
                           from:
-                            description: When it began.
+                            description: When the gap began.
                             type: string
                             format: date-time
                           until:
-                            description: When a snapshot ended it. Absent while it lasts.
+                            description: When a snapshot ended the gap. It is absent while the gap lasts.
                             type: string
                             format: date-time
                     oldestKept:

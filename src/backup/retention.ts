@@ -49,7 +49,8 @@ export async function pruneFolder(
   const isKept = (other: NamedSnapshot, at: number): boolean =>
     other === furthest || (at < keep - 1 && nowMs - other.timeMs <= keepDays * DAY_MS);
   const archived = snapshotsOfArchive([...listed].map((name) => name.slice(folder.length)));
-  const isArchived = (other: NamedSnapshot): boolean => archived.has(other.key.slice(folder.length));
+  const isArchived = (other: NamedSnapshot): boolean =>
+    archived.has(other.key.slice(folder.length));
   const outdated = others.filter((other, at) => !isKept(other, at)).reverse();
   const spared = outdated.filter(isArchived);
   for (const { key: old } of outdated.filter((other) => !isArchived(other))) {

@@ -527,6 +527,8 @@ export interface SpecFields {
       readonly toTime?: string;
       /** The revision to go back to, as far as the folder or the history in the snapshot reaches. If unset, the latest. */
       readonly toRevision?: number;
+      /** The timeline to restore from, in quotes, such as "1". `kubectl raft backups` lists the names. If unset, the newest timeline that has the requested state is used. Needs an image of release 0.4.0 or newer. */
+      readonly timeline?: string;
       /** By how many revisions the new cluster begins later. Clients that saw newer revisions than the snapshot has then read again. */
       readonly bumpRevision?: number;
       /** Set this to true if the file is a copy of an etcd's member/snap/db. Unlike a snapshot, such a copy does not end with a hash that could be checked. */

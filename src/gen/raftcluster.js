@@ -1849,6 +1849,11 @@ export const RESOURCE_SCHEMA = {
          "rule": "!has(self.toTime) || (has(self.path) && self.path.endsWith('/'))",
          "message": "spec.bootstrap.restore.toTime needs a path that ends with '/': the folder of a continuous backup",
          "when": "always"
+        },
+        {
+         "rule": "!has(self.timeline) || (has(self.path) && self.path.endsWith('/'))",
+         "message": "spec.bootstrap.restore.timeline needs a path that ends with '/': the folder of a continuous backup",
+         "when": "always"
         }
        ],
        "properties": {
@@ -1999,6 +2004,12 @@ export const RESOURCE_SCHEMA = {
          "type": "integer",
          "format": "int64",
          "minimum": 1
+        },
+        "timeline": {
+         "type": "string",
+         "maxLength": 100,
+         "pattern": "^[0-9]+(-[0-9A-Za-z.]+)?$",
+         "what": "the timeline to restore from, in quotes, such as \"1\""
         },
         "bumpRevision": {
          "type": "integer",

@@ -1,7 +1,7 @@
 import type { TimelineText } from "../../backup/archive/timeline.ts";
 import { type RaftBackup, toRaftBackup } from "../../operator/backup/raft-backup.ts";
-import type { RaftCluster } from "../../operator/crd/api-types.ts";
-import { integerAt, listAt, textAt, valueAt } from "../../utils/json.ts";
+import type { ArchiveStatus, RaftCluster } from "../../operator/crd/api-types.ts";
+import { textAt, valueAt } from "../../utils/json.ts";
 import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
 import {
   currentFolder,
@@ -15,9 +15,9 @@ import { CliError } from "./cli-error.ts";
 import { type CommandContext, kubectlLine } from "./context.ts";
 import { KubernetesClusters } from "./kubernetes-clusters.ts";
 import { table } from "./terminal.ts";
-import { timelineLines } from "./timeline-lines.ts";
+import { timelineLines, timelineNames } from "./timeline-lines.ts";
 
-/** As in the CRD. */
+/** The CRD allows this many characters in the name of a RaftCluster. */
 const NAME_LENGTH_MAX = 40;
 
 /** What the resources tell about the backups of one cluster name. */
@@ -26,7 +26,7 @@ interface KnownBackups {
   readonly namespace: string;
   /** Null if the cluster was deleted. */
   readonly cluster: RaftCluster | null;
-  /** The oldest comes first. */
+  /** Sorted by the time of their creation, from the oldest to the newest. */
   readonly backups: readonly RaftBackup[];
   readonly timeline: TimelineText;
   readonly earlier: readonly EarlierFolder[];
@@ -59,6 +59,7 @@ export async function clusterBackups(
     const sections = [
       cluster === null ? [`There is no RaftCluster ${known.name}, but its backups remain.`] : [],
       timeline.periods.length === 0 ? [] : timelineLines(timeline),
+      choiceLines(timeline),
       message === "" ? [] : [`${textAt(archive, "reason") ?? "archive"}: ${message}`],
       backups.length === 0 ? [] : backupLines(backups),
       restore === null ? [whyNoBackup(known)] : restoreLines(context, known, { what, restore }),
@@ -94,7 +95,7 @@ async function findBackups(
   });
   const name = cluster?.metadata.name ?? given ?? "";
   const backups = backupsOf(name);
-  const timeline = timelineIn(valueAt(cluster, "status", "archive"));
+  const timeline = timelineIn(cluster?.status?.archive ?? {});
   const earlier = earlierFolders(cluster, backups);
   return { name, namespace: clusters.namespace, cluster, backups, timeline, earlier };
 }
@@ -103,19 +104,23 @@ function createdAt({ metadata }: RaftBackup): string {
   return metadata.creationTimestamp ?? "";
 }
 
-function timelineIn(archive: unknown): TimelineText {
+function timelineIn({ periods = [], byRevisionOnly = [], gaps = [] }: ArchiveStatus): TimelineText {
   return {
-    periods: listAt(archive, "periods").map((period) => ({
-      from: textAt(period, "from") ?? "",
-      until: textAt(period, "until") ?? "",
-      fromRevision: integerAt(period, "fromRevision") ?? 0,
-      untilRevision: integerAt(period, "untilRevision") ?? 0,
-    })),
-    gaps: listAt(archive, "gaps").map((gap) => ({
-      from: textAt(gap, "from") ?? "",
-      until: textAt(gap, "until"),
-    })),
+    periods,
+    byRevisionOnly,
+    gaps: gaps.map(({ from, until = null }) => ({ from, until })),
   };
+}
+
+/** Explains how to restore the rows of the table that `toTime` cannot select. */
+function choiceLines(timeline: TimelineText): readonly string[] {
+  const names = timelineNames(timeline);
+  return [
+    (timeline.byRevisionOnly ?? []).length > 0 &&
+      "For a period that restores only by revision, replace toTime with toRevision below.",
+    names.length > 1 &&
+      `To restore the end or a revision of an older timeline, replace toTime with timeline: "${names[0]}" below, and add toRevision if you need it.`,
+  ].filter((line) => line !== false);
 }
 
 function backupLines(backups: readonly RaftBackup[]): readonly string[] {

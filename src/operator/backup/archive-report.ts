@@ -1,11 +1,11 @@
 import { get } from "node:http";
 import { integerAt, listAt, textAt } from "../../utils/json.ts";
-import type { ArchiveStatus } from "../crd/api-types.ts";
+import type { ArchivePeriod, ArchiveStatus } from "../crd/api-types.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 
 const ANSWER_MAX_MS = 5000;
 const ANSWER_BYTES_MAX = 64 * 1024;
-/** As in the CRD. */
+/** The CRD allows this many entries in each list of `status.archive`. */
 const PERIODS_MAX = 20;
 
 /** What the pod of an archive says at `/status`. Fields that it does not know yet are absent. */
@@ -20,7 +20,7 @@ export type ArchiveReport = Omit<ArchiveStatus, "trialRestore" | "lastTrialResto
   };
 };
 
-/** `address` is `host:port`. Null if the pod does not answer, or not with a report. */
+/** Asks the pod at `host:port`. Returns null if it does not respond with a report. */
 export async function askArchive(
   address: string,
   signal: AbortSignal,
@@ -54,7 +54,7 @@ export async function askArchive(
   }
 }
 
-/** Only what the CRD accepts: the pod may be of another release than the operator. */
+/** Keeps only what the CRD accepts, because the pod may run another release than the operator. */
 export function reportOf(answer: unknown): ArchiveReport | null {
   const [folder, reason] = [textAt(answer, "folder"), textAt(answer, "reason")];
   if (folder === null || reason === null) {
@@ -71,12 +71,6 @@ export function reportOf(answer: unknown): ArchiveReport | null {
   if (recoverableFrom === null || recoverableUntil === null) {
     return report;
   }
-  const periods = listAt(answer, "periods").flatMap((period) => {
-    const [from, until] = [timeAt(period, "from"), timeAt(period, "until")];
-    const fromRevision = integerAt(period, "fromRevision") ?? 0;
-    const untilRevision = integerAt(period, "untilRevision") ?? 0;
-    return from === null || until === null ? [] : [{ from, until, fromRevision, untilRevision }];
-  });
   const gaps = listAt(answer, "gaps").flatMap((gap) => {
     const [from, until] = [timeAt(gap, "from"), timeAt(gap, "until")];
     return from === null ? [] : [{ from, ...(until === null ? {} : { until }) }];
@@ -86,10 +80,24 @@ export function reportOf(answer: unknown): ArchiveReport | null {
     ...report,
     recoverableFrom,
     recoverableUntil,
-    periods: periods.slice(-PERIODS_MAX),
+    periods: periodsAt(answer, "periods"),
+    byRevisionOnly: periodsAt(answer, "byRevisionOnly"),
     gaps: gaps.slice(-PERIODS_MAX),
     ...(oldestKept === null ? {} : { oldestKept }),
   };
+}
+
+function periodsAt(answer: unknown, field: string): readonly ArchivePeriod[] {
+  const periods = listAt(answer, field).flatMap((period) => {
+    const [from, until] = [timeAt(period, "from"), timeAt(period, "until")];
+    const fromRevision = integerAt(period, "fromRevision") ?? 0;
+    const untilRevision = integerAt(period, "untilRevision") ?? 0;
+    const timeline = textAt(period, "timeline");
+    return from === null || until === null
+      ? []
+      : [{ from, until, fromRevision, untilRevision, ...(timeline === null ? {} : { timeline }) }];
+  });
+  return periods.slice(-PERIODS_MAX);
 }
 
 function progressIn(answer: unknown): Pick<ArchiveReport, "progress"> {

@@ -17,6 +17,7 @@ export interface RestoreSource {
   readonly path: string;
   readonly toTime?: string | undefined;
   readonly toRevision?: number | undefined;
+  readonly timeline?: string;
   readonly bumpRevision?: number | undefined;
   readonly encryption?: Encryption;
   /** The file is a copy of an etcd's database, which has no hash at its end. */
@@ -51,6 +52,7 @@ export function buildRestoreJob(
             `--data-dir=${DATA_PATH}`,
             ...(toTime === undefined ? [] : [`--to-time=${toTime}`]),
             ...(toRevision === undefined ? [] : [`--to-revision=${toRevision}`]),
+            ...(source.timeline === undefined ? [] : [`--timeline=${source.timeline}`]),
             ...(bumpRevision === undefined ? [] : [`--bump-revision=${bumpRevision}`]),
             ...(skipHashCheck === true ? ["--skip-hash-check"] : []),
           ],

@@ -168,11 +168,13 @@ async function findSource(
 ): Promise<RestoreSource> {
   const { backupName, encryption, source, path, toTime, toRevision, bumpRevision, skipHashCheck } =
     spec.bootstrap?.restore ?? {};
+  const timeline = spec.bootstrap?.restore?.timeline;
   const wanted = {
     encryption,
     toRevision,
     bumpRevision,
     ...(toTime === undefined ? {} : { toTime: plainTime(toTime) }),
+    ...(timeline === undefined ? {} : { timeline }),
     ...(skipHashCheck === true ? { skipHashCheck } : {}),
   };
   if (source !== undefined && path !== undefined) {

@@ -237,21 +237,28 @@ export interface BackupScheduleStatus {
   readonly message?: string;
 }
 
+/** A part of an archive that can be restored. */
+export interface ArchivePeriod {
+  readonly from: string;
+  readonly until: string;
+  readonly fromRevision: number;
+  readonly untilRevision: number;
+  /** Absent for a single snapshot, and if the archiver is of release 0.3.0. */
+  readonly timeline?: string;
+}
+
 /** The continuous backup, if it has a `folder`, and the trial restores. */
 export interface ArchiveStatus {
   readonly folder?: string;
   readonly recoverableFrom?: string;
   readonly recoverableUntil?: string;
-  /** Why not later. */
+  /** Why the archive reaches no further. */
   readonly reason?: string;
   readonly message?: string;
-  readonly periods?: readonly {
-    readonly from: string;
-    readonly until: string;
-    readonly fromRevision: number;
-    readonly untilRevision: number;
-  }[];
-  /** One without `until` has not ended. */
+  readonly periods?: readonly ArchivePeriod[];
+  /** The archiver caught up with these revisions after an outage, so their times are unknown. */
+  readonly byRevisionOnly?: readonly ArchivePeriod[];
+  /** A gap without `until` has not ended. */
   readonly gaps?: readonly { readonly from: string; readonly until?: string }[];
   /** Resources of backups before it are deleted. */
   readonly oldestKept?: string;

@@ -148,10 +148,8 @@ function repairSentence(facts: ConditionFacts): string | null {
 /** Names the best source for data that was written up to this revision. */
 function backupFor({ cluster, latestBackup = null }: ClusterObservation, revision: number): string {
   const archive = cluster.status?.archive;
-  const archived = Math.max(
-    -1,
-    ...(archive?.periods ?? []).map(({ untilRevision }) => untilRevision),
-  );
+  // An abandoned timeline may have higher revisions, but with other data.
+  const archived = archive?.periods?.at(-1)?.untilRevision ?? -1;
   if (
     archive?.folder !== undefined &&
     archived >= Math.max(revision, latestBackup?.revision ?? 0)

@@ -167,6 +167,29 @@ it("lists a folder once, with the latest time that is known, beside the current 
   });
 });
 
+it("shows a cluster's timelines, and the periods that restore only by revision", async () => {
+  const period = (hour: number, fromRevision: number, timeline: string): object => ({
+    from: `2026-03-11T0${hour}:00:00Z`,
+    until: `2026-03-11T0${hour + 1}:00:00Z`,
+    fromRevision,
+    untilRevision: fromRevision + 10,
+    timeline,
+  });
+  const archive = {
+    periods: [period(1, 50, "1"), period(3, 10, "2"), period(5, 30, "2")],
+    byRevisionOnly: [period(4, 20, "2")],
+  };
+  await startWith({ backup: NIGHTLY }, { archive });
+
+  const { text, restore } = await shown();
+  const [, json] = await runRaftctl("backups", "demo", "--kubernetes", "--json");
+
+  expect(text).toMatch(/50-60 +1 +every second\n.*10-20 +2 .*\n.*20-30 +2 +only by revision\n/);
+  expect(text).toContain('replace toTime with timeline: "1"');
+  expect(restore).toMatchObject({ toTime: "2026-03-11T06:00:00Z" });
+  expect(JSON.parse(json)).toMatchObject(archive);
+});
+
 it("says when the first backup is due, and takes no foreign folder for an earlier one", async () => {
   const restore = { ...RESTORE_OLD, path: "all/default/other/old/" };
   const backup = { nextTime: "2026-03-11T03:00:00Z" };

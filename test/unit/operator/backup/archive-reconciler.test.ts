@@ -19,6 +19,7 @@ const REPORT = {
   recoverableFrom: FROM,
   recoverableUntil: UNTIL,
   periods: [{ from: FROM, until: UNTIL, fromRevision: 1, untilRevision: 9 }],
+  byRevisionOnly: [],
   gaps: [],
 };
 const RUNNING = { running: {} };
@@ -118,6 +119,20 @@ describe("a continuous backup", () => {
       periods: REPORT.periods,
     });
     expect(reasons()).toEqual(["ArchiveDelayed"]);
+  });
+
+  it("reports timelines and outages, which a pod of release 0.3.0 does not know", async () => {
+    const { look, runPod, says } = await start(CONTINUOUS);
+    const period = { ...REPORT.periods[0], timeline: "2" };
+    const newer = { periods: [period], byRevisionOnly: [{ ...period, untilRevision: 20 }] };
+    runPod();
+
+    says(newer);
+    expect(await look()).toEqual({ ...REPORT, ...newer });
+    says("<html>");
+    expect(await look()).toMatchObject({ reason: "NoAnswer", ...newer });
+    says({ byRevisionOnly: undefined });
+    expect(await look()).toEqual(REPORT);
   });
 
   it("says why its pod does not run", async () => {

@@ -112,6 +112,16 @@ it("restores a second from a folder", async () => {
   ]);
 });
 
+it("passes the timeline on to the Job", async () => {
+  await using world = await startRestoring();
+  const restore = { path: "demo/id/", timeline: "1-a0b1c2d3r1" };
+  world.server.change("raftclusters", KEY.name, { spec: { bootstrap: { restore } } });
+
+  await errorOf(ensure(world));
+
+  expect(jobOf(world).args).toContain("--timeline=1-a0b1c2d3r1");
+});
+
 it.each([true, false])("passes skipHashCheck: %s on to the Job", async (skipHashCheck) => {
   await using world = await startRestoring();
   const restore = { path: "etcd/db", skipHashCheck };

@@ -418,7 +418,11 @@ describe("damaged values", () => {
       const world = await start(1);
       world.backup = revision === null ? null : { name: "nightly", revision };
       if (untilRevision !== null) {
-        const periods = [{ from: "", until: "", fromRevision: 1, untilRevision }];
+        const period = { from: "", until: "", fromRevision: 1 };
+        const periods = [
+          { ...period, untilRevision: 900, timeline: "1" },
+          { ...period, untilRevision, timeline: "2" },
+        ];
         world.setStatus({
           ...world.current().status,
           archive: { folder: "s3://bucket/demo/", periods },
