@@ -965,7 +965,7 @@ spec:
                           description: The timeline to restore from, in quotes, such as "1". `kubectl raft backups` lists the names. If unset, the newest timeline that has the requested state is used. Needs an image of release 0.4.0 or newer.
                           type: string
                           maxLength: 100
-                          pattern: '^[0-9]+(-[0-9A-Za-z.]+)?$'
+                          pattern: "^[0-9]+(-[0-9A-Za-z.]+)?$"
                         bumpRevision:
                           description: By how many revisions the new cluster begins later. Clients that saw newer revisions than the snapshot has then read again.
                           type: integer
