@@ -1,10 +1,11 @@
 import { randomBytes } from "node:crypto";
 import type * as Fs from "node:fs";
-import { cp, mkdtemp, rm } from "node:fs/promises";
+import { cp, mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import type { Storage, StagedState } from "../../../src/storage/types.ts";
+import type * as DurableFile from "../../../src/utils/durable-file.ts";
 import { FORMAT_VERSION_VALUE_FILES } from "../../../src/utils/format-versions.ts";
 import { splitPut } from "../../../src/utils/key-value.ts";
 import { CONF_STATE, MEMBER_BOOK, NOTHING } from "../../compliance/storage.ts";
@@ -19,7 +20,7 @@ import {
   VALUE_BYTES,
 } from "../../support/value-store.ts";
 
-const syncs = vi.hoisted(() => ({ finished: 0 }));
+const syncs = vi.hoisted(() => ({ finished: 0, durableNames: new Set<string>() }));
 
 vi.mock("node:fs", async (original) => {
   const fs = await original<typeof Fs>();
@@ -30,6 +31,18 @@ vi.mock("node:fs", async (original) => {
       done(error);
     });
   return { ...fs, fdatasync };
+});
+
+vi.mock("../../../src/utils/durable-file.ts", async (original) => {
+  const durable = await original<typeof DurableFile>();
+  const syncFolder = async (path: string): Promise<void> => {
+    const names = await readdir(path);
+    await durable.syncFolder(path);
+    for (const name of names) {
+      syncs.durableNames.add(join(path, name));
+    }
+  };
+  return { ...durable, syncFolder };
 });
 
 const formatVersion = FORMAT_VERSION_VALUE_FILES;
@@ -81,6 +94,17 @@ describe("the large values of a staged snapshot", () => {
     expect(await filesIn(folder)).toHaveLength(3);
     await storage.close();
     await expectValuesIn(folder);
+  });
+
+  it("are in files whose names survive a power failure once the snapshot is installed", async () => {
+    const storage = await open(folder);
+    await storage.assign({ clusterId: "test", nodeId: 1, initial: null });
+    await install(storage, await stageValues(storage));
+
+    const names = await filesIn(folder);
+    const durable = names.filter((name) => syncs.durableNames.has(join(folder, name)));
+    await storage.close();
+    expect(durable).toHaveLength(3);
   });
 
   it("go to value files when a new volume is filled", async () => {
