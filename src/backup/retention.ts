@@ -1,4 +1,4 @@
-import { indexOf, UNPLACED_APART_MAX_MS, UNPLACED_RUN } from "./archive/archive-index.ts";
+import { archiveIndexOf, UNPLACED_APART_MAX_MS, UNPLACED_RUN } from "./archive/archive-index.ts";
 import { BackupError } from "./backup-error.ts";
 import type { BackupDestination } from "./backup-destination.ts";
 import { HASH_SUFFIX, parseSnapshotName, REWOUND_SUFFIX } from "./snapshot-names.ts";
@@ -49,11 +49,12 @@ export async function pruneFolder(
   const isKept = (other: NamedSnapshot, at: number): boolean =>
     other === furthest || (at < keep - 1 && nowMs - other.timeMs <= keepDays * DAY_MS);
   const archived = snapshotsOfArchive([...listed].map((name) => name.slice(folder.length)));
-  const isArchived = (other: NamedSnapshot): boolean =>
-    archived.has(other.key.slice(folder.length));
-  const outdated = others.filter((other, at) => !isKept(other, at)).reverse();
-  const spared = outdated.filter(isArchived);
-  for (const { key: old } of outdated.filter((other) => !isArchived(other))) {
+  const spared: string[] = [];
+  for (const { key: old } of others.filter((other, at) => !isKept(other, at)).reverse()) {
+    if (archived.has(old.slice(folder.length))) {
+      spared.push(old);
+      continue;
+    }
     try {
       for (const name of [`${old}${HASH_SUFFIX}`, old, `${old}${REWOUND_SUFFIX}`]) {
         if (listed.has(name)) {
@@ -64,12 +65,12 @@ export async function pruneFolder(
       if (!(error instanceof BackupError)) {
         throw error;
       }
-      return { oldest: [old, spared[0]?.key ?? old].sort()[0] ?? old, refusal: error.message };
+      return { oldest: spared[0] ?? old, refusal: error.message };
     }
   }
-  const oldest = (spared[0] ?? others.filter(isKept).at(-1))?.key ?? key;
+  const oldest = spared[0] ?? others.filter(isKept).at(-1)?.key ?? key;
   const count = spared.length === 1 ? "one snapshot belongs" : `${spared.length} snapshots belong`;
-  const why = `${count} to an archive, whose changes could not be restored otherwise; let raftctl archive --keep-days (in Kubernetes, continuous.days) delete what is outdated, or remove the subfolder changes/ if you no longer need the archive`;
+  const why = `${count} to an archive, whose changes could not be restored otherwise; let raftctl archive --keep-days (in Kubernetes, continuous.days) delete what is outdated, or give up the archive by stopping it and removing the subfolder changes/`;
   return { oldest, refusal: spared.length === 0 ? null : why };
 }
 
@@ -78,7 +79,7 @@ export async function pruneFolder(
  * well as the first, because an archiver can only delete the changes before one of them.
  */
 function snapshotsOfArchive(names: readonly string[]): ReadonlySet<string> {
-  const { snapshots, files, markers } = indexOf(names);
+  const { snapshots, files, markers } = archiveIndexOf(names);
   // Release 0.3.0 writes no markers, and its next file may still be on its way.
   const unmarkedUntilMs = files
     .filter(({ place }) => place.run === UNPLACED_RUN)

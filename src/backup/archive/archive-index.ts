@@ -97,11 +97,11 @@ export function changeFileEntry(file: Omit<ChangeFileEntry, "name">): ChangeFile
 
 /** Ignores files with other names. @throws BackupError */
 export async function listArchive({ destination, key }: ArchiveFolder): Promise<ArchiveIndex> {
-  return indexOf((await destination.list(key)).map((listed) => listed.slice(key.length)));
+  return archiveIndexOf((await destination.list(key)).map((listed) => listed.slice(key.length)));
 }
 
 /** Builds the index from names that are relative to the folder. */
-export function indexOf(names: readonly string[]): ArchiveIndex {
+export function archiveIndexOf(names: readonly string[]): ArchiveIndex {
   const besideSnapshots = new Set(names.filter((name) => !name.startsWith("changes/")));
   const snapshots = [...besideSnapshots].flatMap((name) => {
     const found = parseSnapshotName(name);

@@ -33,7 +33,16 @@ export function buildRestoreJob(
   { source, image }: { readonly source: RestoreSource; readonly image: string },
 ): Manifest & { readonly spec: unknown } {
   const { name } = cluster.metadata;
-  const { destination, path, toTime, toRevision, bumpRevision, skipHashCheck, encryption } = source;
+  const {
+    destination,
+    path,
+    toTime,
+    toRevision,
+    timeline,
+    bumpRevision,
+    skipHashCheck,
+    encryption,
+  } = source;
   const metadata = ownedMeta(cluster, `${name}-restore-${hashOf({ source, image }).slice(0, 8)}`);
   return {
     apiVersion: "batch/v1",
@@ -52,7 +61,7 @@ export function buildRestoreJob(
             `--data-dir=${DATA_PATH}`,
             ...(toTime === undefined ? [] : [`--to-time=${toTime}`]),
             ...(toRevision === undefined ? [] : [`--to-revision=${toRevision}`]),
-            ...(source.timeline === undefined ? [] : [`--timeline=${source.timeline}`]),
+            ...(timeline === undefined ? [] : [`--timeline=${timeline}`]),
             ...(bumpRevision === undefined ? [] : [`--bump-revision=${bumpRevision}`]),
             ...(skipHashCheck === true ? ["--skip-hash-check"] : []),
           ],
