@@ -26,9 +26,12 @@ export interface EventRecorderOptions {
   readonly seriesQuietMs: number;
   /** Minimum interval between two writes of one series. */
   readonly seriesWriteMs: number;
-  /** New event objects for one resource: at most this many at once, */
+  /**
+   * How many different events with one reason a resource may get at once. Each reason has its own
+   * budget, so that a flood of failures or routine steps cannot hide that a volume was deleted.
+   */
   readonly burst: number;
-  /** then one in each such interval. */
+  /** Once the burst is used up, one more such event is allowed in each interval of this length. */
   readonly refillMs: number;
 }
 
@@ -71,7 +74,7 @@ const RETRY_MS = 500;
 
 /**
  * Writes events of events.k8s.io/v1 in the background: recording never waits and never fails.
- * Repetitions become a series on one object, and too many events about one resource are cut off.
+ * Repetitions become a series on one object, and a flood of events with one reason is cut off.
  * Events that the API server does not accept are dropped, because nothing depends on them.
  */
 export class EventRecorder {
@@ -121,7 +124,7 @@ export class EventRecorder {
       this.#enqueueWhenDue(known);
       return;
     }
-    if (!this.#spend(subject.metadata.uid)) {
+    if (!this.#spend(`${subject.metadata.uid} ${event.reason}`)) {
       this.#count("dropped");
       return;
     }
@@ -300,15 +303,15 @@ export class EventRecorder {
     return `${series.subject.metadata.name}.${suffix}`;
   }
 
-  #spend(subject: string): boolean {
+  #spend(budget: string): boolean {
     const nowMs = this.#clock.now();
-    const known = this.#budgets.get(subject) ?? { tokens: this.#options.burst, atMs: nowMs };
+    const known = this.#budgets.get(budget) ?? { tokens: this.#options.burst, atMs: nowMs };
     const tokens = Math.min(
       this.#options.burst,
       known.tokens + (nowMs - known.atMs) / this.#options.refillMs,
     );
-    this.#budgets.delete(subject);
-    this.#budgets.set(subject, { tokens: tokens >= 1 ? tokens - 1 : tokens, atMs: nowMs });
+    this.#budgets.delete(budget);
+    this.#budgets.set(budget, { tokens: tokens >= 1 ? tokens - 1 : tokens, atMs: nowMs });
     return tokens >= 1;
   }
 

@@ -175,6 +175,20 @@ describe("event recorder", () => {
     expect(dropped).toBe(15);
   });
 
+  it("writes an event with another reason during a flood about the same resource", async () => {
+    await using world = await startWorld({ pendingMax: 100 });
+    for (let number = 0; number < 20; number++) {
+      world.events.record(SUBJECT, { ...EVENT, message: `number ${number}` });
+    }
+    world.events.record(SUBJECT, { ...EVENT, reason: "DeletingVolume" });
+    await world.pass(0);
+
+    expect(world.stored().map((event) => event["reason"])).toEqual([
+      ...Array.from({ length: 5 }, () => EVENT.reason),
+      "DeletingVolume",
+    ]);
+  });
+
   it("drops what does not fit its queue, and never blocks the caller", async () => {
     await using world = await startWorld({ burst: 100 });
     await world.api.server.stop();
