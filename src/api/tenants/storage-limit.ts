@@ -15,11 +15,11 @@ import type { Caller } from "../../utils/caller.ts";
  */
 const RESERVE_SHARE = 0.1;
 const GROWTH_BYTES_MAX = 1024;
-/** Each needs a read. */
+/** The most puts in one request that may use the reserve. Checking each one costs a read. */
 const UPDATES_MAX = 16;
 const EMPTY = new Uint8Array(0);
 
-/** In etcd's words for a full store, which its clients know. */
+/** Uses etcd's message for a full store, because its clients recognize that message. */
 export class StorageLimitError extends RpcError {
   constructor() {
     super(RPC_CODE.RESOURCE_EXHAUSTED, "etcdserver: mvcc: database space exceeded");
@@ -57,7 +57,7 @@ export function checkStorage(command: KvCommand, caller: Caller, machine: Measur
   }
 }
 
-/** Of both branches. */
+/** Returns all puts of a command, including both branches of a transaction. */
 function putsOf(command: KvCommand | KvTxnOperation): readonly KvPutCommand[] {
   if (command.type === "txn") {
     return [...command.success, ...command.failure].flatMap(putsOf);

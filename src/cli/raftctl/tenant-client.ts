@@ -68,7 +68,7 @@ const REVOKE = clientMethod<pb.ILeaseRevokeRequest, pb.LeaseRevokeResponse>(LEAS
 });
 
 const ALL = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
-/** Few enough that the other tenants do not notice. */
+/** Only this many lease calls run at once, so that other tenants are not delayed. */
 const CALLS_AT_ONCE = 16;
 /** How long a member that does not get the writes may take to accept a connection. */
 const CONNECT_OTHER_MS = 3000;
@@ -97,7 +97,7 @@ export class TenantClient implements Disposable {
     this.prefix = tenant.prefix;
   }
 
-  /** `name`: that of its user, or its prefix. @throws CliError */
+  /** `name` is the tenant's user name or its key prefix. @throws CliError */
   static async open(context: CommandContext, name: string): Promise<TenantClient> {
     requireTenantName(name);
     return await TenantClient.#connect(new KvClient((await clientTarget(context)).options), name);
@@ -241,6 +241,13 @@ export class TenantClient implements Disposable {
     return { name: this.name, revision, leases, pages };
   }
 
+  /** Grants each lease with its time to live in seconds, unless the lease exists already. */
+  async grant(leases: ReadonlyMap<Int64, number>): Promise<void> {
+    await inGroups([...leases], ([ID, TTL]) =>
+      unless(RPC_CODE.FAILED_PRECONDITION, this.#member.call(GRANT, { ID, TTL })),
+    );
+  }
+
   async revoke(ids: readonly Int64[]): Promise<void> {
     await inGroups(ids, (ID) => unless(RPC_CODE.NOT_FOUND, this.#member.call(REVOKE, { ID })));
   }
@@ -275,10 +282,7 @@ export class TenantClient implements Disposable {
     // A transaction adds a few bytes, so it cannot carry the largest value that Put accepts.
     const onlyPut = success.length === 1 ? success[0]?.requestPut : null;
     for (let attempt = 1; ; attempt += 1) {
-      await inGroups([...leases], ([ID, TTL]) =>
-        // It exists already if earlier keys have it too.
-        unless(RPC_CODE.FAILED_PRECONDITION, this.#member.call(GRANT, { ID, TTL })),
-      );
+      await this.grant(leases);
       const writing: Promise<object> = onlyPut
         ? this.#member.call(PUT, onlyPut)
         : this.#member.call(TXN, { success });
@@ -327,7 +331,7 @@ async function inGroups<Item>(
   }
 }
 
-/** Null if the call fails with this code. */
+/** Returns the response, or null if the call fails with this gRPC code. */
 async function unless<T>(code: number, call: Promise<T>): Promise<T | null> {
   try {
     return await call;

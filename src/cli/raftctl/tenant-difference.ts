@@ -30,6 +30,8 @@ export interface Difference {
   readonly volumeBytes: number;
   /** Present leases by what happens to them. Replaced ones have another time to live. */
   readonly leases: Readonly<Record<"kept" | "replaced" | "ended", readonly Int64[]>>;
+  /** The backup's leases without keys that must be granted, with their time to live. */
+  readonly emptyLeases: ReadonlyMap<Int64, number>;
   /** Puts come first, so that an interrupted restore has deleted as little as possible. */
   readonly changes: () => AsyncIterable<TenantChange>;
 }
@@ -102,13 +104,25 @@ export async function withDifference<T>(
       yield* page.map(({ key }) => ({ kind: "delete", key }) as const);
     }
   }
+  const emptyLeases = new Map<Int64, number>();
+  for (const [id, ttl] of saved.leases) {
+    if (!usedLeases.has(id)) {
+      const presentTtl = present.leases.get(id);
+      if (presentTtl === undefined || (comparison.comparesTtl && presentTtl !== ttl)) {
+        // A present lease with this id counts as ended, so it is revoked before this is granted.
+        emptyLeases.set(id, ttl);
+      } else {
+        usedLeases.add(id);
+      }
+    }
+  }
   const ids = [...present.leases.keys()];
   const leases = {
     kept: ids.filter((id) => usedLeases.has(id) && !replacedLeases.has(id)),
     replaced: [...replacedLeases],
     ended: ids.filter((id) => !usedLeases.has(id)),
   };
-  return await use({ ...totals, volumeBytes, leases, changes });
+  return await use({ ...totals, volumeBytes, leases, emptyLeases, changes });
 }
 
 /** The size of a change, as the tenant's storage limit counts it. */

@@ -34,7 +34,6 @@ export async function tenantRestore(context: CommandContext): Promise<ExitCode> 
   const parent = command.values.get("data-dir") ?? tmpdir();
   const prefix = await prefixOf(context, name);
   const snapshot = await readState(context, path);
-  // The file of another tenant is accepted, since that moves a tenant, but it may be a mistake.
   context.terminal.note(`restoring ${name} from a backup of ${escapeControls(snapshot.origin)}`);
   const choice = {
     names: from === undefined ? [name, prefix] : [from],
@@ -163,6 +162,12 @@ class TenantRestore {
   #warn({ watches, own }: TenantCapacity): void {
     const { terminal } = this.#context;
     const { name } = this.#tenant;
+    const other = this.#otherTenant();
+    if (other !== null) {
+      terminal.note(
+        `warning: this is a backup of another tenant, so ${name} gets the data of ${other}, including its secrets`,
+      );
+    }
     if (watches > 0) {
       terminal.note(
         `warning: ${name} still has clients (open watches: ${watches}). Stop them first, or they will see a mix of old and restored keys and may overwrite the restored ones`,
@@ -175,12 +180,28 @@ class TenantRestore {
     }
   }
 
+  /**
+   * Returns the tenant that `tenant save` wrote the file for, if it is not the restored one. Such a
+   * file is accepted, because that is how a tenant is copied or renamed, but it may be a mistake.
+   */
+  #otherTenant(): string | null {
+    const { tenant } = this.#parts.snapshot;
+    const { name, prefix } = this.#tenant;
+    if (tenant === undefined) {
+      return null;
+    }
+    // Each of the two commands may have named the tenant by its user or by its prefix.
+    const isSame = [name, prefix].includes(tenant) || prefix === `tenants/${tenant}/`;
+    return isSame ? null : escapeControls(tenant);
+  }
+
   async #confirm({ presentKeys, puts, deletions }: Difference): Promise<boolean> {
     const { snapshot, saved } = this.#parts;
     const source = saved.prefix === null ? snapshot.origin : `tenant ${saved.prefix}`;
+    const caution = this.#otherTenant() === null ? "" : "This is the backup of ANOTHER tenant. ";
     return await confirm(
       this.#context,
-      `The ${presentKeys} keys of ${this.#tenant.name} will be replaced by the ${saved.count} that ${source} had at revision ${snapshot.revision}, with ${puts} puts and ${deletions} deletions. Stop its clients first.`,
+      `${caution}The ${presentKeys} keys of ${this.#tenant.name} will be replaced by the ${saved.count} that ${source} had at revision ${snapshot.revision}, with ${puts} puts and ${deletions} deletions. Stop its clients first.`,
     );
   }
 
@@ -203,11 +224,13 @@ class TenantRestore {
       progress(`made ${done.written + done.deleted} of ${this.#planned} changes`);
     }
     await tenant.revoke(difference.leases.ended);
+    await tenant.grant(difference.emptyLeases);
   }
 
   #report(revision: number): void {
     const { command, terminal } = this.#context;
     const { snapshot, saved } = this.#parts;
+    const other = this.#otherTenant();
     terminal.out(
       command.flags.has("json")
         ? JSON.stringify({
@@ -215,8 +238,9 @@ class TenantRestore {
             fromRevision: snapshot.revision,
             revision,
             ...this.#done,
+            ...(other === null ? {} : { otherTenant: other }),
           })
-        : `${this.#tenant.name} has the ${saved.count} keys of revision ${snapshot.revision}: start its clients`,
+        : `${this.#tenant.name} has the ${saved.count} keys of revision ${snapshot.revision}${other === null ? "" : ` of the tenant ${other}`}: start its clients`,
     );
     if (snapshot.revision > revision) {
       terminal.note(

@@ -37,7 +37,8 @@ export async function openOwnSnapshot({ name, read }: SnapshotSource): Promise<O
 }
 
 export function factsOf(header: SnapshotHeader, checked: CheckedBytes): SnapshotFacts {
-  const { program, clusterId, tenant, ...facts } = header;
+  const { program, clusterId, ...facts } = header;
+  const { tenant } = facts;
   const owner = tenant === undefined ? `cluster ${clusterId}` : `tenant ${tenant}`;
   return { ...facts, ...checked, origin: `${owner}, written by release ${program}` };
 }

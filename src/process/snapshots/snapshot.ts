@@ -8,6 +8,8 @@ export interface SnapshotFacts extends CheckedBytes {
   readonly formatVersion: number;
   /** Whose state it is, for people. */
   readonly origin: string;
+  /** The user name or prefix with which `tenant save` wrote the file. Other files have none. */
+  readonly tenant?: string;
   /** True if no digest was checked, so damage inside a value would go unnoticed. */
   readonly isUnchecked?: boolean;
 }

@@ -20,7 +20,7 @@ import { rowsStage } from "./row-stages.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { type ScratchRequest, withSortedState } from "./sorted-state.ts";
 
-/** For keys whose lease had ended when the snapshot was saved. They must not stay for ever. */
+/** Keys whose lease had already ended in the snapshot get this time to live, in seconds. */
 const ENDED_LEASE_TTL = 60;
 const NAMES_SHOWN_MAX = 10;
 
@@ -36,11 +36,13 @@ export interface TenantKeys {
   /** The prefix of the tenant within the snapshot; null if all its keys are meant. */
   readonly prefix: string | null;
   readonly count: number;
+  /** The time to live of each of the tenant's leases in seconds, including leases without keys. */
+  readonly leases: ReadonlyMap<LeaseId, number>;
   readonly keys: () => AsyncIterable<TenantKey>;
 }
 
 export interface TenantChoice {
-  /** Names of users, or prefixes. The first that the snapshot has counts. */
+  /** User names or key prefixes. The first one that exists in the snapshot is used. */
   readonly names: readonly string[];
   /** If false, a snapshot without tenants is taken as a whole. */
   readonly isRequired: boolean;
@@ -74,6 +76,12 @@ export async function withTenantKeys<T>(
       id: tenant === null ? stored : tenantLeaseId(tenant, stored),
       ttl: machine.leases().get(stored)?.ttl ?? ENDED_LEASE_TTL,
     });
+    const leases = new Map<LeaseId, number>();
+    for (const [id, { ttl, owner }] of machine.leases().entries()) {
+      if (tenant === null || owner === tenant.secret) {
+        leases.set(tenant === null ? id : tenantLeaseId(tenant, id), ttl);
+      }
+    }
     async function* keys(): AsyncGenerator<TenantKey, void, void> {
       for await (const page of range.pages(0)) {
         for (const record of page) {
@@ -87,7 +95,7 @@ export async function withTenantKeys<T>(
       for await (const page of range.heads(0)) {
         count += page.length;
       }
-      return await use({ prefix: tenant?.prefix ?? null, count, keys });
+      return await use({ prefix: tenant?.prefix ?? null, count, leases, keys });
     } finally {
       range.close();
     }

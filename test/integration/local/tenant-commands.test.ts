@@ -56,6 +56,31 @@ async function droppingAfter(
   return `127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
+/** Returns an address that leads to the member, and holds a client's bytes back for `action`. */
+async function pausingAfter(
+  bytes: number,
+  endpoint: string,
+  action: () => Promise<unknown>,
+): Promise<string> {
+  async function* gate(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer, void, void> {
+    let sent = 0;
+    for await (const chunk of chunks) {
+      if (sent < bytes && sent + chunk.length >= bytes) {
+        await action();
+      }
+      sent += chunk.length;
+      yield chunk;
+    }
+  }
+  const server = createServer((client) => {
+    const member = connect(Number(endpoint.split(":")[1]), "127.0.0.1");
+    pipeline(client, gate, member, client, () => member.destroy());
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void server.close());
+  return `127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
 describe("raftctl tenant", () => {
   let shared: SharedNode;
 
@@ -240,6 +265,106 @@ describe("raftctl tenant", () => {
     expect(JSON.parse(restored)).toMatchObject({ keys: 60, written: 1, deleted: 0 });
     await bob.put("later", "2");
     expect(await bob.list()).toEqual(["later=2", "own=1"]);
+  });
+
+  it("stops if the volume fills meanwhile, and restores all keys once there is room", async () => {
+    const small = await SharedNode.start({ hasUsers: true, nodeArgs: ["--disk-limit-mb=96"] });
+    onTestFinished(() => small.close());
+    const { raftctl, environment, run } = await asRoot(small);
+    const [ann, bob] = [await small.add({ name: "ann" }), await small.add({ name: "bob" })];
+    const megabyte = (): string => randomBytes(1_000_000).toString("latin1");
+    for (const key of "abcdef") {
+      await ann.put(key, megabyte());
+    }
+    const [before, file] = [await ann.list(), join(raftctl.root, "ann.snapshot")];
+    await done(run("tenant", "save", "ann", file));
+    await ann.delete("a", "z");
+    await ann.put("surplus", "");
+    // The program is frozen, because it would give up a connection that is held back for long.
+    let isFrozen = false;
+    const endpoint = await pausingAfter(2_500_000, small.node.addresses.client, async () => {
+      isFrozen = restore.child.kill("SIGSTOP");
+    });
+    const args = ["tenant", "restore", "ann", file, "--yes", `--endpoint=${endpoint}`];
+    const restore: ReturnType<typeof raftctl.start> = raftctl.start(
+      [...args, "--timeout=600"],
+      environment,
+    );
+    await eventually(() => expect(isFrozen).toBe(true));
+    for (let at = 0; await bob.put(`${at}`, megabyte()).then(Boolean, () => false); at += 1) {
+      // The neighbour writes until the member refuses it.
+    }
+
+    restore.child.kill("SIGCONT");
+    const stopped = await restore.finished;
+
+    expect(stopped.code).not.toBe(0);
+    expect(stopped.stderr).toMatch(/(space|full)[^]*at least \d of 7 changes were made/);
+    expect(await ann.list("s", "t")).toEqual(["surplus="]);
+    await small.root.compact((await bob.delete("\0", "\0")).header?.revision ?? 0);
+    await eventually(() => done(run("tenant", "restore", "ann", file, "--yes")));
+    expect((await ann.list()).join() === before.join()).toBe(true);
+  });
+
+  it("warns about keys that change during the restore, and restores them again", async () => {
+    const { raftctl, run } = await asRoot();
+    const ned = await shared.add({ name: "ned" });
+    await ned.put("large", "x".repeat(300_000));
+    await ned.put("same", "saved");
+    const [before, file] = [await ned.list(), join(raftctl.root, "ned.snapshot")];
+    await done(run("tenant", "save", "ned", file));
+    await ned.delete("large");
+    const busy = await pausingAfter(100_000, shared.node.addresses.client, async () => {
+      await ned.put("same", "overwritten");
+      await ned.put("new", "");
+    });
+
+    expect(
+      await run("tenant", "restore", "ned", file, "--yes", `--endpoint=${busy}`),
+    ).toMatchObject({
+      code: 0,
+      stderr: expect.stringContaining("warning: 2 keys of ned changed during the restore"),
+    });
+    expect((await ned.list()).join() === before.join()).toBe(true);
+  });
+
+  it("warns about the file of another tenant, but not about another name for the same", async () => {
+    const { raftctl, run } = await asRoot();
+    const [ola, pia] = [await shared.add({ name: "ola" }), await shared.add({ name: "pia" })];
+    await ola.put("a", "ola");
+    const file = join(raftctl.root, "ola.snapshot");
+    await done(run("tenant", "save", "ola", file));
+
+    expect(await run("tenant", "restore", "tenants/ola/", file, "--yes")).toMatchObject({
+      code: 0,
+      stderr: expect.not.stringContaining("warning"),
+    });
+    expect(await run("tenant", "restore", "pia", file, "--yes", "--json")).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining('"otherTenant":"ola"'),
+      stderr: expect.stringContaining("another tenant, so pia gets the data of ola"),
+    });
+    expect(await pia.list()).toEqual(["a=ola"]);
+  });
+
+  it("restores leases without keys, but not those of other tenants", async () => {
+    const { raftctl, run } = await asRoot();
+    const [quin, rae] = [await shared.add({ name: "quin" }), await shared.add({ name: "rae" })];
+    await Promise.all([quin.grant(1), quin.grant(2), rae.grant(3)]);
+    const [own, whole] = [join(raftctl.root, "own"), join(raftctl.root, "whole")];
+    await done(run("tenant", "save", "quin", own));
+    await done(run("snapshot", "save", whole));
+
+    for (const file of [own, whole]) {
+      const codecs = [pb.LeaseRevokeRequest, pb.LeaseRevokeResponse] as const;
+      await quin.call("etcdserverpb.Lease/LeaseRevoke", codecs, { ID: 1 });
+      await quin.grant(4);
+      await done(run("tenant", "restore", "quin", file));
+      expect([(await quin.leases()).toSorted(), await leasedKeys(quin, 1)]).toEqual([
+        ["1", "2"],
+        [],
+      ]);
+    }
   });
 
   it("says what an interrupted restore left, and then writes only the rest", async () => {

@@ -1,0 +1,96 @@
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import { raft } from "../../../src/gen/proto.js";
+import {
+  checkReleasedHistory,
+  NoReleasedBuildError,
+  RELEASES,
+  releasedBuild,
+} from "../../roll/released-build.ts";
+import { eventually } from "../../support/eventually.ts";
+import { RaftCluster } from "../../support/raft-cluster.ts";
+import { clusterLogin, UserClient, UserManager } from "../../support/user-client.ts";
+import { type Finished, RaftctlProcess } from "../local/raftctl-process.ts";
+
+/** This is release 0.3.0, the first one with tenants. */
+const RELEASE = RELEASES.find(({ commit }) => commit.startsWith("c1209834"))!;
+const hasHistory = await checkReleasedHistory(RELEASE).then(
+  () => true,
+  (error: unknown) => (error instanceof NoReleasedBuildError ? false : Promise.reject(error)),
+);
+
+interface Setting {
+  /** A client of the tenant `ann`, connected to the last member. */
+  readonly ann: UserClient;
+  /** Runs a tenant command for `ann`, with the endpoints of all members. */
+  readonly run: (verb: "save" | "restore") => Promise<Finished>;
+}
+
+/** Creates a tenant with a limit of 1 MB, saves it with a value of 300 kB, and changes its keys. */
+async function saveAndChange(cluster: RaftCluster): Promise<Setting> {
+  const nodes = [...cluster.nodes.values()];
+  const last = nodes.at(-1)!;
+  const users = new UserManager(last);
+  const root = new UserClient(last.addresses.client, { headers: clusterLogin(last) });
+  await eventually(() => users.setMode(raft.v1.AuthMode.AUTH_MODE_REQUIRE));
+  const user = { name: "ann", limits: { storageBytes: 1_000_000 } };
+  await eventually(() => users.put(user, { password: "secret" }));
+  const token = await eventually(() => root.authenticate("ann", "secret"));
+  const ann = new UserClient(last.addresses.client, { headers: { token } });
+  onTestFinished(() => [users, root, ann].forEach((client) => client.close()));
+  const raftctl = await RaftctlProcess.create("");
+  const environment = { RAFT_ADMIN_TOKEN_FILE: join(raftctl.root, "token"), TMPDIR: raftctl.root };
+  await writeFile(environment.RAFT_ADMIN_TOKEN_FILE, last.token);
+  const endpoints = `--endpoint=${nodes.map(({ addresses }) => addresses.client).join()}`;
+  const run: Setting["run"] = (verb) => {
+    const args = ["tenant", verb, "ann", join(raftctl.root, "saved"), endpoints, "--timeout=600"];
+    return raftctl.start(verb === "save" ? args : [...args, "--yes"], environment).finished;
+  };
+  await ann.put("a", "1".repeat(300_000), await ann.grant(5));
+  await ann.grant(6);
+  expect(await run("save")).toMatchObject({ code: 0 });
+  await ann.put("a", "2".repeat(300_000));
+  await ann.put("surplus", "");
+  return { ann, run };
+}
+
+async function expectRestored(ann: UserClient): Promise<void> {
+  expect((await ann.list()).map((line) => line.slice(0, 3))).toEqual(["a=1"]);
+  expect((await ann.leases()).toSorted()).toEqual(["5", "6"]);
+}
+
+it("restores a tenant in three members, and finds its clients at any of them", async () => {
+  const cluster = await RaftCluster.bootstrap();
+  onTestFinished(() => cluster.close());
+  await cluster.add(2);
+  await cluster.add(3);
+  const { ann, run } = await saveAndChange(cluster);
+  const watch = ann.watch();
+  watch.create({ key: "other" });
+  expect(await watch.receive()).toMatchObject({ created: true });
+
+  expect(await run("restore")).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining("ann still has clients (open watches: 1)"),
+  });
+
+  await expectRestored(ann);
+  // This fits only if the member that did not get the writes has released the history too.
+  await ann.put("b", "3".repeat(600_000));
+});
+
+it.skipIf(!hasHistory)("restores a tenant in a member of release 0.3.0", async () => {
+  const folder = await releasedBuild(RELEASE, (line) => process.stderr.write(`${line}\n`));
+  const programs = new Map([[1, join(folder, "dist/cli/raft-node.js")]]);
+  const cluster = await RaftCluster.bootstrap({ programs });
+  onTestFinished(() => cluster.close());
+  const { ann, run } = await saveAndChange(cluster);
+
+  expect(await run("restore")).toMatchObject({
+    code: 0,
+    stderr: expect.stringContaining("runs an older release"),
+  });
+
+  await expectRestored(ann);
+});
