@@ -285,9 +285,9 @@ export class OperatorProcess {
         isWatched: () => this.#loop.seesAll,
         admin: this.#admin,
         leaders: this.#leaders,
-        undeclaredUsers: (observation, signal) =>
+        undeclaredUsers: (question, signal) =>
           findUndeclaredUsers(
-            observation,
+            question,
             {
               users: new UserAdminClient(),
               raftUsers: () => (this.#users.seesAll ? this.#users.objects : null),

@@ -46,6 +46,19 @@ export interface ClusterObservation
   readonly certificateState?: CertificateState;
 }
 
+/** The names of a cluster's managed users, as its leader last listed them. */
+export interface ListedUsers {
+  /** The cluster's id and the leader's applied index. The list is valid until either changes. */
+  readonly version: string;
+  readonly names: readonly string[];
+}
+
+export interface UndeclaredUsersQuestion {
+  readonly observation: ClusterObservation;
+  /** Keeps the list from one reconcile of this cluster to the next. */
+  readonly memory: { managedUsers: ListedUsers | null };
+}
+
 /** Nodes of one cluster that are asked concurrently: all of the largest cluster. */
 const CONCURRENCY_MAX = MEMBERS_MAX;
 const CHECK_INTERVAL_SECONDS_DEFAULT = 86_400;

@@ -1,6 +1,7 @@
 import { type BackoffOptions, exponentialMs } from "../../utils/backoff.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import type { HostError } from "../crd/host-error.ts";
+import type { ListedUsers } from "../facts/ask.ts";
 import { OPERATOR_GONE_MS } from "./other-operator.ts";
 import type { Ensured } from "../plan/plan.ts";
 import type { StepKind, WorkloadTarget } from "../plan/step.ts";
@@ -63,7 +64,8 @@ export class ClusterMemory {
   readonly #hostRefusals = new Map<StepKind, HostRefusal>();
   readonly transients: Transients;
   podHold: PodHold | null = null;
-  /** Of the last look at the certificates. */
+  managedUsers: ListedUsers | null = null;
+  /** The result of the last check of the certificates. */
   certificates: { readonly state: CertificateState; readonly seenMs: number } | null = null;
 
   constructor({ metadata }: RaftCluster, transients: Transients) {

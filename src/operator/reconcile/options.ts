@@ -1,5 +1,5 @@
 import type { AdminApi } from "../facts/admin-client.ts";
-import type { ClusterObservation } from "../facts/ask.ts";
+import type { UndeclaredUsersQuestion } from "../facts/ask.ts";
 import type { Host } from "../facts/host.ts";
 import type { LeaderWatch } from "./leader-watch.ts";
 import type { Logger } from "../../utils/logger.ts";
@@ -52,7 +52,7 @@ export interface ClusterReconcilerDependencies {
   readonly isWatched?: () => boolean;
   /** Finds the managed users that have no RaftUser. Returns null if that is not known now. */
   readonly undeclaredUsers?: (
-    observation: ClusterObservation,
+    question: UndeclaredUsersQuestion,
     signal: AbortSignal,
   ) => Promise<readonly string[] | null>;
   /** Watches the leaders of settled clusters until their next reconcile. */

@@ -132,9 +132,10 @@ export class ReconcilePass {
     const { admin } = this.#dependencies;
     const deadlineMs = this.#options.adminDeadlineMs;
     const answers = await ask(seen, { admin, deadlineMs }, this.#signal);
+    const question = { observation: answers, memory: this.#memoryOf(answers) };
     const asked = {
       ...(await withLatestBackup(answers, this.#dependencies, this.#signal)),
-      undeclaredUsers: (await this.#dependencies.undeclaredUsers?.(answers, this.#signal)) ?? null,
+      undeclaredUsers: (await this.#dependencies.undeclaredUsers?.(question, this.#signal)) ?? null,
     };
     const observation = await this.#keepAuthMode(await this.#keepCertificates(asked));
     if (observation === null) {

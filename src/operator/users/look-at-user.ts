@@ -88,7 +88,12 @@ async function readLabels(
 }
 
 export type UsersLeader =
-  | { readonly kind: "found"; readonly target: AdminTarget; readonly podName: string }
+  | {
+      readonly kind: "found";
+      readonly target: AdminTarget;
+      readonly podName: string;
+      readonly appliedIndex: number;
+    }
   | Exclude<LeaderAnswer, { readonly kind: "answered" }>;
 
 /** Finds the member to ask about managed users. */
@@ -105,7 +110,12 @@ export function usersLeader(observation: ClusterObservation): UsersLeader {
   }
   const security = pods.find(({ pod }) => pod.uid === leader.pod.uid)?.security ?? null;
   const target = { address: leader.pod.adminAddress, token: adminToken, security };
-  return { kind: "found", target, podName: leader.pod.name };
+  return {
+    kind: "found",
+    target,
+    podName: leader.pod.name,
+    appliedIndex: leader.node.appliedIndex,
+  };
 }
 
 async function askLeader(

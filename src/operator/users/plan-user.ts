@@ -26,7 +26,14 @@ import {
   secretNameOf,
   userNameOf,
 } from "./raft-user.ts";
-import { buildUserSecret, isWritten, type Login, type SecretSource } from "./user-secret.ts";
+import {
+  buildUserSecret,
+  isWritten,
+  type Login,
+  type SecretSource,
+  type UserSecret,
+  withoutOwner,
+} from "./user-secret.ts";
 import { reportedBytes } from "./user-status.ts";
 
 export type UserStep =
@@ -48,6 +55,8 @@ export interface UserPlanContext {
   readonly nowMs: number;
   /** Whether the cluster was recently given exactly this user. Passwords cannot be read back. */
   readonly wasPut: (user: ManagedUser) => boolean;
+  /** True if the API server has forbidden to give the user's present Secret its owner back. */
+  readonly isOwnerRefused: boolean;
   /** True if the namespace is being deleted, and the operator is about to lose its rights there. */
   readonly isLastChance: boolean;
 }
@@ -80,7 +89,7 @@ export function planUser(facts: UserFacts, context: UserPlanContext): UserStep {
   const password = passwordOf(facts, { record, token: target.token });
   const managed = managedUserOf(user, { cluster, record, password });
   return stored.exists && context.wasPut(managed)
-    ? planSecret(reached, { record, password, nowMs: context.nowMs })
+    ? planSecret(reached, { ...context, record, password })
     : { kind: "putUser", target, user: managed };
 }
 
@@ -107,9 +116,10 @@ function planSecret(
     readonly record: CredentialsRecord;
     readonly password: string | null;
     readonly nowMs: number;
+    readonly isOwnerRefused: boolean;
   },
 ): UserStep {
-  const { record, password, nowMs } = known;
+  const { record, password, nowMs, isOwnerRefused } = known;
   const { user, secret, cluster } = facts;
   // A tenant that began under another mode would write its keys without its prefix.
   const isFirst = user.status?.secretName === undefined && secret === null;
@@ -118,8 +128,10 @@ function planSecret(
     return report(obstacle);
   }
   const source = { user, record, observation: cluster.observation, usersCa: cluster.usersCa };
+  const wanted = (login: Login): UserSecret =>
+    isOwnerRefused ? withoutOwner(buildUserSecret(source, login)) : buildUserSecret(source, login);
   const keep = (login: Login, fields: RaftUserStatus): UserStep =>
-    secret !== null && isWritten(buildUserSecret(source, login), secret)
+    secret !== null && isWritten(wanted(login), secret)
       ? reportInForce(facts, fields)
       : { kind: "writeSecret", source, login };
   if (password !== null) {

@@ -1,6 +1,7 @@
 import { textAt } from "../../utils/json.ts";
+import type { ClusterKey } from "../crd/names.ts";
 import { AdminError } from "../facts/admin-client.ts";
-import type { ClusterObservation } from "../facts/ask.ts";
+import type { UndeclaredUsersQuestion } from "../facts/ask.ts";
 import type { UserAdminClient } from "../facts/user-admin.ts";
 import type { KubeObject } from "../kube/kube-object.ts";
 import { usersLeader } from "./look-at-user.ts";
@@ -18,9 +19,11 @@ export interface UndeclaredUsersDependencies {
 /**
  * Returns the managed users of a cluster that no RaftUser declares, or null if that is not known
  * now. They are only reported and never disabled, since their RaftUsers may not be applied yet.
+ *
+ * An idle cluster costs no call, because its users cannot change unless it applies a log entry.
  */
 export async function findUndeclaredUsers(
-  observation: ClusterObservation,
+  { observation, memory }: UndeclaredUsersQuestion,
   { users, raftUsers }: UndeclaredUsersDependencies,
   signal: AbortSignal,
 ): Promise<readonly string[] | null> {
@@ -29,9 +32,17 @@ export async function findUndeclaredUsers(
   if (leader.kind !== "found" || before === null) {
     return null;
   }
-  let stored: Awaited<ReturnType<typeof users.listUsers>>;
+  const { metadata, status } = observation.cluster;
+  const version = `${status?.clusterID} ${leader.appliedIndex}`;
+  const known = memory.managedUsers;
+  // A user is only reported from a new list, since it may have been deleted a moment ago.
+  if (known?.version === version && undeclared(known.names, metadata, before).length === 0) {
+    return [];
+  }
+  let names: readonly string[];
   try {
-    stored = await users.listUsers(leader.target, { deadlineMs: DEADLINE_MS, signal });
+    const stored = await users.listUsers(leader.target, { deadlineMs: DEADLINE_MS, signal });
+    names = stored.map(({ name }) => name);
   } catch (error) {
     signal.throwIfAborted();
     if (error instanceof AdminError) {
@@ -39,10 +50,21 @@ export async function findUndeclaredUsers(
     }
     throw error;
   }
-  const cluster = observation.cluster.metadata;
+  memory.managedUsers = { version, names };
   // A RaftUser that was created or deleted during the call counts as well.
+  return undeclared(names, metadata, [...before, ...(raftUsers() ?? [])]);
+}
+
+function undeclared(
+  names: readonly string[],
+  cluster: ClusterKey,
+  raftUsers: readonly KubeObject[],
+): readonly string[] {
+  if (names.length === 0) {
+    return [];
+  }
   const declared = new Set(
-    [...before, ...(raftUsers() ?? [])].flatMap((user) => {
+    raftUsers.flatMap((user) => {
       const { namespace = "", name } = user.metadata;
       const isOwn =
         textAt(user, "clusterName") === cluster.name &&
@@ -50,5 +72,5 @@ export async function findUndeclaredUsers(
       return isOwn ? [userNameOf({ metadata: { namespace, name } })] : [];
     }),
   );
-  return stored.map(({ name }) => name).filter((name) => !declared.has(name));
+  return names.filter((name) => !declared.has(name));
 }

@@ -29,7 +29,13 @@ import {
   secretNameOf,
   userNameOf,
 } from "./raft-user.ts";
-import { buildUserSecret, type Login, type SecretSource } from "./user-secret.ts";
+import {
+  buildUserSecret,
+  hasController,
+  type Login,
+  type SecretSource,
+  withoutOwner,
+} from "./user-secret.ts";
 import { eventOf, statusWith } from "./user-status.ts";
 
 /** The operator may not watch Secrets, so this is also how long a deleted one stays away. */
@@ -62,6 +68,8 @@ export class UserReconciler implements Reconciler {
   readonly #dependencies: UserReconcilerDependencies;
   /** What was last sent for each resource, as a hash. Losing it costs one call. */
   readonly #put = new Map<string, { readonly digest: string; readonly atMs: number }>();
+  /** For each resource, the uid of its Secret if that may not get its owner back. */
+  readonly #refusedOwners = new Map<string, string>();
 
   constructor(dependencies: UserReconcilerDependencies) {
     this.#dependencies = dependencies;
@@ -75,6 +83,7 @@ export class UserReconciler implements Reconciler {
       const facts = await lookAtUser(key, this.#dependencies, signal);
       if (facts === null) {
         this.#put.delete(keyText(key));
+        this.#refusedOwners.delete(keyText(key));
         return { requeueAfterMs: null };
       }
       const step = this.#plan(facts, { isLastChance: false });
@@ -116,7 +125,13 @@ export class UserReconciler implements Reconciler {
     const last = this.#put.get(keyText(facts.user.metadata));
     const wasPut = (user: ManagedUser): boolean =>
       last?.digest === digestOf(facts, user) && nowMs - last.atMs < PUT_EVERY_MS;
-    return planUser(facts, { nowMs, wasPut, isLastChance });
+    const isOwnerRefused = this.#isOwnerRefused(facts);
+    return planUser(facts, { nowMs, wasPut, isLastChance, isOwnerRefused });
+  }
+
+  #isOwnerRefused({ user, secret }: Pick<UserFacts, "user" | "secret">): boolean {
+    const refused = this.#refusedOwners.get(keyText(user.metadata));
+    return secret !== null && !hasController(secret) && secret.metadata.uid === refused;
   }
 
   /** Null if the step is done; else what to report. */
@@ -197,10 +212,23 @@ export class UserReconciler implements Reconciler {
     { source, login }: { readonly source: SecretSource; readonly login: Login },
     signal: AbortSignal,
   ): Promise<void> {
-    const manifest = buildUserSecret(source, login);
+    const isOwnerRefused = this.#isOwnerRefused({ user, secret });
+    const owned = buildUserSecret(source, login);
+    const manifest = isOwnerRefused ? withoutOwner(owned) : owned;
     const version = secret === null ? {} : { resourceVersion: secret.metadata.resourceVersion };
     const metadata = { ...manifest.metadata, ...version };
-    await this.#dependencies.client.apply(SECRETS, { ...manifest, metadata }, signal);
+    try {
+      await this.#dependencies.client.apply(SECRETS, { ...manifest, metadata }, signal);
+    } catch (error) {
+      const isForbidden = error instanceof HostError && error.code === "FORBIDDEN";
+      if (!isForbidden || isOwnerRefused || secret === null || hasController(secret)) {
+        throw error;
+      }
+      // Under OwnerReferencesPermissionEnforcement, as on OpenShift, only those who may delete a
+      // Secret may change its owners. The next step writes the Secret without an owner.
+      this.#refusedOwners.set(keyText(user.metadata), secret.metadata.uid);
+      return;
+    }
     const name = secretNameOf(user);
     if (secret === null && user.status?.secretName === name) {
       const message = `the Secret ${name} was deleted, and is written again; its earlier credentials stay valid until spec.authentication.generation changes or they expire`;

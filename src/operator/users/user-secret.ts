@@ -97,6 +97,15 @@ function textsOf(
   };
 }
 
+/** Returns the same Secret without an owner, for one that may not get its owner back. */
+export function withoutOwner(secret: UserSecret): UserSecret {
+  return { ...secret, metadata: { ...secret.metadata, ownerReferences: [] } };
+}
+
+export function hasController(secret: KubeObject): boolean {
+  return controllersOf(secret).length > 0;
+}
+
 /** Whether writing `wanted` would change nothing. Keys that others have added do not count. */
 export function isWritten(wanted: UserSecret, found: KubeObject): boolean {
   const { annotations = {}, ownerReferences } = wanted.metadata;
@@ -130,8 +139,8 @@ function controllersOf(secret: KubeObject): readonly (string | null)[] {
 }
 
 /**
- * `own` also if it has lost its owner, as in a restore of the namespace. `leftOver`: of a deleted
- * user of this name, so that the garbage collector is about to delete it.
+ * A Secret is also the user's `own` if it has lost its owner, as in a restore of the namespace. It
+ * is `leftOver` if it belongs to a deleted user of this name, and will soon be garbage collected.
  */
 export function ownerOf(user: RaftUser, secret: KubeObject): "own" | "leftOver" | "foreign" {
   const controllers = controllersOf(secret);
@@ -151,7 +160,7 @@ export function recordIn(secret: KubeObject): CredentialsRecord | null {
   return Number.isNaN(Date.parse(validFrom)) ? null : { generation: Number(generation), validFrom };
 }
 
-/** Empty if there is no such key. */
+/** Returns the decoded value of a key, or an empty text if the Secret has no such key. */
 export function textIn(secret: KubeObject | null, key: string): string {
   return Buffer.from(textAt(secret, "data", key) ?? "", "base64").toString();
 }

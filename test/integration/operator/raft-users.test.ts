@@ -31,6 +31,12 @@ describe("a managed user without a RaftUser", () => {
     await world.create("default/lost");
     expect(await world.usersDeclared(["kept", "lost"])).toBeNull();
     expect(await world.usersDeclared(null)).toBeNull();
+    // An idle cluster is not asked again, but one that has applied an entry is.
+    expect(await world.usersDeclared(["kept", "lost"])).toBeNull();
+    expect(world.userListings).toBe(1);
+    await world.create("default/later");
+    expect(await world.usersDeclared(["kept", "lost"])).toMatchObject({ status: "False" });
+    await world.delete("default/later");
 
     const named = {
       status: "False",
@@ -164,8 +170,28 @@ describe("a RaftUser", () => {
 
       expect(world.secret(path)).toEqual(first);
       expect(await world.client(first).put("a")).toBe("OK");
+      expect(world.get("secrets", path)?.metadata).toMatchObject({
+        ownerReferences: [{ uid: world.get("raftusers", path)?.metadata.uid }],
+      });
     },
   );
+
+  it("stays ready and is renewed if its Secret may not get its owner back", async () => {
+    const world = await UserWorld.start(node);
+    const path = "default/ownerless";
+    await world.create(path);
+    const first = world.secret(path);
+    world.patch("secrets", path, { metadata: { ownerReferences: [] } });
+    world.forbidOwners();
+
+    expect(await world.reconcile(path)).toBe("Ready");
+    expect(world.secret(path)).toEqual(first);
+    world.nowMs += 61 * DAY_MS;
+    expect(await world.reconcile(path)).toBe("Ready");
+
+    expect(world.secret(path)["tls.crt"]).not.toBe(first["tls.crt"]);
+    expect(await world.client(path).put("a")).toBe("OK");
+  });
 
   it("takes a password from a Secret, and accepts the one before for a while", async () => {
     const world = await UserWorld.start(node);

@@ -4,6 +4,9 @@ import { expect, onTestFinished } from "vitest";
 import { createCa, issueLeaf } from "../../../src/operator/cluster-certificates/issue.ts";
 import type { AuthMode, ClusterEvent } from "../../../src/operator/crd/api-types.ts";
 import { AdminClient, type AdminTarget } from "../../../src/operator/facts/admin-client.ts";
+import type { UndeclaredUsersQuestion } from "../../../src/operator/facts/ask.ts";
+import { HostError } from "../../../src/operator/crd/host-error.ts";
+import { listAt } from "../../../src/utils/json.ts";
 import { type UserAdmin, UserAdminClient } from "../../../src/operator/facts/user-admin.ts";
 import type { RaftUserStatus } from "../../../src/operator/users/raft-user.ts";
 import { SharedClusters } from "../../../src/operator/users/shared-clusters.ts";
@@ -87,6 +90,9 @@ export class UserWorld {
   /** False: the node's admin port refuses every call. */
   isReachable = true;
   reconciler: UserReconciler;
+  /** How often `usersDeclared` has asked the node for its users. */
+  userListings = 0;
+  readonly #memory: UndeclaredUsersQuestion["memory"] = { managedUsers: null };
   readonly #world: World;
   readonly #node: RaftNodeProcess;
 
@@ -121,6 +127,19 @@ export class UserWorld {
   async setMode(mode: AuthMode): Promise<void> {
     await new AdminClient().setAuthMode(this.#target(), { mode, command: "patch" }, PATIENT);
     this.server.change("raftclusters", "demo", { spec: { auth: { mode } } });
+  }
+
+  /** Refuses Secrets with an owner, as OwnerReferencesPermissionEnforcement does for a change. */
+  forbidOwners(): void {
+    const { client } = this.#world.api;
+    const apply = client.apply.bind(client);
+    client.apply = (kind, manifest, signal) => {
+      if (listAt(manifest, "metadata", "ownerReferences").length > 0) {
+        const message = "cannot set an ownerRef on a resource you can't delete";
+        throw new HostError(message, { code: "FORBIDDEN", what: kind.plural });
+      }
+      return apply(kind, manifest, signal);
+    };
   }
 
   restartOperator(): void {
@@ -200,9 +219,14 @@ export class UserWorld {
       .filter(({ metadata }) => raftUsers?.includes(metadata.name))
       .map((user) => ({ ...user, ...shownUser(user) }));
     const undeclaredUsers = await findUndeclaredUsers(
-      found.observation,
+      { observation: found.observation, memory: this.#memory },
       {
-        users: { listUsers: () => new UserAdminClient().listUsers(this.#target(), PATIENT) },
+        users: {
+          listUsers: () => {
+            this.userListings += 1;
+            return new UserAdminClient().listUsers(this.#target(), PATIENT);
+          },
+        },
         raftUsers: () => raftUsers && watched,
       },
       SIGNAL,
