@@ -25,6 +25,8 @@ export class Chronicle {
   readonly #changes: (readonly Change[])[] = [];
   readonly #rows = new Map<string, Row>();
   readonly #values = new Set<string>();
+  /** The value that a tenant restore may write again, by key. */
+  readonly #restorable = new Map<string, string>();
 
   get revision(): number {
     return FIRST_REVISION + this.#changes.length;
@@ -42,7 +44,8 @@ export class Chronicle {
     }
     for (const { key, value } of changes) {
       if (value !== null) {
-        if (!isLabel(value) || this.#values.has(value)) {
+        const isRepeated = this.#values.has(value) && this.#restorable.get(key) !== value;
+        if (!isLabel(value) || isRepeated) {
           const problem = isLabel(value) ? "which was written before" : "which no client wrote";
           throw new ChaosViolation(`revision ${revision} sets ${key} to ${value}, ${problem}`);
         }
@@ -51,6 +54,22 @@ export class Chronicle {
     }
     this.#changes.push(changes);
     apply(this.#rows, { revision, changes });
+  }
+
+  /** Allows these keys to get these earlier values again. */
+  expectRestore(entries: readonly (readonly [key: string, value: string])[]): void {
+    for (const [key, value] of entries) {
+      this.#restorable.set(key, value);
+    }
+  }
+
+  /** Returns the state at a revision that has been recorded. */
+  rowsAt(revision: number): ReadonlyMap<string, Row> {
+    const rows = new Map<string, Row>();
+    for (const [at, changes] of this.#changes.slice(0, revision - FIRST_REVISION).entries()) {
+      apply(rows, { revision: FIRST_REVISION + at + 1, changes });
+    }
+    return rows;
   }
 
   /** @throws ChaosViolation unless exactly these changes were made at this revision. */
@@ -68,10 +87,7 @@ export class Chronicle {
     if (revision < FIRST_REVISION || revision > this.revision) {
       throw new ChaosViolation(`${source} has revision ${revision}, which the cluster never had`);
     }
-    const expected = new Map<string, Row>();
-    for (const [at, changes] of this.#changes.slice(0, revision - FIRST_REVISION).entries()) {
-      apply(expected, { revision: FIRST_REVISION + at + 1, changes });
-    }
+    const expected = this.rowsAt(revision);
     const differences = [...new Set([...expected.keys(), ...rows.keys()])].flatMap((key) => {
       const [found, wanted] = [describe(rows.get(key)), describe(expected.get(key))];
       return found === wanted ? [] : [`${key} has ${found} instead of ${wanted}`];

@@ -11,6 +11,7 @@ import { lostVolumes } from "./features/lost-volumes.ts";
 import { members } from "./features/members.ts";
 import { recorder } from "./features/recorder.ts";
 import { slowReaders } from "./features/slow-readers.ts";
+import { tenantRestores } from "./features/tenant-restores.ts";
 import { tenant } from "./features/tenants.ts";
 import { values } from "./features/values.ts";
 
@@ -21,6 +22,7 @@ export const FEATURES: Readonly<Record<string, readonly CreateFeature[]>> = {
   values: [values],
   // The second tenant reaches its limit now and then.
   tenants: [tenant("tenant-a", 64 * MIB), tenant("tenant-b", 6 * MIB)],
+  "tenant-restores": [tenantRestores],
   "slow-readers": [slowReaders],
   "full-volumes": [fullVolumes],
   kills: [kills],

@@ -19,12 +19,7 @@ export function tenant(name: string, storageBytes: number): CreateFeature {
     let token = "";
     return {
       prepare: async () => {
-        const mode = { mode: raft.v1.AuthMode.AUTH_MODE_REQUIRE, command: COMMAND };
-        await declare(stage, "Admin", "SetAuthMode", raft.v1.SetAuthModeRequest.encode(mode));
-        const access = raft.v1.UserAccess.USER_ACCESS_TENANT;
-        const user = { name, access, keyPrefix, limits: { storageBytes }, command: COMMAND };
-        const request = raft.v1.PutUserRequest.encode({ user, password: PASSWORD });
-        await declare(stage, "ManagedUsers", "PutUser", request);
+        await declareTenant(stage, { name, storageBytes });
         token = await logIn(stage, name);
       },
       serve: async (signal) => {
@@ -37,6 +32,20 @@ export function tenant(name: string, storageBytes: number): CreateFeature {
       ...registerClients(stage, { name, keyPrefix, token: () => token }),
     };
   };
+}
+
+/** Creates a tenant below `tenants/NAME/`. A limit of 0 means that it has none. */
+export async function declareTenant(
+  stage: Stage,
+  { name, storageBytes }: { readonly name: string; readonly storageBytes: number },
+): Promise<void> {
+  const keyPrefix = `tenants/${name}/`;
+  const mode = { mode: raft.v1.AuthMode.AUTH_MODE_REQUIRE, command: COMMAND };
+  await declare(stage, "Admin", "SetAuthMode", raft.v1.SetAuthModeRequest.encode(mode));
+  const access = raft.v1.UserAccess.USER_ACCESS_TENANT;
+  const user = { name, access, keyPrefix, limits: { storageBytes }, command: COMMAND };
+  const request = raft.v1.PutUserRequest.encode({ user, password: PASSWORD });
+  await declare(stage, "ManagedUsers", "PutUser", request);
 }
 
 async function declare(
