@@ -67,6 +67,7 @@ import { EXIT_REASONS } from "./scenarios/exit-reasons.ts";
 import { DNS_OUTAGE } from "./scenarios/dns-outage.ts";
 import { MEMORY_RESIZE } from "./scenarios/memory-resize.ts";
 import { SUSPENSION } from "./scenarios/suspension.ts";
+import { TENANT_BACKUPS } from "./scenarios/tenant-backups.ts";
 import { TENANTS } from "./scenarios/tenants.ts";
 import {
   ARCHIVE_OUTAGE,
@@ -126,6 +127,7 @@ const SCENARIOS: readonly Scenario[] = [
   TLS,
   USERS,
   TENANTS,
+  TENANT_BACKUPS,
   LIVE_PAGE,
   VOLUME_GROWTH,
   SUSPENSION,

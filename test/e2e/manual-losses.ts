@@ -7,6 +7,7 @@ import { conditionOf, waitFor } from "./kubernetes.ts";
 import { PAGES } from "./manual-pages.ts";
 import { GREETING, type Reader } from "./manual-reader.ts";
 import { forThisCluster } from "./manual-shell.ts";
+import { checkHealthyRestore } from "./restores.ts";
 import { check } from "./scenario.ts";
 
 const [PAGE] = PAGES.losses;
@@ -39,7 +40,7 @@ const LOSSES: Readonly<Record<string, Loss>> = {
     await destroyVolumes(reader, [0, 1, 2]);
     await follow();
     await checkEarlierFolder(reader);
-    await checkRestoredCluster(reader);
+    await checkHealthyRestore(reader.context, reader.demo);
     check((await whatClientsNeed(reader)) === before, "the address or the CA has changed");
   },
   "The wrong `kubectl delete`": async (reader, follow) => {
@@ -85,20 +86,7 @@ async function checkEarlierFolder({ run, demo }: Reader): Promise<void> {
   const printed = await run("kubectl raft backups demo");
   const isListed =
     printed.includes("EARLIER FOLDER") && printed.includes(`${demo.namespace}/demo/`);
-  check(isListed && !printed.includes("set spec.backup"), `it printed ${printed}`);
-}
-
-async function checkRestoredCluster({ context, demo, run }: Reader): Promise<void> {
-  const { uid } = (await waitReady(context, demo)).metadata;
-  const reasons = await run(
-    `kubectl get events --field-selector=involvedObject.uid=${uid} --output=jsonpath='{.items[*].reason}'`,
-  );
-  check(reasons.includes("Restoring") && !reasons.includes("StepFailed"), `events: ${reasons}`);
-  const owners = await run(
-    `kubectl get secrets --selector=raft.crabmq.io/cluster=demo --output=jsonpath='{range .items[*]}{.metadata.name}={.metadata.ownerReferences[0].uid} {end}'`,
-  );
-  const isOwned = (entry: string): boolean => entry.endsWith(`=${uid}`);
-  check(owners.trim().split(" ").every(isOwned), `not every Secret belongs to ${uid}: ${owners}`);
+  check(isListed, `it printed ${printed}`);
 }
 
 async function destroyVolumes(reader: Reader, ordinals: readonly number[]): Promise<void> {

@@ -57,8 +57,8 @@ export const BY_HAND: Readonly<Record<string, string>> = {
   "raftctl ui": "runs until Ctrl-C; npm run page-test opens the page",
   "ssh -L": "needs another machine",
   '"type": "LoadBalancer"': "the tests have no load balancer; a scenario uses the node port",
-  "tenant restore": "needs a tenant; test/integration/local/tenant-commands.test.ts has one",
-  "user remove": "needs a restored user; test/integration/local/tenant-commands.test.ts has one",
+  "tenant restore": "needs a tenant; a scenario has one, and runs the commands that use files",
+  "user remove": "needs a restored user; the same scenario has one",
   "age-keygen -o backup.key": "needs age beside Kubernetes; a scenario creates such a Secret",
   "age-keygen -o new.key": "the same; that scenario also rotates the key",
   "--encryption-key backup.key":

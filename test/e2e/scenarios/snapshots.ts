@@ -2,6 +2,7 @@ import { expectValue } from "../clients.ts";
 import { PAGES } from "../manual-pages.ts";
 import { asReader, GREETING } from "../manual-reader.ts";
 import { commandsOf, inManualFolder, unableToFollow } from "../manual-shell.ts";
+import { checkHealthyRestore } from "../restores.ts";
 import { check, type Scenario } from "../scenario.ts";
 
 const [PAGE] = PAGES.restore;
@@ -14,9 +15,11 @@ export const SNAPSHOTS: Scenario = {
   run: (context) =>
     inManualFolder(context, (folder) =>
       asReader(context, { folder, suffix: "snapshots" }, async ({ demo, run }) => {
+        await run("kubectl annotate serviceaccount demo-node eks.amazonaws.com/role-arn=backups");
         await context.step(PAGE, () => run(commandsOf(context, PAGE, demo.namespace).join("")));
         await context.step("the new cluster has the value, and the account its role", async () => {
           await expectValue(context, { ...demo, name: "back" }, GREETING);
+          await checkHealthyRestore(context, { ...demo, name: "back" });
           const account = await run("kubectl get serviceaccount demo-node --output=yaml");
           check(account.includes("role-arn"), "the operator has removed the annotation");
         });
