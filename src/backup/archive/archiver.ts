@@ -84,8 +84,8 @@ export class Archiver {
   readonly #known: KnownIndex;
   readonly #problems = new Map<Task, Problem>();
   #follower: Follower | null = null;
-  /** The run that continues the folder's last file, if there is one. */
-  #firstRun: string | null = null;
+  /** False as long as this process continues the timeline of the folder's last file. */
+  #hasBegunTimeline = false;
   #lastTimeline = 0;
   #clusterRevision: number | null = null;
   #lookedMs = 0;
@@ -102,7 +102,7 @@ export class Archiver {
     const { timeline, index } = this.#known;
     const own = this.#ownHistory();
     const [oldest] = index.snapshots.toSorted((a, b) => a.timeMs - b.timeMs);
-    const inherited = this.#isNewTimeline()
+    const inherited = this.#hasBegunTimeline
       ? null
       : (timeline.periods.at(-1)?.untilRevision ?? null);
     return {
@@ -167,11 +167,7 @@ export class Archiver {
   #awaitsSnapshot(): boolean {
     const own = this.#ownHistory();
     const isConnected = (this.#follower?.proved ?? null) !== null;
-    return isConnected && (own?.lacksSnapshot ?? this.#isNewTimeline());
-  }
-
-  #isNewTimeline(): boolean {
-    return (this.#follower?.run ?? null) !== this.#firstRun;
+    return isConnected && (own?.lacksSnapshot ?? this.#hasBegunTimeline);
   }
 
   #shortfall(): string | null {
@@ -238,12 +234,12 @@ export class Archiver {
         beginTimeline: (why) => this.#beginTimeline(why),
       },
     );
-    this.#firstRun = this.#follower.run;
     return this.#follower;
   }
 
   #beginTimeline(why: string | null): number {
     this.#lastTimeline = Math.max(this.#lastTimeline, lastTimelineOf(this.#known.index.files)) + 1;
+    this.#hasBegunTimeline = true;
     if (why !== null) {
       const message = `timeline ${this.#lastTimeline} begins with a new snapshot, because ${why}`;
       this.#dependencies.report({ event: "timeline", message });

@@ -1,6 +1,6 @@
 import { BackupError } from "../backup-error.ts";
 import { readHash } from "../snapshot-hash.ts";
-import { baseMarkerName } from "../snapshot-names.ts";
+import { baseMarkerName, parseSnapshotName } from "../snapshot-names.ts";
 import { type ArchiveFolder, begunMs, type SnapshotEntry } from "./archive-index.ts";
 import { type ChangeSource, SourceError } from "./change-source.ts";
 import { writeOnce } from "./file-buffer.ts";
@@ -15,7 +15,7 @@ interface Dependencies {
   readonly source: ChangeSource;
   readonly folder: ArchiveFolder;
   readonly known: KnownIndex;
-  readonly follower: Pick<Follower, "proved">;
+  readonly follower: Pick<Follower, "proved" | "acceptBase">;
 }
 
 /**
@@ -37,12 +37,12 @@ export class BaseSnapshots {
    * @throws SourceError, BackupError
    */
   async save(signal: AbortSignal): Promise<string> {
-    const { run } = this.#proved();
+    const proved = this.#proved();
     // The history is proved before and after the snapshot's state is fixed. The marker is written
     // first, so that a crash cannot leave a complete snapshot that no restore continues.
     return await this.#dependencies.source.saveSnapshot(signal, async (name) => {
-      await this.#proved(run).connection.observe([]);
-      await this.#mark(name, run);
+      await this.#proved(proved.run).connection.observe([]);
+      await this.#mark(name, proved);
     });
   }
 
@@ -61,9 +61,10 @@ export class BaseSnapshots {
         !this.#rejected.has(baseMarkerName(name, history.run)),
     );
     for (const snapshot of candidates) {
-      const belongs = await this.#belongs(snapshot, history);
+      const proved = this.#proved(history.run);
+      const belongs = await this.#belongs(snapshot, history, proved);
       if (belongs === true) {
-        await this.#mark(snapshot.name, history.run);
+        await this.#mark(snapshot.name, proved);
       } else if (belongs === false) {
         this.#rejected.add(baseMarkerName(snapshot.name, history.run));
       }
@@ -71,12 +72,15 @@ export class BaseSnapshots {
   }
 
   /** Returns null if that cannot be told now. */
-  async #belongs(snapshot: SnapshotEntry, history: OwnHistory): Promise<boolean | null> {
+  async #belongs(
+    snapshot: SnapshotEntry,
+    history: OwnHistory,
+    proved: ProvedConnection,
+  ): Promise<boolean | null> {
     const { source, folder } = this.#dependencies;
-    const { connection, clusterId } = this.#proved(history.run);
     let saved: number;
     try {
-      if ((await source.clusterOf(snapshot.name)) !== clusterId) {
+      if ((await source.clusterOf(snapshot.name)) !== proved.clusterId) {
         return false;
       }
       saved = await readHash(folder.destination, `${folder.key}${snapshot.name}`);
@@ -87,12 +91,14 @@ export class BaseSnapshots {
       // An archiver that only has the public encryption key cannot read it.
       return error.code === "REFUSED" ? wasObserved(snapshot, history) || null : false;
     }
-    const hash = await connection.hash(snapshot.revision);
+    const hash = await this.#proved(proved.run).connection.hash(snapshot.revision);
     return hash === null ? wasObserved(snapshot, history) || null : hash === saved;
   }
 
-  async #mark(snapshot: string, run: string): Promise<void> {
-    const { folder, known } = this.#dependencies;
+  async #mark(snapshot: string, proved: ProvedConnection): Promise<void> {
+    const { folder, known, follower } = this.#dependencies;
+    const { run } = proved;
+    follower.acceptBase(proved, parseSnapshotName(snapshot)?.revision ?? Infinity);
     const name = baseMarkerName(snapshot, run);
     await writeOnce(folder.destination, `${folder.key}${name}`, Buffer.from(`${run}\n`));
     known.marked({ name, snapshot, run });

@@ -63,6 +63,8 @@ interface Run {
   file: OpenFile;
   readonly fingerprints: Fingerprints;
   readonly hasDiverged: boolean;
+  /** The highest revision of a snapshot that is marked as a base of this run, or about to be. */
+  baseRevision: number;
   /** Describes the last stored file, in order to decide when the next one is due. */
   closed: (Pick<Mark, "timeMs" | "users"> & { readonly isLate: boolean }) | null;
   closedHashRevision: number | null;
@@ -126,6 +128,19 @@ export class Follower {
   }
 
   /**
+   * Must be called before a snapshot is marked as a base of the run. `proved` is the connection
+   * over which the snapshot was shown to belong to the history.
+   *
+   * @throws SourceError if that connection has ended, since the history may have changed.
+   */
+  acceptBase(proved: ProvedConnection, revision: number): void {
+    if (this.#run === null || proved !== this.#proved) {
+      throw new SourceError("the connection to the cluster was interrupted");
+    }
+    this.#run.baseRevision = Math.max(this.#run.baseRevision, revision);
+  }
+
+  /**
    * Follows until `stop` aborts, and then reads the last changes. What it has received is stored
    * before it ends, even by an error, since the cluster may be gone for good.
    *
@@ -136,6 +151,9 @@ export class Follower {
     let run = this.#run ?? this.#beginTimeline(revision, null);
     const found = await this.#compare(connection, run, { revision, uptimeMs });
     let broken = found.kind === "same" ? null : found;
+    if (broken === null && run.baseRevision > run.file.last) {
+      run = this.#leaveBases(run);
+    }
     do {
       if (broken !== null) {
         run = this.#beginTimeline((await this.#observeOwnCluster(connection)).revision, broken);
@@ -169,7 +187,10 @@ export class Follower {
       return { kind: "different", why };
     }
     const inherited = this.#options.last?.history;
-    if (place.parent !== null && typeof inherited === "string") {
+    if (
+      place.timeline === this.#options.last?.entry.place.timeline &&
+      typeof inherited === "string"
+    ) {
       return { kind: "unknown", why: inherited };
     }
     const ranThroughout = uptimeMs > this.#sinceAskedMs() + UPTIME_MARGIN_MS;
@@ -197,10 +218,20 @@ export class Follower {
     return this.#begin(file, { fingerprint: null, hasDiverged });
   }
 
+  /**
+   * The comparison covers only the archived revisions, so a snapshot of a later revision may be
+   * from a history that was undone. A child run continues only the snapshots up to its start.
+   */
+  #leaveBases({ file, fingerprints, hasDiverged }: Run): Run {
+    const facts = { fingerprint: fingerprints.current, hasDiverged };
+    return this.#begin(file.inChildRun(this.#nextRunName()), facts);
+  }
+
   #begin(file: OpenFile, facts: Pick<HistoryFacts, "fingerprint" | "hasDiverged">): Run {
     const fingerprints = new Fingerprints(facts.fingerprint, this.#dependencies);
     const { hasDiverged } = facts;
-    this.#run = { file, fingerprints, hasDiverged, closed: null, closedHashRevision: null };
+    const nothingYet = { baseRevision: 0, closed: null, closedHashRevision: null };
+    this.#run = { file, fingerprints, hasDiverged, ...nothingYet };
     this.#storedRevision = file.last;
     return this.#run;
   }

@@ -100,6 +100,14 @@ export class OpenFile {
     const place = { ...this.place, number: this.place.number + 1 };
     return new OpenFile(place, { revision: this.last, timeMs: this.#untilMs });
   }
+
+  /** Replaces this empty file by the first file of a run that continues the stored ones. */
+  inChildRun(run: string): OpenFile {
+    const { timeline, number } = this.place;
+    const parent = number === 0 ? this.place.parent : { run: this.place.run, number: number - 1 };
+    const place = { timeline, run, number: 0, parent };
+    return new OpenFile(place, { revision: this.last, timeMs: this.#untilMs });
+  }
 }
 
 function secondOf({ timeMs }: Mark): number {

@@ -33,6 +33,19 @@ async function timelineNames({ bucket }: World): Promise<readonly string[]> {
   return [...new Set(periods.flatMap(({ timeline }) => timeline ?? []))];
 }
 
+/** Sets the volumes back to a revision between the archived one and that of a new snapshot. */
+async function goBackBehindSnapshot(world: World, writer: Writer): Promise<void> {
+  writer.watchLagsUntilMs = Infinity;
+  await write(world, 2);
+  const { stepCount } = world.cluster;
+  await write(world, 2);
+  await saveLikeAJob(world);
+  await world.time.advance(35_000);
+  await goBack(world, { stepCount });
+  await world.time.advance(1000);
+  writer.watchLagsUntilMs = 0;
+}
+
 /** Like a Deployment, it replaces an archiver that has exited because the cluster has a new id. */
 async function disturb(world: World, writers: Writer[], settings: WriterSettings): Promise<void> {
   const { random, cluster, time } = world;
@@ -59,6 +72,7 @@ async function disturb(world: World, writers: Writer[], settings: WriterSettings
   };
   await random.pick([
     replaceHistory,
+    () => goBackBehindSnapshot(world, writer),
     () => restart(replaceHistory),
     () => restart(() => saveLikeAJob(world).then(replaceHistory)),
     () => restart(() => cluster.compact()),
@@ -159,6 +173,22 @@ describe("an archive whose cluster changes its history", () => {
       await expectNewest(world);
     },
   );
+
+  it("does not continue a snapshot whose changes were undone before it read them", async () => {
+    const world = createWorld(7);
+    const writer = new Writer(world, ROOMY);
+    await write(world, 12);
+    await goBackBehindSnapshot(world, writer);
+    const revision = world.abandoned[0]!.revision + 1;
+    await writeUntil(world, revision);
+    await world.time.advance(10_000);
+
+    const present = { ...world, abandoned: [] };
+    expect(await restoreAndCompare(present, { kind: "revision", revision })).toMatchObject({
+      revision,
+    });
+    expect(await timelineNames(world)).toEqual(["1"]);
+  });
 
   it("stays in its timeline if a member has kept running while the hash was compacted", async () => {
     const world = createWorld(6);

@@ -40,6 +40,8 @@ export interface WriterSettings {
 export class Writer {
   bucketAwayUntilMs = 0;
   clusterAwayUntilMs = 0;
+  /** Until this time the watch delivers nothing, while the member answers all other calls. */
+  watchLagsUntilMs = 0;
   archiver: Archiver | null = null;
   /** A bug, or a refusal. */
   failure: unknown = null;
@@ -168,6 +170,10 @@ export class Writer {
         next: async () => {
           if (this.#world.random.chance(10)) {
             await ask(() => undefined);
+          }
+          while (this.#world.time.now() < this.watchLagsUntilMs) {
+            await this.#sleep(500);
+            check();
           }
           const revision = next;
           next += 1;
