@@ -206,7 +206,7 @@ function parseOptions(request: {
   );
   try {
     return parseArgs({
-      args: withoutShortEquals(rest),
+      args: withJoinedValues(withoutShortEquals(rest), spec),
       options: { ...options, help: { type: "boolean", short: "h" } },
       allowPositionals: true,
     });
@@ -215,7 +215,7 @@ function parseOptions(request: {
       const unknown = /^Unknown option '([^']*)'/.exec(error.message)?.[1];
       const message =
         unknown === undefined
-          ? error.message.replace(/\.? To specify.*/s, "")
+          ? invalidValue(error.message)
           : unknownOption(unknown, { name, options: spec.options });
       throw new CliError(`${message}; see ${program} ${name} --help`, EXIT_CODE.usage, {
         cause: error,
@@ -223,6 +223,35 @@ function parseOptions(request: {
     }
     throw error;
   }
+}
+
+/** Rewords what parseArgs says about an option whose value is missing or not expected. */
+function invalidValue(message: string): string {
+  const option = /^Option '(?:-\w, )?(-[\w-]+)/.exec(message)?.[1];
+  if (option === undefined) {
+    return message;
+  }
+  if (message.includes("does not take an argument")) {
+    return `${option} takes no value`;
+  }
+  return message.includes("is ambiguous")
+    ? `${option} needs a value; if the value begins with a dash, write ${option}=VALUE`
+    : `${option} needs a value`;
+}
+
+/**
+ * Turns `--keep -1` into `--keep=-1`. parseArgs would take the number for an option, but the
+ * command can say which numbers are allowed.
+ */
+function withJoinedValues(args: readonly string[], { options }: CommandSpec): string[] {
+  const takesValue = (arg: string | undefined): boolean =>
+    options.some((option) => arg === `--${option}` && OPTIONS[option].type === "string");
+  const joined: string[] = [];
+  for (const arg of args) {
+    const isValue = /^-\.?\d/.test(arg) && takesValue(joined.at(-1)) && !joined.includes("--");
+    joined.push(isValue ? `${joined.pop()}=${arg}` : arg);
+  }
+  return joined;
 }
 
 /** kubectl also accepts `-n=NAME`, which parseArgs would read as the value `=NAME`. */

@@ -106,6 +106,34 @@ describe("etcdctl's spelling works", () => {
   });
 });
 
+describe("an option's value", () => {
+  it.each([
+    ["snapshot save b/ --keep -1", "keep", "-1"],
+    ["--timeout -0.5 get a", "timeout", "-0.5"],
+    ["archive b/ --buffer-mib -1 --json", "buffer-mib", "-1"],
+  ] as const)(
+    "may be negative in %s, so that the command can name its range",
+    (line, name, text) => {
+      const command = parse(line);
+
+      expect(typeof command === "string" ? command : command.values.get(name)).toBe(text);
+    },
+  );
+
+  it.each([
+    ["snapshot save b/ --keep", "--keep needs a value; see"],
+    ["snapshot save b/ --keep --json", "--keep needs a value; if the value begins with a dash"],
+    ["local up -f", "--file needs a value; see"],
+    ["snapshot save b/ --json=1", "--json takes no value; see"],
+  ])("is reported in %s", (line, message) => {
+    expect(parse(line)).toContain(message);
+  });
+
+  it("is not taken from the arguments after --", () => {
+    expect(parse("put -- --timeout -5")).toMatchObject({ arguments: ["--timeout", "-5"] });
+  });
+});
+
 describe("help", () => {
   it.each(["kv --help", "kv -h", "kv help", "help kv"])("%s shows its commands only", (line) => {
     expect(helpOf(line)).toMatch(/raftctl kv put KEY/);
