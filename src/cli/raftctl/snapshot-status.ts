@@ -97,7 +97,7 @@ interface DescribedSnapshot {
   readonly print?: (line: string) => void;
   /** The oldest snapshot that was left in the folder. */
   readonly oldestKept?: string;
-  /** Why older snapshots were not deleted. */
+  /** Why some or all of the outdated snapshots were not deleted. */
   readonly notPruned?: string;
 }
 
@@ -130,7 +130,7 @@ export function describeSnapshot(
     );
   }
   if (notPruned !== undefined) {
-    terminal.note(`older snapshots were not deleted: ${notPruned}`);
+    terminal.note(`not all outdated snapshots were deleted: ${notPruned}`);
   }
 }
 

@@ -51,7 +51,7 @@ export function statusOf(
       const message =
         saved === null
           ? `the snapshot is in ${folder}; its pod was gone before its result was read`
-          : `revision ${saved.file.revision} is saved in ${saved.file.location}${saved.notPruned === null ? "" : `; older backups were not deleted: ${saved.notPruned}`}`;
+          : `revision ${saved.file.revision} is saved in ${saved.file.location}${saved.notPruned === null ? "" : `; not all outdated backups were deleted: ${saved.notPruned}`}`;
       const why = { ended: "Complete", reason: "Saved", message } as const;
       return {
         phase: "Complete",
