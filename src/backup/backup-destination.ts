@@ -13,10 +13,20 @@ export interface BackupDestination extends Partial<Disposable> {
   write(key: string, pieces: AsyncIterable<Uint8Array>): Promise<void>;
   /** @throws BackupError MISSING */
   read(key: string): AsyncIterable<Uint8Array>;
-  /** The keys that begin with a folder's, which ends with a slash or is empty; sorted. */
-  list(folder: string): Promise<readonly string[]>;
+  /**
+   * The keys that begin with a folder's, which ends with a slash or is empty; sorted. `onCold`
+   * receives the keys that cannot be read now, because they are in a storage class such as Glacier.
+   */
+  list(folder: string, onCold?: (key: string) => void): Promise<readonly string[]>;
   /** Does nothing if the object does not exist. */
   delete(key: string): Promise<void>;
+  /**
+   * Checks, without writing, that the keys allow new backups here. Returns false if that cannot be
+   * told, because the earlier backups may not be read.
+   *
+   * @throws BackupError REFUSED if a key is missing or unusable.
+   */
+  checkEncryption?(): Promise<boolean>;
 }
 
 /** The content of a small object, for `write`. */

@@ -16,6 +16,8 @@ import { type PartChecksum, writeObject } from "./s3-write.ts";
 const CONNECT_MAX_MS = 10_000;
 const SILENCE_MAX_MS = 60_000;
 const CREDENTIALS_MAX_MS = 60_000;
+/** Objects of these storage classes can only be read while S3 keeps a restored copy of them. */
+const COLD_CLASSES: ReadonlySet<unknown> = new Set(["GLACIER", "DEEP_ARCHIVE"]);
 
 /** What the client reads from the environment alone. */
 const DEFAULT_ENVIRONMENT = {
@@ -95,18 +97,37 @@ export class S3Destination implements BackupDestination, Disposable {
     }
   }
 
-  async list(folder: string): Promise<readonly string[]> {
+  async list(folder: string, onCold?: (key: string) => void): Promise<readonly string[]> {
+    let listed = await this.#list(folder, {});
+    if (onCold !== undefined && listed.cold.length > 0) {
+      // Not every server knows this attribute, so it is only requested where it matters.
+      listed = await this.#list(folder, { OptionalObjectAttributes: ["RestoreStatus"] });
+      listed.cold.forEach((key) => onCold(key));
+    }
+    return listed.keys.sort();
+  }
+
+  async #list(
+    folder: string,
+    options: { readonly OptionalObjectAttributes?: "RestoreStatus"[] },
+  ): Promise<Record<"keys" | "cold", string[]>> {
     const keys: string[] = [];
+    const cold: string[] = [];
     await this.#asking(folder, async () => {
-      const request = { Bucket: this.#settings.bucket, Prefix: folder };
-      for await (const { Contents = [] } of paginateListObjectsV2(
-        { client: this.#client },
-        request,
-      )) {
-        keys.push(...Contents.flatMap(({ Key }) => (Key === undefined ? [] : [Key])));
+      const request = { Bucket: this.#settings.bucket, Prefix: folder, ...options };
+      for await (const page of paginateListObjectsV2({ client: this.#client }, request)) {
+        for (const { Key, StorageClass, RestoreStatus } of page.Contents ?? []) {
+          if (Key === undefined) {
+            continue;
+          }
+          keys.push(Key);
+          if (COLD_CLASSES.has(StorageClass) && RestoreStatus?.IsRestoreInProgress !== false) {
+            cold.push(Key);
+          }
+        }
       }
     });
-    return keys.sort();
+    return { keys, cold };
   }
 
   async delete(key: string): Promise<void> {

@@ -59,6 +59,11 @@ export class BackupEncryption {
     return ((await this.#keys())?.identities.length ?? 0) > 0;
   }
 
+  /** @throws BackupError REFUSED if new files cannot be encrypted with these keys. */
+  async requireRecipients(): Promise<void> {
+    await this.#recipients();
+  }
+
   /**
    * Returns the pieces unchanged if encryption is off. Otherwise the keys are read first, so that
    * nothing is written if they are unusable.

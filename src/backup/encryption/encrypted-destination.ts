@@ -35,11 +35,13 @@ export class EncryptedDestination implements BackupDestination, Disposable {
     return this.#stored.locationOf(key);
   }
 
+  async checkEncryption(): Promise<boolean> {
+    await this.#encryption.requireRecipients();
+    return await this.#checkFolder();
+  }
+
   async write(key: string, pieces: AsyncIterable<Uint8Array>): Promise<void> {
-    if (this.#uncheckedFolder !== null) {
-      await this.#refuseEncryptedFolder(this.#uncheckedFolder);
-      this.#uncheckedFolder = null;
-    }
+    await this.#checkFolder();
     const name = this.locationOf(key);
     try {
       await this.#stored.write(key, await this.#encryption.encrypt(name, pieces));
@@ -47,14 +49,16 @@ export class EncryptedDestination implements BackupDestination, Disposable {
       this.#encryption.forget(name);
       throw error;
     }
+    // Only now is it certain that the account may not read, and did not just have a wrong key.
+    this.#uncheckedFolder = null;
   }
 
   read(key: string): AsyncIterable<Uint8Array> {
     return this.#encryption.decrypt(this.locationOf(key), this.#stored.read(key));
   }
 
-  list(folder: string): Promise<readonly string[]> {
-    return this.#stored.list(folder);
+  list(folder: string, onCold?: (key: string) => void): Promise<readonly string[]> {
+    return this.#stored.list(folder, onCold);
   }
 
   delete(key: string): Promise<void> {
@@ -65,13 +69,19 @@ export class EncryptedDestination implements BackupDestination, Disposable {
     this.#stored[Symbol.dispose]?.();
   }
 
-  async #refuseEncryptedFolder(folder: string): Promise<void> {
-    const names = ((await ifReadable(this.list(folder))) ?? []).map((key) =>
-      key.slice(folder.length),
-    );
+  /** Refuses plaintext in an encrypted folder. Returns false if the folder may not be read. */
+  async #checkFolder(): Promise<boolean> {
+    const folder = this.#uncheckedFolder;
+    if (folder === null) {
+      return true;
+    }
+    const keys = await ifReadable(this.list(folder));
+    const names = (keys ?? []).map((key) => key.slice(folder.length));
+    let isCertain = keys !== null;
     for (const newest of BACKUP_NAMES.flatMap((pattern) => newestOf(names, pattern))) {
       const key = `${folder}${newest}`;
       const start = await ifReadable(readStart(this.#stored.read(key), AGE_START_BYTES));
+      isCertain &&= start !== null;
       if (start !== null && isEncrypted(start)) {
         throw new BackupError(
           "REFUSED",
@@ -79,6 +89,10 @@ export class EncryptedDestination implements BackupDestination, Disposable {
         );
       }
     }
+    if (isCertain) {
+      this.#uncheckedFolder = null;
+    }
+    return isCertain;
   }
 }
 

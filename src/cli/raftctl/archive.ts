@@ -17,6 +17,7 @@ import { timeText } from "../../backup/archive/timeline.ts";
 import { FolderDestination } from "../../backup/folder-destination.ts";
 import { errorText } from "../../utils/thrown.ts";
 import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
+import { checkedForWriting } from "./archive-encryption.ts";
 import { listenAddress, serveArchivePages } from "./archive-pages.ts";
 import { takeOverBuffers } from "./buffer-takeover.ts";
 import { CliError } from "./cli-error.ts";
@@ -48,7 +49,10 @@ export async function archive(context: CommandContext): Promise<ExitCode> {
   const bytesMax =
     MIB * integerOption(command, "buffer-mib", { min: 1, max: 1e6, otherwise: 2048 });
   const address = listenAddress(command);
-  const folder = await findFolder(context, path);
+  const found = await findFolder(context, path);
+  using _closing = { [Symbol.dispose]: () => found.destination[Symbol.dispose]?.() };
+  // A pod that fails here never becomes ready, so the old one keeps running and keeps its buffer.
+  const folder = await checkedForWriting(found, context.signal);
   const source = await ClusterSource.find(context, folder);
   const given = command.values.get("buffer-dir");
   const root = given ?? (await mkdtemp(join(tmpdir(), "raftctl-archive-")));
@@ -85,7 +89,6 @@ export async function archive(context: CommandContext): Promise<ExitCode> {
   } catch (error) {
     throw asCliError(error, root);
   } finally {
-    folder.destination[Symbol.dispose]?.();
     if (buffer !== null && buffer.oldest !== null) {
       terminal.note(
         `the buffer is kept: to upload it, run this command again with --buffer-dir ${quoteWord(root)}`,

@@ -41,6 +41,9 @@ describe("encrypted backups", () => {
     const files = await shell.ok("ls b");
 
     await shell.fails("raftctl snapshot save b/ --keep 1", 78, "no plaintext is added");
+    await shell.fails("raftctl archive b/ --keep-days 1 --buffer-dir buffer", 78, "no plaintext");
+    await shell.ok("test ! -e buffer; mkdir old; cp key old/old-key");
+    await shell.fails("raftctl archive b/ --encryption-key old", 78, "old");
     await shell.fails("raftctl snapshot restore b/ --data-dir v", 78, "is encrypted");
     await shell.fails(
       "raftctl snapshot restore b/ --data-dir v --encryption-key other",

@@ -1,0 +1,58 @@
+import type { ArchiveFolder } from "../../backup/archive/archive-index.ts";
+import type { BackupDestination } from "../../backup/backup-destination.ts";
+import { BackupError } from "../../backup/backup-error.ts";
+import { pause } from "./pause.ts";
+import { destinationFailed } from "./snapshot-destination.ts";
+
+/** If a bucket takes longer to answer, the archiver starts and reports that in its status. */
+const FIRST_CHECK_MAX_MS = 10_000;
+
+/**
+ * Ends the command if its keys do not allow it to write to the folder. The archiver would take that
+ * for a failed upload and retry for ever, and its pod would replace one that works.
+ *
+ * If the folder cannot be read now, the returned folder repeats the check with each listing, until
+ * it has a result. The archiver lists its folder before it follows the cluster or deletes a file.
+ *
+ * @throws CliError
+ */
+export async function checkedForWriting(
+  { destination, key }: ArchiveFolder,
+  signal: AbortSignal,
+): Promise<ArchiveFolder> {
+  let isChecked = false;
+  const check = async (): Promise<void> => {
+    try {
+      isChecked ||= (await destination.checkEncryption?.()) ?? true;
+    } catch (error) {
+      const isRefused = error instanceof BackupError && error.code === "REFUSED";
+      throw isRefused ? destinationFailed(error) : error;
+    }
+  };
+  const answered = new AbortController();
+  try {
+    await Promise.race([
+      check(),
+      pause(FIRST_CHECK_MAX_MS, AbortSignal.any([signal, answered.signal])),
+    ]);
+  } catch (error) {
+    // The archiver meets the same failure in its first listing, and reports it.
+    if (!(error instanceof BackupError)) {
+      throw error;
+    }
+  } finally {
+    answered.abort();
+  }
+  const checking: BackupDestination = {
+    locationOf: (name) => destination.locationOf(name),
+    write: (name, pieces) => destination.write(name, pieces),
+    read: (name) => destination.read(name),
+    delete: (name) => destination.delete(name),
+    list: async (folder) => {
+      const keys = await destination.list(folder);
+      await check();
+      return keys;
+    },
+  };
+  return { destination: checking, key };
+}
