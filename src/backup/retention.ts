@@ -1,7 +1,7 @@
 import { archiveIndexOf, UNPLACED_APART_MAX_MS, UNPLACED_RUN } from "./archive/archive-index.ts";
 import { BackupError } from "./backup-error.ts";
 import type { BackupDestination } from "./backup-destination.ts";
-import { HASH_SUFFIX, parseSnapshotName, REWOUND_SUFFIX } from "./snapshot-names.ts";
+import { HASH_SUFFIX, parseSnapshotName, REWOUND_SUFFIX, storedNames } from "./snapshot-names.ts";
 
 export { snapshotName } from "./snapshot-names.ts";
 
@@ -23,7 +23,7 @@ interface NamedSnapshot {
 /**
  * Deletes old snapshots in the folder of `key`, which is the snapshot that was just saved. It
  * begins with the oldest, and stops at the first that cannot be deleted. It never deletes the new
- * snapshot, the snapshots of an archive, or files with other names.
+ * snapshot, the snapshots of an archive, or files with other names, such as compressed copies.
  */
 export async function pruneFolder(
   destination: Pick<BackupDestination, "list" | "delete">,
@@ -49,14 +49,20 @@ export async function pruneFolder(
   const isKept = (other: NamedSnapshot, at: number): boolean =>
     other === furthest || (at < keep - 1 && nowMs - other.timeMs <= keepDays * DAY_MS);
   const archived = snapshotsOfArchive([...listed].map((name) => name.slice(folder.length)));
+  const outdated = others.filter((other, at) => !isKept(other, at)).map((other) => other.key);
+  const compressed = storedNames([...listed].filter((name) => !name.endsWith(".snapshot")));
   const spared: string[] = [];
-  for (const { key: old } of others.filter((other, at) => !isKept(other, at)).reverse()) {
+  for (const old of outdated.reverse()) {
     if (archived.has(old.slice(folder.length))) {
       spared.push(old);
       continue;
     }
     try {
-      for (const name of [`${old}${HASH_SUFFIX}`, old, `${old}${REWOUND_SUFFIX}`]) {
+      // A compressed copy still needs the files beside it.
+      const names = compressed.has(old)
+        ? [old]
+        : [`${old}${HASH_SUFFIX}`, old, `${old}${REWOUND_SUFFIX}`];
+      for (const name of names) {
         if (listed.has(name)) {
           await destination.delete(name);
         }
@@ -79,7 +85,7 @@ export async function pruneFolder(
  * well as the first, because an archiver can only delete the changes before one of them.
  */
 function snapshotsOfArchive(names: readonly string[]): ReadonlySet<string> {
-  const { snapshots, files, markers } = archiveIndexOf(names);
+  const { snapshots, files, markers } = archiveIndexOf([...storedNames(names).keys()]);
   // Release 0.3.0 writes no markers, and its next file may still be on its way.
   const unmarkedUntilMs = files
     .filter(({ place }) => place.run === UNPLACED_RUN)

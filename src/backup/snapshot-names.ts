@@ -26,6 +26,28 @@ export function parseBaseMarkerName(
   return snapshot === undefined || run === undefined ? null : { snapshot, run };
 }
 
+/** A file of a backup, with the suffixes that compression tools and `age` have added. */
+const PACKED_NAME =
+  /^(.*\.(?:snapshot|hash|rewound|changes|base))(?:\.(?:gz|zip|age|zst|xz|bz2|lz4))+$/s;
+
+/**
+ * Maps the name that each file had when it was written to the name that it has now. For example,
+ * `NAME.snapshot` maps to `NAME.snapshot.gz` once it is compressed. An uncompressed copy is
+ * preferred, because the compression may be unfinished, and after it a format that raftctl reads.
+ */
+export function storedNames(names: readonly string[]): ReadonlyMap<string, string> {
+  const stored = new Map<string, string>();
+  for (const name of names) {
+    const original = PACKED_NAME.exec(name)?.[1] ?? name;
+    const other = stored.get(original);
+    const isBetter = name === original || (other !== original && /\.(?:gz|zip)$/.test(name));
+    if (other === undefined || isBetter) {
+      stored.set(original, name);
+    }
+  }
+  return stored;
+}
+
 /** A name in a folder of snapshots. Names sort by time. */
 export function snapshotName(unixMs: number, revision: number): string {
   return `${compactTime(unixMs)}Z-${revision}.snapshot`;

@@ -15,6 +15,7 @@ import {
   snapshotsBefore,
   targetText,
 } from "../../backup/archive/restore-plan.ts";
+import { timeText } from "../../backup/archive/timeline.ts";
 import { BackupError } from "../../backup/backup-error.ts";
 import { ConfigurationError } from "../../process/process-outcome.ts";
 import { earlierSnapshot } from "../../process/snapshots/earlier-snapshot.ts";
@@ -24,6 +25,7 @@ import { type ChangeGroup, replayedSnapshot } from "../../process/snapshots/repl
 import { haveSameKeys } from "../../process/snapshots/same-keys.ts";
 import type { Snapshot } from "../../process/snapshots/snapshot.ts";
 import { FORMAT_VERSIONS } from "../../utils/format-versions.ts";
+import { whyNoSnapshot } from "./saved-folder.ts";
 import { clusterOfSnapshot } from "./snapshot-cluster.ts";
 import type { SnapshotObject } from "./snapshot-destination.ts";
 import { readObject } from "./snapshot-status.ts";
@@ -60,17 +62,14 @@ export async function openArchivedState(
   const { target, timeline, note } = request;
   const index = await listArchive(folder);
   if (index.snapshots.length === 0) {
-    throw new BackupError(
-      "MISSING",
-      `${folder.destination.locationOf(folder.key)} has no snapshot: give the folder of one cluster's backups`,
-    );
+    throw new BackupError("MISSING", await whyNoSnapshot(folder));
   }
   const all = historiesOf(index);
   const allowed =
     timeline !== undefined
       ? historiesNamed(all, timeline)
       : target.kind === "newest"
-        ? await newestFirst(folder, all, request)
+        ? await newestFirst(folder, withoutRemovedArchive(all, note), request)
         : all;
   const matching = historiesFor(allowed, target);
   const { state, history } = await openFirst(folder, matching, request);
@@ -81,6 +80,31 @@ export async function openArchivedState(
     );
   }
   return state;
+}
+
+/**
+ * If `changes/` is removed under a running archiver, the files that it writes afterwards continue
+ * nothing. They must not keep the folder's snapshots from being restored. A timeline that has its
+ * first file is different: its snapshot is on its way, and the others may be of an abandoned history.
+ */
+export function withoutRemovedArchive(
+  histories: readonly History[],
+  note: (sentence: string) => void,
+): readonly History[] {
+  if (histories.some(({ timeline, snapshots }) => timeline !== null && snapshots.length > 0)) {
+    return histories;
+  }
+  const removed = histories.filter(
+    ({ files: [first] }) =>
+      first !== undefined && (first.place.number > 0 || first.place.parent !== null),
+  );
+  const [last] = removed;
+  if (last !== undefined) {
+    note(
+      `the archive reached revision ${last.revision} (${timeText(last.untilMs)}), but its earlier files were removed from changes/, so only the snapshots can be restored`,
+    );
+  }
+  return histories.filter((history) => !removed.includes(history));
 }
 
 /**

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { listArchive } from "../../backup/archive/archive-index.ts";
+import { archiveIndexOf } from "../../backup/archive/archive-index.ts";
 import { historiesOf } from "../../backup/archive/histories.ts";
 import {
   type PeriodText,
@@ -8,14 +8,15 @@ import {
   timelineText,
 } from "../../backup/archive/timeline.ts";
 import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
-import { newestFirst } from "./archived-state.ts";
+import { newestFirst, withoutRemovedArchive } from "./archived-state.ts";
 import { usage } from "./command-line.ts";
 import { type CommandContext, givenOptions } from "./context.ts";
 import { isInKubernetes } from "./in-kubernetes.ts";
 import { quoteWord } from "./invocation.ts";
-import { findFolder } from "./snapshot-destination.ts";
+import { findSavedFolder, whyNoSnapshot } from "./saved-folder.ts";
 import { asCliError } from "./snapshot-status.ts";
 import { timelineLines, timelineNames } from "./timeline-lines.ts";
+import { listFolder, type UnreadableFiles, unreadableText } from "./unreadable-files.ts";
 
 /** Shows what can be restored. Exit code 1 if nothing can. */
 export async function backups(context: CommandContext): Promise<ExitCode> {
@@ -28,7 +29,7 @@ export async function backups(context: CommandContext): Promise<ExitCode> {
   }
   if (!isInKubernetes(context)) {
     throw usage(
-      "give a folder of backups, such as backups/ or s3://BUCKET/FOLDER/, or add --kubernetes for a cluster there",
+      `${given === undefined ? "" : `the folder ${given} does not exist: `}give a folder of backups, such as backups/ or s3://BUCKET/FOLDER/, or add --kubernetes for a cluster there`,
     );
   }
   // Takes half a second to load, which other commands should not pay for.
@@ -38,24 +39,32 @@ export async function backups(context: CommandContext): Promise<ExitCode> {
 
 async function folderBackups(context: CommandContext, path: string): Promise<ExitCode> {
   const { command, terminal, invocation, signal } = context;
-  const folder = await findFolder(context, path);
+  const folder = await findSavedFolder(context, path);
   let timeline: TimelineText;
   let newest: PeriodText | undefined;
+  let unreadable: readonly UnreadableFiles[];
+  const note = (sentence: string): void => terminal.note(sentence);
   try {
-    const listed = historiesOf(await listArchive(folder));
+    const listing = await listFolder(folder);
+    ({ unreadable } = listing);
+    const index = archiveIndexOf(listing.readable);
+    const all = historiesOf(index);
+    // Snapshots that are left out would make the archive look as if it had been removed.
+    const listed = unreadable.length > 0 ? all : withoutRemovedArchive(all, note);
     timeline = timelineText(timelineOf(listed));
-    const note = (sentence: string): void => terminal.note(sentence);
     const [first] = await newestFirst(folder, listed, { signal, note });
     const own = first === undefined ? [] : timelineText(timelineOf([first])).periods;
     newest = own.at(-1) ?? timeline.periods.at(-1);
+    if (newest === undefined && unreadable.length === 0) {
+      note(await whyNoSnapshot(folder));
+    }
   } catch (error) {
     throw asCliError(error, path);
   }
+  unreadable.map(unreadableText).forEach(note);
   if (command.flags.has("json")) {
-    terminal.out(JSON.stringify({ folder: path, ...timeline, newest: newest ?? null }));
-  } else if (newest === undefined) {
-    terminal.note(`${path} has no snapshot: give the folder of one cluster's backups`);
-  } else {
+    terminal.out(JSON.stringify({ folder: path, ...timeline, newest: newest ?? null, unreadable }));
+  } else if (newest !== undefined) {
     const host = command.flags.has("s3-virtual-host") ? " --s3-virtual-host" : "";
     const options = `${givenOptions(command, ["s3-endpoint"])}${host}`;
     const restore = `${invocation} snapshot restore ${quoteWord(path)} back --to-time ${newest.until}${options}`;

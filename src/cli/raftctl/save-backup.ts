@@ -1,8 +1,8 @@
-import { listArchive } from "../../backup/archive/archive-index.ts";
+import { archiveIndexOf } from "../../backup/archive/archive-index.ts";
 import { type BackupDestination, onePiece } from "../../backup/backup-destination.ts";
 import { BackupError } from "../../backup/backup-error.ts";
 import { writeHash } from "../../backup/snapshot-hash.ts";
-import { REWOUND_SUFFIX, snapshotName } from "../../backup/snapshot-names.ts";
+import { REWOUND_SUFFIX, snapshotName, storedNames } from "../../backup/snapshot-names.ts";
 import { etcdserverpb } from "../../gen/proto.js";
 import { clientMethod } from "../../grpc/unary-client.ts";
 import type { Snapshot } from "../../process/snapshots/snapshot.ts";
@@ -105,7 +105,10 @@ async function markIfRewound(
   { note }: BackupRequest,
 ): Promise<void> {
   try {
-    const { snapshots, files } = await listArchive(folder);
+    const keys = storedNames(await folder.destination.list(folder.key)).keys();
+    const { snapshots, files } = archiveIndexOf(
+      [...keys].map((key) => key.slice(folder.key.length)),
+    );
     const highest = files.reduce(
       (found, { last }) => Math.max(found, last),
       snapshots.at(-1)?.revision ?? 0,

@@ -57,7 +57,7 @@ function digestRuleOf({ command }: CommandContext): DigestRule {
 }
 
 /** The system's temporary folder is often small or in memory, so `--data-dir` is preferred. */
-async function scratchFolderOf({ command, environment }: CommandContext): Promise<string> {
+export async function scratchFolderOf({ command, environment }: CommandContext): Promise<string> {
   const dataDir = command.values.get("data-dir");
   const chosen = environment["TMPDIR"] ?? "";
   if (dataDir !== undefined && command.name !== "snapshot restore") {

@@ -10,9 +10,9 @@ import { CliError } from "./cli-error.ts";
 import { type Command, integerOption, usage } from "./command-line.ts";
 import type { CommandContext } from "./context.ts";
 import { progressNotes } from "./progress-notes.ts";
+import { findSavedFolder } from "./saved-folder.ts";
 import {
   findDestination,
-  findFolder,
   isFolderInBucket,
   isFolderKey,
   type SnapshotObject,
@@ -33,7 +33,7 @@ export async function readState(context: CommandContext, path: string): Promise<
         ? null
         : await readSingle(context, { path, object }, target);
     if (whole === null) {
-      return await fromFolder(context, await findFolder(context, path), target);
+      return await fromFolder(context, await findSavedFolder(context, path), target);
     }
     return target.kind === "revision" ? await earlierSnapshot(whole, target) : whole;
   } catch (error) {

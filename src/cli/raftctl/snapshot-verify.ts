@@ -9,11 +9,16 @@ import { readHash } from "../../backup/snapshot-hash.ts";
 import { restoredHash } from "../../process/snapshots/scratch-store.ts";
 import type { Snapshot } from "../../process/snapshots/snapshot.ts";
 import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
-import { newestFirst, openArchivedState, openHistory } from "./archived-state.ts";
+import {
+  newestFirst,
+  openArchivedState,
+  openHistory,
+  withoutRemovedArchive,
+} from "./archived-state.ts";
 import { CliError } from "./cli-error.ts";
 import type { CommandContext } from "./context.ts";
 import { progressNotes } from "./progress-notes.ts";
-import { findFolder } from "./snapshot-destination.ts";
+import { findSavedFolder, whyNoSnapshot } from "./saved-folder.ts";
 import { asCliError, readObject } from "./snapshot-status.ts";
 
 /**
@@ -25,7 +30,7 @@ export async function snapshotVerify(context: CommandContext): Promise<ExitCode>
   const [path = ""] = command.arguments;
   const parent = command.values.get("data-dir") ?? tmpdir();
   const begunMs = clock.now();
-  const folder = await findFolder(context, path);
+  const folder = await findSavedFolder(context, path);
   try {
     const found = await verify(context, { folder, parent });
     const seconds = Math.round((clock.now() - begunMs) / 1000);
@@ -55,12 +60,24 @@ async function verify(
 ): Promise<Verified> {
   const { terminal, signal } = context;
   const { destination } = folder;
+  // The newest state is found twice below, which would repeat the notes.
+  const noted = new Set<string>();
   const request = {
     signal,
-    note: (sentence: string) => terminal.note(sentence),
+    note: (sentence: string): void => {
+      if (!noted.has(sentence)) {
+        noted.add(sentence);
+        terminal.note(sentence);
+      }
+    },
     progress: progressNotes(context),
   };
-  const histories = await newestFirst(folder, historiesOf(await listArchive(folder)), request);
+  const index = await listArchive(folder);
+  if (index.snapshots.length === 0) {
+    throw new CliError(await whyNoSnapshot(folder), EXIT_CODE.configuration);
+  }
+  const listed = withoutRemovedArchive(historiesOf(index), request.note);
+  const histories = await newestFirst(folder, listed, request);
   const { newest, history } = newestWithHash(histories) ?? {};
   if (newest === undefined || history === undefined) {
     throw new CliError(

@@ -1,4 +1,4 @@
-import { readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
+import { readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { etcdserverpb } from "../../../src/gen/proto.js";
@@ -131,7 +131,7 @@ describe("raftctl archive", () => {
       raftctl.run("snapshot", "verify", folder, `--data-dir=${scratch}`, "--json");
     expect(await verify()).toMatchObject({
       code: 78,
-      stderr: expect.stringContaining("no snapshot"),
+      stderr: expect.stringContaining("does not exist"),
     });
     const archive = await RunningArchive.start(raftctl, [folder, endpoint]);
     await archive.until({ reason: "Archiving" });
@@ -169,6 +169,34 @@ describe("raftctl archive", () => {
       code: 78,
       stderr: expect.stringContaining("give each cluster a folder of its own"),
     });
+  });
+
+  it("exits with 69 and keeps its buffer if the last changes cannot be uploaded", async () => {
+    const [raftctl, cluster] = await Promise.all([RaftctlProcess.create(""), startCluster()]);
+    const { client: address } = cluster.node(1).addresses;
+    const folder = join(raftctl.root, "backups/");
+    const changes = join(folder, "changes");
+    const args = [folder, `--endpoint=${address}`];
+    const archive = await RunningArchive.start(raftctl, args);
+    await archive.until({ reason: "Archiving" });
+    await rename(changes, `${changes}-away`);
+    await writeFile(changes, "");
+    const revision = await put(connect(address), "last", "words");
+
+    archive.process.child.kill("SIGTERM");
+
+    const { code, stderr } = await archive.process.finished;
+    expect(code, stderr).toBe(69);
+    expect(stderr).toMatch(/the changes from revision \d+ on were not uploaded/);
+    const buffer = /run this command again with --buffer-dir (\S+)/.exec(stderr)![1]!;
+    await rm(changes);
+    await rename(`${changes}-away`, changes);
+    // Now only the buffer has the last change.
+    await cluster.kill(1);
+    await (await RunningArchive.start(raftctl, [...args, `--buffer-dir=${buffer}`])).stop();
+    const volume = `--data-dir=${join(raftctl.root, "volume")}`;
+    const restored = await done(raftctl.run("snapshot", "restore", folder, volume));
+    expect(restored).toContain(`holds revision ${revision}:`);
   });
 
   it.skipIf(s3 === null)(

@@ -1,0 +1,158 @@
+import type { BackupDestination } from "../../backup/backup-destination.ts";
+import { BackupError } from "../../backup/backup-error.ts";
+import { isEncrypted } from "../../backup/encryption/age-format.ts";
+import type { BackupEncryption } from "../../backup/encryption/backup-encryption.ts";
+import { storedNames } from "../../backup/snapshot-names.ts";
+import { ConfigurationError } from "../../process/process-outcome.ts";
+import {
+  inflated,
+  isDeflated,
+  isZip,
+  unzipped,
+} from "../../process/snapshots/compressed-snapshot.ts";
+import type { SnapshotSource } from "../../process/snapshots/own-snapshot.ts";
+import { copyToScratch, type ScratchFile } from "../../process/snapshots/scratch-file.ts";
+import { fileAt, readPieces } from "../../process/snapshots/seekable-file.ts";
+import { readStart } from "../../utils/peek.ts";
+
+const GIB = 1024 ** 3;
+/** A snapshot is streamed, but the other files are read into memory. */
+const UNPACKED_BYTES_MAX = { snapshot: 64 * GIB, other: GIB };
+const LAYERS_MAX = 4;
+/** Enough to recognize gzip, zip and age. */
+const START_BYTES = 64;
+const OTHER_FORMAT = /\.(?:zst|xz|bz2|lz4)(?:\.|$)/;
+
+interface Options {
+  readonly encryption: BackupEncryption;
+  /** Returns the folder for the temporary copy of a zip file. */
+  readonly scratchFolder: () => Promise<string>;
+}
+
+/**
+ * Shows a folder as it was before somebody compressed its files: `NAME.gz` is listed and read as
+ * `NAME`. Only the commands that read a folder use this view, so no retention deletes such a file.
+ */
+export class UnpackingDestination implements BackupDestination {
+  readonly #stored: BackupDestination;
+  readonly #options: Options;
+  /** The stored key for each key of the last listing. */
+  #storedKeys: ReadonlyMap<string, string> = new Map();
+
+  constructor(stored: BackupDestination, options: Options) {
+    this.#stored = stored;
+    this.#options = options;
+  }
+
+  locationOf(key: string): string {
+    return this.#stored.locationOf(this.#storedKey(key));
+  }
+
+  async list(folder: string, onCold?: (key: string) => void): Promise<readonly string[]> {
+    const cold = new Set<string>();
+    const noteCold = onCold && ((key: string): void => void cold.add(key));
+    this.#storedKeys = storedNames(await this.#stored.list(folder, noteCold));
+    for (const [key, stored] of this.#storedKeys) {
+      if (cold.has(stored)) {
+        onCold?.(key);
+      }
+    }
+    return [...this.#storedKeys.keys()].sort();
+  }
+
+  /** False if the file's name says that it is compressed in a format that we do not read. */
+  canUnpack(key: string): boolean {
+    return !OTHER_FORMAT.test(this.#storedKey(key).slice(key.length));
+  }
+
+  read(key: string): AsyncIterable<Uint8Array> {
+    return this.#storedKey(key) === key ? this.#stored.read(key) : this.#unpacked(key);
+  }
+
+  write(key: string, pieces: AsyncIterable<Uint8Array>): Promise<void> {
+    return this.#stored.write(key, pieces);
+  }
+
+  delete(key: string): Promise<void> {
+    return this.#stored.delete(key);
+  }
+
+  #storedKey(key: string): string {
+    return this.#storedKeys.get(key) ?? key;
+  }
+
+  /** Only damage has the code DAMAGED, since a restore may then use an older snapshot. */
+  async *#unpacked(key: string): AsyncGenerator<Uint8Array, void, void> {
+    const name = this.locationOf(key);
+    if (!this.canUnpack(key)) {
+      throw new BackupError(
+        "REFUSED",
+        `${name} is needed, but only gzip and zip are read directly: unpack it into the same folder`,
+      );
+    }
+    const max = UNPACKED_BYTES_MAX[key.endsWith(".snapshot") ? "snapshot" : "other"];
+    const copies: ScratchFile[] = [];
+    try {
+      const file = { name, read: () => this.#stored.read(this.#storedKey(key)) };
+      let bytes = 0;
+      for await (const piece of (await this.#innermost(file, copies)).read()) {
+        bytes += piece.length;
+        if (bytes > max) {
+          throw new BackupError(
+            "REFUSED",
+            `${name} contains more than ${max / GIB} GiB, which is the limit for such a compressed file: unpack it into the same folder`,
+          );
+        }
+        yield piece;
+      }
+    } catch (error) {
+      throw error instanceof ConfigurationError
+        ? new BackupError("DAMAGED", error.message, { cause: error })
+        : error;
+    } finally {
+      copies.forEach((copy) => copy.release());
+    }
+  }
+
+  /** Adds its temporary files to `copies`. */
+  async #innermost(file: SnapshotSource, copies: ScratchFile[]): Promise<SnapshotSource> {
+    const { name } = file;
+    let layer = file;
+    for (let removed = 0; removed <= LAYERS_MAX; removed += 1) {
+      const { read } = layer;
+      const start = await readStart(read(), START_BYTES);
+      if (isDeflated(start)) {
+        layer = inflated(layer);
+      } else if (isEncrypted(start)) {
+        layer = { name, read: () => this.#options.encryption.decrypt(name, read()) };
+      } else if (!isZip(start)) {
+        return layer;
+      } else if (layer === file && !name.startsWith("s3://") && (await isLocalZip(name))) {
+        layer = await unzipped(fileAt(name));
+      } else {
+        const copy = await this.#copy(layer);
+        copies.push(copy);
+        layer = await unzipped(copy);
+      }
+    }
+    throw new BackupError(
+      "REFUSED",
+      `${name} is compressed or encrypted more than ${LAYERS_MAX} times: unpack it first`,
+    );
+  }
+
+  async #copy({ name, read }: SnapshotSource): Promise<ScratchFile> {
+    try {
+      return await copyToScratch(read(), { name, folder: await this.#options.scratchFolder() });
+    } catch (error) {
+      throw error instanceof ConfigurationError
+        ? new BackupError("REFUSED", error.message, { cause: error })
+        : error;
+    }
+  }
+}
+
+/** False if the zip file is inside an encrypted file, which the destination has decrypted. */
+async function isLocalZip(path: string): Promise<boolean> {
+  return isZip(await readStart(readPieces(fileAt(path)), START_BYTES));
+}

@@ -1,0 +1,246 @@
+import { execFileSync } from "node:child_process";
+import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { Encrypter, generateIdentity, identityToRecipient } from "age-encryption";
+import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
+import { snapshotFile } from "../../../../src/api/maintenance/snapshot-file.ts";
+import { changeFileEntry } from "../../../../src/backup/archive/archive-index.ts";
+import { joinPieces, onePiece } from "../../../../src/backup/backup-destination.ts";
+import { FolderDestination } from "../../../../src/backup/folder-destination.ts";
+import { pruneFolder } from "../../../../src/backup/retention.ts";
+import { snapshotName } from "../../../../src/backup/snapshot-names.ts";
+import { openOwnSnapshot } from "../../../../src/process/snapshots/own-snapshot.ts";
+import { restoredHash } from "../../../../src/process/snapshots/scratch-store.ts";
+import { createWorld, ROOMY, write } from "../../../simulation/archive/scenes.ts";
+import { FOLDER, Writer } from "../../../simulation/archive/writer.ts";
+import { KvDriver, put } from "../../state-machine/kv/kv-driver.ts";
+import { runRaftctl } from "./in-fake-kubernetes.ts";
+
+const { signal } = new AbortController();
+const at = (hour: number): number => Date.parse(`2026-03-10T0${hour}:00:00Z`);
+
+let root: string;
+let folder: string;
+
+beforeEach(async () => {
+  root = await mkdtemp(join(tmpdir(), "saved-folder-"));
+  folder = join(root, "b/");
+  await mkdir(join(folder, "changes"), { recursive: true });
+  return () => rm(root, { recursive: true });
+});
+
+/** Saves a snapshot with its hash. Snapshots with the same value are states of one history. */
+async function save(hour: number, revision: number, value = "v"): Promise<string> {
+  const kv = new KvDriver();
+  while (kv.machine.revision() < revision) {
+    await kv.done(put(`k${kv.machine.revision()}`, value));
+  }
+  const { chunks } = kv.machine.openSnapshot({ chunkBytesMax: 1 << 16, signal });
+  const header = { program: "1", formatVersion: 6, clusterId: "c", revision };
+  const bytes = await joinPieces(snapshotFile(header, chunks));
+  const snapshot = await openOwnSnapshot({ name: "file", read: () => onePiece(bytes) });
+  const name = snapshotName(at(hour), revision);
+  await writeFile(join(folder, name), bytes);
+  const hash = await restoredHash({ snapshot, parent: root, signal });
+  await writeFile(join(folder, `${name}.hash`), `${hash}\n`);
+  return name;
+}
+
+function shell(script: string): void {
+  execFileSync("sh", ["-ec", script], { cwd: folder });
+}
+
+async function restore(...args: readonly string[]): Promise<readonly [number, string]> {
+  const volume = await mkdtemp(join(root, "volume-"));
+  return await runRaftctl("snapshot", "restore", folder, `--data-dir=${volume}`, ...args);
+}
+
+const restored = (revision: number): unknown => [
+  0,
+  expect.stringContaining(`holds revision ${revision}:`),
+];
+const failed = (code: number, text: string): unknown => [code, expect.stringContaining(text)];
+
+/** Checks that restore, verify and backups agree on the newest state. Returns what they print. */
+async function expectNewest(revision: number, ...args: readonly string[]): Promise<string[]> {
+  const results = [
+    await restore(...args),
+    await runRaftctl("snapshot", "verify", folder, ...args),
+    await runRaftctl("backups", folder, "--json", ...args),
+  ];
+  expect(results).toEqual([
+    restored(revision),
+    [0, expect.stringMatching(`hash at revision ${revision}$`)],
+    [0, expect.stringMatching(`"newest":\\{[^}]*"untilRevision":${revision}\\}`)],
+  ]);
+  return results.map(([, text]) => text);
+}
+
+async function keepOnly(name: string): Promise<void> {
+  const request = { key: name, keep: 1, keepDays: Infinity, nowMs: at(9) };
+  await pruneFolder(new FolderDestination(folder), request);
+}
+
+/** Fills the folder with an archive of two timelines, and returns their last revisions. */
+async function archiveTwoTimelines(): Promise<Record<"first" | "second", number>> {
+  const world = createWorld(1);
+  const writer = new Writer(world, ROOMY);
+  onTestFinished(() => writer.kill());
+  await write(world, 8);
+  const { stepCount, clusterId } = world.cluster;
+  await write(world, 8);
+  await world.time.advance(8000);
+  const first = world.cluster.revision;
+  world.cluster.endedMs = world.time.now();
+  world.cluster = await world.cluster.copyAt(stepCount, clusterId);
+  await world.time.advance(20_000);
+  for (const [key, bytes] of world.bucket) {
+    await writeFile(join(folder, key.slice(FOLDER.length)), bytes);
+  }
+  return { first, second: world.cluster.revision };
+}
+
+describe("the newest backup of a folder", () => {
+  it("has the highest revision if a later snapshot is from a member that lagged", async () => {
+    await save(1, 3);
+    await save(2, 6);
+    const lagging = await save(3, 4);
+    for (const text of await expectNewest(6)) {
+      expect(text.split("is an earlier state of the history")).toHaveLength(2);
+    }
+
+    await keepOnly(lagging);
+
+    expect((await readdir(folder)).filter((name) => name.endsWith(".snapshot"))).toHaveLength(2);
+    await expectNewest(6);
+  });
+
+  it("is the latest in time if the higher revision is from another history", async () => {
+    await save(2, 6, "abandoned");
+    await save(3, 4);
+    await expectNewest(4);
+  });
+
+  it("is a snapshot if changes/ was removed under a running archiver", async () => {
+    await save(1, 3);
+    const writeChanges = async (number: number): Promise<void> => {
+      const place = { timeline: 1, run: "w", number, parent: null };
+      const { name } = changeFileEntry({
+        first: 8,
+        last: 9,
+        sinceMs: at(2),
+        untilMs: at(2),
+        place,
+      });
+      await writeFile(join(folder, name), "");
+    };
+    await writeChanges(5);
+    for (const text of await expectNewest(3)) {
+      expect(text).toContain("the archive reached revision 9 (2026-03-10T02:00:00Z), but");
+    }
+    expect((await restore("--to-revision=9"))[0]).toBe(78);
+
+    // A timeline that has just begun may mean that the snapshot is from an abandoned history.
+    await writeChanges(0);
+    expect(await restore()).toEqual(failed(78, "has no snapshot yet"));
+  });
+});
+
+it("restores the timeline that --timeline names", async () => {
+  const { first, second } = await archiveTwoTimelines();
+  expect(first).toBeGreaterThan(second);
+
+  expect(await restore()).toEqual(restored(second));
+  expect(await restore("--timeline", "2")).toEqual(restored(second));
+  expect(await restore("--timeline", "1")).toEqual(restored(first));
+  expect(await restore("--timeline=1", `--to-revision=${second}`)).toEqual([
+    0,
+    expect.stringMatching(`from timeline 1;[^]*holds revision ${second}:`),
+  ]);
+  expect((await restore("--timeline=2", `--to-revision=${first}`))[0]).toBe(78);
+  expect(await restore("--timeline=3")).toEqual(failed(78, "the folder has the timelines 2, 1"));
+  const file = join(folder, await save(1, 2));
+  expect(await runRaftctl("snapshot", "restore", file, "--timeline=1")).toEqual(
+    failed(64, "--timeline is for a folder"),
+  );
+});
+
+describe("compressed files in a folder", () => {
+  it.each([
+    "gzip *-5.snapshot",
+    "gzip -r .",
+    "for f in *-5.snapshot; do python3 -m zipfile -c $f.zip $f; rm $f; done",
+    "for f in *-5.snapshot; do python3 -m zipfile -c $f.zip $f; rm $f; gzip $f.zip; done",
+    "for f in *-5.snapshot; do gzip <$f | head -c 20 >$f.gz; done",
+  ])("are used after: %s", async (script) => {
+    await save(1, 3);
+    await save(2, 5);
+    shell(script);
+    await expectNewest(5);
+  });
+
+  it("may be a whole archive", async () => {
+    const { first } = await archiveTwoTimelines();
+    const listed = await runRaftctl("backups", folder);
+    shell("gzip -r .");
+
+    expect(await runRaftctl("backups", folder)).toEqual(listed);
+    expect(await restore("--timeline=1")).toEqual(restored(first));
+  });
+
+  it("need their key, and are not replaced by an older backup", async () => {
+    await save(1, 3);
+    const path = join(folder, await save(2, 5));
+    const identity = await generateIdentity();
+    await writeFile(join(root, "key"), identity);
+    const encrypter = new Encrypter();
+    encrypter.addRecipient(await identityToRecipient(identity));
+    await writeFile(path, await encrypter.encrypt(await readFile(path)));
+    shell("gzip *-5.snapshot");
+
+    expect(await restore()).toEqual(failed(78, "-5.snapshot.gz is encrypted"));
+    await expectNewest(5, `--encryption-key=${join(root, "key")}`);
+  });
+
+  it("are reported if they are damaged or in another format", async () => {
+    await save(1, 3);
+    const name = await save(2, 5);
+    shell(`gzip <${name} | head -c 60 >${name}.gz; rm ${name}`);
+    expect(await restore()).toEqual(failed(78, `${name}.gz is damaged`));
+
+    shell(`mv ${name}.gz ${name}.zst`);
+    expect(await restore()).toEqual(failed(78, `${name}.zst is needed, but only gzip and zip`));
+    const [, text] = await runRaftctl("backups", folder);
+    expect(text).toContain("the file of 2026-03-10T02:00:00Z is compressed in another format");
+    expect(text).toContain("--to-time 2026-03-10T01:00:01Z");
+  });
+
+  it("are neither counted nor deleted by --keep, and keep their hashes", async () => {
+    const [first, second] = [await save(1, 2), await save(2, 3), await save(3, 4)];
+    const last = await save(4, 5);
+    shell(`gzip ${first}; gzip -k ${second}`);
+
+    await keepOnly(last);
+
+    expect((await readdir(folder)).sort()).toEqual([
+      ...[first, second].flatMap((name) => [`${name}.gz`, `${name}.hash`]),
+      last,
+      `${last}.hash`,
+      "changes",
+    ]);
+  });
+});
+
+it.each([
+  ["rm -r ../b", "does not exist: check the path"],
+  ["true", "is empty"],
+  ["touch demo.snapshot.gz", "give the file instead of its folder"],
+  ["mkdir id; touch id/20260310T030000Z-1.snapshot", "/b/id/"],
+])("says why there is no snapshot after: %s", async (script, text) => {
+  shell(script);
+
+  expect(await restore()).toEqual(failed(78, text));
+  expect(await runRaftctl("snapshot", "verify", folder)).toEqual(failed(78, text));
+  expect(await runRaftctl("backups", folder)).toEqual(failed(1, text));
+});
