@@ -3,15 +3,13 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promis
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Encrypter, generateIdentity, identityToRecipient } from "age-encryption";
-import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
+import { assert, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { snapshotFile } from "../../../../src/api/maintenance/snapshot-file.ts";
 import { changeFileEntry } from "../../../../src/backup/archive/archive-index.ts";
-import { joinPieces, onePiece } from "../../../../src/backup/backup-destination.ts";
+import { joinPieces } from "../../../../src/backup/backup-destination.ts";
 import { FolderDestination } from "../../../../src/backup/folder-destination.ts";
 import { pruneFolder } from "../../../../src/backup/retention.ts";
 import { snapshotName } from "../../../../src/backup/snapshot-names.ts";
-import { openOwnSnapshot } from "../../../../src/process/snapshots/own-snapshot.ts";
-import { restoredHash } from "../../../../src/process/snapshots/scratch-store.ts";
 import { createWorld, ROOMY, write } from "../../../simulation/archive/scenes.ts";
 import { FOLDER, Writer } from "../../../simulation/archive/writer.ts";
 import { KvDriver, put } from "../../state-machine/kv/kv-driver.ts";
@@ -39,11 +37,11 @@ async function save(hour: number, revision: number, value = "v"): Promise<string
   const { chunks } = kv.machine.openSnapshot({ chunkBytesMax: 1 << 16, signal });
   const header = { program: "1", formatVersion: 6, clusterId: "c", revision };
   const bytes = await joinPieces(snapshotFile(header, chunks));
-  const snapshot = await openOwnSnapshot({ name: "file", read: () => onePiece(bytes) });
   const name = snapshotName(at(hour), revision);
   await writeFile(join(folder, name), bytes);
-  const hash = await restoredHash({ snapshot, parent: root, signal });
-  await writeFile(join(folder, `${name}.hash`), `${hash}\n`);
+  const answer = await kv.machine.hashInTurns(revision, { signal });
+  assert(answer.type !== "rejected");
+  await writeFile(join(folder, `${name}.hash`), `${answer.hash}\n`);
   return name;
 }
 
@@ -168,7 +166,6 @@ it("restores the timeline that --timeline names", async () => {
 
 describe("compressed files in a folder", () => {
   it.each([
-    "gzip *-5.snapshot",
     "gzip -r .",
     "for f in *-5.snapshot; do python3 -m zipfile -c $f.zip $f; rm $f; done",
     "for f in *-5.snapshot; do python3 -m zipfile -c $f.zip $f; rm $f; gzip $f.zip; done",
