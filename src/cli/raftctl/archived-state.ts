@@ -85,7 +85,8 @@ export async function openArchivedState(
 /**
  * If `changes/` is removed under a running archiver, the files that it writes afterwards continue
  * nothing. They must not keep the folder's snapshots from being restored. A timeline that has its
- * first file is different: its snapshot is on its way, and the others may be of an abandoned history.
+ * first file is different: its snapshot is on its way, and the other snapshots may be from an
+ * abandoned history.
  */
 export function withoutRemovedArchive(
   histories: readonly History[],

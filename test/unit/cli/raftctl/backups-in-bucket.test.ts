@@ -34,7 +34,7 @@ async function serve(
   return `--s3-endpoint=http://127.0.0.1:${(server.address() as AddressInfo).port}`;
 }
 
-/** Each entry is the XML after the key of the snapshot with the hour and revision 1, 2 and so on. */
+/** Lists one snapshot for each entry, from revision 1 on. The entry is the XML after its key. */
 function listing(entries: readonly string[]): string {
   const contents = entries.map(
     (more, at) =>
