@@ -4,6 +4,9 @@ import { type History, lacksSnapshot, reachesOf } from "./histories.ts";
 import { type RestoreTarget, snapshotsBefore, targetText } from "./restore-plan.ts";
 import { timelineOf, timeText } from "./timeline.ts";
 
+/** The names of snapshots have whole seconds. Nobody can set volumes back in so short a time. */
+const SAME_MOMENT_MS = 1000;
+
 /**
  * The histories that have the target, the best first. If none has it, the result is the closest
  * one, so that the attempt to restore it explains what is missing.
@@ -71,16 +74,18 @@ function newestHistories(histories: readonly History[]): readonly History[] {
   if (newest === undefined) {
     return [];
   }
-  const startMs = newest.files[0]?.untilMs ?? Infinity;
-  // Another archiver may have the same state, and a snapshot may have been saved meanwhile.
+  // Another archiver or a single snapshot may have the same state. The revision does not prove
+  // that, since an abandoned history has used it too, so it must also be from the same moment.
   const equals = histories.filter(
     (other) =>
-      other === newest || (other.revision === newest.revision && other.untilMs >= startMs - 1000),
+      other === newest ||
+      (other.revision === newest.revision && other.untilMs >= newest.untilMs - SAME_MOMENT_MS),
   );
   const whole = equals.filter((history) => !lacksSnapshot(history));
   if (whole.length > 0 || newest.snapshots.length > 0) {
     return whole.length > 0 ? whole : [newest];
   }
+  const startMs = newest.files[0]?.untilMs ?? newest.untilMs;
   const last = timelineOf(histories).periods.at(-1);
   const advice =
     last === undefined

@@ -1,5 +1,6 @@
 import { HASH_SUFFIX, parseSnapshotName, REWOUND_SUFFIX } from "../snapshot-names.ts";
 import { type ArchiveIndex, begunMs, type SnapshotEntry } from "./archive-index.ts";
+import { filesAfter } from "./following-files.ts";
 import { historiesOf, type History } from "./histories.ts";
 
 /**
@@ -35,7 +36,7 @@ function neededNames({ snapshots, files }: History, sinceMs: number): readonly s
       ? [...snapshots, ...files]
       : [
           ...snapshots.filter((snapshot) => snapshot === kept || snapshot.timeMs > sinceMs),
-          ...files.filter(({ last, untilMs }) => last > kept.revision || untilMs >= begunMs(kept)),
+          ...filesAfter(files, kept),
         ];
   return needed.map(({ name }) => name);
 }

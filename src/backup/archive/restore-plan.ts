@@ -1,24 +1,33 @@
-import { assertNever } from "../../utils/assert.ts";
+import { assert, assertNever } from "../../utils/assert.ts";
 import type { KeyValue } from "../../utils/key-value.ts";
 import { BackupError } from "../backup-error.ts";
 import {
   type ArchiveFolder,
+  begunMs,
   type ChangeFileEntry,
   newestFile,
   type SnapshotEntry,
 } from "./archive-index.ts";
 import { type ChangeFile, type Mark, MARKS_APART_MAX_MS } from "./change-file.ts";
+import { filesAfter, filesAfterHoles, isSequence } from "./following-files.ts";
 import type { History } from "./histories.ts";
 import { readChangeFiles } from "./read-files.ts";
 import { timeText } from "./timeline.ts";
 
 /** With a mark that is further from the time, the files of other writers are read too. */
 const CLOSE_ENOUGH_MS = 500;
+/** A file keeps only the last mark of each second, so a short break looks a second longer. */
+const KEPT_MARKS_APART_MAX_MS = MARKS_APART_MAX_MS + 1000;
 
 export type RestoreTarget =
   | { readonly kind: "newest" }
   | { readonly kind: "revision"; readonly revision: number }
   | { readonly kind: "time"; readonly timeMs: number };
+
+export interface PlannedFile extends ChangeFileEntry {
+  /** True if the target includes all times of this file, whatever the clock has shown. */
+  readonly isAnyTimeRestored: boolean;
+}
 
 /** How to get from a snapshot to the target. All its files were read and are intact. */
 export interface RestorePlan {
@@ -29,7 +38,7 @@ export interface RestorePlan {
   readonly users: readonly KeyValue[] | null;
   readonly formatVersion: number;
   /** In order; they may overlap. */
-  readonly files: readonly ChangeFileEntry[];
+  readonly files: readonly PlannedFile[];
   /** Sentences for the user. */
   readonly notes: readonly string[];
 }
@@ -65,41 +74,67 @@ export async function planRestore(
 ): Promise<RestorePlan> {
   const { history, base, signal, progress } = request;
   const walk = new Walk(request);
-  const files = history.files.filter(({ last }) => last >= base.revision);
-  for await (const { entry, file } of readChangeFiles(folder, files)) {
+  const afterHoles = filesAfterHoles(history.files, base);
+  const reads = readChangeFiles(folder, walk.entries);
+  for (const entry of walk.entries) {
     signal.throwIfAborted();
     if (!walk.needs(entry)) {
       break;
+    }
+    const location = folder.destination.locationOf(`${folder.key}${entry.name}`);
+    if (afterHoles.has(entry)) {
+      const missing = { last: entry.first - 1, untilMs: entry.sinceMs };
+      walk.skip(missing, `the file before ${location} is missing`);
+    }
+    let file: ChangeFile | BackupError;
+    try {
+      const read = await reads.next();
+      assert(read.done !== true, "{} was not read", entry.name);
+      file = read.value.file;
+    } catch (error) {
+      if (!(error instanceof BackupError && error.code === "REFUSED" && walk.hasArrived(entry))) {
+        throw error;
+      }
+      return walk.finish([
+        `${error.message}; the restore does without it, since it is later than the restored state, but it may have a later change of users at the same revision`,
+      ]);
     }
     if (file instanceof BackupError) {
       walk.skip(entry, file.message);
     } else if (file.clusterId === base.clusterId) {
       walk.take(entry, file);
     } else {
-      const location = folder.destination.locationOf(`${folder.key}${entry.name}`);
       walk.skip(entry, `${location} is of cluster ${file.clusterId}, not ${base.clusterId}`);
     }
     progress?.(entry.last);
   }
-  return walk.finish();
+  return walk.finish([]);
 }
 
 type Point = Pick<RestorePlan, "revision" | "timeMs" | "users">;
+type Extent = Pick<ChangeFileEntry, "last" | "untilMs">;
 
 /** Follows the files in the order of their first revisions, as long as none is missing. */
 class Walk {
+  /** The files after the snapshot. */
+  readonly entries: readonly ChangeFileEntry[];
   readonly #request: PlanRequest;
+  readonly #isSequence: boolean;
+  /** The files before the one that covers the target's time. Their clock may have been ahead. */
+  readonly #earlier: ReadonlySet<Extent>;
   /** Infinite for a time. */
   readonly #revision: number;
   /** Infinite for a revision. */
   readonly #timeMs: number;
-  readonly #files: ChangeFileEntry[] = [];
+  readonly #files: PlannedFile[] = [];
   /** Files that cannot be used. Those of another writer may have the same changes. */
-  readonly #skipped: { readonly entry: ChangeFileEntry; readonly why: string }[] = [];
+  readonly #skipped: { readonly entry: Extent; readonly why: string }[] = [];
   /** All changes up to this revision are intact. */
   #reach: number;
   #untilMs: number;
   #formatVersion = 0;
+  /** True if the cluster was observed at the target's time, apart from a short break. */
+  #isObserved = false;
   /** The latest one that is not after the target. */
   #before: Point;
   /** The earliest one after the target. */
@@ -112,15 +147,19 @@ class Walk {
     this.#request = request;
     this.#revision = revisionOf(target, history);
     this.#timeMs = target.kind === "time" ? target.timeMs : Infinity;
+    this.entries = filesAfter(history.files, base);
+    this.#isSequence = isSequence(history.files);
+    const covering = this.entries.findIndex((entry) => covers(entry, this.#timeMs));
+    this.#earlier = new Set(this.entries.slice(0, this.#isSequence ? Math.max(0, covering) : 0));
     this.#reach = base.revision;
     this.#untilMs = base.timeMs;
     this.#before = { revision: base.revision, timeMs: base.timeMs, users: null };
   }
 
   needs({ first }: ChangeFileEntry): boolean {
-    const { revision, timeMs } = this.#before;
-    const isClose = this.#timeMs - timeMs <= CLOSE_ENOUGH_MS && revision <= this.#reach;
-    if (isClose && this.#untilMs >= this.#timeMs) {
+    const isClose = this.#isObserved && this.#timeMs - this.#before.timeMs <= CLOSE_ENOUGH_MS;
+    const isPassed = this.#isSequence && this.#after !== null && this.#untilMs >= this.#timeMs;
+    if (isClose || isPassed) {
       return false;
     }
     // A file that begins right after the target may have later users for it.
@@ -134,37 +173,65 @@ class Walk {
     return true;
   }
 
-  skip(entry: ChangeFileEntry, why: string): void {
+  /** True if the files before this one already give a state that the cluster had at the target. */
+  hasArrived({ first }: ChangeFileEntry): boolean {
+    const { target, base } = this.#request;
+    if (target.kind === "time") {
+      return this.#isObserved || base.timeMs === target.timeMs;
+    }
+    const hasUsers = this.#before.revision === this.#revision || this.#after !== null;
+    return target.kind === "revision" && hasUsers && first > this.#revision;
+  }
+
+  skip(entry: Extent, why: string): void {
     this.#skipped.push({ entry, why });
   }
 
   take(entry: ChangeFileEntry, file: ChangeFile): void {
+    const timeMs = this.#earlier.has(entry) ? Infinity : this.#timeMs;
     if (entry.last > this.#reach || (file.history?.leaseReadings.length ?? 0) > 0) {
-      this.#files.push(entry);
+      this.#files.push({ ...entry, isAnyTimeRestored: timeMs === Infinity });
       this.#reach = Math.max(this.#reach, entry.last);
     }
     this.#untilMs = Math.max(this.#untilMs, entry.untilMs);
     this.#formatVersion = Math.max(this.#formatVersion, file.formatVersion);
+    this.#isObserved ||= hasObserved(entry, file, this.#timeMs);
     for (const mark of file.marks) {
       // A mark beyond the file's end says nothing about later files, since the volumes may have
       // been set back before those were written.
-      if (mark.revision > file.last && this.#revision > file.last && mark.timeMs <= this.#timeMs) {
+      if (mark.revision > file.last && this.#revision > file.last && mark.timeMs <= timeMs) {
         continue;
       }
-      if (mark.revision > this.#revision || mark.timeMs > this.#timeMs) {
-        this.#after = this.#after === null || isLater(this.#after, mark) ? mark : this.#after;
-      } else if (isLater(mark, this.#before)) {
+      if (mark.revision > this.#revision || mark.timeMs > timeMs) {
+        const isFirst = this.#after === null || (!this.#isSequence && isLater(this.#after, mark));
+        this.#after = isFirst ? mark : this.#after;
+      } else if (this.#replacesBefore(mark)) {
         this.#before = mark;
       }
     }
   }
 
-  finish(): RestorePlan {
+  /** Users have no revision, so the marks of one revision must be ordered in another way. */
+  #replacesBefore(mark: Mark): boolean {
+    const before = this.#before;
+    if (mark.revision !== before.revision) {
+      return mark.revision > before.revision;
+    }
+    if (before.users === null) {
+      // The snapshot has no exact time. The archiver goes on after it, so its marks are preferred.
+      return mark.timeMs >= begunMs(this.#request.base);
+    }
+    return this.#isSequence || mark.timeMs > before.timeMs;
+  }
+
+  finish(moreNotes: readonly string[]): RestorePlan {
     const point = this.#request.target.kind === "time" ? this.#pointAtTime() : this.#pointAt();
     const files = this.#files.filter(({ first }) => first <= point.revision + 1);
-    const notes = this.#skipped.map(({ why }) => `${why}; the restore does without it`);
-    const unobservedMs = (Number.isFinite(this.#timeMs) ? this.#timeMs : 0) - point.timeMs;
-    if (unobservedMs > MARKS_APART_MAX_MS) {
+    const loss = this.#isSequence
+      ? ", so leases without keys that were granted or ended in its time may be missing or come back"
+      : "";
+    const notes = this.#skipped.map(({ why }) => `${why}; the restore does without it${loss}`);
+    if (this.#request.target.kind === "time" && !this.#isTimeKnown()) {
       notes.push(
         `nothing was recorded between ${timeText(point.timeMs)} and ${timeText(this.#timeMs)}, but the keys and users were the same before and afterwards`,
       );
@@ -175,7 +242,7 @@ class Walk {
         `revision ${point.revision} was written while the archiver was away, so the users are those of ${timeText(point.timeMs)}, and leases without keys are those of ${timeText(before.timeMs)}`,
       );
     }
-    return { ...point, formatVersion: this.#formatVersion, files, notes };
+    return { ...point, formatVersion: this.#formatVersion, files, notes: [...notes, ...moreNotes] };
   }
 
   /** Users have no revision. They are never older than the keys, so a revoked one stays away. */
@@ -199,14 +266,15 @@ class Walk {
       this.#request.history.snapshots.some(
         ({ revision, timeMs }) => revision <= this.#reach && timeMs >= this.#timeMs,
       );
+    const isKnown = this.#isTimeKnown();
     const isUnsure =
-      this.#timeMs - point.timeMs > MARKS_APART_MAX_MS &&
-      this.#skipped.some(({ entry }) => entry.untilMs > point.timeMs);
+      !isKnown &&
+      this.#skipped.some(({ entry }) => entry.untilMs >= Math.min(point.timeMs + 1, this.#timeMs));
     if (!isPassed || isUnsure || point.revision > this.#reach) {
       throw this.#unreachable();
     }
     const after = this.#after;
-    if (this.#timeMs - point.timeMs <= MARKS_APART_MAX_MS || isUnchanged(point, after)) {
+    if (isKnown || isUnchanged(point, after)) {
       return point;
     }
     if (after === null) {
@@ -217,6 +285,16 @@ class Walk {
       "MISSING",
       `${targetText(this.#request.target)} cannot be restored: the archiver did not observe the cluster between ${from} and ${until}, so the times of those changes are unknown; restore one of these two times, or a revision from ${point.revision} to ${after.revision}`,
     );
+  }
+
+  /** True if the archiver or a snapshot has recorded the state at the target's time. */
+  #isTimeKnown(): boolean {
+    const { revision, timeMs } = this.#before;
+    const isSaved = this.#request.history.snapshots.some(
+      (snapshot) => snapshot.timeMs === this.#timeMs && snapshot.revision <= revision,
+    );
+    const ageMs = this.#timeMs - timeMs;
+    return (this.#isObserved || isSaved) && ageMs >= 0 && ageMs <= MARKS_APART_MAX_MS;
   }
 
   #unreachable(): BackupError {
@@ -241,6 +319,22 @@ class Walk {
       `${targetText(target)} cannot be restored: ${cause}; the last good revision is ${reach} (${timeText(this.#untilMs)})${later}`,
     );
   }
+}
+
+function covers({ sinceMs, untilMs }: ChangeFileEntry, timeMs: number): boolean {
+  return sinceMs <= timeMs && timeMs <= untilMs;
+}
+
+/** The names of release 0.3.0 do not show short outages, so the marks are checked too. */
+function hasObserved(entry: ChangeFileEntry, { marks, last }: ChangeFile, timeMs: number): boolean {
+  const before = marks.findLast((mark) => mark.timeMs <= timeMs && mark.revision <= last);
+  if (before?.timeMs === timeMs) {
+    return true;
+  }
+  const afterMs = marks.find((mark) => mark.timeMs > timeMs)?.timeMs ?? Infinity;
+  return (
+    covers(entry, timeMs) && afterMs - (before?.timeMs ?? entry.sinceMs) <= KEPT_MARKS_APART_MAX_MS
+  );
 }
 
 function isUnchanged({ revision, users }: Point, after: Mark | null): boolean {

@@ -1,0 +1,60 @@
+import {
+  begunMs,
+  type ChangeFileEntry,
+  type SnapshotEntry,
+  UNPLACED_RUN,
+} from "./archive-index.ts";
+
+/**
+ * True if the files were written one after the other, so that their order holds even if the clock
+ * was set back. Those of release 0.3.0 may come from several writers, and only times order them.
+ */
+export function isSequence(files: readonly ChangeFileEntry[]): boolean {
+  return files[0]?.place.run !== UNPLACED_RUN;
+}
+
+/** Returns the files of a history that may have recorded something after the snapshot. */
+export function filesAfter(
+  files: readonly ChangeFileEntry[],
+  base: SnapshotEntry,
+): readonly ChangeFileEntry[] {
+  const isAfter = ({ last, untilMs }: ChangeFileEntry): boolean =>
+    last > base.revision || (last === base.revision && untilMs >= begunMs(base));
+  if (!isSequence(files)) {
+    return files.filter(isAfter);
+  }
+  const start = files.findIndex(isAfter);
+  return start < 0 ? [] : files.slice(start);
+}
+
+/**
+ * Returns the files whose predecessor is missing, unless that was older than the snapshot. The
+ * revisions do not show such a hole if the missing file had no changes of keys.
+ */
+export function filesAfterHoles(
+  files: readonly ChangeFileEntry[],
+  base: SnapshotEntry,
+): ReadonlySet<ChangeFileEntry> {
+  const following = isSequence(files) ? filesAfter(files, base) : [];
+  const start = files.length - following.length;
+  return new Set(
+    following.filter((file, at) => {
+      const before = files[start + at - 1];
+      if (continues(file, before)) {
+        return false;
+      }
+      // A file after an outage does not tell when its predecessor ended, and that may have been
+      // deleted as outdated.
+      const isUnknown = before === undefined && file.sinceMs === file.untilMs;
+      return at > 0 || (file.first > base.revision && file.sinceMs >= begunMs(base) && !isUnknown);
+    }),
+  );
+}
+
+function continues({ place }: ChangeFileEntry, before: ChangeFileEntry | undefined): boolean {
+  const expected = place.number === 0 ? place.parent : { run: place.run, number: place.number - 1 };
+  return (
+    expected === null ||
+    (before?.place.run === expected.run && before.place.number === expected.number)
+  );
+}
