@@ -62,11 +62,11 @@ export interface Fingerprint {
 export interface LeaseReading {
   readonly timeMs: number;
   readonly revision: number;
-  /** True if the cluster was not observed just before, so that the changes may be much older. */
-  readonly isLate: boolean;
+  /** The cluster's revision when the rows were read, which is after the mark. */
+  readonly readRevision: number;
   /** True if `rows` has all leases of the cluster. */
   readonly isComplete: boolean;
-  /** The rows of new leases, and of those that the changes since the previous reading name. */
+  /** The rows of new grants, and of the leases that changes since the previous reading name. */
   readonly rows: readonly KeyValue[];
   readonly ended: readonly Int64[];
 }
@@ -144,8 +144,8 @@ function encodeHead(head: ChangeFileHead): Uint8Array {
     writer.list(fingerprint === null ? [] : [fingerprint], ({ revision, hash, digest }) =>
       writer.varint(revision).varint(hash).bytes(digest),
     );
-    writer.list(leaseReadings, ({ timeMs, revision, isLate, isComplete, rows, ended }) => {
-      writer.varint(timeMs).varint(revision).byte(Number(isLate)).byte(Number(isComplete));
+    writer.list(leaseReadings, ({ timeMs, revision, readRevision, isComplete, rows, ended }) => {
+      writer.varint(timeMs).varint(revision).varint(readRevision).byte(Number(isComplete));
       writeRows(rows);
       writer.list(ended, (id) => writer.int64(id));
     });
@@ -205,7 +205,7 @@ function decodeHead(reader: ByteReader, fail: (reason: string) => Error): Change
   const leaseReadings = reader.list("readings of leases", () => ({
     timeMs: reader.varint("a time"),
     revision: reader.varint("a revision"),
-    isLate: reader.boolean("the lateness of a reading"),
+    readRevision: reader.varint("a revision"),
     isComplete: reader.boolean("the completeness of a reading"),
     rows: readRows(),
     ended: reader.list("ended leases", () => reader.int64("a lease")),

@@ -1,6 +1,6 @@
 import { BackupError } from "../backup-error.ts";
 import type { ChangeFileEntry } from "./archive-index.ts";
-import { encodeChanges, type HistoryFacts, type Mark } from "./change-file.ts";
+import { encodeChanges, type HistoryFacts, type LeaseReading, type Mark } from "./change-file.ts";
 import {
   type ChangeWatch,
   type Observation,
@@ -92,6 +92,7 @@ export class Follower {
   #run: Run | null = null;
   #runCount = 0;
   #proved: ProvedConnection | null = null;
+  #leases: LeaseReader | null = null;
   #latest: { readonly mark: Mark; readonly observation: Observation } | null = null;
   /** When the last successful observation of the run's history was requested, by both clocks. */
   #asked: { readonly nowMs: number; readonly steadyMs: number } | null = null;
@@ -138,6 +139,8 @@ export class Follower {
       throw new SourceError("the connection to the cluster was interrupted");
     }
     this.#run.baseRevision = Math.max(this.#run.baseRevision, revision);
+    // The snapshot may have a lease that began and ended between two readings.
+    this.#leases?.reportAll();
   }
 
   /**
@@ -245,7 +248,8 @@ export class Follower {
   async #watch(connection: SourceConnection, run: Run, stop: AbortSignal): Promise<string | null> {
     const { clock } = this.#dependencies;
     using watch = connection.watch(run.file.last + 1);
-    const session = { run, connection, watch, leases: new LeaseReader({ connection, clock }) };
+    this.#leases = new LeaseReader({ connection, clock });
+    const session = { run, connection, watch, leases: this.#leases };
     for (;;) {
       const isLast = stop.aborted;
       const why = await this.#catchUp(await this.#nextMark(session), session, isLast);
@@ -296,15 +300,14 @@ export class Follower {
   async #catchUp(mark: Mark, session: Session, isLast: boolean): Promise<string | null> {
     const { run, connection, watch, leases } = session;
     const isLate = run.file.isLate(mark);
-    const readLeases = async (mustList: boolean): Promise<void> => {
-      const reading = await leases.read({ mustList });
+    const record = (reading: Omit<LeaseReading, "timeMs" | "revision"> | null): void => {
       if (reading !== null) {
-        run.file.addLeases({ ...reading, timeMs: mark.timeMs, revision: mark.revision, isLate });
+        run.file.addLeases({ ...reading, timeMs: mark.timeMs, revision: mark.revision });
       }
     };
     while (run.file.last < mark.revision) {
       if (run.file.bytes >= this.#options.fileBytes) {
-        await readLeases(false);
+        record(await leases.readNamed());
         await this.#close(run);
         continue;
       }
@@ -322,7 +325,7 @@ export class Follower {
     }
     run.file.addMark(mark);
     run.fingerprints.renewIfDue(connection, mark.revision);
-    await readLeases(isLast);
+    record(await leases.read({ mustList: isLast }));
     if (isLast) {
       await this.#awaitLastHash(session);
     } else if (isLate || isDue(run, mark)) {

@@ -7,7 +7,11 @@ const LEASES_IN_A_REQUEST = 10_000;
 const LIST_INTERVAL_MIN_MS = 1000;
 /** With very many leases, this pause keeps listing them to 5% of one member's time. */
 const PAUSE_PER_LIST_TIME = 20;
+/** After each listing, this many of the known leases are read again, in turns. */
+const CHECKED_AGAIN_MAX = 2000;
 const ID_BYTES = 8;
+
+type Reading = Omit<LeaseReading, "timeMs" | "revision">;
 
 /**
  * Reads the leases over one connection. Watches name the leases of keys, but report neither their
@@ -16,8 +20,9 @@ const ID_BYTES = 8;
 export class LeaseReader {
   readonly #connection: SourceConnection;
   readonly #clock: WallClock;
-  /** The leases that were reported and have not ended. Null before the first listing. */
-  #known: Set<Int64> | null = null;
+  /** The rows of the reported leases that have not ended, the least recently read first. */
+  readonly #known = new Map<Int64, string>();
+  #mustReportAll = true;
   readonly #named = new Set<Int64>();
   #listDueMs = -Infinity;
 
@@ -35,35 +40,51 @@ export class LeaseReader {
     }
   }
 
-  /** Returns null if there is nothing to record. @throws SourceError */
-  async read({
-    mustList,
-  }: {
-    readonly mustList: boolean;
-  }): Promise<Pick<LeaseReading, "isComplete" | "rows" | "ended"> | null> {
-    const isComplete = this.#known === null;
-    const known = this.#known ?? new Set();
-    const listed =
-      mustList || this.#clock.steadyMs() >= this.#listDueMs ? await this.#list() : null;
-    const ids = [
-      ...new Set([...this.#named, ...[...(listed ?? [])].filter((id) => !known.has(id))]),
-    ];
-    const rows: KeyValue[] = [];
-    for (let at = 0; at < ids.length; at += LEASES_IN_A_REQUEST) {
-      const some = ids.slice(at, at + LEASES_IN_A_REQUEST);
-      rows.push(...(await this.#connection.observe(some)).leases);
-    }
-    const found = new Set(rows.map(idOf));
-    const hasEnded = (id: Int64): boolean =>
-      !found.has(id) && (this.#named.has(id) || listed?.has(id) === false);
-    const ended = [...(listed === null ? this.#named : known)].filter(
-      (id) => known.has(id) && hasEnded(id),
-    );
-    ended.forEach((id) => known.delete(id));
-    found.forEach((id) => known.add(id));
-    this.#known = known;
+  /** Makes the next reading a complete one, which does not depend on the earlier readings. */
+  reportAll(): void {
+    this.#mustReportAll = true;
+  }
+
+  /**
+   * Reads only the leases that changes have named, for a file that ends before its mark. The next
+   * reading does not depend on this one. Returns null if there are none.
+   *
+   * @throws SourceError
+   */
+  async readNamed(): Promise<Reading | null> {
+    const ids = [...this.#named];
     this.#named.clear();
-    return isComplete || ids.length + ended.length > 0 ? { isComplete, rows, ended } : null;
+    return ids.length === 0 ? null : { ...(await this.#rowsOf(ids)), isComplete: false, ended: [] };
+  }
+
+  /** Returns null if there is nothing to record. @throws SourceError */
+  async read({ mustList }: { readonly mustList: boolean }): Promise<Reading | null> {
+    const [known, named, isComplete] = [this.#known, this.#named, this.#mustReportAll];
+    this.#mustReportAll = false;
+    if (isComplete) {
+      known.clear();
+    }
+    const isDue = isComplete || mustList || this.#clock.steadyMs() >= this.#listDueMs;
+    const listed = isDue ? await this.#list() : null;
+    const ids = new Set([...named, ...(listed === null ? [] : this.#toCheck(listed))]);
+    const { rows, readRevision } = await this.#rowsOf([...ids]);
+    const found = new Map(rows.map((row) => [idOf(row), row]));
+    const hasEnded = (id: Int64): boolean =>
+      known.has(id) && !found.has(id) && (ids.has(id) || listed?.has(id) === false);
+    const ended = [...(listed === null ? named : known.keys())].filter(hasEnded);
+    ended.forEach((id) => known.delete(id));
+    const reported: KeyValue[] = [];
+    for (const [id, row] of found) {
+      const grant = Buffer.from(row.value).toString("latin1");
+      if (named.has(id) || known.get(id) !== grant) {
+        reported.push(row);
+      }
+      known.delete(id);
+      known.set(id, grant);
+    }
+    const isNeeded = isComplete || named.size + reported.length + ended.length > 0;
+    named.clear();
+    return isNeeded ? { isComplete, rows: reported, ended, readRevision } : null;
   }
 
   async #list(): Promise<ReadonlySet<Int64>> {
@@ -72,6 +93,29 @@ export class LeaseReader {
     const pauseMs = PAUSE_PER_LIST_TIME * (this.#clock.steadyMs() - begunMs);
     this.#listDueMs = begunMs + Math.max(LIST_INTERVAL_MIN_MS, pauseMs);
     return ids;
+  }
+
+  /** Returns the new leases, and some known ones, whose ids may have been granted again. */
+  #toCheck(listed: ReadonlySet<Int64>): readonly Int64[] {
+    const again: Int64[] = [];
+    for (const id of this.#known.keys()) {
+      if (listed.has(id) && again.push(id) === CHECKED_AGAIN_MAX) {
+        break;
+      }
+    }
+    return [...again, ...[...listed].filter((id) => !this.#known.has(id))];
+  }
+
+  /** `readRevision` is 0 if there are no ids. */
+  async #rowsOf(ids: readonly Int64[]): Promise<Pick<Reading, "rows" | "readRevision">> {
+    const rows: KeyValue[] = [];
+    let readRevision = 0;
+    for (let at = 0; at < ids.length; at += LEASES_IN_A_REQUEST) {
+      const observed = await this.#connection.observe(ids.slice(at, at + LEASES_IN_A_REQUEST));
+      rows.push(...observed.leases);
+      readRevision = observed.revision;
+    }
+    return { rows, readRevision };
   }
 }
 

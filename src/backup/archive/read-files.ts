@@ -6,18 +6,18 @@ import { type ChangeFile, decodeChangeFile } from "./change-file.ts";
 /** Files are small, so the time of a restore is that of its round trips. */
 const READ_AHEAD = 8;
 
-export interface ReadFile {
-  readonly entry: ChangeFileEntry;
+export interface ReadFile<Entry extends ChangeFileEntry> {
+  readonly entry: Entry;
   /** The error says that it is damaged, or gone since the folder was listed. */
   readonly file: ChangeFile | BackupError;
 }
 
 /** In the given order. @throws BackupError if the folder cannot be read. */
-export async function* readChangeFiles(
+export async function* readChangeFiles<Entry extends ChangeFileEntry>(
   folder: ArchiveFolder,
-  entries: readonly ChangeFileEntry[],
-): AsyncGenerator<ReadFile, void, void> {
-  const reads: Promise<ReadFile>[] = [];
+  entries: readonly Entry[],
+): AsyncGenerator<ReadFile<Entry>, void, void> {
+  const reads: Promise<ReadFile<Entry>>[] = [];
   for (const entry of entries) {
     const read = readChangeFile(folder, entry);
     // It is thrown in its turn, unless the caller stops before.
@@ -33,10 +33,10 @@ export async function* readChangeFiles(
 }
 
 /** @throws BackupError if the folder cannot be read. */
-export async function readChangeFile(
+export async function readChangeFile<Entry extends ChangeFileEntry>(
   { destination, key }: ArchiveFolder,
-  entry: ChangeFileEntry,
-): Promise<ReadFile> {
+  entry: Entry,
+): Promise<ReadFile<Entry>> {
   const location = destination.locationOf(`${key}${entry.name}`);
   try {
     const file = decodeChangeFile(

@@ -1,12 +1,11 @@
 import {
   type ArchiveFolder,
-  begunMs,
   listArchive,
   type SnapshotEntry,
 } from "../../backup/archive/archive-index.ts";
-import type { ChangeFile } from "../../backup/archive/change-file.ts";
 import { historiesFor, historiesNamed } from "../../backup/archive/choose-history.ts";
 import { historiesOf, type History } from "../../backup/archive/histories.ts";
+import { plannedLeases } from "../../backup/archive/planned-leases.ts";
 import { readChangeFiles } from "../../backup/archive/read-files.ts";
 import {
   planRestore,
@@ -20,7 +19,6 @@ import { BackupError } from "../../backup/backup-error.ts";
 import { ConfigurationError } from "../../process/process-outcome.ts";
 import { earlierSnapshot } from "../../process/snapshots/earlier-snapshot.ts";
 import type { OwnSnapshot } from "../../process/snapshots/own-snapshot.ts";
-import type { ReadLeases } from "../../process/snapshots/replayed-leases.ts";
 import { type ChangeGroup, replayedSnapshot } from "../../process/snapshots/replayed-snapshot.ts";
 import { haveSameKeys } from "../../process/snapshots/same-keys.ts";
 import type { Snapshot } from "../../process/snapshots/snapshot.ts";
@@ -281,30 +279,12 @@ async function* plannedGroups(
   { plan, base }: { readonly plan: RestorePlan; readonly base: SnapshotEntry },
   { signal, progress }: ArchivedStateRequest,
 ): AsyncGenerator<ChangeGroup, void, void> {
-  for await (const { file } of readChangeFiles(folder, plan.files)) {
+  for await (const { entry, file } of readChangeFiles(folder, plan.files)) {
     signal.throwIfAborted();
     if (file instanceof BackupError) {
       throw file;
     }
-    yield { changes: () => file.changes(), leases: leasesOf(file, { plan, base }) };
+    yield { changes: () => file.changes(), leases: plannedLeases({ entry, file }, { plan, base }) };
     progress?.(`applied the changes up to revision ${file.last} of ${plan.revision}`);
   }
-}
-
-/** Leaves out the readings that are older than the snapshot. */
-function leasesOf(
-  { history, leases, last }: ChangeFile,
-  { plan, base }: { readonly plan: RestorePlan; readonly base: SnapshotEntry },
-): readonly ReadLeases[] {
-  if (history === null) {
-    // Release 0.3.0 has only read the leases that changes name.
-    const nothingElse = { isRestored: false, isLate: false, isComplete: false, ended: [] };
-    return [{ revision: last, rows: leases, ...nothingElse }];
-  }
-  return history.leaseReadings
-    .filter(({ revision, timeMs }) => revision > base.revision || timeMs >= begunMs(base))
-    .map((reading) => ({
-      ...reading,
-      isRestored: reading.revision <= plan.revision && reading.timeMs <= plan.timeMs,
-    }));
 }

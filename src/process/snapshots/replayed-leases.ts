@@ -1,5 +1,9 @@
 import type { LeaseId } from "../../state-machine/kv/commands/operations.ts";
-import { decodeLease, type Lease } from "../../state-machine/kv/rows/lease-rows.ts";
+import {
+  decodeLease,
+  decodeLeaseNumber,
+  type Lease,
+} from "../../state-machine/kv/rows/lease-rows.ts";
 import type { KeyValue } from "../../utils/key-value.ts";
 
 /** For a lease that had ended before its time to live was read. Its keys must not stay for ever. */
@@ -15,8 +19,10 @@ export interface ReadLeases {
    * leases that restored keys name.
    */
   readonly isRestored: boolean;
-  /** True if the changes before it may be much older, so that an id may have been granted again. */
-  readonly isLate: boolean;
+  /** The cluster's revision when the rows were read. By then an id may have been granted again. */
+  readonly readRevision: number;
+  /** True if the snapshot may be newer than the reading. */
+  readonly mayPrecedeSnapshot: boolean;
   /** True if `rows` has all leases of the cluster. */
   readonly isComplete: boolean;
   readonly rows: readonly KeyValue[];
@@ -33,6 +39,14 @@ export class ReplayedLeases {
   readonly #unread = new Map<LeaseId, number>();
   /** The leases whose row may be that of another grant of the same id. */
   readonly #doubtful = new Set<LeaseId>();
+  /** For each lease, the first revision after the restored one at which it loses a key. */
+  readonly #loosenedAt = new Map<LeaseId, number>();
+  /** The number of the last grant before the snapshot. */
+  #savedNumber = 0;
+
+  setSavedNumber({ value }: KeyValue): void {
+    this.#savedNumber = decodeLeaseNumber(value);
+  }
 
   addSaved(row: KeyValue): void {
     const { id, lease } = decodeLease(row);
@@ -49,23 +63,43 @@ export class ReplayedLeases {
     this.#unread.set(id, revision);
   }
 
-  /** Must be called after `name` was called for the restored changes up to the reading. */
-  take({ revision, isRestored, isLate, isComplete, rows, ended }: ReadLeases): void {
-    const found = new Map(rows.map(decodeLease).map(({ id, lease }) => [id, lease]));
+  /** Notes that a change after the restored state takes a restored key from the lease. */
+  loosen(id: LeaseId, revision: number): void {
+    this.#loosenedAt.set(id, this.#loosenedAt.get(id) ?? revision);
+  }
+
+  /**
+   * Must be called after `name` and `loosen` were called for all changes up to `knownRevision`,
+   * which is at least the restored revision.
+   */
+  take(reading: ReadLeases, knownRevision: number): void {
+    const { revision, readRevision, isRestored, isComplete, rows, ended } = reading;
+    const decoded = rows.map(decodeLease);
+    const current = decoded.filter((row) => !(reading.mayPrecedeSnapshot && this.#isOutdated(row)));
+    const found = new Map(current.map(({ id, lease }) => [id, lease]));
+    // An id can be granted again only after its keys are gone. Each grant has another number, so
+    // equal numbers before and after the restored revision settle it too.
+    const isSure = (id: LeaseId, { number }: Lease): boolean =>
+      (readRevision <= knownRevision && readRevision < (this.#loosenedAt.get(id) ?? Infinity)) ||
+      (number === this.#rows.get(id)?.number && !this.#doubtful.has(id));
+    const unread = [...this.#unread].flatMap(([id, namedAt]) => (namedAt <= revision ? [id] : []));
     if (isRestored) {
       this.#alive = isComplete ? new Set() : this.#alive;
       ended.forEach((id) => this.#alive.delete(id));
-      for (const [id, lease] of found) {
-        this.#alive.add(id);
-        this.#rows.set(id, lease);
+      found.forEach((_, id) => this.#alive.add(id));
+    }
+    for (const id of new Set([...unread, ...(isRestored ? found.keys() : [])])) {
+      const lease = found.get(id);
+      if (lease !== undefined && isSure(id, lease)) {
         this.#doubtful.delete(id);
+      } else {
+        this.#doubtful.add(id);
+      }
+      if (lease !== undefined && (isRestored || !this.#doubtful.has(id) || !this.#alive.has(id))) {
+        this.#rows.set(id, lease);
       }
     }
-    for (const [id, namedAt] of this.#unread) {
-      if (namedAt <= revision) {
-        this.#resolve(id, found.get(id), isLate && !isRestored);
-      }
-    }
+    unread.forEach((id) => this.#unread.delete(id));
   }
 
   /** Limits the memory for leases that have ended. `used` returns those that keys name. */
@@ -107,18 +141,9 @@ export class ReplayedLeases {
     };
   }
 
-  #resolve(id: LeaseId, found: Lease | undefined, isUnsure: boolean): void {
-    const known = this.#rows.get(id);
-    this.#unread.delete(id);
-    // Each grant has another number, so equal numbers before and after the change settle it.
-    if (found !== undefined && (!isUnsure || found.number === known?.number)) {
-      this.#doubtful.delete(id);
-    } else {
-      this.#doubtful.add(id);
-    }
-    if (found !== undefined && !(isUnsure && this.#alive.has(id))) {
-      this.#rows.set(id, found);
-    }
+  /** True for a grant that had already ended when the snapshot was saved. */
+  #isOutdated({ id, lease }: { readonly id: LeaseId; readonly lease: Lease }): boolean {
+    return lease.number <= this.#savedNumber && lease.number !== this.#rows.get(id)?.number;
   }
 }
 

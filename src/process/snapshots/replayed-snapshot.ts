@@ -148,9 +148,11 @@ class ReplayedRows {
       case TABLE_LEASE_KEYS:
         return [];
       default:
-        return [REVISION_KEY, COMPACTION_KEY, LEASE_NUMBER_KEY].some(
-          (key) => compareBytes(key, row.key) === 0,
-        )
+        if (compareBytes(LEASE_NUMBER_KEY, row.key) === 0) {
+          this.#leases.setSavedNumber(row);
+          return [];
+        }
+        return [REVISION_KEY, COMPACTION_KEY].some((key) => compareBytes(key, row.key) === 0)
           ? []
           : [{ op: "put", ...row }];
     }
@@ -171,8 +173,12 @@ class ReplayedRows {
     let done = after;
     for await (const group of this.#replay.groups()) {
       const before = done;
+      let known = this.#replay.revision;
       for (const { revision, key, record } of group.changes()) {
-        if (revision > before && revision <= this.#replay.revision) {
+        if (revision > this.#replay.revision) {
+          known = revision;
+          this.#noteLater({ revision, key, lease: record?.lease ?? 0 });
+        } else if (revision > before) {
           assert(revision <= done + 1, "the changes of revision {} are missing", done + 1);
           done = revision;
           const value = record === null ? null : encodeRecord({ ...record, modRevision: revision });
@@ -188,7 +194,7 @@ class ReplayedRows {
           }
         }
       }
-      this.#takeLeases(group.leases);
+      this.#takeLeases(group.leases, known);
       if (waitingBytes >= WAITING_BYTES_MAX) {
         await writeInGroups(this.#stage, waiting.values());
         waiting.clear();
@@ -207,8 +213,20 @@ class ReplayedRows {
     }
   }
 
-  #takeLeases(readings: readonly ReadLeases[]): void {
-    readings.forEach((reading) => this.#leases.take(reading));
+  /** A change after the restored state may show that a later reading is of another grant. */
+  #noteLater(change: {
+    readonly revision: number;
+    readonly key: Uint8Array;
+    readonly lease: LeaseId;
+  }): void {
+    const restored = this.#leaseOfKey.get(toByteString(change.key));
+    if (restored !== undefined && restored !== change.lease) {
+      this.#leases.loosen(restored, change.revision);
+    }
+  }
+
+  #takeLeases(readings: readonly ReadLeases[], knownRevision: number): void {
+    readings.forEach((reading) => this.#leases.take(reading, knownRevision));
     this.#leases.forgetUnused(this.#leaseOfKey.size, () => new Set(this.#leaseOfKey.values()));
   }
 

@@ -29,7 +29,8 @@ export type Outcome =
       readonly kind: "restored";
       readonly revision: number;
       readonly users: readonly string[];
-      readonly leases: ReadonlySet<Int64>;
+      /** The time to live of each lease. */
+      readonly leases: ReadonlyMap<Int64, number>;
     }
   | { readonly kind: "refused"; readonly message: string };
 
@@ -90,7 +91,7 @@ async function compare(
       .filter(([, { lease }]) => isLeft(lease))
       .map(([key, record]) => show({ ...record, key: Buffer.from(key), lease: 0 }));
   expect(shown(driver), what).toEqual(lines(() => true));
-  const leaseIds = [...driver.machine.leases().entries()].map(([id]) => id);
+  const ttls = new Map([...driver.machine.leases().entries()].map(([id, { ttl }]) => [id, ttl]));
   // Each key belongs to its lease again.
   const ended = new Set<Int64>();
   for (const id of new Set(expected.map(([, { lease }]) => lease).filter((lease) => lease !== 0))) {
@@ -122,7 +123,7 @@ async function compare(
     const earliestMs = isTold ? state.timeMs : target.timeMs - EARLY_MAX_MS;
     expect(replacedMs, what).toBeGreaterThanOrEqual(earliestMs - NAMED_LATER_MAX_MS);
   }
-  return { kind: "restored", revision, users, leases: new Set(leaseIds) };
+  return { kind: "restored", revision, users, leases: ttls };
 }
 
 function shown({ machine }: KvDriver): readonly string[] {

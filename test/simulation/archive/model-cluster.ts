@@ -15,8 +15,6 @@ import type { VirtualTime } from "./world.ts";
 
 const KEYS = ["a", "a\0", "b", "c", "d", "e", "f", "g"];
 const LEASES: readonly Int64[] = [1, -7, 2n ** 62n + 1n];
-/** An archiver cannot tell two grants of an id apart if it reads no leases in between. */
-const REGRANT_AFTER_MS = 4000;
 const USERS = ["ann", "bob", "eve"];
 
 type ModelRecord = NonNullable<Change["record"]> & { readonly modRevision: number };
@@ -33,6 +31,12 @@ interface Revision {
 type Step = { readonly timeMs: number } & (
   | { readonly kind: "change"; readonly seed: number }
   | { readonly kind: "put"; readonly key: string; readonly value: string }
+  | {
+      readonly kind: "lease";
+      readonly id: Int64;
+      readonly ttl: number | null;
+      readonly key: string | null;
+    }
   | { readonly kind: "compact" }
 );
 
@@ -52,7 +56,6 @@ export class ModelCluster {
   readonly leases: Map<Int64, number> = new Map();
   readonly #time: VirtualTime;
   readonly #driver = new KvDriver();
-  readonly #revokedMs = new Map<Int64, number>();
   readonly #steps: Step[] = [];
   #userRows: readonly KeyValue[] = [];
 
@@ -91,6 +94,11 @@ export class ModelCluster {
     await this.#play({ kind: "put", key, value, timeMs: this.#time.now() });
   }
 
+  /** Revokes the lease if it exists. With a `ttl` it is then granted, and gets the key if any. */
+  async lease(id: Int64, ttl: number | null, key: string | null = null): Promise<void> {
+    await this.#play({ kind: "lease", id, ttl, key, timeMs: this.#time.now() });
+  }
+
   async compact(): Promise<void> {
     await this.#play({ kind: "compact", timeMs: this.#time.now() });
   }
@@ -99,6 +107,9 @@ export class ModelCluster {
     this.#steps.push(step);
     if (step.kind === "put") {
       await this.#put(step.key, step.value, 0);
+    } else if (step.kind === "lease") {
+      await this.#replaceLease(step.id, step.ttl);
+      await (step.key === null ? undefined : this.#put(step.key, "leased", step.id));
     } else {
       await (step.kind === "change" ? this.#change(new Random(step.seed)) : this.#compact());
     }
@@ -112,19 +123,10 @@ export class ModelCluster {
     const records = this.revisions.at(-1)!.records;
     const [key, id] = [random.pick(KEYS), random.pick(LEASES)];
     const kind = random.below(20);
-    const isFree = this.#stepMs - (this.#revokedMs.get(id) ?? 0) > REGRANT_AFTER_MS;
     if (kind === 0) {
       await this.#toggleUser(random.pick(USERS));
-    } else if (kind === 1 && this.leases.delete(id)) {
-      this.#revokedMs.set(id, this.#stepMs);
-      await this.#driver.done({ type: "leaseRevoke", id });
-      this.#commit(
-        [...records].flatMap(([name, { lease }]) => (lease === id ? [[name, null]] : [])),
-      );
-    } else if (kind <= 3 && !this.leases.has(id) && isFree) {
-      const ttl = random.between(100, 100_000);
-      this.leases.set(id, ttl);
-      await this.#driver.done({ type: "leaseGrant", id, ttl });
+    } else if (kind <= 3) {
+      await this.#replaceLease(id, kind === 1 ? null : random.between(100, 100_000));
     } else if (kind <= 5) {
       await this.#driver.done(remove(key, "e"));
       const deleted = [...records.keys()].filter((name) => name >= key && name < "e");
@@ -133,6 +135,20 @@ export class ModelCluster {
       const lease = this.leases.has(id) && random.chance(50) ? id : 0;
       // Few values, so that two histories sometimes make the same change.
       await this.#put(key, `v${random.below(3)}`, lease);
+    }
+  }
+
+  async #replaceLease(id: Int64, ttl: number | null): Promise<void> {
+    const { records } = this.revisions.at(-1)!;
+    if (this.leases.delete(id)) {
+      await this.#driver.done({ type: "leaseRevoke", id });
+      this.#commit(
+        [...records].flatMap(([name, { lease }]) => (lease === id ? [[name, null]] : [])),
+      );
+    }
+    if (ttl !== null) {
+      this.leases.set(id, ttl);
+      await this.#driver.done({ type: "leaseGrant", id, ttl });
     }
   }
 

@@ -37,6 +37,6 @@ export async function expectNewest(world: World): Promise<void> {
     kind: "restored",
     revision,
     users: userSets.at(-1)!.names,
-    leases: new Set(leases.keys()),
+    leases,
   });
 }

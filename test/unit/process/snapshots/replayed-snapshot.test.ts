@@ -62,7 +62,8 @@ function reading(id: number, lease: Lease, facts: Partial<ReadLeases> = {}): Rea
   return {
     revision: 2,
     isRestored: true,
-    isLate: false,
+    readRevision: 2,
+    mayPrecedeSnapshot: false,
     isComplete: false,
     rows,
     ended: [],
@@ -118,7 +119,7 @@ describe("a snapshot with later changes", () => {
   ])("doubts a lease that was read late only if it was granted again ($number)", async (late) => {
     const kv = new KvDriver();
     await kv.done({ type: "leaseGrant", id: 5, ttl: 10 });
-    const leases = [reading(5, late, { revision: 9, isLate: true, isRestored: false })];
+    const leases = [reading(5, late, { revision: 9, readRevision: 9, isRestored: false })];
     const notes: string[] = [];
     const { machine } = await replayed(kv, [["a", 5]], { leases, notes });
 

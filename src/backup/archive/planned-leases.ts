@@ -1,0 +1,29 @@
+import type { SnapshotEntry } from "./archive-index.ts";
+import type { ChangeFile, LeaseReading } from "./change-file.ts";
+import type { PlannedFile, RestorePlan } from "./restore-plan.ts";
+
+interface PlannedReading extends Omit<LeaseReading, "timeMs"> {
+  readonly isRestored: boolean;
+  readonly mayPrecedeSnapshot: boolean;
+}
+
+/** Returns the file's readings of leases, and where each lies between snapshot and target. */
+export function plannedLeases(
+  { entry, file }: { readonly entry: PlannedFile; readonly file: ChangeFile },
+  { plan, base }: { readonly plan: RestorePlan; readonly base: SnapshotEntry },
+): readonly PlannedReading[] {
+  const { history, leases, last } = file;
+  if (history === null) {
+    // Release 0.3.0 has only read the leases that changes name.
+    const nothingElse = { isRestored: false, mayPrecedeSnapshot: false, isComplete: false };
+    return [{ revision: last, readRevision: last, rows: leases, ended: [], ...nothingElse }];
+  }
+  return history.leaseReadings.map(({ timeMs, ...reading }) => ({
+    ...reading,
+    // A reading beyond the file's end may be from a history that later files do not continue.
+    isRestored:
+      reading.revision <= Math.min(plan.revision, last) &&
+      (entry.isAnyTimeRestored || timeMs <= plan.timeMs),
+    mayPrecedeSnapshot: reading.revision <= base.revision && timeMs < base.timeMs,
+  }));
+}
