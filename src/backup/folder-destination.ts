@@ -1,4 +1,3 @@
-import { randomUUID } from "node:crypto";
 import { createReadStream, type Dirent } from "node:fs";
 import {
   access,
@@ -17,6 +16,7 @@ import { syncFolder } from "../utils/durable-file.ts";
 import { errorCode, errorText, isDiskFull } from "../utils/thrown.ts";
 import { BackupError } from "./backup-error.ts";
 import type { BackupDestination } from "./backup-destination.ts";
+import { newPartPath, removeAbandonedParts } from "./part-files.ts";
 
 /** Ends the names of files that are being written. */
 const PART = ".part";
@@ -40,7 +40,10 @@ export class FolderDestination implements BackupDestination {
   async write(key: string, pieces: AsyncIterable<Uint8Array>): Promise<void> {
     const path = this.locationOf(key);
     try {
-      await mkdir(dirname(path), { recursive: true, mode: 0o700 });
+      await createFolder(dirname(path));
+      if (isSnapshot(key)) {
+        await removeAbandonedParts(dirname(path), isSnapshot);
+      }
       await writeFile(path, pieces);
       await syncFolder(dirname(path));
     } catch (error) {
@@ -123,9 +126,24 @@ export class FolderDestination implements BackupDestination {
   }
 }
 
+function isSnapshot(name: string): boolean {
+  return name.endsWith(".snapshot");
+}
+
+async function createFolder(path: string): Promise<void> {
+  try {
+    await mkdir(path, { recursive: true, mode: 0o700 });
+  } catch (error) {
+    // EXISTS would tell the caller that the new file is there already.
+    throw errorCode(error) === "EEXIST"
+      ? new BackupError("REFUSED", `${path} is a file, not a folder`, { cause: error })
+      : error;
+  }
+}
+
 /** The file gets its name once it is complete. */
 async function writeFile(path: string, pieces: AsyncIterable<Uint8Array>): Promise<void> {
-  const part = `${path}.${randomUUID()}${PART}`;
+  const part = newPartPath(path);
   try {
     const file = await open(part, "w", 0o600);
     try {

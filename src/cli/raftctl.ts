@@ -7,6 +7,9 @@ import { nodeCommand } from "./raftctl/node-command.ts";
 import { findOwnNode } from "./raftctl/own-node.ts";
 import { processTerminal } from "./raftctl/terminal.ts";
 
+/** After Ctrl-C, the reader of standard output gets this long to take the remaining output. */
+const LAST_OUTPUT_MS = 2000;
+
 const stop = new AbortController();
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
   process.on(signal, () => {
@@ -41,3 +44,7 @@ process.exitCode = await run(
   },
   { terminal: processTerminal(process.env), clock: new SystemClock() },
 );
+// Output that a stalled reader does not take would keep a stopped command from ending.
+if (stop.signal.aborted && process.stdout.writableLength > 0) {
+  setTimeout(() => process.exit(), LAST_OUTPUT_MS).unref();
+}

@@ -1,5 +1,5 @@
 import { archiveIndexOf } from "../../backup/archive/archive-index.ts";
-import { type BackupDestination, onePiece } from "../../backup/backup-destination.ts";
+import { onePiece } from "../../backup/backup-destination.ts";
 import { BackupError } from "../../backup/backup-error.ts";
 import { writeHash } from "../../backup/snapshot-hash.ts";
 import { REWOUND_SUFFIX, snapshotName, storedNames } from "../../backup/snapshot-names.ts";
@@ -14,7 +14,7 @@ import { errorText } from "../../utils/thrown.ts";
 import { CliError } from "./cli-error.ts";
 import type { MemberConnection } from "./member-connection.ts";
 import { currentRevision, saveFromAnyMember, type SnapshotRequest } from "./member-snapshot.ts";
-import type { SnapshotObject } from "./snapshot-destination.ts";
+import { type SnapshotObject, writeChecked } from "./snapshot-destination.ts";
 import { readObject } from "./snapshot-status.ts";
 
 const HASH_KV = clientMethod<etcdserverpb.HashKVRequest.$Shape, etcdserverpb.HashKVResponse>(
@@ -25,7 +25,7 @@ const HASH_KV = clientMethod<etcdserverpb.HashKVRequest.$Shape, etcdserverpb.Has
 /** The member reads all keys, as for the snapshot. */
 const HASH_MAX_MS = 3_600_000;
 
-export interface SavedObject {
+interface SavedObject {
   readonly key: string;
   readonly saved: Snapshot;
 }
@@ -129,36 +129,15 @@ async function markIfRewound(
 }
 
 /** What was written is read again, so that a complete backup is one that can be restored. */
-export async function saveObject(
+async function saveObject(
   { destination, key }: SnapshotObject,
   { pieces }: SnapshotStream,
   signal: AbortSignal,
 ): Promise<SavedObject> {
-  await destination.write(key, pieces);
-  try {
-    return { key, saved: await readObject({ destination, key }, signal) };
-  } catch (error) {
-    await removeDamaged(destination, key, error);
-    throw error;
-  }
+  const object = { destination, key };
+  return { key, saved: await writeChecked(object, pieces, () => readObject(object, signal)) };
 }
 
 function isFolder(key: string): boolean {
   return key === "" || key.endsWith("/");
-}
-
-/** A bucket may not let it go, but why it is damaged matters more. */
-async function removeDamaged(
-  destination: BackupDestination,
-  key: string,
-  reason: unknown,
-): Promise<void> {
-  try {
-    await destination.delete(key);
-  } catch (error) {
-    if (!(error instanceof BackupError && reason instanceof Error)) {
-      throw error;
-    }
-    reason.message += `; it cannot be deleted either: ${error.message}`;
-  }
 }

@@ -74,6 +74,37 @@ export async function isFolderInBucket({ destination, key }: SnapshotObject): Pr
   return !isFolderKey(key) && (await listIfAllowed(destination, `${key}/`)).length > 0;
 }
 
+/** Writes an object, and deletes it again unless `check`, which reads it back, succeeds. */
+export async function writeChecked<Checked>(
+  { destination, key }: SnapshotObject,
+  pieces: AsyncIterable<Uint8Array>,
+  check: () => Promise<Checked>,
+): Promise<Checked> {
+  await destination.write(key, pieces);
+  try {
+    return await check();
+  } catch (error) {
+    await removeDamaged(destination, key, error);
+    throw error;
+  }
+}
+
+/** A bucket may refuse the deletion, but the reason for deleting the object matters more. */
+async function removeDamaged(
+  destination: BackupDestination,
+  key: string,
+  reason: unknown,
+): Promise<void> {
+  try {
+    await destination.delete(key);
+  } catch (error) {
+    if (!(error instanceof BackupError && reason instanceof Error)) {
+      throw error;
+    }
+    reason.message += `; it cannot be deleted either: ${error.message}`;
+  }
+}
+
 /** S3 takes `a//b` literally, and so did release 0.3.0. What it saved there must still be found. */
 async function keyInBucket(
   bucket: BackupDestination,

@@ -1,27 +1,35 @@
 import { createReadStream } from "node:fs";
-import { mkdtemp, open, realpath, rm } from "node:fs/promises";
+import { open, realpath, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { basename, dirname } from "node:path";
 import { isEncrypted } from "../../backup/encryption/age-format.ts";
 import { type BackupEncryption, KEY_OPTION } from "../../backup/encryption/backup-encryption.ts";
 import { isKeyFile } from "../../backup/encryption/key-files.ts";
 import { exists } from "../../backup/folder-destination.ts";
+import { newPartPath, removeAbandonedParts } from "../../backup/part-files.ts";
 import { exportToEtcd } from "../../process/snapshots/etcd-export.ts";
 import { openSnapshot } from "../../process/snapshots/open-snapshot.ts";
 import { factsOf } from "../../process/snapshots/own-snapshot.ts";
-import type { Snapshot, SnapshotFacts } from "../../process/snapshots/snapshot.ts";
-import { readSnapshotStream } from "../../process/snapshots/snapshot-stream.ts";
+import type { SavedFacts, Snapshot } from "../../process/snapshots/snapshot.ts";
+import type { CheckedBytes } from "../../process/snapshots/snapshot-check.ts";
+import type { SnapshotHeader } from "../../process/snapshots/snapshot-header.ts";
+import { checkToEnd, readAnySnapshotStream } from "../../process/snapshots/snapshot-stream.ts";
 import { renameDurably } from "../../utils/durable-file.ts";
 import { readStart } from "../../utils/peek.ts";
-import { errorText } from "../../utils/thrown.ts";
+import { errorCode, errorText, isDiskFull } from "../../utils/thrown.ts";
 import { EXIT_CODE } from "../exit-codes.ts";
 import { CliError } from "./cli-error.ts";
 import { usage } from "./command-line.ts";
 import type { CommandContext } from "./context.ts";
 import { encryptionOf } from "./encryption-options.ts";
-import { saveObject } from "./save-backup.ts";
-import { findDestination, isFolderKey, type SnapshotObject } from "./snapshot-destination.ts";
+import {
+  findDestination,
+  isFolderKey,
+  type SnapshotObject,
+  writeChecked,
+} from "./snapshot-destination.ts";
 import { isStandardOutput, openOutputPipe, type OutputPipe } from "./snapshot-pipes.ts";
+import { untilAborted } from "./snapshot-status.ts";
 
 /** So much of an existing file is examined before it is replaced. */
 const START_BYTES: number = 64 * 1024;
@@ -97,24 +105,25 @@ export class SnapshotOutput implements Disposable {
   }
 
   /**
-   * Writes a snapshot of a RaftCluster and checks it. After a failure it may be called again with
-   * another snapshot, except that a pipe fails for good once it has received some bytes.
+   * Writes a snapshot of a RaftCluster or an etcd, and checks it. After a failure it may be called
+   * again with another snapshot, except that a pipe fails for good once it has received some bytes.
    */
-  async save(pieces: AsyncIterable<Uint8Array>): Promise<SnapshotFacts> {
+  async save(pieces: AsyncIterable<Uint8Array>): Promise<SavedFacts> {
     const { name } = this;
     const target = this.#target;
     if (target.kind === "file") {
       return await this.#writeFile(target.path, pieces, (part) =>
-        openSnapshot({
-          kind: "object",
-          name,
-          read: () => this.#encryption.decrypt(name, createReadStream(part)),
-        }),
+        this.#encryption.isOn
+          ? this.#check(this.#encryption.decrypt(name, createReadStream(part)))
+          : openSnapshot({ kind: "file", path: part, name }, { signal: this.#signal }),
       );
     }
     if (target.kind === "object") {
-      const stream = await readSnapshotStream(name, pieces);
-      return (await saveObject(target.object, stream, this.#signal)).saved;
+      const { destination, key } = target.object;
+      const stream = await readAnySnapshotStream(name, pieces);
+      return await writeChecked(target.object, stream.pieces, () =>
+        this.#check(destination.read(key)),
+      );
     }
     return await this.#saveToPipe(target.pipe, pieces);
   }
@@ -122,18 +131,24 @@ export class SnapshotOutput implements Disposable {
   /** Writes the state as a snapshot of an etcd. Returns sentences about what the etcd will lack. */
   async export(snapshot: Snapshot): Promise<readonly string[]> {
     const target = this.#target;
-    const request = { snapshot, signal: this.#signal };
-    if (target.kind === "file" && !this.#encryption.isOn) {
-      return await exportToEtcd(target.path, request);
-    }
-    const folder = await mkdtemp(join(this.scratchFolder, ".raftctl-export-"));
+    const parent = this.scratchFolder;
+    const progress = { isConverted: false };
     try {
-      const file = join(folder, "file");
-      const lost = await exportToEtcd(file, request);
-      await this.#copy(file);
-      return lost;
-    } finally {
-      await rm(folder, { recursive: true, force: true });
+      return await exportToEtcd({ snapshot, parent, signal: this.#signal }, async (pieces) => {
+        progress.isConverted = true;
+        await this.#copy(pieces);
+      });
+    } catch (error) {
+      const isBesideTarget = target.kind === "file" && parent === dirname(target.path);
+      const isOfFolder =
+        isDiskFull(error) || (errorCode(error) === "ENOENT" && !(await exists(parent)));
+      if (progress.isConverted || isBesideTarget || !isOfFolder) {
+        throw error;
+      }
+      throw new CliError(
+        `the export needs temporary space in ${parent} (${errorText(error)}): set TMPDIR to a folder with room for two copies of the data`,
+        EXIT_CODE.io,
+      );
     }
   }
 
@@ -143,12 +158,14 @@ export class SnapshotOutput implements Disposable {
     }
   }
 
-  async #copy(file: string): Promise<void> {
+  /** Checks what was written as a stream, so that no temporary copy in plaintext is needed. */
+  async #check(written: AsyncIterable<Uint8Array>): Promise<SavedFacts> {
+    const stream = await readAnySnapshotStream(this.name, untilAborted(written, this.#signal));
+    return savedFacts(stream.header, await checkToEnd(stream));
+  }
+
+  async #copy(pieces: AsyncIterable<Uint8Array>): Promise<void> {
     const target = this.#target;
-    const signal = this.#signal;
-    const pieces = (async function* (): AsyncGenerator<Uint8Array, void, void> {
-      yield* createReadStream(file, { signal }) as AsyncIterable<Buffer>;
-    })();
     if (target.kind === "file") {
       await this.#writeFile(target.path, pieces, async () => {});
     } else if (target.kind === "object") {
@@ -164,10 +181,11 @@ export class SnapshotOutput implements Disposable {
     pieces: AsyncIterable<Uint8Array>,
     check: (part: string) => Promise<T>,
   ): Promise<T> {
-    const part = `${path}.part`;
+    await removeAbandonedParts(dirname(path), (name) => name === basename(path));
+    const part = newPartPath(path);
     const stored = await this.#encryption.encrypt(this.name, pieces);
     try {
-      const file = await open(part, "w", 0o600);
+      const file = await open(part, "wx", 0o600);
       try {
         for await (const piece of stored) {
           await file.writeFile(piece);
@@ -185,8 +203,8 @@ export class SnapshotOutput implements Disposable {
   }
 
   /** The end, with the digest, is held back until the whole snapshot has been checked. */
-  async #saveToPipe(pipe: OutputPipe, source: AsyncIterable<Uint8Array>): Promise<SnapshotFacts> {
-    const { header, pieces } = await readSnapshotStream("the snapshot", source);
+  async #saveToPipe(pipe: OutputPipe, source: AsyncIterable<Uint8Array>): Promise<SavedFacts> {
+    const { header, pieces } = await readAnySnapshotStream("the snapshot", source);
     const checked = { bytes: 0, sha256: "" };
     async function* delayed(): AsyncGenerator<Uint8Array, void, void> {
       let held: Uint8Array | null = null;
@@ -201,7 +219,7 @@ export class SnapshotOutput implements Disposable {
       yield* held === null ? [] : [held];
     }
     await this.#writePipe(pipe, delayed());
-    return factsOf(header, checked);
+    return savedFacts(header, checked);
   }
 
   async #writePipe(pipe: OutputPipe, pieces: AsyncIterable<Uint8Array>): Promise<void> {
@@ -225,6 +243,10 @@ export class SnapshotOutput implements Disposable {
   }
 }
 
+function savedFacts(header: SnapshotHeader | null, checked: CheckedBytes): SavedFacts {
+  return header === null ? { ...checked, origin: "an etcd" } : factsOf(header, checked);
+}
+
 async function findTarget(
   context: OutputContext,
   path: string,
@@ -239,6 +261,13 @@ async function findTarget(
     return { kind: "object", object };
   }
   if (!(await exists(path))) {
+    const [folder] = await Promise.allSettled([stat(dirname(path))]);
+    if (folder.status === "rejected") {
+      throw new CliError(
+        `${path} cannot be written, because the folder ${dirname(path)} does not exist: create it`,
+        EXIT_CODE.configuration,
+      );
+    }
     return { kind: "file", path };
   }
   // If the user swaps the two files of an export, the only backup must not be lost.

@@ -66,6 +66,11 @@ export async function openOutputPipe(
     if (terminal.outputIsTerminal === true || terminal.openOutput === undefined) {
       throw usage(`${path} means standard output, which is a terminal: redirect it or use a pipe`);
     }
+    if (terminal.mixesOutputs?.() === true) {
+      throw usage(
+        "standard error goes to the same place as standard output, so messages would damage the snapshot: remove 2>&1, or redirect standard error to another file",
+      );
+    }
     return outputPipe("standard output", { stream: terminal.openOutput(), signal });
   }
   const kind = await kindOf(path);

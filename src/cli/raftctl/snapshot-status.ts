@@ -1,7 +1,7 @@
 import { BackupError } from "../../backup/backup-error.ts";
 import { ConfigurationError, failureReason } from "../../process/process-outcome.ts";
 import { openOwnSnapshot, type OwnSnapshot } from "../../process/snapshots/own-snapshot.ts";
-import type { Snapshot, SnapshotFacts } from "../../process/snapshots/snapshot.ts";
+import type { SavedFacts, Snapshot } from "../../process/snapshots/snapshot.ts";
 import { errorCode, isDiskFull } from "../../utils/thrown.ts";
 import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
 import { CliError } from "./cli-error.ts";
@@ -80,7 +80,7 @@ export async function readObject(
   }
 }
 
-async function* untilAborted(
+export async function* untilAborted(
   pieces: AsyncIterable<Uint8Array>,
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array, void, void> {
@@ -92,7 +92,7 @@ async function* untilAborted(
 
 interface DescribedSnapshot {
   readonly path: string;
-  readonly saved: SnapshotFacts;
+  readonly saved: SavedFacts;
   /** Prints the result. The default is standard output. */
   readonly print?: (line: string) => void;
   /** The oldest snapshot that was left in the folder. */
@@ -122,7 +122,7 @@ export function describeSnapshot(
           oldestKept,
           notPruned,
         })
-      : `${path} is ${isUnchecked ? "readable" : "complete"}${isEncrypted ? " and encrypted" : ""}: ${bytes} bytes, revision ${revision} of ${origin}`,
+      : `${path} is ${isUnchecked ? "readable" : "complete"}${isEncrypted ? " and encrypted" : ""}: ${bytes} bytes, ${revision === undefined ? "a snapshot" : `revision ${revision}`} of ${origin}`,
   );
   if (isUnchecked) {
     terminal.note(

@@ -1,3 +1,4 @@
+import { fstatSync } from "node:fs";
 import { createInterface } from "node:readline/promises";
 import type { Readable, Writable } from "node:stream";
 import { EXIT_CODE } from "../exit-codes.ts";
@@ -27,6 +28,8 @@ export interface Terminal {
   openInput?(): Readable;
   /** Standard output as a stream. From then on, the caller must handle its errors. */
   openOutput?(): Writable;
+  /** True if standard error goes into the same file or pipe as standard output, as after `2>&1`. */
+  mixesOutputs?(): boolean;
   /**
    * Prints a question and reads the line that is typed; empty at the end of the input. Missing if
    * nobody can answer.
@@ -87,6 +90,11 @@ export function processTerminal(
     openInput: () => process.stdin,
     // The program's own listener takes a closed pipe for success, which is wrong for a backup.
     openOutput: () => process.stdout.removeAllListeners("error"),
+    mixesOutputs: () => {
+      const [output, error] = [fstatSync(1, { bigint: true }), fstatSync(2, { bigint: true })];
+      const isKept = output.isFile() || output.isFIFO();
+      return isKept && output.ino !== 0n && output.ino === error.ino && output.dev === error.dev;
+    },
     readLine: readTypedLine,
     inputIsTerminal: process.stdin.isTTY,
     outputIsTerminal: process.stdout.isTTY,

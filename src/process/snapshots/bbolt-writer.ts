@@ -1,6 +1,4 @@
-import { createHash } from "node:crypto";
-import { createReadStream } from "node:fs";
-import { type FileHandle, open } from "node:fs/promises";
+import type { FileHandle } from "node:fs/promises";
 import {
   BBOLT_MAGIC,
   BBOLT_VERSION,
@@ -36,12 +34,9 @@ export class BboltWriter {
   readonly #file: FileHandle;
   #pages = FIRST_PAGE;
 
-  private constructor(file: FileHandle) {
+  /** The file must be empty. The caller closes it. */
+  constructor(file: FileHandle) {
     this.#file = file;
-  }
-
-  static async create(path: string): Promise<BboltWriter> {
-    return new BboltWriter(await open(path, "w", 0o600));
   }
 
   /** One bucket, whose entries come in the order of their keys. Returns its value in the root. */
@@ -62,39 +57,27 @@ export class BboltWriter {
     const root = await tree.finish();
     const freeList = Buffer.alloc(PAGE_BYTES);
     writeHeader(freeList, { page: FREE_LIST, flags: FREE_LIST_PAGE, count: 0 });
-    await this.#file.write(freeList, 0, PAGE_BYTES, FREE_LIST * PAGE_BYTES);
+    await this.#writeAt(FREE_LIST, freeList);
     for (const page of [0, 1]) {
       const meta = metaPage({ page, root, pages: this.#pages });
-      await this.#file.write(meta, 0, PAGE_BYTES, page * PAGE_BYTES);
+      await this.#writeAt(page, meta);
     }
-    await this.#file.sync();
   }
 
-  async close(): Promise<void> {
-    await this.#file.close();
+  /** On a nearly full disk, a write can succeed with only a part of its bytes. */
+  async #writeAt(page: number, bytes: Buffer): Promise<void> {
+    for (let done = 0; done < bytes.length; ) {
+      const position = page * PAGE_BYTES + done;
+      done += (await this.#file.write(bytes, done, bytes.length - done, position)).bytesWritten;
+    }
   }
 
   async #write(level: number, elements: readonly Element[]): Promise<number> {
     const page = this.#pages;
     const bytes = encodePage(elements, { page, flags: level === 0 ? LEAF_PAGE : BRANCH_PAGE });
     this.#pages += bytes.length / PAGE_BYTES;
-    await this.#file.write(bytes, 0, bytes.length, page * PAGE_BYTES);
+    await this.#writeAt(page, bytes);
     return page;
-  }
-}
-
-/** Appends the digest that snapshots of an etcd have at their end. */
-export async function appendDigest(path: string): Promise<void> {
-  const digest = createHash("sha256");
-  for await (const piece of createReadStream(path)) {
-    digest.update(piece);
-  }
-  const file = await open(path, "a");
-  try {
-    await file.writeFile(digest.digest());
-    await file.sync();
-  } finally {
-    await file.close();
   }
 }
 

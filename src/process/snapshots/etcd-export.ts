@@ -1,5 +1,6 @@
-import { mkdtemp, rm } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { createHash, randomUUID } from "node:crypto";
+import { type FileHandle, open, unlink } from "node:fs/promises";
+import { join } from "node:path";
 import { Readable } from "node:stream";
 import { ETCD_3_6 } from "../../api/etcd-version.ts";
 import { exportedHistory } from "../../state-machine/kv/snapshots/exported-history.ts";
@@ -8,74 +9,84 @@ import { LargeDeletions } from "../../state-machine/kv/rows/large-deletions.ts";
 import { LeaseTable } from "../../state-machine/kv/rows/leases.ts";
 import type { PastRecords } from "../../state-machine/kv/rows/records-at.ts";
 import { ByteWriter } from "../../utils/bytes.ts";
-import { renameDurably } from "../../utils/durable-file.ts";
 import type { KeyValueView } from "../../utils/key-value.ts";
 import { ConfigurationError } from "../process-outcome.ts";
 import type { BboltEntry } from "./bbolt-format.ts";
-import { appendDigest, BboltWriter, emptyBucket, inlineBucket } from "./bbolt-writer.ts";
+import { BboltWriter, emptyBucket, inlineBucket } from "./bbolt-writer.ts";
 import { eventKey } from "./etcd-keys.ts";
 import { etcdUserBuckets, lostInEtcd } from "./etcd-users.ts";
-import type { Snapshot } from "./snapshot.ts";
-import { type SortedState, withSortedState } from "./sorted-state.ts";
+import { type ScratchRequest, type SortedState, withSortedState } from "./sorted-state.ts";
 
 /** What every etcd has, besides its keys and `meta`. */
 const EMPTY_BUCKETS = ["alarm", "cluster", "members", "members_removed"];
 
 /**
- * Writes a snapshot as one of an etcd, for `etcdutl`. This needs disk space for two copies of the
- * data, in the folder of the new file.
+ * Converts a snapshot to one of an etcd, for `etcdutl`, and gives it to `save`. This needs disk
+ * space for two copies of the data in the folder `parent`. The temporary files have no names, so
+ * even a killed process leaves no plaintext behind.
  *
  * @returns sentences about what the etcd will not have.
- * @throws ConfigurationError; the reason of the signal's abort.
+ * @throws ConfigurationError; the reason of the signal's abort; the errors of `save`.
  */
 export async function exportToEtcd(
-  path: string,
-  { snapshot, signal }: { readonly snapshot: Snapshot; readonly signal: AbortSignal },
+  request: ScratchRequest,
+  save: (pieces: AsyncIterable<Uint8Array>) => Promise<void>,
 ): Promise<readonly string[]> {
-  const folder = await mkdtemp(join(dirname(path), ".raftctl-export-"));
+  const { parent, signal } = request;
+  const path = join(parent, `.raftctl-scratch-${randomUUID()}`);
+  const file = await open(path, "wx+", 0o600);
   try {
-    const file = join(folder, "file");
-    const lost = await withSortedState({ snapshot, parent: folder, signal }, async (store) => {
-      await writeFile(file, { ...store, signal });
+    await unlink(path);
+    const lost = await withSortedState(request, async (store) => {
+      await writeDatabase(new BboltWriter(file), { ...store, signal });
       return lostInEtcd(store.machine.auth.state);
     });
-    await appendDigest(file);
-    await renameDurably(file, path);
+    await save(withDigest(file, signal));
     return lost;
   } finally {
-    await rm(folder, { recursive: true, force: true });
+    await file.close();
   }
 }
 
-async function writeFile(
-  path: string,
+/** Returns the content of a database, followed by the digest that ends a snapshot of an etcd. */
+async function* withDigest(
+  file: FileHandle,
+  signal: AbortSignal,
+): AsyncGenerator<Uint8Array, void, void> {
+  const digest = createHash("sha256");
+  const pieces = file.createReadStream({ start: 0, autoClose: false });
+  for await (const piece of pieces as AsyncIterable<Buffer>) {
+    signal.throwIfAborted();
+    digest.update(piece);
+    yield piece;
+  }
+  yield digest.digest();
+}
+
+async function writeDatabase(
+  writer: BboltWriter,
   { view, machine, signal }: SortedState & { readonly signal: AbortSignal },
 ): Promise<void> {
   const compactedRevision = machine.compaction().revision;
   const past = { view, deletions: LargeDeletions.load(view) };
-  const writer = await BboltWriter.create(path);
-  try {
-    if (!past.deletions.isEmpty) {
-      throw new ConfigurationError(
-        "when this snapshot was saved, very many deleted keys were still being removed: save another one",
-      );
-    }
-    const keys = await writer.writeBucket(entriesOf(past, { compactedRevision, signal }));
-    const leases = await writer.writeBucket(Readable.from(leaseEntries(view)));
-    const auth = etcdUserBuckets(machine.auth.state);
-    const buckets: readonly (readonly [string, Buffer])[] = [
-      ...EMPTY_BUCKETS.map((name) => [name, emptyBucket()] as const),
-      ["auth", inlineBucket(auth.auth)],
-      ["authRoles", await writer.writeBucket(Readable.from(auth.authRoles))],
-      ["authUsers", await writer.writeBucket(Readable.from(auth.authUsers))],
-      ["key", keys],
-      ["lease", leases],
-      ["meta", metaBucket(compactedRevision)],
-    ];
-    await writer.finish(buckets.toSorted(([left], [right]) => (left < right ? -1 : 1)));
-  } finally {
-    await writer.close();
+  if (!past.deletions.isEmpty) {
+    throw new ConfigurationError(
+      "when this snapshot was saved, very many deleted keys were still being removed: save another one",
+    );
   }
+  const keys = await writer.writeBucket(entriesOf(past, { compactedRevision, signal }));
+  const leases = await writer.writeBucket(Readable.from(leaseEntries(view)));
+  const auth = etcdUserBuckets(machine.auth.state);
+  const buckets: readonly (readonly [string, Buffer])[] = [
+    ...EMPTY_BUCKETS.map((name) => [name, emptyBucket()] as const),
+    ["auth", inlineBucket(auth.auth)],
+    ["authRoles", await writer.writeBucket(Readable.from(auth.authRoles))],
+    ["authUsers", await writer.writeBucket(Readable.from(auth.authUsers))],
+    ["key", keys],
+    ["lease", leases],
+    ["meta", metaBucket(compactedRevision)],
+  ];
+  await writer.finish(buckets.toSorted(([left], [right]) => (left < right ? -1 : 1)));
 }
 
 function metaBucket(compactedRevision: number): Buffer {

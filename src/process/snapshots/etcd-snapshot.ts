@@ -68,7 +68,7 @@ export async function openEtcdSnapshot(
   }
   const lacksDigest = bytes % SNAPSHOT_BLOCK_BYTES === 0;
   const skipsCheck = digest === "ignored" || (digest === "optional" && lacksDigest);
-  const checked = skipsCheck ? check.unchecked() : check.finish();
+  const checked = skipsCheck ? check.unchecked() : check.finish({ mayBeDatabase: true });
   const facts = await reading(source, (file) => readFacts(path, file));
   return {
     ...checked,
@@ -86,7 +86,10 @@ export async function openEtcdSnapshot(
 async function reading<T>(source: SeekableFile, read: (file: BboltFile) => Promise<T>): Promise<T> {
   const file = await BboltFile.open(source);
   try {
-    return await read(file);
+    const result = await read(file);
+    // Opening the file again fails if it was changed in the meantime.
+    await (await source.open())[Symbol.asyncDispose]();
+    return result;
   } finally {
     await file.close();
   }

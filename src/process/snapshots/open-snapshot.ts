@@ -18,7 +18,8 @@ const UNPACKED_BYTES_MAX = 64 * GIB;
 const LAYERS_MAX = 4;
 
 export type SnapshotInput =
-  | { readonly kind: "file"; readonly path: string }
+  /** Messages call the file by its name, or else by its path. */
+  | { readonly kind: "file"; readonly path: string; readonly name?: string }
   /** An object in a bucket can be read several times, but only from its beginning. */
   | ({ readonly kind: "object" } & SnapshotSource)
   | { readonly kind: "pipe"; readonly name: string; readonly pieces: AsyncIterable<Uint8Array> };
@@ -101,7 +102,7 @@ class LayerReader {
     }
     const file =
       input.kind === "file"
-        ? fileAt(input.path)
+        ? fileAt(input.path, input.name)
         : await this.#fileOf(this.#limited({ name: input.name, read: () => input.pieces }));
     return { name: file.name, read: () => readPieces(file), file };
   }

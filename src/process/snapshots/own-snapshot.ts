@@ -2,7 +2,7 @@ import { stageSnapshot } from "../../state-machine/kv/snapshots/snapshot-reader.
 import type { Snapshot, SnapshotFacts } from "./snapshot.ts";
 import type { CheckedBytes } from "./snapshot-check.ts";
 import type { SnapshotHeader } from "./snapshot-header.ts";
-import { chunksOf, readSnapshotStream } from "./snapshot-stream.ts";
+import { checkToEnd, chunksOf, readSnapshotStream } from "./snapshot-stream.ts";
 
 /** Where a snapshot is, on this machine or elsewhere. It is read from its begin, several times. */
 export interface SnapshotSource {
@@ -21,16 +21,18 @@ export interface OwnSnapshot extends Snapshot {
  * @throws ConfigurationError that says what is wrong with it.
  */
 export async function openOwnSnapshot({ name, read }: SnapshotSource): Promise<OwnSnapshot> {
-  const { header, pieces } = await readSnapshotStream(name, read());
-  let step = await pieces.next();
-  while (step.done !== true) {
-    step = await pieces.next();
-  }
+  const stream = await readSnapshotStream(name, read());
+  const checked = await checkToEnd(stream);
   return {
-    ...factsOf(header, step.value),
-    clusterId: header.clusterId,
+    ...factsOf(stream.header, checked),
+    clusterId: stream.header.clusterId,
     stageTo: async (stage) => {
-      await stageSnapshot(chunksOf(name, await readSnapshotStream(name, read())), stage);
+      const again = await readSnapshotStream(name, read());
+      try {
+        await stageSnapshot(chunksOf(name, again, checked), stage);
+      } finally {
+        await again.pieces.return(checked);
+      }
       return [];
     },
   };

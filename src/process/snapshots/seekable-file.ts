@@ -1,4 +1,5 @@
 import { open } from "node:fs/promises";
+import { ConfigurationError } from "../process-outcome.ts";
 
 const PIECE_BYTES = 256 * 1024;
 
@@ -16,14 +17,22 @@ export interface SeekableFile {
   open(): Promise<OpenFile>;
 }
 
-export function fileAt(path: string): SeekableFile {
+/** Each `open` fails if the file has changed since the first one, so no two versions are mixed. */
+export function fileAt(path: string, name: string = path): SeekableFile {
+  let firstVersion: string | null = null;
   return {
-    name: path,
+    name,
     open: async () => {
       const handle = await open(path);
       try {
+        const { size, mtimeMs } = await handle.stat();
+        const version = `${size} ${mtimeMs}`;
+        firstVersion ??= version;
+        if (version !== firstVersion) {
+          throw changedWhileRead(name);
+        }
         return {
-          bytes: (await handle.stat()).size,
+          bytes: size,
           read: async (buffer, position) =>
             (await handle.read(buffer, 0, buffer.length, position)).bytesRead,
           [Symbol.asyncDispose]: () => handle.close(),
@@ -34,6 +43,12 @@ export function fileAt(path: string): SeekableFile {
       }
     },
   };
+}
+
+export function changedWhileRead(name: string): ConfigurationError {
+  return new ConfigurationError(
+    `${name} was changed while it was read: run the command again, with a copy that no program writes to`,
+  );
 }
 
 /** Returns fewer bytes only at the end of the file. */

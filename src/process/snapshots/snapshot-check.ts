@@ -41,12 +41,19 @@ export class SnapshotCheck {
     this.#end = joined.subarray(rest);
   }
 
-  /** @throws ConfigurationError if the digest does not fit the content, or is missing. */
-  finish(): CheckedBytes {
+  /**
+   * `mayBeDatabase` is true if the file could be a copy of etcd's database, which has no digest.
+   *
+   * @throws ConfigurationError if the digest does not fit the content, or is missing.
+   */
+  finish({ mayBeDatabase = false }: { readonly mayBeDatabase?: boolean } = {}): CheckedBytes {
     const bytes = this.#bytes;
     if (bytes < SNAPSHOT_BLOCK_BYTES || bytes % SNAPSHOT_BLOCK_BYTES !== SNAPSHOT_DIGEST_BYTES) {
+      const problem = `its length must be a multiple of ${SNAPSHOT_BLOCK_BYTES} and ${SNAPSHOT_DIGEST_BYTES} bytes of digest, found ${bytes}; save the snapshot again`;
       throw new ConfigurationError(
-        `${this.#name} is cut off, or was not saved by etcdctl snapshot save: its length must be a multiple of ${SNAPSHOT_BLOCK_BYTES} and ${SNAPSHOT_DIGEST_BYTES} bytes of digest, found ${bytes}; save the snapshot again, or restore a copy of an etcd's member/snap/db with --skip-hash-check (in Kubernetes, skipHashCheck)`,
+        mayBeDatabase
+          ? `${this.#name} is cut off, or was not saved by etcdctl snapshot save: ${problem}, or restore a copy of an etcd's member/snap/db with --skip-hash-check (in Kubernetes, skipHashCheck)`
+          : `${this.#name} is cut off, or other output was mixed into it: ${problem}, or take another copy`,
       );
     }
     if (!this.#digest.copy().digest().equals(this.#end)) {

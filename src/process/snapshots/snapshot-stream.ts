@@ -4,15 +4,16 @@ import {
 } from "../../api/maintenance/snapshot-file.ts";
 import { ConfigurationError } from "../process-outcome.ts";
 import { isBboltFile } from "./bbolt-file.ts";
+import { changedWhileRead } from "./seekable-file.ts";
 import { isOwnSnapshot, readHeader, type SnapshotHeader } from "./snapshot-header.ts";
 import { type CheckedBytes, SnapshotCheck } from "./snapshot-check.ts";
 
 /** Far more than a chunk has. A larger length can only be damage. */
 const CHUNK_BYTES_MAX = 64 * 1024 * 1024;
 
-/** A snapshot that is read from its begin to its end, once. */
-export interface SnapshotStream {
-  readonly header: SnapshotHeader;
+/** A snapshot that is read from its beginning to its end, once. */
+export interface SnapshotStream<Header = SnapshotHeader> {
+  readonly header: Header;
   /** The whole file. Its last step fails if the file is damaged or cut off. */
   readonly pieces: AsyncGenerator<Uint8Array, CheckedBytes, void>;
 }
@@ -22,6 +23,33 @@ export async function readSnapshotStream(
   name: string,
   source: AsyncIterable<Uint8Array>,
 ): Promise<SnapshotStream> {
+  return await openStream(name, source, (start) => readStart(name, start));
+}
+
+/** Like `readSnapshotStream`, but also accepts a snapshot of an etcd, whose header is null. */
+export async function readAnySnapshotStream(
+  name: string,
+  source: AsyncIterable<Uint8Array>,
+): Promise<SnapshotStream<SnapshotHeader | null>> {
+  return await openStream(name, source, (start) =>
+    isBboltFile(start) ? null : readStart(name, start),
+  );
+}
+
+/** Reads a stream to its end. @throws ConfigurationError if it is damaged or cut off. */
+export async function checkToEnd({ pieces }: SnapshotStream<unknown>): Promise<CheckedBytes> {
+  let step = await pieces.next();
+  while (step.done !== true) {
+    step = await pieces.next();
+  }
+  return step.value;
+}
+
+async function openStream<Header>(
+  name: string,
+  source: AsyncIterable<Uint8Array>,
+  headerOf: (start: Buffer) => Header,
+): Promise<SnapshotStream<Header>> {
   const pieces = source[Symbol.asyncIterator]();
   let start: Buffer = Buffer.alloc(0);
   while (start.length < SNAPSHOT_BLOCK_BYTES) {
@@ -32,7 +60,7 @@ export async function readSnapshotStream(
     start = Buffer.concat([start, next.value]);
   }
   try {
-    return { header: readStart(name, start), pieces: checked(name, { start, pieces }) };
+    return { header: headerOf(start), pieces: checked(name, { start, pieces }) };
   } catch (error) {
     await pieces.return?.();
     throw error;
@@ -74,17 +102,24 @@ async function* checked(
   }
 }
 
-/** The state machine's chunks in a file. Each has a checksum of its own. */
+/**
+ * Reads the state machine's chunks from a file that was checked before. The last step fails unless
+ * the file still has the same content, since a nightly backup may have replaced it in between. The
+ * caller closes the stream.
+ */
 export async function* chunksOf(
   name: string,
-  { pieces }: SnapshotStream,
+  stream: SnapshotStream,
+  { sha256 }: CheckedBytes,
 ): AsyncGenerator<Uint8Array, void, void> {
   let waiting: Uint8Array[] = [];
   let waitingBytes = 0;
   /** Where the next chunk begins in these bytes, with its length. */
   let start = SNAPSHOT_BLOCK_BYTES;
   let end = start + SNAPSHOT_LENGTH_BYTES;
-  for await (const piece of pieces) {
+  // This loop must not close the stream, because its rest is checked after the last chunk.
+  const rest = { [Symbol.asyncIterator]: () => ({ next: () => stream.pieces.next() }) };
+  for await (const piece of rest) {
     waiting.push(piece);
     waitingBytes += piece.length;
     if (waitingBytes < end) {
@@ -94,10 +129,13 @@ export async function* chunksOf(
     while (bytes.length >= end) {
       const length = bytes.readUInt32LE(start);
       if (length === 0) {
+        if ((await checkToEnd(stream)).sha256 !== sha256) {
+          throw changedWhileRead(name);
+        }
         return;
       }
       if (length > CHUNK_BYTES_MAX) {
-        throw changed(name);
+        throw changedWhileRead(name);
       }
       end = start + SNAPSHOT_LENGTH_BYTES + length;
       if (bytes.length >= end) {
@@ -111,11 +149,5 @@ export async function* chunksOf(
     end -= start;
     start = 0;
   }
-  throw changed(name);
-}
-
-function changed(name: string): ConfigurationError {
-  return new ConfigurationError(
-    `${name} was changed while it was read: nothing is restored; take another copy`,
-  );
+  throw changedWhileRead(name);
 }

@@ -24,3 +24,6 @@ export interface Snapshot extends SnapshotFacts {
    */
   stageTo(stage: StateStage): Promise<readonly string[]>;
 }
+
+/** A snapshot of an etcd that was only checked as a stream does not show its revision. */
+export type SavedFacts = Omit<SnapshotFacts, "revision" | "formatVersion"> & Partial<SnapshotFacts>;

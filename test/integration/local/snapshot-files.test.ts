@@ -1,9 +1,11 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { deflateSync } from "node:zlib";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { joinPieces } from "../../../src/backup/backup-destination.ts";
+import { joinPieces, onePiece } from "../../../src/backup/backup-destination.ts";
+import { quoteWord } from "../../../src/cli/raftctl/invocation.ts";
 import { openSnapshot } from "../../../src/process/snapshots/open-snapshot.ts";
 import { largeSnapshot } from "../../support/large-snapshot.ts";
+import { commandOf } from "../../support/programs.ts";
 import { installS3Server, S3Server } from "../../support/s3-server.ts";
 import { serveSnapshot } from "../../unit/cli/raftctl/fake-kv-server.ts";
 import { canMount } from "./raftctl-process.ts";
@@ -80,6 +82,17 @@ describe("pipes", () => {
     expect(restored).toContain("holds revision 2");
     await shell.ok("cat own | raftctl snapshot export - - | cmp - etcd.db");
     await shell.fails("true | raftctl snapshot restore - back", 78, "standard input is empty");
+    await shell.ok(
+      "raftctl snapshot save - >mixed 2>&1 || grep -q 'remove 2>&1' mixed; ! grep -q hunter2 mixed",
+    );
+
+    const database = await readFile(shell.path("etcd.db"));
+    const etcd = await serveSnapshot(() => onePiece(database));
+    await shell.newKey("key");
+    await shell.ok(`export TMPDIR=missing
+      raftctl snapshot save - --endpoint ${etcd} | cmp - etcd.db
+      raftctl snapshot save copy --endpoint ${etcd} | grep 'revision 2 of an etcd'
+      raftctl snapshot save encrypted --endpoint ${etcd} --encryption-key key`);
   });
 
   it.each(["", "--encryption-key key"])(
@@ -100,6 +113,17 @@ describe("pipes", () => {
       await shell.fails(`${save} ${good} | head -c 1 >/dev/null`, 74, "its reader has ended");
     },
   );
+
+  it("do not keep a stopped save alive when their reader stalls", async () => {
+    const shell = await SnapshotShell.create();
+    const endpoint = await serveSnapshot(() => largeSnapshot(3));
+    await shell.ok("mkfifo pipe");
+    const args = ["snapshot", "save", "-", "--endpoint", endpoint];
+    const save = [...commandOf("raftctl"), ...args].map(quoteWord).join(" ");
+
+    const stalled = `${save} >pipe & exec 3<pipe; head -c 20000 <&3 >/dev/null; kill $!; wait $!`;
+    await shell.fails(stalled, 130, "stopped");
+  });
 
   it.skipIf(!canMount)("are not copied to a disk until it is full (needs root)", async () => {
     const shell = await SnapshotShell.create({ diskMib: 16 });

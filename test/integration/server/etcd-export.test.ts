@@ -36,7 +36,14 @@ async function exported(machine: KvStateMachine): Promise<string> {
   const chunks = machine.createSnapshot({ chunkBytesMax: 10_000, signal: SIGNAL });
   await writeFile(file, snapshotFile(header, chunks));
   const target = join(folder, "etcd");
-  await exportToEtcd(target, { snapshot: await openSnapshot(file), signal: SIGNAL });
+  await exportToEtcd(
+    { snapshot: await openSnapshot(file), parent: folder, signal: SIGNAL },
+    async (pieces) => {
+      // A process that is killed now must leave no plaintext behind.
+      expect(await readdir(folder)).toEqual(["own"]);
+      await writeFile(target, pieces);
+    },
+  );
   expect(await readdir(folder)).toEqual(["etcd", "own"]);
   return target;
 }

@@ -1,4 +1,15 @@
-import { mkdtemp, readFile, rm, stat, truncate, writeFile } from "node:fs/promises";
+import { createHash } from "node:crypto";
+import {
+  appendFile,
+  mkdtemp,
+  open,
+  readFile,
+  rename,
+  rm,
+  stat,
+  truncate,
+  writeFile,
+} from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
@@ -9,11 +20,7 @@ import {
   ELEMENT_BYTES,
   PAGE_HEADER_BYTES,
 } from "../../../../src/process/snapshots/bbolt-format.ts";
-import {
-  appendDigest,
-  BboltWriter,
-  emptyBucket,
-} from "../../../../src/process/snapshots/bbolt-writer.ts";
+import { BboltWriter, emptyBucket } from "../../../../src/process/snapshots/bbolt-writer.ts";
 import { eventKey } from "../../../../src/process/snapshots/etcd-keys.ts";
 import { openSnapshot } from "../../../../src/process/snapshots/open-snapshot.ts";
 import { MemoryStateStage } from "../../../../src/state-machine/memory-state-store.ts";
@@ -24,6 +31,15 @@ import {
 
 const KEY = Buffer.from("k");
 const PAGE_BYTES = 4096;
+
+async function appendDigest(path: string): Promise<void> {
+  await appendFile(
+    path,
+    createHash("sha256")
+      .update(await readFile(path))
+      .digest(),
+  );
+}
 
 describe("the snapshot of an etcd", () => {
   let folder: string;
@@ -39,7 +55,8 @@ describe("the snapshot of an etcd", () => {
   /** A key that is put with a lease, and deleted. No lease is left. */
   async function save(lease: number | bigint): Promise<string> {
     const path = join(folder, "snapshot");
-    const writer = await BboltWriter.create(path);
+    const file = await open(path, "w");
+    const writer = new BboltWriter(file);
     const put = { key: KEY, createRevision: 2, modRevision: 2, version: 1, lease };
     const events = [
       { position: { revision: 2, sub: 0, isDeleted: false }, event: put },
@@ -54,7 +71,7 @@ describe("the snapshot of an etcd", () => {
       ["lease", emptyBucket()],
       ["meta", emptyBucket()],
     ]);
-    await writer.close();
+    await file.close();
     await appendDigest(path);
     return path;
   }
@@ -69,7 +86,8 @@ describe("the snapshot of an etcd", () => {
   /** The file of thousands of keys, after its one branch page was changed. */
   async function saveWithBranch(change: (branch: Buffer, page: number) => void): Promise<string> {
     const path = join(folder, "branched");
-    const writer = await BboltWriter.create(path);
+    const file = await open(path, "w");
+    const writer = new BboltWriter(file);
     const events = Array.from({ length: 2000 }, (_, at) => ({
       key: eventKey({ revision: at + 2, sub: 0, isDeleted: false }),
       value: Buffer.from(
@@ -86,7 +104,7 @@ describe("the snapshot of an etcd", () => {
       ["key", keys],
       ["meta", emptyBucket()],
     ]);
-    await writer.close();
+    await file.close();
     const bytes = await readFile(path);
     const page = bytes.length / PAGE_BYTES - 1;
     const pages = Array.from({ length: page + 1 }, (_, at) => at);
@@ -96,6 +114,14 @@ describe("the snapshot of an etcd", () => {
     await appendDigest(path);
     return path;
   }
+
+  it("is refused if another one replaces it between the check and the restore", async () => {
+    const path = await save(0);
+    const snapshot = await openSnapshot(path);
+    await rename(await saveWithBranch(() => undefined), path);
+
+    await expect(snapshot.stageTo(new MemoryStateStage())).rejects.toThrow("was changed while");
+  });
 
   /** Where a branch says which page its child is. */
   const childAt = (number: number): number => PAGE_HEADER_BYTES + number * ELEMENT_BYTES + 8;
