@@ -37,7 +37,7 @@ interface Line {
  * @throws BackupError REFUSED
  */
 export async function readKeys(path: string): Promise<Keys> {
-  if (path.includes(IDENTITY_PREFIX)) {
+  if (containsIdentity(path) || containsIdentity(decodeBase64(path))) {
     throw refused("the encryption key must be given as the path of a file, not as the key itself");
   }
   try {
@@ -63,7 +63,7 @@ export async function readKeys(path: string): Promise<Keys> {
  * @throws BackupError REFUSED
  */
 export async function checkRecipient({ text, place }: Line): Promise<string> {
-  if (text.toUpperCase().includes(IDENTITY_PREFIX)) {
+  if (containsIdentity(text) || containsIdentity(decodeBase64(text))) {
     throw refused(`${place} is a private key: give its public key, which age-keygen -y prints`);
   }
   try {
@@ -106,6 +106,9 @@ async function readIdentityFile(path: string): Promise<Pick<Keys, "identities" |
   const lines = (await readLines(path)).filter(({ text }) => !isKeygenMessage(text));
   if (lines.length === 0) {
     throw refused(`${path} contains no age identity: create one with age-keygen`);
+  }
+  if (containsIdentity(decodeBase64(lines.map(({ text }) => text).join("")))) {
+    throw refused(`${path} is encoded in base64, as kubectl prints a Secret: decode it with base64 -d`);
   }
   return {
     identities: lines.map(({ text }) => text),
@@ -153,16 +156,32 @@ async function readLines(path: string): Promise<readonly Line[]> {
   if (bytes.length > FILE_BYTES_MAX) {
     throw refused(`${path} is not a key file: it has more than ${FILE_BYTES_MAX} bytes`);
   }
-  // Windows PowerShell redirects output as UTF-16. Trimming removes the byte order mark.
-  const isUtf16 = bytes[0] === 0xff && bytes[1] === 0xfe;
-  return bytes
-    .toString(isUtf16 ? "utf16le" : "utf8")
+  return decodeText(bytes)
     .split(/\r\n|\r|\n/)
     .map((line, at) => ({
       text: line.replace(/#.*/, "").trim(),
       place: `line ${at + 1} of ${path}`,
     }))
     .filter(({ text }) => text !== "");
+}
+
+/** Windows programs often write UTF-16. The byte order mark stays, and trimming removes it. */
+function decodeText(bytes: Buffer): string {
+  const mark = bytes.toString("hex", 0, 2);
+  if (mark === "feff" && bytes.length % 2 === 0) {
+    return Buffer.from(bytes).swap16().toString("utf16le");
+  }
+  return bytes.toString(mark === "fffe" ? "utf16le" : "utf8");
+}
+
+/** A file may be named age-secret-key-2026.txt, so the prefix alone does not make a key. */
+function containsIdentity(text: string): boolean {
+  return /AGE-SECRET-KEY-(PQ-)?1[A-Z\d]{20}/i.test(text);
+}
+
+/** kubectl prints the entries of a Secret in base64, and people forget to decode them. */
+function decodeBase64(text: string): string {
+  return Buffer.from(text, "base64").toString("latin1");
 }
 
 /** age-keygen prints this line on standard error, which people sometimes save with the key. */
@@ -176,5 +195,6 @@ function refused(message: string): BackupError {
 
 /** Whether a file that begins like this holds a private key. Snapshots are never plain text. */
 export function isKeyFile(start: Buffer): boolean {
-  return start.includes(IDENTITY_PREFIX) && !start.includes(0);
+  const text = decodeText(start);
+  return text.includes(IDENTITY_PREFIX) && !text.includes("\0");
 }

@@ -8,7 +8,7 @@ import { joinPieces, onePiece } from "../../../src/backup/backup-destination.ts"
 import { BackupError } from "../../../src/backup/backup-error.ts";
 import { BackupEncryption } from "../../../src/backup/encryption/backup-encryption.ts";
 import { EncryptedDestination } from "../../../src/backup/encryption/encrypted-destination.ts";
-import { readKeys } from "../../../src/backup/encryption/key-files.ts";
+import { isKeyFile, readKeys } from "../../../src/backup/encryption/key-files.ts";
 import { FolderDestination } from "../../../src/backup/folder-destination.ts";
 
 const CHUNK_BYTES = 64 * 1024;
@@ -45,17 +45,21 @@ describe("a key file", () => {
     ["a comment after the key", `${IDENTITY} # production\n`],
     ["the message of age-keygen", `Public key: ${RECIPIENT}\n${IDENTITY}\n`],
     ["UTF-16", Buffer.from(`\uFEFF# a\r\n${IDENTITY}\r\n`, "utf16le")],
+    ["big-endian UTF-16", Buffer.from(`\uFEFF${IDENTITY}\r\n`, "utf16le").swap16()],
   ])("may have %s", async (_what, content) => {
     expect(await readKeys(await file("key", content))).toMatchObject({
       identities: [IDENTITY],
       recipients: [RECIPIENT],
     });
+    // This keeps a snapshot from replacing the file.
+    expect(isKeyFile(Buffer.from(content))).toBe(true);
   });
 
   it.each([
     ["nothing", "# empty\n", "contains no age identity"],
     ["a public key", RECIPIENT, "is a public key"],
     ["a key that is cut off", `\n${IDENTITY.slice(0, -1)}`, "line 2 of"],
+    ["base64", btoa(`# a comment\n${IDENTITY}\n`), "base64 -d"],
     ["too many bytes", "#".repeat(2 ** 20 + 1), "is not a key file"],
   ])("is refused with %s, without quoting a secret", async (_what, content, message) => {
     const reading = readKeys(await file("key", content));
@@ -63,11 +67,13 @@ describe("a key file", () => {
     await expect(reading).rejects.not.toThrow(IDENTITY.slice(16, 40));
   });
 
-  it("is not confused with the key itself, which is never printed", async () => {
-    await expect(readKeys(IDENTITY)).rejects.toThrow(
-      /^the encryption key must be given as the path[^1]*$/,
-    );
-    const opening = BackupEncryption.open({ keyPath: null, recipients: [IDENTITY] });
+  it.each([
+    ["as it is", IDENTITY],
+    ["in lower case", IDENTITY.toLowerCase()],
+    ["in base64", btoa(`# a comment\n${IDENTITY}\n`)],
+  ])("is not confused with the key itself %s, which is never printed", async (_how, key) => {
+    await expect(readKeys(key)).rejects.toThrow(/^the encryption key must be given as the path[^1]*$/);
+    const opening = BackupEncryption.open({ keyPath: null, recipients: [key] });
     await expect(opening).rejects.toThrow(/^--recipient is a private key[^1]*$/);
   });
 });
