@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import { setTimeout as sleep } from "node:timers/promises";
-import { COPIES, encodeKvCommand } from "../../process/snapshots/space-needs.ts";
+import { putBytesThatFit, putCommandBytes } from "../../process/snapshots/put-sizes.ts";
 import type { TenantKey } from "../../process/snapshots/tenant-keys.ts";
 import { escapeControls } from "../../utils/printable.ts";
 import { EXIT_CODE } from "../exit-codes.ts";
@@ -67,17 +67,11 @@ export class TenantCapacity {
     if (prefix.length + key.length + value.length + PUT_OVERHEAD_BYTES_MAX <= commandBytesMax) {
       return;
     }
-    const id = lease?.id ?? 0;
-    const { length } = encodeKvCommand({
-      type: "put",
-      key: Buffer.concat([Buffer.from(prefix), key]),
+    const length = putCommandBytes(
+      Buffer.concat([Buffer.from(prefix), key]),
       value,
-      // The stored id is combined with a secret of 53 bits, so a short id becomes longer.
-      lease: typeof id === "number" && id > 0 ? Number.MAX_SAFE_INTEGER : id,
-      prevKv: false,
-      ignoreValue: false,
-      ignoreLease: false,
-    });
+      lease?.id ?? 0,
+    );
     if (length > commandBytesMax) {
       const shown = JSON.stringify(Buffer.from(key.subarray(0, KEY_BYTES_SHOWN)).toString());
       throw refusal(
@@ -119,7 +113,7 @@ export class TenantCapacity {
     for (let waited = 0; this.#uncheckedBytes < bytes; waited += 1) {
       const tightest = tightestOf(await Promise.all(this.#members.map((one) => this.#ask(one))));
       this.#uncheckedBytes = Math.min(
-        tightest.spareBytes / COPIES,
+        putBytesThatFit(tightest.spareBytes),
         Math.max(bytes, UNCHECKED_BYTES_MAX),
       );
       if (this.#uncheckedBytes < bytes) {

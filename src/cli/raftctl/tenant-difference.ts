@@ -7,7 +7,7 @@ import {
 } from "../../process/snapshots/sorted-rows.ts";
 import type { TenantKey, TenantKeys } from "../../process/snapshots/tenant-keys.ts";
 import type { TenantState } from "../../process/snapshots/tenant-snapshot.ts";
-import { STORED_OVERHEAD_BYTES } from "../../process/snapshots/space-needs.ts";
+import { putStoredBytes } from "../../process/snapshots/put-sizes.ts";
 import type { Int64 } from "../../utils/bytes.ts";
 import { LARGE_VALUE_BYTES } from "../../utils/key-value.ts";
 
@@ -128,7 +128,7 @@ export async function withDifference<T>(
 /** The size of a change, as the tenant's storage limit counts it. */
 export function storedBytesOf(prefix: string, change: TenantChange): number {
   const valueBytes = change.kind === "put" ? change.value.length : 0;
-  return prefix.length + change.key.length + valueBytes + STORED_OVERHEAD_BYTES;
+  return putStoredBytes(prefix.length + change.key.length, valueBytes);
 }
 
 /** A large value is stored once, in a value file. All else is in the log and in the state. */

@@ -1,0 +1,28 @@
+import { COPIES } from "../../core/volume-space.ts";
+import { encodeKvCommand } from "../../state-machine/kv/commands/command.ts";
+import type { LeaseId } from "../../state-machine/kv/commands/operations.ts";
+import { STORED_OVERHEAD_BYTES } from "../../state-machine/kv/counting/stored-bytes.ts";
+
+/** Returns the size of a tenant's put as a command, which a member compares with its limit. */
+export function putCommandBytes(key: Uint8Array, value: Uint8Array, lease: LeaseId): number {
+  return encodeKvCommand({
+    type: "put",
+    key,
+    value,
+    // The stored id is combined with a secret of 53 bits, so a short id becomes longer.
+    lease: typeof lease === "number" && lease > 0 ? Number.MAX_SAFE_INTEGER : lease,
+    prevKv: false,
+    ignoreValue: false,
+    ignoreLease: false,
+  }).length;
+}
+
+/** Returns how much a key with its value counts towards a tenant's storage limit. */
+export function putStoredBytes(keyBytes: number, valueBytes: number): number {
+  return keyBytes + valueBytes + STORED_OVERHEAD_BYTES;
+}
+
+/** Returns how many bytes of puts fit into a volume's spare space, which holds several copies. */
+export function putBytesThatFit(spareBytes: number): number {
+  return spareBytes / COPIES;
+}
