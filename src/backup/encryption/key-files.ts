@@ -108,7 +108,9 @@ async function readIdentityFile(path: string): Promise<Pick<Keys, "identities" |
     throw refused(`${path} contains no age identity: create one with age-keygen`);
   }
   if (containsIdentity(decodeBase64(lines.map(({ text }) => text).join("")))) {
-    throw refused(`${path} is encoded in base64, as kubectl prints a Secret: decode it with base64 -d`);
+    throw refused(
+      `${path} is encoded in base64, as kubectl prints a Secret: decode it with base64 -d`,
+    );
   }
   return {
     identities: lines.map(({ text }) => text),

@@ -205,11 +205,20 @@ function parseOptions(request: {
     }),
   );
   try {
-    return parseArgs({
+    const { tokens, ...parsed } = parseArgs({
       args: withJoinedValues(withoutShortEquals(rest), spec),
       options: { ...options, help: { type: "boolean", short: "h" } },
       allowPositionals: true,
+      tokens: true,
     });
+    // The last value of an option wins, which would silently leave a key out of a backup.
+    const given = tokens.flatMap((token) => (token.kind === "option" ? [token.rawName] : []));
+    if (given.filter((option) => option === "--encryption-key").length > 1) {
+      throw usage(
+        "--encryption-key can be given only once: put all private keys into one file, or add public keys with --recipient",
+      );
+    }
+    return parsed;
   } catch (error) {
     if (error instanceof TypeError) {
       const unknown = /^Unknown option '([^']*)'/.exec(error.message)?.[1];

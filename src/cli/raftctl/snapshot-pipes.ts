@@ -1,3 +1,4 @@
+import { addAbortListener } from "node:events";
 import { constants, createReadStream, createWriteStream, open } from "node:fs";
 import { stat } from "node:fs/promises";
 import { Socket } from "node:net";
@@ -133,7 +134,12 @@ function outputPipe(
     name,
     write: async (bytes) => {
       const error = await new Promise((resolve) => {
-        stream.write(bytes, resolve);
+        // Standard output cannot be destroyed, so its write would wait for a stalled reader.
+        const abortion = addAbortListener(signal, resolve);
+        stream.write(bytes, (failure) => {
+          abortion[Symbol.dispose]();
+          resolve(failure);
+        });
       });
       signal.throwIfAborted();
       if (error instanceof Error) {

@@ -26,6 +26,11 @@ const BUMP_REVISION_MAX = 1_000_000_000_000;
 /** The name of a new cluster, as for `local up`. */
 const NAME_DEFAULT = "demo";
 
+interface ClusterPlace {
+  readonly key: ClusterKey;
+  readonly folder: string;
+}
+
 /** Fills the first volume of a new cluster. Nothing is written before the whole file is checked. */
 export async function snapshotRestore(context: CommandContext): Promise<ExitCode> {
   const { command, terminal } = context;
@@ -39,6 +44,10 @@ export async function snapshotRestore(context: CommandContext): Promise<ExitCode
     max: BUMP_REVISION_MAX,
     otherwise: 0,
   });
+  if (dataDir === undefined) {
+    // A pipe can be read only once, and a download takes long, so the name is checked first.
+    await requireNone(placeOf(context, name ?? NAME_DEFAULT));
+  }
   const saved = await readState(context, path);
   const snapshot = later === 0 ? saved : laterSnapshot(saved, { later });
   const { revision } = snapshot;
@@ -61,16 +70,13 @@ async function restoreCluster(
   context: CommandContext,
   { name, snapshot }: { readonly name: string; readonly snapshot: Snapshot },
 ): Promise<void> {
-  const { command, environment, signal } = context;
-  requireName("NAME", name);
-  const key = { namespace: namespaceOf(command), name };
-  const folder = clusterFolder(rootFolder(command, environment), key);
-  await requireNone(folder, key);
+  const { signal } = context;
+  const { folder, key } = placeOf(context, name);
   // Prevents another program from creating an empty cluster here meanwhile.
   const lock = runLock(folder);
   await lock.acquire({ waitMs: 0, signal });
   try {
-    await requireNone(folder, key);
+    await requireNone({ folder, key });
     const volumes = localVolumes(folder);
     await restore(context, volumes.dataFolder(0), snapshot);
     // Only now is the folder a volume.
@@ -83,7 +89,14 @@ async function restoreCluster(
 }
 
 /** @throws CliError */
-async function requireNone(folder: string, key: ClusterKey): Promise<void> {
+function placeOf({ command, environment }: CommandContext, name: string): ClusterPlace {
+  requireName("NAME", name);
+  const key = { namespace: namespaceOf(command), name };
+  return { key, folder: clusterFolder(rootFolder(command, environment), key) };
+}
+
+/** @throws CliError */
+async function requireNone({ folder, key }: ClusterPlace): Promise<void> {
   const { resource } = await new LocalStore({ folder }).read();
   if (resource !== null || (await hasVolumes(folder, key))) {
     throw new CliError(

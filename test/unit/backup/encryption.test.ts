@@ -72,7 +72,9 @@ describe("a key file", () => {
     ["in lower case", IDENTITY.toLowerCase()],
     ["in base64", btoa(`# a comment\n${IDENTITY}\n`)],
   ])("is not confused with the key itself %s, which is never printed", async (_how, key) => {
-    await expect(readKeys(key)).rejects.toThrow(/^the encryption key must be given as the path[^1]*$/);
+    await expect(readKeys(key)).rejects.toThrow(
+      /^the encryption key must be given as the path[^1]*$/,
+    );
     const opening = BackupEncryption.open({ keyPath: null, recipients: [key] });
     await expect(opening).rejects.toThrow(/^--recipient is a private key[^1]*$/);
   });

@@ -149,3 +149,7 @@ describe("help", () => {
     expect(parse("stauts --help")).toMatch(/^unknown command "stauts": did you mean status\?/);
   });
 });
+
+it("refuses a second encryption key instead of dropping the first", () => {
+  expect(parse("snapshot save f --encryption-key a --encryption-key=b")).toContain("only once");
+});
