@@ -29,8 +29,8 @@ export async function findStart(
   const snapshot = histories.find(({ snapshots }) => snapshots.length > 0)?.snapshots.at(-1);
   const file = entry && (await unlessUnreadable(readFile(entry, places)));
   const saved = snapshot && (await unlessUnreadable(places.source.clusterOf(snapshot.name)));
-  const ids = [file instanceof BackupError ? null : file?.clusterId, saved];
-  const clusterIds = [...new Set(ids.filter((id) => typeof id === "string"))];
+  const clusterId = file instanceof BackupError ? null : (file?.clusterId ?? null);
+  const clusterIds = [...new Set([clusterId, saved].filter((id) => typeof id === "string"))];
   if (entry === undefined || file === undefined) {
     return { last: null, clusterIds };
   }
@@ -38,7 +38,7 @@ export async function findStart(
     file instanceof BackupError
       ? `the last file cannot be read: ${file.message}`
       : (file.history ?? "the last file was written by release 0.3.0, and has no hash to compare");
-  return { last: { entry, history }, clusterIds };
+  return { last: { entry, history, clusterId }, clusterIds };
 }
 
 /** The buffer is tried first, since a file leaves it only once the folder has it. */

@@ -28,6 +28,8 @@ export interface LastFile {
   readonly entry: ChangeFileEntry;
   /** Instead of the facts, a sentence says why the file cannot be continued. */
   readonly history: HistoryFacts | string;
+  /** Null if the file cannot be read. */
+  readonly clusterId: string | null;
 }
 
 export interface FollowerOptions {
@@ -153,7 +155,7 @@ export class Follower {
     const { revision, clusterId, uptimeMs } = await this.#observeOwnCluster(connection);
     let run = this.#run ?? this.#beginTimeline(revision, null);
     const found = await this.#compare(connection, run, { revision, uptimeMs });
-    let broken = found.kind === "same" ? null : found;
+    let broken = found.kind === "same" ? this.#otherCluster(run, clusterId) : found;
     if (broken === null && run.baseRevision > run.file.last) {
       run = this.#leaveBases(run);
     }
@@ -200,6 +202,14 @@ export class Follower {
     const found = await run.fingerprints.compare(connection, last);
     // Setting volumes back stops all members, so one that has kept running has the same history.
     return found.kind === "unknown" && ranThroughout ? { kind: "same" } : found;
+  }
+
+  /** A restored cluster may have the archived data, but a restore never joins two clusters. */
+  #otherCluster({ file }: Run, clusterId: string): Break | null {
+    const { last } = this.#options;
+    return last?.entry.place.timeline === file.place.timeline && last.clusterId !== clusterId
+      ? { kind: "unknown", why: `cluster ${clusterId} has replaced cluster ${last.clusterId}` }
+      : null;
   }
 
   /** The steady clock may stand still while the machine is suspended, and the other may be set. */

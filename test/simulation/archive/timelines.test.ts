@@ -190,6 +190,22 @@ describe("an archive whose cluster changes its history", () => {
     expect(await timelineNames(world)).toEqual(["1"]);
   });
 
+  it("starts timeline 2 for a restored cluster that has exactly the archived data", async () => {
+    const world = createWorld(8);
+    const writer = new Writer(world, ROOMY);
+    await write(world, 12);
+    await stop(world, writer);
+    await goBack(world, { stepCount: world.cluster.stepCount, clusterId: "c2" });
+    await saveLikeAJob(world);
+    const next = new Writer(world, ROOMY);
+    await write(world, 12);
+    await world.time.advance(8000);
+
+    expect(next.events[0]?.message).toContain("cluster c2 has replaced cluster c1");
+    expect(await timelineNames(world)).toEqual(["1", "2"]);
+    await expectNewest(world);
+  });
+
   it("stays in its timeline if a member has kept running while the hash was compacted", async () => {
     const world = createWorld(6);
     const writer = new Writer(world, ROOMY);
