@@ -28,15 +28,15 @@ const STAMP = ".built-from";
 const PROGRAMS = ["raft-node", "raft-operator", "raftctl"];
 /** The modules that the package contains together with all that they import. */
 const BUNDLED = [
-  "operator/kube/client-node",
+  "operator/kube-runtime/client-node",
   "operator/cluster-certificates/x509",
-  "backup/s3-client",
+  "backup/s3/s3-client",
 ];
 /** What is started or imported by its path. */
 const ENTRIES = [
   "index.ts",
   ...PROGRAMS.map((name) => `cli/${name}.ts`),
-  "storage/batch-writer-thread.ts",
+  "storage/writer/batch-writer-thread.ts",
   "gen/proto.js",
 ];
 

@@ -36,13 +36,13 @@ export const readPageFile = async (name) => Buffer.from(files[name], "base64");`
   "cli/program-command": "export const programCommand = () => [process.execPath];",
   "utils/native-checksums":
     'export const NATIVE_CHECKSUMS = { kind: "missing", reason: "this is a single file" };',
-  "storage/processor-check": `import { StorageError } from "./types.ts";
+  "storage/rocksdb/processor-check": `import { StorageError } from "../types.ts";
 export function checkProcessor() {
   throw new StorageError(${JSON.stringify(REFUSAL)}, { code: "UNSUPPORTED_PLATFORM", platform: process.platform });
 }`,
-  "cli/raftctl/local-up": refusing("localUp"),
-  "cli/raftctl/local-scale": refusing("localScale"),
-  "cli/raftctl/demo": refusing("demo"),
+  "cli/raftctl/local/local-up": refusing("localUp"),
+  "cli/raftctl/local/local-scale": refusing("localScale"),
+  "cli/raftctl/demo/demo": refusing("demo"),
 };
 
 const START = "process.exitCode = await run(";

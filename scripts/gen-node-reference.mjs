@@ -13,7 +13,7 @@ const WRONG = "?";
 register();
 const { NODE_OPTION_SPECS, parseNodeOptions } = await import("../src/process/options.ts");
 const { ALIASES, COMMAND_NAMES, COMMANDS, KUBECTL_OPTIONS, OPTIONS } = await import(
-  "../src/cli/raftctl/commands.ts"
+  "../src/cli/raftctl/shell/commands.ts"
 );
 const { environmentName } = await import("../src/process/option-reader.ts");
 const { createEtcdRegistry } = await import("../src/api/gateway/etcd-metrics.ts");
@@ -24,9 +24,11 @@ const { NodeMetrics } = await import("../src/core/node-metrics.ts");
 const { TransportMetrics } = await import("../src/transport/transport-metrics.ts");
 const { SessionMetrics } = await import("../src/state-machine/sessions/session-metrics.ts");
 const { registerMeters } = await import("../src/api/tenants/user-metrics.ts");
-const { RuntimeMetrics } = await import("../src/operator/kube/runtime-metrics.ts");
+const { RuntimeMetrics } = await import("../src/operator/kube-runtime/runtime-metrics.ts");
 const { registerUserMetrics } = await import("../src/operator/users/user-metrics.ts");
-const { registerClusterMetrics } = await import("../src/operator/kubernetes/cluster-metrics.ts");
+const { registerClusterMetrics } = await import(
+  "../src/operator/kubernetes-host/cluster-metrics.ts"
+);
 const { ArchiveMetrics } = await import("../src/backup/archive/archive-metrics.ts");
 
 /** As the program's own refusal of a wrong value says it; "" where any text will do. */

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { settleFiles } from "./generated-files.mjs";
 import { root } from "./tools.mjs";
 
-const names = readdirSync(join(root, "src/api"))
+const names = readdirSync(join(root, "src/api/services"))
   .flatMap((file) => /^(.+)-service\.ts$/.exec(file)?.[1] ?? [])
   .sort();
 const camelCase = (name) => name.replaceAll(/-(\w)/g, (_all, letter) => letter.toUpperCase());
@@ -14,10 +14,13 @@ const lines = [
   ...names.map(
     (name) => `import { registration as ${camelCase(name)} } from "./${name}-service.ts";`,
   ),
-  'import type { ServiceRegistration } from "./service-host.ts";',
+  'import type { ServiceRegistration } from "../service-environment.ts";',
   "",
   "export const SERVICES: Readonly<Record<string, ServiceRegistration>> = {",
   ...names.map((name) => `  ${camelCase(name)},`),
   "};",
 ];
-settleFiles({ "src/api/services.ts": `${lines.join("\n")}\n` }, "the files of the services");
+settleFiles(
+  { "src/api/services/services.ts": `${lines.join("\n")}\n` },
+  "the files of the services",
+);

@@ -4,7 +4,7 @@ export type { ClientSession, RaftClient, RequestLimits } from "./client/types.ts
 export {
   MemberContextError,
   type MemberContextErrorDetail,
-} from "./core/member-context.ts";
+} from "./core/members/member-context.ts";
 export {
   type DefaultNodeDependencies,
   defaultNodeDependencies,
@@ -18,7 +18,7 @@ export {
 export {
   SnapshotDescriptionError,
   type SnapshotDescriptionErrorDetail,
-} from "./core/snapshot-description.ts";
+} from "./core/snapshots/snapshot-description.ts";
 export {
   type AddLearnerRequest,
   type AddPeerRequest,
@@ -114,12 +114,12 @@ export type {
   StateStage,
   StateStore,
 } from "./state-machine/types.ts";
-export { MemoryDisk } from "./storage/memory-disk.ts";
+export { MemoryDisk } from "./storage/memory/memory-disk.ts";
 export {
   MemoryStorage,
   type MemoryStorageDependencies,
   type MemoryStorageOptions,
-} from "./storage/memory-storage.ts";
+} from "./storage/memory/memory-storage.ts";
 export {
   DEFAULT_ROCKSDB_STORAGE_OPTIONS,
   type RocksDbStorageDependencies,
@@ -158,6 +158,6 @@ export {
 } from "./transport/types.ts";
 export { InvariantError } from "./utils/assert.ts";
 export { type Clock, SystemClock } from "./utils/clock.ts";
-export type { KeyValue, KeyValueView, KeyValueWrite, ScanRange } from "./utils/key-value.ts";
+export type { KeyValue, KeyValueView, KeyValueWrite, ScanRange } from "./model/key-value.ts";
 export { createLogger, type Logger, type LogLevel, SILENT_LOGGER } from "./utils/logger.ts";
 export { NodeMetrics, type ProposalOutcome } from "./core/node-metrics.ts";

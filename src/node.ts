@@ -1,7 +1,7 @@
 import { RaftError } from "./core/errors.ts";
-import { checkStateKept } from "./core/missing-state.ts";
-import { isRemovedMember } from "./core/member-book.ts";
-import type { MembershipRequest } from "./core/membership.ts";
+import { checkStateKept } from "./core/snapshots/missing-state.ts";
+import { isRemovedMember } from "./core/members/member-book.ts";
+import type { MembershipRequest } from "./core/members/membership.ts";
 import type { RaftNodeDependencies } from "./core/node-dependencies.ts";
 import { checkIdentity, checkNodeOptions, type RaftNodeOptions } from "./core/node-options.ts";
 import type {
@@ -13,7 +13,7 @@ import type {
   RequestOptions,
   StateHash,
   TransferLeadershipRequest,
-} from "./core/node-requests.ts";
+} from "./core/requests/node-requests.ts";
 import type { NodePosition, NodeStatus } from "./core/node-status.ts";
 import { hashState, type OpenedState, openState, openStateAt } from "./core/state-hash.ts";
 import type { PassedIndex } from "./core/state-marks.ts";
@@ -555,10 +555,10 @@ export {
   type RaftNodeOptions,
 } from "./core/node-options.ts";
 export type { RaftNodeDependencies } from "./core/node-dependencies.ts";
-export { initialClusterState } from "./core/initial-cluster-state.ts";
+export { initialClusterState } from "./core/members/initial-cluster-state.ts";
 export { NODE_CRASH_POINTS } from "./core/crash-points.ts";
-export { checkStateKept } from "./core/missing-state.ts";
-export type { IncomingSnapshot } from "./core/incoming-snapshots.ts";
+export { checkStateKept } from "./core/snapshots/missing-state.ts";
+export type { IncomingSnapshot } from "./core/snapshots/incoming-snapshots.ts";
 export type { NodePosition, NodeStatus } from "./core/node-status.ts";
 export type {
   AddLearnerRequest,
@@ -569,4 +569,4 @@ export type {
   RequestOptions,
   StateHash,
   TransferLeadershipRequest,
-} from "./core/node-requests.ts";
+} from "./core/requests/node-requests.ts";

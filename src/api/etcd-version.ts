@@ -1,5 +1,5 @@
-import type { FormatStatus } from "../core/format-agreement.ts";
-import { FORMAT_VERSION_RANGE_STREAM } from "../utils/format-versions.ts";
+import type { FormatStatus } from "../core/members/format-agreement.ts";
+import { FORMAT_VERSION_RANGE_STREAM } from "../model/format-versions.ts";
 
 /**
  * A release of etcd whose API and answers this cluster follows. Clients decide by it what they may

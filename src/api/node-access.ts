@@ -3,7 +3,7 @@ import type { KvStateMachine } from "../state-machine/kv/kv-state-machine.ts";
 import type { StateMachine } from "../state-machine/types.ts";
 import type { GrpcTransport } from "../transport/grpc-transport.ts";
 import type { NodeLeases } from "./lease/node-leases.ts";
-import type { NodePort } from "./node-port.ts";
+import type { NodePort } from "./served-node.ts";
 
 /** The parts of the transport that services use. */
 export type TransportPort = Pick<

@@ -7,8 +7,8 @@ import {
   encodeKvCommand,
 } from "../state-machine/kv/commands/command.ts";
 import type { KvCommand, KvResult } from "../state-machine/kv/commands/operations.ts";
-import type { NodePort } from "./node-port.ts";
-import { ANONYMOUS, type Caller } from "../utils/caller.ts";
+import type { NodePort } from "./served-node.ts";
+import { ANONYMOUS, type Caller } from "../model/caller.ts";
 import type { ResponseHeaders } from "./response-header.ts";
 import { rejectionError } from "./status.ts";
 

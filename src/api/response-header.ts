@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import type { etcdserverpb } from "../gen/proto.js";
-import type { NodePort } from "./node-port.ts";
+import type { NodePort } from "./served-node.ts";
 
 /**
  * etcd's cluster ids are 64-bit numbers and ours are strings. So this returns the first 53 bits of

@@ -6,7 +6,7 @@ import type { EtcdRelease } from "./etcd-version.ts";
 import type { IntegrityPort } from "./integrity/integrity-port.ts";
 import type { NodeAccess } from "./node-access.ts";
 import type { ProcessControl } from "./process-control.ts";
-import type { RangeBudget } from "./range-budget.ts";
+import type { RangeBudget } from "./limits/range-budget.ts";
 import type { UserMeters } from "./tenants/user-meters.ts";
 import type { WatchHubs } from "./watch/watch-hubs.ts";
 

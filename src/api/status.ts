@@ -3,7 +3,7 @@ import { StateMachineError } from "../state-machine/errors.ts";
 import type { CommandRejection, CommandResult, SessionRefusal } from "../state-machine/types.ts";
 import { StorageError } from "../storage/types.ts";
 import { assertNever } from "../utils/assert.ts";
-import { RangeBudgetError } from "./range-budget.ts";
+import { RangeBudgetError } from "./limits/range-budget.ts";
 import { RPC_CODE, type RpcCode, RpcError, toInternalError } from "../grpc/rpc-error.ts";
 
 /**

@@ -1,11 +1,11 @@
 #!/usr/bin/env node
 import { SystemClock } from "../utils/clock.ts";
 import { EXIT_CODE } from "./exit-codes.ts";
-import { invocationOf } from "./raftctl/invocation.ts";
+import { invocationOf } from "./raftctl/shell/invocation.ts";
 import { run } from "./raftctl/main.ts";
-import { nodeCommand } from "./raftctl/node-command.ts";
-import { findOwnNode } from "./raftctl/own-node.ts";
-import { processTerminal } from "./raftctl/terminal.ts";
+import { nodeCommand } from "./raftctl/shell/node-command.ts";
+import { findOwnNode } from "./raftctl/shell/own-node.ts";
+import { processTerminal } from "./raftctl/shell/terminal.ts";
 
 /** After Ctrl-C, the reader of standard output gets this long to take the remaining output. */
 const LAST_OUTPUT_MS = 2000;

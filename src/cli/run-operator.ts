@@ -3,10 +3,10 @@ import {
   ClusterConfigError,
   loadClusterConfig,
   podNamespaceOf,
-} from "../operator/kube/cluster-config.ts";
+} from "../operator/kube-runtime/cluster-config.ts";
 import { OperatorProcess } from "../operator/operator-process.ts";
-import { ClientNodeTransport } from "../operator/kube/kube-transport.ts";
-import { LeaseLostError } from "../operator/kube/lease-election.ts";
+import { ClientNodeTransport } from "../operator/kube-runtime/kube-transport.ts";
+import { LeaseLostError } from "../operator/kube-runtime/lease-election.ts";
 import { SystemClock } from "../utils/clock.ts";
 import { createCrashPointHook } from "../utils/crash-point.ts";
 import { ListenError } from "../utils/listen.ts";

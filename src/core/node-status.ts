@@ -1,7 +1,7 @@
 import type { ConfState, LogIndex, NodeId, ProgressStatus, RoleName, Term } from "../raft/index.ts";
 import type { MemberBook } from "../storage/types.ts";
-import type { FormatStatus } from "./format-agreement.ts";
-import type { IncomingSnapshot } from "./incoming-snapshots.ts";
+import type { FormatStatus } from "./members/format-agreement.ts";
+import type { IncomingSnapshot } from "./snapshots/incoming-snapshots.ts";
 
 /** The part of a NodeStatus that is cheap to read. */
 export type NodePosition = Pick<NodeStatus, "nodeId" | "clusterId" | "term">;

@@ -14,17 +14,17 @@ import type { Transport } from "../transport/types.ts";
 import { assert, assertNever } from "../utils/assert.ts";
 import type { Clock } from "../utils/clock.ts";
 import type { CrashPointHook } from "../utils/crash-point.ts";
-import type { KeyValueWrite } from "../utils/key-value.ts";
+import type { KeyValueWrite } from "../model/key-value.ts";
 import type { NodeMetrics } from "./node-metrics.ts";
 import type { NodeCrashPoint } from "./crash-points.ts";
 import { RaftError } from "./errors.ts";
-import type { IncomingSnapshots } from "./incoming-snapshots.ts";
-import { updateMemberBook } from "./member-book.ts";
-import type { OutgoingSnapshots } from "./outgoing-snapshots.ts";
-import type { PeerDirectory } from "./peer-directory.ts";
-import type { AppliedEntry } from "./proposals.ts";
+import type { IncomingSnapshots } from "./snapshots/incoming-snapshots.ts";
+import { updateMemberBook } from "./members/member-book.ts";
+import type { OutgoingSnapshots } from "./snapshots/outgoing-snapshots.ts";
+import type { PeerDirectory } from "./members/peer-directory.ts";
+import type { AppliedEntry } from "./requests/proposals.ts";
 import { isPersistEmpty, type RaftOutput } from "./raft-output.ts";
-import { SpareHeartbeats } from "./spare-heartbeats.ts";
+import { SpareHeartbeats } from "./leadership/spare-heartbeats.ts";
 import type { StateMarks } from "./state-marks.ts";
 
 /** Learns which entries were applied, once they are on disk. */

@@ -9,8 +9,8 @@ import type { Http2StreamListener, ResponseStream } from "./http2/http2-stream.t
 import { ERROR_CODE } from "./http2/protocol.ts";
 import type { RequestHeaders } from "./http2/request-headers.ts";
 import { Http2Call, type Http2CallOptions } from "./http2-call.ts";
-import { InflateTurns } from "./inflate-turns.ts";
-import { MessageTurns } from "./message-turns.ts";
+import { InflateTurns } from "./inflate-queue.ts";
+import { MessageTurns } from "./message-pacer.ts";
 import { RequestMemory } from "./request-memory.ts";
 import type { RpcMethod, RpcService } from "./rpc.ts";
 import { RPC_CODE, RpcError, toInternalError } from "./rpc-error.ts";

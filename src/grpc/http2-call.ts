@@ -1,6 +1,6 @@
 import type { Buffer } from "node:buffer";
 import type { Identity } from "../tls/policy.ts";
-import type { Caller } from "../utils/caller.ts";
+import type { Caller } from "../model/caller.ts";
 import type { DeadlineTimers } from "../utils/deadline.ts";
 import type { MessageTraffic } from "./call-metrics.ts";
 import {
@@ -14,7 +14,7 @@ import { HeaderBlock, type ResponseField } from "./http2/hpack-encoder.ts";
 import { ERROR_CODE } from "./http2/protocol.ts";
 import type { Http2StreamListener, ResponseStream } from "./http2/http2-stream.ts";
 import type { RequestHeaders } from "./http2/request-headers.ts";
-import type { InflateTurns } from "./inflate-turns.ts";
+import type { InflateTurns } from "./inflate-queue.ts";
 import { type Arriving, CALL_BYTES, type RequestMemory } from "./request-memory.ts";
 import type { RpcContext } from "./rpc.ts";
 import { RPC_CODE, RpcError } from "./rpc-error.ts";

@@ -1,6 +1,6 @@
 import type { Reader } from "protobufjs";
 import type { Identity } from "../tls/policy.ts";
-import type { Caller } from "../utils/caller.ts";
+import type { Caller } from "../model/caller.ts";
 import { limitFields } from "./field-limit.ts";
 import { RPC_CODE, RpcError } from "./rpc-error.ts";
 import { errorText } from "../utils/thrown.ts";

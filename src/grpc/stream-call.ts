@@ -3,7 +3,7 @@ import { onSharedAbort } from "../utils/on-abort.ts";
 import { WakeUp } from "../utils/wake-up.ts";
 import { MessageReader, ownedPart, type WireMessage } from "./grpc-wire.ts";
 import { Http2Call, type Http2CallDependencies, type Http2CallOptions } from "./http2-call.ts";
-import type { MessageTurns } from "./message-turns.ts";
+import type { MessageTurns } from "./message-pacer.ts";
 import { RPC_CODE, RpcError, toInternalError } from "./rpc-error.ts";
 
 /**

@@ -1,6 +1,6 @@
-import type { FormatRequest } from "../core/format-agreement.ts";
-import type { MembershipRequest } from "../core/membership.ts";
-import type { PendingProposal } from "../core/proposals.ts";
+import type { FormatRequest } from "../core/members/format-agreement.ts";
+import type { MembershipRequest } from "../core/members/membership.ts";
+import type { PendingProposal } from "../core/requests/proposals.ts";
 import type { LogIndex, Message, MessageOf } from "../raft/index.ts";
 import type { PeerAddress } from "../transport/types.ts";
 

@@ -1,10 +1,10 @@
 import { type ProposalDropReason, RaftError } from "../core/errors.ts";
-import type { FormatAgreement } from "../core/format-agreement.ts";
-import type { TransferRequest } from "../core/leadership-transfers.ts";
-import { planMembershipChange } from "../core/membership.ts";
-import type { PendingProposal, Proposals } from "../core/proposals.ts";
+import type { FormatAgreement } from "../core/members/format-agreement.ts";
+import type { TransferRequest } from "../core/leadership/leadership-transfers.ts";
+import { planMembershipChange } from "../core/members/membership.ts";
+import type { PendingProposal, Proposals } from "../core/requests/proposals.ts";
 import type { RaftCore } from "../core/raft-core.ts";
-import { planTransfer } from "../core/transfer-plan.ts";
+import { planTransfer } from "../core/leadership/transfer-plan.ts";
 import type { DropReason, Entry, NodeId } from "../raft/index.ts";
 import type { Storage } from "../storage/types.ts";
 import { assertNever } from "../utils/assert.ts";

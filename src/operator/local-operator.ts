@@ -10,10 +10,10 @@ import { AdminError } from "./facts/admin-client.ts";
 import type { AdminApi } from "./facts/admin-client.ts";
 import { ClusterReconciler } from "./reconcile/cluster-reconciler.ts";
 import { HostError } from "./crd/host-error.ts";
-import { writingTo } from "./local/disk-space.ts";
-import { secretsFolder } from "./local/local-certificates.ts";
-import { LocalHost, clusterFolder } from "./local/local-host.ts";
-import type { LocalHostOptions } from "./local/local-host.ts";
+import { writingTo } from "./local-host/disk-space.ts";
+import { secretsFolder } from "./local-host/local-certificates.ts";
+import { LocalHost, clusterFolder } from "./local-host/local-host.ts";
+import type { LocalHostOptions } from "./local-host/local-host.ts";
 
 export interface LocalOperatorOptions extends LocalHostOptions {
   /** How long each process may take to end when the operator stops. */

@@ -12,19 +12,19 @@ import { Http2Dialer } from "../transport/http2-dialer.ts";
 import type { TransportMetrics } from "../transport/transport-metrics.ts";
 import type { Introduction } from "../transport/types.ts";
 import type { Clock } from "../utils/clock.ts";
-import { FORMAT_VERSION_VALUE_FILES, FORMAT_VERSIONS } from "../utils/format-versions.ts";
+import { FORMAT_VERSION_VALUE_FILES, FORMAT_VERSIONS } from "../model/format-versions.ts";
 import type { Logger } from "../utils/logger.ts";
 import { toError } from "../utils/thrown.ts";
 import type { NodeMetrics } from "../core/node-metrics.ts";
-import { FormatSwitch } from "./format-switch.ts";
-import { guardStateStore } from "./guarded-state-store.ts";
-import { createHostedStateMachine } from "./hosted-state-machine.ts";
-import { KeyCounter } from "./key-counter.ts";
-import { KvCompactor } from "./kv-compactor.ts";
-import { KvSweeper } from "./kv-sweeper.ts";
-import type { MemoryPlan } from "./memory-plan.ts";
+import { FormatSwitch } from "./chores/format-switch.ts";
+import { guardStateStore } from "./hosting/guarded-state-store.ts";
+import { createHostedStateMachine } from "./hosting/hosted-state-machine.ts";
+import { KeyCounter } from "./chores/key-counter.ts";
+import { KvCompactor } from "./chores/kv-compactor.ts";
+import { KvSweeper } from "./chores/kv-sweeper.ts";
+import type { MemoryPlan } from "./memory/memory-plan.ts";
 import type { NodeProcessOptions } from "./options.ts";
-import { RulesSwitch, type RulesSwitchDependencies } from "./rules-switch.ts";
+import { RulesSwitch, type RulesSwitchDependencies } from "./chores/rules-switch.ts";
 
 const MIB = 1024 * 1024;
 /**

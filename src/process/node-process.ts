@@ -1,5 +1,5 @@
 import { Registry } from "prom-client";
-import { planClusterRecovery } from "../core/cluster-recovery.ts";
+import { planClusterRecovery } from "../core/members/cluster-recovery.ts";
 import { DivergedError } from "../raft/index.ts";
 import type { IdentityAssignment, Storage, StoreIdentity } from "../storage/types.ts";
 import type { HistoryBounds } from "../state-machine/kv/history-window.ts";
@@ -14,46 +14,46 @@ import { parseHostPort } from "../utils/host-port.ts";
 import type { Logger } from "../utils/logger.ts";
 import { NodeMetrics } from "../core/node-metrics.ts";
 import type { AdminToken } from "../api/admin-token.ts";
-import { HistorySetting } from "./history-setting.ts";
+import { HistorySetting } from "./chores/history-setting.ts";
 import { reportedMeters } from "../api/tenants/user-metrics.ts";
 import { AnonymousCalls, authStatusOf } from "../api/auth/auth-status.ts";
 import { createEtcdRegistry } from "../api/gateway/etcd-metrics.ts";
 import { ReleaseOfAll } from "../api/etcd-version.ts";
 import { createGateway } from "../api/gateway/gateway.ts";
-import { createPortServices } from "../api/port-services.ts";
+import { createPortServices } from "../api/services/port-services.ts";
 import type {
   MemberDivergence,
   ProcessControl,
   ProcessStatus,
   RecoveryRequest,
 } from "../api/process-control.ts";
-import type { ServiceHost } from "../api/service-host.ts";
+import type { ServiceHost } from "../api/service-environment.ts";
 import { CallMetrics } from "../grpc/call-metrics.ts";
-import type { AbandonedClusters } from "./abandoned-clusters.ts";
+import type { AbandonedClusters } from "./identity/abandoned-clusters.ts";
 import { AssignedNode } from "./assigned-node.ts";
 import { checkVolume, type IdentityRequest, needsIdentity } from "../api/identity-request.ts";
-import { whyCopied } from "./copied-volume.ts";
+import { whyCopied } from "./identity/copied-volume.ts";
 import { handOverLeadership } from "./hand-over.ts";
 import {
   checkSameOrigin,
   type IdentityStep,
   lastTermOf,
   refuseRestored,
-} from "./identity-checks.ts";
+} from "./identity/identity-checks.ts";
 import { corruptionIn, endedRepairWait, forOnlyVoter } from "./integrity/damage-report.ts";
 import { IntegrityNotes } from "./integrity/integrity-notes.ts";
 import { Integrity } from "./integrity/integrity.ts";
 import { memberPeers } from "./integrity/member-peers.ts";
-import { memberHosts } from "./member-hosts.ts";
-import { type MemoryPlan, shareRangeBytes, whyPlanAgain } from "./memory-plan.ts";
-import { newClusterState } from "./new-cluster.ts";
+import { memberHosts } from "./ports/member-hosts.ts";
+import { type MemoryPlan, shareRangeBytes, whyPlanAgain } from "./memory/memory-plan.ts";
+import { newClusterState } from "./identity/new-cluster.ts";
 import type { NodeProcessOptions } from "./options.ts";
-import { type ListeningAddresses, Ports } from "./ports.ts";
-import { createRangeBudgets } from "./range-budgets.ts";
-import { ownNames } from "./own-names.ts";
+import { type ListeningAddresses, Ports } from "./ports/ports.ts";
+import { createRangeBudgets } from "./memory/range-budgets.ts";
+import { ownNames } from "./ports/own-names.ts";
 import { type ProcessOutcome, failedOutcome } from "./process-outcome.ts";
 import { type NodeCondition, Readiness, runningCondition } from "./readiness.ts";
-import { ABANDONED, checkGivingUp, whyNotRecovered } from "./recovery-refusal.ts";
+import { ABANDONED, checkGivingUp, whyNotRecovered } from "./identity/recovery-refusal.ts";
 import { quotaBytesOf, spaceShortageOf, spareBytesOf } from "./space-status.ts";
 import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
 import { createProcessMetrics, createWatchHubs } from "./service-parts.ts";

@@ -1,6 +1,6 @@
 import type { Storage } from "../storage/types.ts";
 import type { Logger } from "../utils/logger.ts";
-import type { MemoryPlan } from "./memory-plan.ts";
+import type { MemoryPlan } from "./memory/memory-plan.ts";
 import type { NodeProcessOptions } from "./options.ts";
 
 /** Loads RocksDB only now, because a process may have to start again before. */
@@ -12,7 +12,7 @@ export async function openStorage(
     readonly crashPoint: (name: string) => void;
   },
 ): Promise<Storage> {
-  const { refuseUnfinishedRestore } = await import("./snapshots/unfinished-restore.ts");
+  const { refuseUnfinishedRestore } = await import("./identity/unfinished-restore.ts");
   await refuseUnfinishedRestore(options.dataDir);
   const { RocksDbStorage } = await import("../storage/rocksdb-storage.ts");
   return await RocksDbStorage.open(

@@ -7,7 +7,7 @@ import {
 } from "../api/integrity/integrity-port.ts";
 import { DEFAULT_RAFT_NODE_OPTIONS } from "../core/node-options.ts";
 import { DEFAULT_RAFT_CONFIG } from "../raft/config.ts";
-import { PERSIST_IN_DEFAULT, type PersistIn } from "../storage/persist-in.ts";
+import { PERSIST_IN_DEFAULT, type PersistIn } from "../storage/writer/persist-in.ts";
 import {
   HISTORY_AGE_SECONDS_MAX,
   HISTORY_AGE_SECONDS_MIN,
@@ -21,7 +21,7 @@ import type { LogLevel } from "../utils/logger.ts";
 import { CONNECTIONS_MAX_DEFAULT } from "../utils/connection-limit.ts";
 import { ALL_CRASH_POINTS } from "./crash-points.ts";
 import type { CrashPoint } from "../utils/crash-point.ts";
-import { MEMORY_LIMIT_MIB_MIN } from "./memory-plan.ts";
+import { MEMORY_LIMIT_MIB_MIN } from "./memory/memory-plan.ts";
 import type { HostPort } from "../utils/host-port.ts";
 import { OptionReader, type OptionSpec, environmentName } from "./option-reader.ts";
 

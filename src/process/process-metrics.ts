@@ -1,6 +1,6 @@
 import { Counter, Gauge, type Registry, collectDefaultMetrics } from "prom-client";
 import type { StorageSpace } from "../storage/types.ts";
-import type { RangeRefusal } from "../api/range-budget.ts";
+import type { RangeRefusal } from "../api/limits/range-budget.ts";
 
 /** What is read from the parts of the process: storage, keys, certificates and Node.js itself. */
 export class ProcessMetrics {

@@ -5,10 +5,10 @@ import { type Logger, createLogger } from "../utils/logger.ts";
 import { NATIVE_CHECKSUMS } from "../utils/native-checksums.ts";
 import { AdminToken } from "../api/admin-token.ts";
 import { createCrashPointHook } from "../utils/crash-point.ts";
-import { AbandonedClusters } from "./abandoned-clusters.ts";
-import { collectOldObjectsLater, limitGarbage } from "./heap-growth.ts";
-import { heapFlags, restartWithHeap, startAgain } from "./heap-restart.ts";
-import { type MemoryPlan, memoryLimit, planMemory } from "./memory-plan.ts";
+import { AbandonedClusters } from "./identity/abandoned-clusters.ts";
+import { collectOldObjectsLater, limitGarbage } from "./memory/heap-growth.ts";
+import { heapFlags, restartWithHeap, startAgain } from "./memory/heap-restart.ts";
+import { type MemoryPlan, memoryLimit, planMemory } from "./memory/memory-plan.ts";
 import type { NodeProcess } from "./node-process.ts";
 import { openStorage } from "./open-storage.ts";
 import type { NodeProcessOptions } from "./options.ts";
@@ -106,7 +106,7 @@ async function startNode(options: NodeProcessOptions, logger: Logger): Promise<N
   const { NodeProcess } = await import("./node-process.ts");
   if (options.stateMachine.kind === "module") {
     // The state machine is created once the volume has an identity, which may be much later.
-    const { importStateMachine } = await import("./state-machine-module.ts");
+    const { importStateMachine } = await import("./hosting/state-machine-module.ts");
     await importStateMachine(options.stateMachine);
   }
   const adminToken = new AdminToken({ path: options.adminTokenFile }, { clock, logger });

@@ -4,7 +4,7 @@ import type { KvStateMachine } from "../state-machine/kv/kv-state-machine.ts";
 import type { Storage } from "../storage/types.ts";
 import type { NodeTls } from "../tls/node-tls.ts";
 import { type Clock, yieldToIo } from "../utils/clock.ts";
-import type { MemoryPlan } from "./memory-plan.ts";
+import type { MemoryPlan } from "./memory/memory-plan.ts";
 import { ProcessMetrics } from "./process-metrics.ts";
 import { quotaBytesOf, spaceShortageOf } from "./space-status.ts";
 

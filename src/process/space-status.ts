@@ -1,5 +1,5 @@
-import { describeShortage } from "../core/volume-space.ts";
-import { STATE_DELETED } from "../storage/full-volume.ts";
+import { describeShortage } from "../core/space/volume-space.ts";
+import { STATE_DELETED } from "../storage/space/full-volume.ts";
 import type { Storage } from "../storage/types.ts";
 
 /** Why a member refuses writes, or everything, for lack of disk space; null if it does not. */

@@ -1,8 +1,8 @@
 import { pipeline, Readable } from "node:stream";
 import { crc32, createUnzip } from "node:zlib";
 import yauzl from "yauzl";
-import { errorCode, errorText } from "../../utils/thrown.ts";
-import { ConfigurationError } from "../process-outcome.ts";
+import { errorCode, errorText } from "../utils/thrown.ts";
+import { ConfigurationError } from "../process/process-outcome.ts";
 import type { SnapshotSource } from "./own-snapshot.ts";
 import { readPieces, type SeekableFile } from "./seekable-file.ts";
 

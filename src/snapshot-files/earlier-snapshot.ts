@@ -1,8 +1,8 @@
 import {
   EarlierRevisionStage,
   StateOutline,
-} from "../../state-machine/kv/snapshots/earlier-revision.ts";
-import { ConfigurationError } from "../process-outcome.ts";
+} from "../state-machine/kv/snapshots/earlier-revision.ts";
+import { ConfigurationError } from "../process/process-outcome.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /**

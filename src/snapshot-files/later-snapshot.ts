@@ -1,5 +1,5 @@
-import { LaterRevisionStage } from "../../state-machine/kv/snapshots/later-revision.ts";
-import { FORMAT_VERSION_COMPACTION } from "../../utils/format-versions.ts";
+import { LaterRevisionStage } from "../state-machine/kv/snapshots/later-revision.ts";
+import { FORMAT_VERSION_COMPACTION } from "../model/format-versions.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** The same state at a revision that is higher by `later`, with all before it compacted. */

@@ -1,10 +1,10 @@
 import { tmpdir } from "node:os";
-import { SNAPSHOT_BLOCK_BYTES } from "../../api/maintenance/snapshot-file.ts";
-import { readStart } from "../../utils/peek.ts";
-import { ConfigurationError } from "../process-outcome.ts";
-import { isBboltFile } from "./bbolt-file.ts";
+import { SNAPSHOT_BLOCK_BYTES } from "../api/maintenance/snapshot-file.ts";
+import { readStart } from "../utils/peek.ts";
+import { ConfigurationError } from "../process/process-outcome.ts";
+import { isBboltFile } from "./etcd/bbolt-file.ts";
 import { inflated, isDeflated, isZip, unpackingAdvice, unzipped } from "./compressed-snapshot.ts";
-import { type DigestRule, openEtcdSnapshot } from "./etcd-snapshot.ts";
+import { type DigestRule, openEtcdSnapshot } from "./etcd/etcd-snapshot.ts";
 import { openOwnSnapshot, type SnapshotSource } from "./own-snapshot.ts";
 import { copyToScratch, type ScratchFile } from "./scratch-file.ts";
 import { fileAt, readPieces, type SeekableFile } from "./seekable-file.ts";

@@ -1,4 +1,4 @@
-import { stageSnapshot } from "../../state-machine/kv/snapshots/snapshot-reader.ts";
+import { stageSnapshot } from "../state-machine/kv/snapshots/snapshot-reader.ts";
 import type { Snapshot, SnapshotFacts } from "./snapshot.ts";
 import type { CheckedBytes } from "./snapshot-check.ts";
 import type { SnapshotHeader } from "./snapshot-header.ts";

@@ -1,7 +1,7 @@
-import { COPIES } from "../../core/volume-space.ts";
-import { encodeKvCommand } from "../../state-machine/kv/commands/command.ts";
-import type { LeaseId } from "../../state-machine/kv/commands/operations.ts";
-import { STORED_OVERHEAD_BYTES } from "../../state-machine/kv/counting/stored-bytes.ts";
+import { COPIES } from "../core/space/volume-space.ts";
+import { encodeKvCommand } from "../state-machine/kv/commands/command.ts";
+import type { LeaseId } from "../state-machine/kv/commands/operations.ts";
+import { STORED_OVERHEAD_BYTES } from "../state-machine/kv/counting/stored-bytes.ts";
 
 /** Returns the size of a tenant's put as a command, which a member compares with its limit. */
 export function putCommandBytes(key: Uint8Array, value: Uint8Array, lease: LeaseId): number {

@@ -1,10 +1,6 @@
-import type { LeaseId } from "../../state-machine/kv/commands/operations.ts";
-import {
-  decodeLease,
-  decodeLeaseNumber,
-  type Lease,
-} from "../../state-machine/kv/rows/lease-rows.ts";
-import type { KeyValue } from "../../utils/key-value.ts";
+import type { LeaseId } from "../state-machine/kv/commands/operations.ts";
+import { decodeLease, decodeLeaseNumber, type Lease } from "../state-machine/kv/rows/lease-rows.ts";
+import type { KeyValue } from "../model/key-value.ts";
 
 /** For a lease that had ended before its time to live was read. Its keys must not stay for ever. */
 const UNKNOWN_LEASE: Lease = { number: 0, ttl: 60 };

@@ -1,12 +1,12 @@
 import { createHash } from "node:crypto";
-import { compareBytes, fromByteString, toByteString } from "../../state-machine/bytes.ts";
-import type { LeaseId } from "../../state-machine/kv/commands/operations.ts";
-import { encodeCompaction } from "../../state-machine/kv/rows/compaction.ts";
-import { LargeDeletions } from "../../state-machine/kv/rows/large-deletions.ts";
+import { compareBytes, fromByteString, toByteString } from "../state-machine/bytes.ts";
+import type { LeaseId } from "../state-machine/kv/commands/operations.ts";
+import { encodeCompaction } from "../state-machine/kv/rows/compaction.ts";
+import { LargeDeletions } from "../state-machine/kv/rows/large-deletions.ts";
 import {
   decodeEndedLease,
   decodeEndedRange,
-} from "../../state-machine/kv/rows/large-deletion-rows.ts";
+} from "../state-machine/kv/rows/large-deletion-rows.ts";
 import {
   COMPACTION_KEY,
   keyOfLatest,
@@ -21,24 +21,24 @@ import {
   TABLE_LATEST,
   TABLE_LEASE_KEYS,
   TABLE_LEASES,
-} from "../../state-machine/kv/rows/layout.ts";
+} from "../state-machine/kv/rows/layout.ts";
 import {
   encodeLease,
   encodeLeaseNumber,
   LEASE_KEY_VALUE,
   leaseKey,
   leaseKeyKey,
-} from "../../state-machine/kv/rows/lease-rows.ts";
+} from "../state-machine/kv/rows/lease-rows.ts";
 import {
   decodeHead,
   encodeRecord,
   type StoredRecord,
-} from "../../state-machine/kv/rows/stored-record.ts";
-import { encodeRevision } from "../../state-machine/kv/rows/stored-state.ts";
-import type { StateStage } from "../../state-machine/types.ts";
-import { assert } from "../../utils/assert.ts";
-import { FORMAT_VERSION_COMPACTION } from "../../utils/format-versions.ts";
-import type { KeyValue, KeyValueWrite } from "../../utils/key-value.ts";
+} from "../state-machine/kv/rows/stored-record.ts";
+import { encodeRevision } from "../state-machine/kv/rows/stored-state.ts";
+import type { StateStage } from "../state-machine/types.ts";
+import { assert } from "../utils/assert.ts";
+import { FORMAT_VERSION_COMPACTION } from "../model/format-versions.ts";
+import type { KeyValue, KeyValueWrite } from "../model/key-value.ts";
 import { type ReadLeases, ReplayedLeases } from "./replayed-leases.ts";
 import { rowsStage, writeInGroups } from "./row-stages.ts";
 import type { Snapshot } from "./snapshot.ts";

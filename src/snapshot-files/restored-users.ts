@@ -1,9 +1,9 @@
-import { storedAuth } from "../../state-machine/kv/auth/auth-rows.ts";
-import type { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
-import { TABLE_AUTH } from "../../state-machine/kv/rows/layout.ts";
-import { MemoryStateStage, MemoryStateStore } from "../../state-machine/memory-state-store.ts";
-import type { StateStage } from "../../state-machine/types.ts";
-import { someNames } from "../../utils/some-names.ts";
+import { storedAuth } from "../state-machine/kv/auth/auth-rows.ts";
+import type { AuthState } from "../state-machine/kv/auth/auth-state.ts";
+import { TABLE_AUTH } from "../state-machine/kv/rows/layout.ts";
+import { MemoryStateStage, MemoryStateStore } from "../state-machine/memory-state-store.ts";
+import type { StateStage } from "../state-machine/types.ts";
+import { someNames } from "../utils/some-names.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** Writes a snapshot to a stage, and also returns the users, roles and tenants that it has. */

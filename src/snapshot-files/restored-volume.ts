@@ -1,17 +1,17 @@
 import { mkdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { DEFAULT_ROCKSDB_STORAGE_OPTIONS } from "../../storage/rocksdb-options.ts";
-import { RocksDbStorage } from "../../storage/rocksdb-storage.ts";
-import type { StagedState } from "../../storage/types.ts";
-import { writeDurably } from "../../utils/durable-file.ts";
-import { ConfigurationError } from "../process-outcome.ts";
+import { DEFAULT_ROCKSDB_STORAGE_OPTIONS } from "../storage/rocksdb-options.ts";
+import { RocksDbStorage } from "../storage/rocksdb-storage.ts";
+import type { StagedState } from "../storage/types.ts";
+import { writeDurably } from "../utils/durable-file.ts";
+import { ConfigurationError } from "../process/process-outcome.ts";
 import type { Snapshot } from "./snapshot.ts";
 import {
   dataIn,
   deleteUnfinishedRestore,
   markFinished,
   markUnfinished,
-} from "./unfinished-restore.ts";
+} from "../process/identity/unfinished-restore.ts";
 
 /** Names the snapshot with which a volume was filled. */
 const ORIGIN_FILE = "restored-snapshot";

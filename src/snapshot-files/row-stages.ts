@@ -1,5 +1,5 @@
-import type { StateStage } from "../../state-machine/types.ts";
-import type { KeyValue, KeyValueWrite } from "../../utils/key-value.ts";
+import type { StateStage } from "../state-machine/types.ts";
+import type { KeyValue, KeyValueWrite } from "../model/key-value.ts";
 
 const GROUP_ROWS = 1000;
 

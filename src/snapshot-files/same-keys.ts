@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { TABLE_LATEST } from "../../state-machine/kv/rows/layout.ts";
+import { TABLE_LATEST } from "../state-machine/kv/rows/layout.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 const DIGEST_BYTES = 6;

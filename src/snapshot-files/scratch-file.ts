@@ -3,8 +3,8 @@ import { closeSync, openSync, read, unlinkSync, writeFile } from "node:fs";
 import { statfs } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { errorText } from "../../utils/thrown.ts";
-import { ConfigurationError } from "../process-outcome.ts";
+import { errorText } from "../utils/thrown.ts";
+import { ConfigurationError } from "../process/process-outcome.ts";
 import type { SeekableFile } from "./seekable-file.ts";
 
 const MIB = 1024 * 1024;

@@ -1,9 +1,9 @@
 import { mkdir, mkdtemp, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
-import { DEFAULT_ROCKSDB_STORAGE_OPTIONS } from "../../storage/rocksdb-options.ts";
-import { RocksDbStorage } from "../../storage/rocksdb-storage.ts";
-import { ConfigurationError } from "../process-outcome.ts";
+import { KvStateMachine } from "../state-machine/kv/kv-state-machine.ts";
+import { DEFAULT_ROCKSDB_STORAGE_OPTIONS } from "../storage/rocksdb-options.ts";
+import { RocksDbStorage } from "../storage/rocksdb-storage.ts";
+import { ConfigurationError } from "../process/process-outcome.ts";
 import { restoreVolume } from "./restored-volume.ts";
 import type { ScratchRequest } from "./sorted-state.ts";
 

@@ -1,5 +1,5 @@
 import { open } from "node:fs/promises";
-import { ConfigurationError } from "../process-outcome.ts";
+import { ConfigurationError } from "../process/process-outcome.ts";
 
 const PIECE_BYTES = 256 * 1024;
 

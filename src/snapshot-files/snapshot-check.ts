@@ -1,9 +1,6 @@
 import { createHash } from "node:crypto";
-import {
-  SNAPSHOT_BLOCK_BYTES,
-  SNAPSHOT_DIGEST_BYTES,
-} from "../../api/maintenance/snapshot-file.ts";
-import { ConfigurationError } from "../process-outcome.ts";
+import { SNAPSHOT_BLOCK_BYTES, SNAPSHOT_DIGEST_BYTES } from "../api/maintenance/snapshot-file.ts";
+import { ConfigurationError } from "../process/process-outcome.ts";
 
 export interface CheckedBytes {
   /** With the digest at the end, if there is one. */

@@ -2,9 +2,9 @@ import {
   SNAPSHOT_FILE_FORMAT,
   SNAPSHOT_MAGIC,
   type SnapshotFileHeader,
-} from "../../api/maintenance/snapshot-file.ts";
-import { FORMAT_VERSIONS } from "../../utils/format-versions.ts";
-import { ConfigurationError } from "../process-outcome.ts";
+} from "../api/maintenance/snapshot-file.ts";
+import { FORMAT_VERSIONS } from "../model/format-versions.ts";
+import { ConfigurationError } from "../process/process-outcome.ts";
 
 export interface SnapshotHeader extends SnapshotFileHeader {
   /** If the file has the keys of one tenant. */

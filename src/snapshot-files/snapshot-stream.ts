@@ -1,9 +1,6 @@
-import {
-  SNAPSHOT_BLOCK_BYTES,
-  SNAPSHOT_LENGTH_BYTES,
-} from "../../api/maintenance/snapshot-file.ts";
-import { ConfigurationError } from "../process-outcome.ts";
-import { isBboltFile } from "./bbolt-file.ts";
+import { SNAPSHOT_BLOCK_BYTES, SNAPSHOT_LENGTH_BYTES } from "../api/maintenance/snapshot-file.ts";
+import { ConfigurationError } from "../process/process-outcome.ts";
+import { isBboltFile } from "./etcd/bbolt-file.ts";
 import { changedWhileRead } from "./seekable-file.ts";
 import { isOwnSnapshot, readHeader, type SnapshotHeader } from "./snapshot-header.ts";
 import { type CheckedBytes, SnapshotCheck } from "./snapshot-check.ts";

@@ -1,10 +1,10 @@
-import type { StateStage } from "../../state-machine/types.ts";
+import type { StateStage } from "../state-machine/types.ts";
 import type { CheckedBytes } from "./snapshot-check.ts";
 
 /** What is known of a snapshot once its whole file is checked. */
 export interface SnapshotFacts extends CheckedBytes {
   readonly revision: number;
-  /** What a program must know to read the state (utils/format-versions.ts). */
+  /** What a program must know to read the state (model/format-versions.ts). */
   readonly formatVersion: number;
   /** Whose state it is, for people. */
   readonly origin: string;

@@ -3,11 +3,11 @@ import { randomUUID } from "node:crypto";
 import { closeSync, mkdirSync, openSync, readSync, unlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { scanPages } from "../../state-machine/kv/rows/pages.ts";
-import type { StateStage } from "../../state-machine/types.ts";
-import { assert } from "../../utils/assert.ts";
-import { firstIndex } from "../../utils/first-index.ts";
-import type { KeyValue, KeyValueView, KeyValueWrite, ScanRange } from "../../utils/key-value.ts";
+import { scanPages } from "../state-machine/kv/rows/pages.ts";
+import type { StateStage } from "../state-machine/types.ts";
+import { assert } from "../utils/assert.ts";
+import { firstIndex } from "../utils/first-index.ts";
+import type { KeyValue, KeyValueView, KeyValueWrite, ScanRange } from "../model/key-value.ts";
 
 /** Rows are sorted in memory until they take this much, and are then written as one run. */
 const RUN_BYTES = 32 * 1024 * 1024;

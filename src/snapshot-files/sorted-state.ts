@@ -1,5 +1,5 @@
-import { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
-import type { KeyValueView } from "../../utils/key-value.ts";
+import { KvStateMachine } from "../state-machine/kv/kv-state-machine.ts";
+import type { KeyValueView } from "../model/key-value.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { SortedRows } from "./sorted-rows.ts";
 

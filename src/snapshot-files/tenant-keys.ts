@@ -1,9 +1,9 @@
-import { compareBytes, fromByteString } from "../../state-machine/bytes.ts";
-import type { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
-import { tenantLeaseId } from "../../state-machine/kv/auth/tenants.ts";
-import type { LeaseId } from "../../state-machine/kv/commands/operations.ts";
-import { KV_RANGE_DEFAULTS } from "../../state-machine/kv/commands/query.ts";
-import { leaseOf } from "../../state-machine/kv/commands/record.ts";
+import { compareBytes, fromByteString } from "../state-machine/bytes.ts";
+import type { AuthState } from "../state-machine/kv/auth/auth-state.ts";
+import { tenantLeaseId } from "../state-machine/kv/auth/tenants.ts";
+import type { LeaseId } from "../state-machine/kv/commands/operations.ts";
+import { KV_RANGE_DEFAULTS } from "../state-machine/kv/commands/query.ts";
+import { leaseOf } from "../state-machine/kv/commands/record.ts";
 import {
   keyOfLatest,
   TABLE_AUTH,
@@ -11,10 +11,10 @@ import {
   TABLE_HISTORY,
   TABLE_LATEST,
   TABLE_LEASE_KEYS,
-} from "../../state-machine/kv/rows/layout.ts";
-import type { Tenant } from "../../utils/caller.ts";
-import type { KeyValue } from "../../utils/key-value.ts";
-import { ConfigurationError } from "../process-outcome.ts";
+} from "../state-machine/kv/rows/layout.ts";
+import type { Tenant } from "../model/caller.ts";
+import type { KeyValue } from "../model/key-value.ts";
+import { ConfigurationError } from "../process/process-outcome.ts";
 import { stageWithAuth } from "./restored-users.ts";
 import { rowsStage } from "./row-stages.ts";
 import type { Snapshot } from "./snapshot.ts";

@@ -1,9 +1,9 @@
-import { SNAPSHOT_CHUNK_BYTES, snapshotFile } from "../../api/maintenance/snapshot-file.ts";
-import type { LeaseId } from "../../state-machine/kv/commands/operations.ts";
-import type { StoredRecord } from "../../state-machine/kv/rows/stored-record.ts";
-import { ImportedHistory } from "../../state-machine/kv/snapshots/imported-history.ts";
-import { FORMAT_VERSION_LEASES } from "../../utils/format-versions.ts";
-import { readVersion } from "../version.ts";
+import { SNAPSHOT_CHUNK_BYTES, snapshotFile } from "../api/maintenance/snapshot-file.ts";
+import type { LeaseId } from "../state-machine/kv/commands/operations.ts";
+import type { StoredRecord } from "../state-machine/kv/rows/stored-record.ts";
+import { ImportedHistory } from "../state-machine/kv/snapshots/imported-history.ts";
+import { FORMAT_VERSION_LEASES } from "../model/format-versions.ts";
+import { readVersion } from "../process/version.ts";
 import { writeInGroups } from "./row-stages.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { type ScratchRequest, withSortedState } from "./sorted-state.ts";

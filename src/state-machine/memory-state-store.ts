@@ -1,7 +1,7 @@
 import type { LogIndex } from "../raft/types.ts";
 import { assert } from "../utils/assert.ts";
-import type { KeyValueView, KeyValueWrite, RowRead, RowsRequest } from "../utils/key-value.ts";
-import { OrderedRows } from "../utils/ordered-rows.ts";
+import type { KeyValueView, KeyValueWrite, RowRead, RowsRequest } from "../model/key-value.ts";
+import { OrderedRows } from "../model/ordered-rows.ts";
 import type { StateBatch, StateStage, StateStore } from "./types.ts";
 
 /** Collects the writes of one apply batch, for `MemoryStateStore.commit`. */

@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { ByteReader, ByteWriter } from "../utils/bytes.ts";
-import type { KeyValue, KeyValueWrite } from "../utils/key-value.ts";
+import type { KeyValue, KeyValueWrite } from "../model/key-value.ts";
 import { isSealIntact, sealChunk } from "../utils/sealed-chunks.ts";
 import { asBuffer, undecodable } from "./bytes.ts";
 import { corruptSnapshot, StateMachineError } from "./errors.ts";

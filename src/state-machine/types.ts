@@ -1,6 +1,6 @@
 import type { LogIndex, Term } from "../raft/types.ts";
 import type { Logger } from "../utils/logger.ts";
-import type { KeyValueView, KeyValueWrite, RowRead, RowsRequest } from "../utils/key-value.ts";
+import type { KeyValueView, KeyValueWrite, RowRead, RowsRequest } from "../model/key-value.ts";
 
 /**
  * One committed command, in log order. State machines never see empty entries or configuration

@@ -1,7 +1,7 @@
 import type { ConfState, HardState } from "../raft/types.ts";
 import { ByteReader, ByteWriter, readUint32, writeUint32 } from "../utils/bytes.ts";
 import { crc32c } from "../utils/crc32c.ts";
-import { FORMAT_VERSIONS } from "../utils/format-versions.ts";
+import { FORMAT_VERSIONS } from "../model/format-versions.ts";
 import type { AppliedState, LogBounds } from "./store-state.ts";
 import { type MemberBook, StorageError, type StoreIdentity } from "./types.ts";
 

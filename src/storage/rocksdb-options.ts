@@ -1,8 +1,8 @@
 import type { CrashPointHook } from "../utils/crash-point.ts";
 import type { Logger } from "../utils/logger.ts";
 import type { StorageCrashPoint } from "./crash-points.ts";
-import { PERSIST_IN_DEFAULT, type PersistIn } from "./persist-in.ts";
-import type { ImportBinding } from "./rocksdb-native.ts";
+import { PERSIST_IN_DEFAULT, type PersistIn } from "./writer/persist-in.ts";
+import type { ImportBinding } from "./rocksdb/rocksdb-native.ts";
 
 export interface RocksDbStorageOptions {
   /** The folder of the database; created if it does not exist. */

@@ -2,18 +2,23 @@ import type { EntriesResult, InitialState, TermResult } from "../raft/storage.ts
 import { EMPTY_BYTES, type LogIndex, type Snapshot, type Term } from "../raft/types.ts";
 import { assert } from "../utils/assert.ts";
 import { type CrashPointHook, NO_CRASH_POINTS } from "../utils/crash-point.ts";
-import { FORMAT_VERSION_FIRST, FORMAT_VERSION_VALUE_FILES } from "../utils/format-versions.ts";
-import type { KeyValueView, KeyValueWrite, RowRead, RowsRequest } from "../utils/key-value.ts";
+import { FORMAT_VERSION_FIRST, FORMAT_VERSION_VALUE_FILES } from "../model/format-versions.ts";
+import type { KeyValueView, KeyValueWrite, RowRead, RowsRequest } from "../model/key-value.ts";
 import { type Logger, SILENT_LOGGER } from "../utils/logger.ts";
-import type { BatchWriter } from "./batch-writer.ts";
+import type { BatchWriter } from "./writer/batch-writer.ts";
 import type { StorageCrashPoint } from "./crash-points.ts";
-import type { EntryWindow } from "./entry-window.ts";
+import type { EntryWindow } from "./log/entry-window.ts";
 import { COLUMN_NAMES, type ColumnName, rowKey, rowRange } from "./key-layout.ts";
-import type { HeldLogs } from "./held-logs.ts";
-import { findReadFailure, limitEntries } from "./log-bounds.ts";
-import type { LogSizes } from "./log-sizes.ts";
-import { bytesOf, type KeyRange, type RocksDb, type WriteOperation } from "./rocksdb-binding.ts";
-import { RocksDbChecks } from "./rocksdb-checks.ts";
+import type { HeldLogs } from "./rocksdb/held-logs.ts";
+import { findReadFailure, limitEntries } from "./log/log-bounds.ts";
+import type { LogSizes } from "./log/log-sizes.ts";
+import {
+  bytesOf,
+  type KeyRange,
+  type RocksDb,
+  type WriteOperation,
+} from "./rocksdb/rocksdb-binding.ts";
+import { RocksDbChecks } from "./checks/rocksdb-checks.ts";
 import {
   appendOperations,
   compactedRange,
@@ -21,20 +26,20 @@ import {
   readEntries,
   replaceOperations,
   truncateOperations,
-} from "./rocksdb-log.ts";
-import { type OpenStore, openStore } from "./rocksdb-open.ts";
+} from "./log/rocksdb-log.ts";
+import { type OpenStore, openStore } from "./startup/rocksdb-open.ts";
 import type {
   RocksDbStorageDependencies,
   RocksDbStorageOptions,
   StorageMetrics,
 } from "./rocksdb-options.ts";
 import { ReaderWatch } from "./readers/reader-watch.ts";
-import { isReclaimWorthIt, RECLAIM_PAUSE_MS } from "./reclaim-rule.ts";
-import { recordOperations } from "./rocksdb-records.ts";
-import { generationRanges } from "./rocksdb-recovery.ts";
-import { FrozenState, RocksDbStateView } from "./rocksdb-state-view.ts";
+import { isReclaimWorthIt, RECLAIM_PAUSE_MS } from "./space/reclaim-rule.ts";
+import { recordOperations } from "./rocksdb/rocksdb-records.ts";
+import { generationRanges } from "./startup/rocksdb-recovery.ts";
+import { FrozenState, RocksDbStateView } from "./state/rocksdb-state-view.ts";
 import { createClosedError, createIdentityConflict } from "./storage-errors.ts";
-import type { SpaceWatch } from "./space-watch.ts";
+import type { SpaceWatch } from "./space/space-watch.ts";
 import type { StoreChecks } from "./store-checks.ts";
 import {
   type Filling,
@@ -51,7 +56,7 @@ import {
   type StoreState,
   truncatedFrom,
 } from "./store-state.ts";
-import type { TermRuns } from "./term-runs.ts";
+import type { TermRuns } from "./log/term-runs.ts";
 import type {
   ApplyOperations,
   ClusterRecovery,

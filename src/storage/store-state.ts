@@ -1,7 +1,7 @@
 import type { ConfState, Entry, EntryId, HardState, LogIndex, Term } from "../raft/types.ts";
 import { EMPTY_CONF_STATE, INITIAL_HARD_STATE } from "../raft/types.ts";
 import { assert } from "../utils/assert.ts";
-import { FORMAT_VERSIONS } from "../utils/format-versions.ts";
+import { FORMAT_VERSIONS } from "../model/format-versions.ts";
 import {
   type ApplyOperations,
   type ClusterRecovery,

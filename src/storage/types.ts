@@ -8,7 +8,7 @@ import type {
   SnapshotMetadata,
   Term,
 } from "../raft/types.ts";
-import type { KeyValueView, KeyValueWrite, RowRead, RowsRequest } from "../utils/key-value.ts";
+import type { KeyValueView, KeyValueWrite, RowRead, RowsRequest } from "../model/key-value.ts";
 import type { StoreChecks } from "./store-checks.ts";
 
 /** A member's address and the id of its volume. */

@@ -1,6 +1,6 @@
 import type { Message, NodeId } from "../raft/index.ts";
 import { BoundedQueue } from "../utils/bounded-queue.ts";
-import { FORMAT_VERSIONS } from "../utils/format-versions.ts";
+import { FORMAT_VERSIONS } from "../model/format-versions.ts";
 import { endChunks } from "./chunks.ts";
 import type {
   MemberVolume,

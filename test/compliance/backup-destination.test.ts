@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { ListMultipartUploadsCommand } from "@aws-sdk/client-s3";
 import { describe } from "vitest";
 import { FolderDestination } from "../../src/backup/folder-destination.ts";
-import { S3Destination } from "../../src/backup/s3-destination.ts";
+import { S3Destination } from "../../src/backup/s3/s3-destination.ts";
 import { installS3Server, S3Server } from "../support/s3-server.ts";
 import { describeDestination } from "./backup-destination.ts";
 

@@ -1,16 +1,19 @@
 import { restoreSnapshot } from "../../src/operator/backup/restore-snapshot.ts";
 import { Registry } from "prom-client";
-import { KubernetesHost } from "../../src/operator/kubernetes/kubernetes-host.ts";
-import { EVENT_RECORDER_DEFAULTS, EventRecorder } from "../../src/operator/kube/event-recorder.ts";
-import { KUBE_CLIENT_DEFAULTS, KubeClient } from "../../src/operator/kube/kube-client.ts";
-import { ClientNodeTransport } from "../../src/operator/kube/kube-transport.ts";
-import { RuntimeMetrics } from "../../src/operator/kube/runtime-metrics.ts";
+import { KubernetesHost } from "../../src/operator/kubernetes-host/kubernetes-host.ts";
+import {
+  EVENT_RECORDER_DEFAULTS,
+  EventRecorder,
+} from "../../src/operator/kube-runtime/event-recorder.ts";
+import { KUBE_CLIENT_DEFAULTS, KubeClient } from "../../src/operator/kube-runtime/kube-client.ts";
+import { ClientNodeTransport } from "../../src/operator/kube-runtime/kube-transport.ts";
+import { RuntimeMetrics } from "../../src/operator/kube-runtime/runtime-metrics.ts";
 import { SystemClock } from "../../src/utils/clock.ts";
 import { SILENT_LOGGER } from "../../src/utils/logger.ts";
 import { FakeApiServer } from "../support/fake-api-server.ts";
 import { FakeEvictions } from "../support/fake-evictions.ts";
 import { FakeStatefulSets } from "../support/fake-stateful-sets.ts";
-import { raftCluster } from "../unit/operator/kube/api-harness.ts";
+import { raftCluster } from "../unit/operator/kube-runtime/api-harness.ts";
 import { describeHost, type HostSubject } from "./host.ts";
 
 const KEY = { namespace: "default", name: "demo" };

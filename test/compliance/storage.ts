@@ -11,7 +11,7 @@ import type {
 } from "../../src/storage/types.ts";
 import { StorageError } from "../../src/storage/types.ts";
 import { InvariantError } from "../../src/utils/assert.ts";
-import type { KeyValue, KeyValueView, KeyValueWrite } from "../../src/utils/key-value.ts";
+import type { KeyValue, KeyValueView, KeyValueWrite } from "../../src/model/key-value.ts";
 
 /** One volume, and how an implementation opens it. */
 export interface StorageHarness {

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { describe, expect, it } from "vitest";
-import { findScripts, runScript } from "../conformance/runner.ts";
+import { findScripts, runScript } from "../suites/conformance/runner.ts";
 
 const REPOSITORY = resolve(import.meta.dirname, "../..");
 const OWN = resolve(import.meta.dirname, "scripts");

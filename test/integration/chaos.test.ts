@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type ChaosOptions, type ChaosResult, runChaos } from "../chaos/chaos.ts";
+import { type ChaosOptions, type ChaosResult, runChaos } from "../suites/chaos/chaos.ts";
 
 const SECONDS = 15;
 

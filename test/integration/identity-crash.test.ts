@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { IDENTITY_CRASH_POINTS } from "../soak/crash-points.ts";
+import { IDENTITY_CRASH_POINTS } from "../suites/soak/crash-points.ts";
 import { RaftNodeProcess, createNodeFolder, putKey, range } from "../support/raft-node-process.ts";
 
 let folder: string;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { ONE_VOTER_CRASH_POINTS } from "../soak/crash-points.ts";
-import { SoakLane } from "../soak/soak.ts";
+import { ONE_VOTER_CRASH_POINTS } from "../suites/soak/crash-points.ts";
+import { SoakLane } from "../suites/soak/soak.ts";
 
 const SECONDS = 10;
 

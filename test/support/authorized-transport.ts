@@ -2,7 +2,7 @@ import type {
   KubeRequest,
   KubeResponse,
   KubeTransport,
-} from "../../src/operator/kube/kube-transport.ts";
+} from "../../src/operator/kube-runtime/kube-transport.ts";
 import type { FakeObject, Json } from "./fake-api-objects.ts";
 import type { FakeApiServer } from "./fake-api-server.ts";
 

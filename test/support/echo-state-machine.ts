@@ -7,7 +7,7 @@ import type {
   StateStage,
 } from "../../src/state-machine/types.ts";
 import type { LogIndex } from "../../src/raft/types.ts";
-import type { KeyValueView } from "../../src/utils/key-value.ts";
+import type { KeyValueView } from "../../src/model/key-value.ts";
 
 /**
  * Returns each command's own bytes as its result, and writes one row for it: key = index, value =

@@ -4,7 +4,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { Client, credentials } from "@grpc/grpc-js";
-import { etcdFolder } from "../etcd/build.ts";
+import { etcdFolder } from "../suites/etcd/build.ts";
 import { freeAddress } from "./free-port.ts";
 import { WAIT_MAX_MS } from "./patience.ts";
 

@@ -6,7 +6,7 @@ import type {
 } from "../../src/api/node-access.ts";
 import type { KvStateMachine } from "../../src/state-machine/kv/kv-state-machine.ts";
 import type { StateMachine } from "../../src/state-machine/types.ts";
-import type { NodePort } from "../../src/api/node-port.ts";
+import type { NodePort } from "../../src/api/served-node.ts";
 
 /** What a test gives to the services. A call of anything else fails as a TypeError. */
 export interface FakeAccessParts {

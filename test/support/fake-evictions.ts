@@ -3,7 +3,7 @@ import type {
   KubeRequest,
   KubeResponse,
   KubeTransport,
-} from "../../src/operator/kube/kube-transport.ts";
+} from "../../src/operator/kube-runtime/kube-transport.ts";
 import { type FakeObject, FakeRefusal, type Json } from "./fake-api-objects.ts";
 import type { FakeApiServer } from "./fake-api-server.ts";
 

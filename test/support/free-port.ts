@@ -1,6 +1,6 @@
 import { randomInt } from "node:crypto";
-import { holdPort } from "../../src/operator/local/port-hold.ts";
-import { isFree } from "../../src/operator/local/ports.ts";
+import { holdPort } from "../../src/operator/local-host/port-hold.ts";
+import { isFree } from "../../src/operator/local-host/ports.ts";
 
 /**
  * Below the ports of local clusters, and of outgoing connections. One of those could take a port

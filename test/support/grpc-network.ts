@@ -1,9 +1,9 @@
 import { Registry } from "prom-client";
 import { GrpcFront } from "../../src/grpc/grpc-front.ts";
 import type { NodeAccess } from "../../src/api/node-access.ts";
-import { createPeerService } from "../../src/api/peer-service.ts";
+import { createPeerService } from "../../src/api/services/peer-service.ts";
 import { requireToken } from "../../src/api/admin-token.ts";
-import { PEER_WINDOWS } from "../../src/process/ports.ts";
+import { PEER_WINDOWS } from "../../src/process/ports/ports.ts";
 import { CallMetrics } from "../../src/grpc/call-metrics.ts";
 import {
   GrpcTransport,

@@ -3,29 +3,26 @@ import {
   decodeKvResult,
   encodeCalled,
   encodeKvCommand,
-} from "../../../../src/state-machine/kv/commands/command.ts";
-import type { KvStateMachineOptions } from "../../../../src/state-machine/kv/kv-options.ts";
-import { KvStateMachine } from "../../../../src/state-machine/kv/kv-state-machine.ts";
+} from "../../src/state-machine/kv/commands/command.ts";
+import type { KvStateMachineOptions } from "../../src/state-machine/kv/kv-options.ts";
+import { KvStateMachine } from "../../src/state-machine/kv/kv-state-machine.ts";
 import type {
   KvCommand,
   KvDeleteRangeCommand,
   KvPutCommand,
   KvResult,
-} from "../../../../src/state-machine/kv/commands/operations.ts";
-import type { KvRecord } from "../../../../src/state-machine/kv/commands/record.ts";
+} from "../../src/state-machine/kv/commands/operations.ts";
+import type { KvRecord } from "../../src/state-machine/kv/commands/record.ts";
 import {
   KV_RANGE_DEFAULTS,
   type KvRangeRequest,
   type KvRangeResult,
-} from "../../../../src/state-machine/kv/commands/query.ts";
-import {
-  MemoryStateBatch,
-  MemoryStateStore,
-} from "../../../../src/state-machine/memory-state-store.ts";
-import type { CommandResult, StateStore } from "../../../../src/state-machine/types.ts";
-import type { Caller } from "../../../../src/utils/caller.ts";
-import { crc32c } from "../../../../src/utils/crc32c.ts";
-import type { KeyValueView, KeyValueWrite } from "../../../../src/utils/key-value.ts";
+} from "../../src/state-machine/kv/commands/query.ts";
+import { MemoryStateBatch, MemoryStateStore } from "../../src/state-machine/memory-state-store.ts";
+import type { CommandResult, StateStore } from "../../src/state-machine/types.ts";
+import type { Caller } from "../../src/model/caller.ts";
+import { crc32c } from "../../src/utils/crc32c.ts";
+import type { KeyValueView, KeyValueWrite } from "../../src/model/key-value.ts";
 
 export const ALL: Pick<KvRangeRequest, "key" | "rangeEnd"> = {
   key: Buffer.of(0),

@@ -1,16 +1,16 @@
-import { initialClusterState } from "../../src/core/initial-cluster-state.ts";
-import { createKvService } from "../../src/api/kv-service.ts";
-import { createLeaseService } from "../../src/api/lease-service.ts";
-import { RangeBudget } from "../../src/api/range-budget.ts";
+import { initialClusterState } from "../../src/core/members/initial-cluster-state.ts";
+import { createKvService } from "../../src/api/services/kv-service.ts";
+import { createLeaseService } from "../../src/api/services/lease-service.ts";
+import { RangeBudget } from "../../src/api/limits/range-budget.ts";
 import type { RpcService } from "../../src/grpc/rpc.ts";
-import { guardStateStore } from "../../src/process/guarded-state-store.ts";
+import { guardStateStore } from "../../src/process/hosting/guarded-state-store.ts";
 import { KvStateMachine } from "../../src/state-machine/kv/kv-state-machine.ts";
 import type { LeaseId } from "../../src/state-machine/kv/commands/operations.ts";
 import type { CommandResult, StateBatch } from "../../src/state-machine/types.ts";
-import { MemoryStorage } from "../../src/storage/memory-storage.ts";
+import { MemoryStorage } from "../../src/storage/memory/memory-storage.ts";
 import type { Storage } from "../../src/storage/types.ts";
-import { FORMAT_VERSION_VALUE_FILES } from "../../src/utils/format-versions.ts";
-import type { KeyValueWrite } from "../../src/utils/key-value.ts";
+import { FORMAT_VERSION_VALUE_FILES } from "../../src/model/format-versions.ts";
+import type { KeyValueWrite } from "../../src/model/key-value.ts";
 import { fakeAccess } from "./fake-access.ts";
 import { FakeClock, type FakeNode, fakeNode, fakeRangeMetrics } from "./service-fakes.ts";
 

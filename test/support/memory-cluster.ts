@@ -5,8 +5,8 @@ import {
   RaftNode,
   type RaftNodeOptions,
 } from "../../src/node.ts";
-import { MemoryDisk } from "../../src/storage/memory-disk.ts";
-import { MemoryStorage } from "../../src/storage/memory-storage.ts";
+import { MemoryDisk } from "../../src/storage/memory/memory-disk.ts";
+import { MemoryStorage } from "../../src/storage/memory/memory-storage.ts";
 import { MemoryNetwork } from "../../src/transport/memory-transport.ts";
 import type {
   PeerAddress,

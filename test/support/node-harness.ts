@@ -6,8 +6,8 @@ import {
   type RaftNodeLimits,
   type RaftNodeOptions,
 } from "../../src/node.ts";
-import { MemoryDisk } from "../../src/storage/memory-disk.ts";
-import { MemoryStorage } from "../../src/storage/memory-storage.ts";
+import { MemoryDisk } from "../../src/storage/memory/memory-disk.ts";
+import { MemoryStorage } from "../../src/storage/memory/memory-storage.ts";
 import { MemoryNetwork } from "../../src/transport/memory-transport.ts";
 import type { Transport } from "../../src/transport/types.ts";
 import { type Logger, SILENT_LOGGER } from "../../src/utils/logger.ts";

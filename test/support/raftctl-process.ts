@@ -3,13 +3,13 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
-import { listClusters, readCluster } from "../../../src/cli/raftctl/local-clusters.ts";
-import type { LocalCluster } from "../../../src/cli/raftctl/local-clusters.ts";
-import { conditionStatus } from "../../../src/cli/raftctl/local-get.ts";
-import { endProcess } from "../../../src/operator/local/pod-process.ts";
-import { findByArgument, identify } from "../../../src/operator/local/process-identity.ts";
-import { eventually } from "../../support/eventually.ts";
-import { commandOf } from "../../support/programs.ts";
+import { listClusters, readCluster } from "../../src/cli/raftctl/clusters/local-clusters.ts";
+import type { LocalCluster } from "../../src/cli/raftctl/clusters/local-clusters.ts";
+import { conditionStatus } from "../../src/cli/raftctl/local/local-get.ts";
+import { endProcess } from "../../src/operator/local-host/pod-process.ts";
+import { findByArgument, identify } from "../../src/operator/local-host/process-identity.ts";
+import { eventually } from "./eventually.ts";
+import { commandOf } from "./programs.ts";
 
 /** Whether a test can have a small disk of its own. */
 export const canMount: boolean = process.platform === "linux" && process.getuid?.() === 0;

@@ -10,7 +10,7 @@ import type {
   Storage,
   StoreIdentity,
 } from "../../src/storage/types.ts";
-import type { KeyValueView, RowRead, RowsRequest } from "../../src/utils/key-value.ts";
+import type { KeyValueView, RowRead, RowsRequest } from "../../src/model/key-value.ts";
 
 export type StorageCall =
   | { readonly kind: "writeBatch"; readonly operations: PersistOperations }

@@ -1,5 +1,5 @@
 import { expect } from "vitest";
-import type { RaftctlProcess, Running } from "../integration/local/raftctl-process.ts";
+import type { RaftctlProcess, Running } from "./raftctl-process.ts";
 import { eventually } from "./eventually.ts";
 
 export interface ArchiveStatus {

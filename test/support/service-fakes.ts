@@ -1,10 +1,10 @@
-import type { NodePort } from "../../src/api/node-port.ts";
+import type { NodePort } from "../../src/api/served-node.ts";
 import { toInternalError } from "../../src/grpc/rpc-error.ts";
 import type { RpcContext, RpcService } from "../../src/grpc/rpc.ts";
 import type { NodeStatus, ProposalResult } from "../../src/node.ts";
 import type { NodeTlsStatus } from "../../src/tls/node-tls.ts";
 import { type Identity, INITIAL_POLICY } from "../../src/tls/policy.ts";
-import type { Caller } from "../../src/utils/caller.ts";
+import type { Caller } from "../../src/model/caller.ts";
 import type { Clock } from "../../src/utils/clock.ts";
 import { wholeAnswer } from "./whole-answer.ts";
 

@@ -1,6 +1,6 @@
-import type { Snapshot } from "../../src/process/snapshots/snapshot.ts";
+import type { Snapshot } from "../../src/snapshot-files/snapshot.ts";
 import { MemoryStateBatch } from "../../src/state-machine/memory-state-store.ts";
-import { KvDriver } from "../unit/state-machine/kv/kv-driver.ts";
+import { KvDriver } from "./kv-driver.ts";
 
 /** A key-value machine in memory that begins with the state of a snapshot. */
 export async function stagedDriver(snapshot: Snapshot): Promise<KvDriver> {

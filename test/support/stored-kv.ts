@@ -1,7 +1,7 @@
 import { mkdtemp, readdir, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { initialClusterState } from "../../src/core/initial-cluster-state.ts";
+import { initialClusterState } from "../../src/core/members/initial-cluster-state.ts";
 import { decodeKvResult, encodeKvCommand } from "../../src/state-machine/kv/commands/command.ts";
 import { KvStateMachine } from "../../src/state-machine/kv/kv-state-machine.ts";
 import type { KvCommand, KvResult } from "../../src/state-machine/kv/commands/operations.ts";
@@ -11,8 +11,8 @@ import { RocksDbStorage } from "../../src/storage/rocksdb-storage.ts";
 import {
   FORMAT_VERSION_FIRST,
   FORMAT_VERSION_VALUE_FILES,
-} from "../../src/utils/format-versions.ts";
-import type { KeyValueView, KeyValueWrite } from "../../src/utils/key-value.ts";
+} from "../../src/model/format-versions.ts";
+import type { KeyValueView, KeyValueWrite } from "../../src/model/key-value.ts";
 
 /** Applies as many of the commands as the machine takes in one batch. */
 export async function applyBatch(

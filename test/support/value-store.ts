@@ -1,8 +1,8 @@
 import { readdir } from "node:fs/promises";
 import type { Entry } from "../../src/raft/types.ts";
 import { RocksDbStorage } from "../../src/storage/rocksdb-storage.ts";
-import { FORMAT_VERSION_VALUE_FILES } from "../../src/utils/format-versions.ts";
-import { splitPut } from "../../src/utils/key-value.ts";
+import { FORMAT_VERSION_VALUE_FILES } from "../../src/model/format-versions.ts";
+import { splitPut } from "../../src/model/key-value.ts";
 import { SILENT_LOGGER } from "../../src/utils/logger.ts";
 import { CONF_STATE, MEMBER_BOOK, NOTHING } from "../compliance/storage.ts";
 

@@ -5,9 +5,9 @@ import { describe, expect, it } from "vitest";
 
 /** The modules that the build joins with all that they import (scripts/build.mjs). */
 const BUNDLED = [
-  "operator/kube/client-node.ts",
+  "operator/kube-runtime/client-node.ts",
   "operator/cluster-certificates/x509.ts",
-  "backup/s3-client.ts",
+  "backup/s3/s3-client.ts",
 ];
 
 const { dependencies } = JSON.parse(readFileSync("package.json", "utf8")) as {

@@ -27,7 +27,7 @@ function packagesLoadedBy(entry: string): readonly string[] {
 
 describe("a start", () => {
   it("finds the packages that a module loads", () => {
-    expect(packagesLoadedBy("src/cli/raftctl/kv.ts")).toContain("@grpc/grpc-js");
+    expect(packagesLoadedBy("src/cli/raftctl/kv/kv.ts")).toContain("@grpc/grpc-js");
   });
 
   it.each(["raft-node", "raft-operator", "raftctl"])(

@@ -1,7 +1,7 @@
-import { raft } from "../gen/proto.js";
-import { checkInteger, type RpcMethod, unaryMethod } from "../grpc/rpc.ts";
-import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
-import type { NodeAccess } from "./node-access.ts";
+import { raft } from "../../gen/proto.js";
+import { checkInteger, type RpcMethod, unaryMethod } from "../../grpc/rpc.ts";
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import type { NodeAccess } from "../node-access.ts";
 
 const { v1 } = raft;
 

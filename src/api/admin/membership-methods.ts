@@ -1,9 +1,9 @@
-import { raft } from "../gen/proto.js";
-import type { LogIndex, NodeId } from "../raft/index.ts";
-import { checkMemberRequest, checkNodeId } from "./identity-request.ts";
-import type { NodeAccess } from "./node-access.ts";
-import { type RpcContext, type RpcMethod, checkInteger, unaryMethod } from "../grpc/rpc.ts";
-import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
+import { raft } from "../../gen/proto.js";
+import type { LogIndex, NodeId } from "../../raft/index.ts";
+import { checkMemberRequest, checkNodeId } from "../identity-request.ts";
+import type { NodeAccess } from "../node-access.ts";
+import { type RpcContext, type RpcMethod, checkInteger, unaryMethod } from "../../grpc/rpc.ts";
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 
 const { v1 } = raft;
 

@@ -8,9 +8,9 @@ import {
   type AuthMode,
 } from "../../state-machine/kv/commands/auth-change.ts";
 import type { ManagedChange } from "../../state-machine/kv/commands/managed-change.ts";
-import { CLUSTER } from "../../utils/caller.ts";
+import { CLUSTER } from "../../model/caller.ts";
 import type { AuthStatus } from "./auth-status.ts";
-import { checkCommandLine } from "../command-line.ts";
+import { checkCommandLine } from "../limits/advised-command.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
 import { proposeCommand } from "../propose-command.ts";
 import { ResponseHeaders } from "../response-header.ts";

@@ -9,7 +9,7 @@ import {
   REVOKED,
   tenantOfCaller,
   UNPROVEN,
-} from "../../utils/caller.ts";
+} from "../../model/caller.ts";
 import type { AdminToken } from "../admin-token.ts";
 import type { NodeAccess } from "../node-access.ts";
 import type { AnonymousCalls } from "./auth-status.ts";

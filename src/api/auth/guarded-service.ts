@@ -1,7 +1,7 @@
 import { RpcError } from "../../grpc/rpc-error.ts";
 import type { RpcContext, RpcMethod, RpcService } from "../../grpc/rpc.ts";
 import type { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
-import { CLUSTER, tenantOfCaller } from "../../utils/caller.ts";
+import { CLUSTER, tenantOfCaller } from "../../model/caller.ts";
 import { type Callers, refuseCall, type TokenHolder } from "./callers.ts";
 import { type MethodRule, ruleOf } from "./method-rules.ts";
 import { asTenant, TENANT_HEADER, withoutTenants } from "./named-tenant.ts";

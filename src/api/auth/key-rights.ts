@@ -3,9 +3,9 @@ import type { RequestedKeys } from "../../state-machine/kv/auth/command-rights.t
 import { checkKey } from "../../state-machine/kv/commands/command-check.ts";
 import type { KvCommand, LeaseId } from "../../state-machine/kv/commands/operations.ts";
 import type { ProposalRefusal } from "../../state-machine/types.ts";
-import { ANONYMOUS, type Caller } from "../../utils/caller.ts";
+import { ANONYMOUS, type Caller } from "../../model/caller.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
-import type { NodePort } from "../node-port.ts";
+import type { NodePort } from "../served-node.ts";
 import { rejectionError } from "../status.ts";
 import { checkStorage, type MeasuredMachine } from "../tenants/storage-limit.ts";
 import { refuseCall } from "./callers.ts";

@@ -1,6 +1,6 @@
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
-import { type Caller, tenantOfCaller } from "../../utils/caller.ts";
+import { type Caller, tenantOfCaller } from "../../model/caller.ts";
 import { refuseCall } from "./callers.ts";
 
 /**

@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import { createHmac, timingSafeEqual } from "node:crypto";
-import type { Caller } from "../../utils/caller.ts";
+import type { Caller } from "../../model/caller.ts";
 
 /** Clients log in again after it, and at once if their password changes. */
 const LIFETIME_S = 3600;

@@ -2,7 +2,7 @@ import { Buffer } from "node:buffer";
 import { raft } from "../../gen/proto.js";
 import { checkInteger } from "../../grpc/rpc.ts";
 import { EMPTY_BYTES } from "../../raft/types.ts";
-import { checkBound } from "../bounded-field.ts";
+import { checkBound } from "../limits/bounded-field.ts";
 import {
   CHECK_BYTES_PER_SECOND_MIN,
   CHECK_INTERVAL_SECONDS_MAX,

@@ -1,8 +1,8 @@
-import { etcdserverpb } from "../gen/proto.js";
-import type { DividedAnswer } from "../grpc/rpc.ts";
-import type { OpenRange } from "../state-machine/kv/reading/range.ts";
+import { etcdserverpb } from "../../gen/proto.js";
+import type { DividedAnswer } from "../../grpc/rpc.ts";
+import type { OpenRange } from "../../state-machine/kv/reading/range.ts";
 import { encodedRecordsBytes, encodeRecords } from "./range-response.ts";
-import { rejectionError } from "./status.ts";
+import { rejectionError } from "../status.ts";
 
 /**
  * The largest message that clients accept: etcd's Go client, and all whose lengths have 31 bits.

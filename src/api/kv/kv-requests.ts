@@ -1,4 +1,4 @@
-import { etcdserverpb } from "../gen/proto.js";
+import { etcdserverpb } from "../../gen/proto.js";
 import type {
   KvCompare,
   KvCompareOperand,
@@ -7,14 +7,14 @@ import type {
   KvPutCommand,
   KvTxnCommand,
   KvTxnOperation,
-} from "../state-machine/kv/commands/operations.ts";
+} from "../../state-machine/kv/commands/operations.ts";
 import type {
   KvRangeRequest,
   KvSortOrder,
   KvSortTarget,
-} from "../state-machine/kv/commands/query.ts";
-import { nearestInteger } from "../grpc/rpc.ts";
-import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
+} from "../../state-machine/kv/commands/query.ts";
+import { nearestInteger } from "../../grpc/rpc.ts";
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 
 const { PutRequest, DeleteRangeRequest, RangeRequest, TxnRequest, Compare } = etcdserverpb;
 

@@ -1,13 +1,13 @@
-import type { etcdserverpb } from "../gen/proto.js";
+import type { etcdserverpb } from "../../gen/proto.js";
 import type {
   KvDeleteRangeResult,
   KvPutResult,
   KvTxnOperationResult,
   KvTxnResult,
-} from "../state-machine/kv/commands/operations.ts";
-import { recordBytes } from "../state-machine/kv/reading/range.ts";
-import type { KvRecord } from "../state-machine/kv/commands/record.ts";
-import { assertNever } from "../utils/assert.ts";
+} from "../../state-machine/kv/commands/operations.ts";
+import { recordBytes } from "../../state-machine/kv/reading/range.ts";
+import type { KvRecord } from "../../state-machine/kv/commands/record.ts";
+import { assertNever } from "../../utils/assert.ts";
 import { toKeyValue } from "./range-response.ts";
 
 type Header = etcdserverpb.ResponseHeader.$Shape;

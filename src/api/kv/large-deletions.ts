@@ -1,21 +1,21 @@
-import { RaftError } from "../core/errors.ts";
-import { RpcError } from "../grpc/rpc-error.ts";
+import { RaftError } from "../../core/errors.ts";
+import { RpcError } from "../../grpc/rpc-error.ts";
 import {
   BEING_REMOVED,
   COUNTED_TOO_LONG_AGO,
   DELETE_BYTES_MAX,
   DELETE_KEYS_MAX,
   TOO_MANY_DELETED,
-} from "../state-machine/kv/writing/deletion-rules.ts";
-import type { KvStateMachine } from "../state-machine/kv/kv-state-machine.ts";
+} from "../../state-machine/kv/writing/deletion-rules.ts";
+import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
 import type {
   KvCommand,
   KvDeleteLargeRangeCommand,
   KvDeleteRangeCommand,
-} from "../state-machine/kv/commands/operations.ts";
-import { KV_RANGE_DEFAULTS } from "../state-machine/kv/commands/query.ts";
-import type { ProposedCommand } from "./propose-command.ts";
-import { rejectionError } from "./status.ts";
+} from "../../state-machine/kv/commands/operations.ts";
+import { KV_RANGE_DEFAULTS } from "../../state-machine/kv/commands/query.ts";
+import type { ProposedCommand } from "../propose-command.ts";
+import { rejectionError } from "../status.ts";
 
 const TOO_MANY_TO_RETURN = `the range to delete holds more than ${DELETE_KEYS_MAX} keys or ${DELETE_BYTES_MAX} bytes, too many to be returned: delete it without prev_kv, or in smaller ranges`;
 

@@ -1,13 +1,13 @@
-import { RaftError } from "../core/errors.ts";
-import { RpcError } from "../grpc/rpc-error.ts";
-import { refuseProposal } from "../state-machine/kv/commands/admission.ts";
-import type { KvStateMachine } from "../state-machine/kv/kv-state-machine.ts";
-import { type KvTxnCommand, LARGE_TXN } from "../state-machine/kv/commands/operations.ts";
-import { TXN_LIMITS } from "../state-machine/kv/commands/txn-limits.ts";
-import { txnTooLarge } from "../state-machine/kv/writing/txn-steps.ts";
+import { RaftError } from "../../core/errors.ts";
+import { RpcError } from "../../grpc/rpc-error.ts";
+import { refuseProposal } from "../../state-machine/kv/commands/admission.ts";
+import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
+import { type KvTxnCommand, LARGE_TXN } from "../../state-machine/kv/commands/operations.ts";
+import { TXN_LIMITS } from "../../state-machine/kv/commands/txn-limits.ts";
+import { txnTooLarge } from "../../state-machine/kv/writing/txn-steps.ts";
 import { type ProposalSteps, proposeBehindDeletions } from "./large-deletions.ts";
-import { type ProposedCommand, refuseWrong } from "./propose-command.ts";
-import { rejectionError } from "./status.ts";
+import { type ProposedCommand, refuseWrong } from "../propose-command.ts";
+import { rejectionError } from "../status.ts";
 
 export interface TxnSteps extends ProposalSteps {
   readonly machine: ProposalSteps["machine"] & Pick<KvStateMachine, "largerForm">;

@@ -1,14 +1,14 @@
-import type { RpcContext } from "../grpc/rpc.ts";
-import type { KvRange, KvRangeRequest } from "../state-machine/kv/commands/query.ts";
-import { isInKeyOrder, type OpenRange } from "../state-machine/kv/reading/range.ts";
-import type { KvRecord } from "../state-machine/kv/commands/record.ts";
-import { checkRead } from "./auth/key-rights.ts";
-import type { ClientLimit } from "./client-limit.ts";
-import type { Clock } from "../utils/clock.ts";
+import type { RpcContext } from "../../grpc/rpc.ts";
+import type { KvRange, KvRangeRequest } from "../../state-machine/kv/commands/query.ts";
+import { isInKeyOrder, type OpenRange } from "../../state-machine/kv/reading/range.ts";
+import type { KvRecord } from "../../state-machine/kv/commands/record.ts";
+import { checkRead } from "../auth/key-rights.ts";
+import type { ClientLimit } from "../limits/client-limit.ts";
+import type { Clock } from "../../utils/clock.ts";
 import { recordsBytes } from "./kv-responses.ts";
-import { type NodeAccess, runningKv } from "./node-access.ts";
-import type { RangeBudget, RangeReservation } from "./range-budget.ts";
-import { rejectionError } from "./status.ts";
+import { type NodeAccess, runningKv } from "../node-access.ts";
+import type { RangeBudget, RangeReservation } from "../limits/range-budget.ts";
+import { rejectionError } from "../status.ts";
 
 /** A longer range is not held as a whole, unless it must be sorted or become one document. */
 const WHOLE_BYTES_MAX: number = 4 * 1024 * 1024;

@@ -1,14 +1,14 @@
-import { etcdserverpb } from "../gen/proto.js";
-import { type KvRecord, leaseOf } from "../state-machine/kv/commands/record.ts";
-import type { KvHead } from "../state-machine/kv/reading/range.ts";
-import type { Int64 } from "../utils/bytes.ts";
+import { etcdserverpb } from "../../gen/proto.js";
+import { type KvRecord, leaseOf } from "../../state-machine/kv/commands/record.ts";
+import type { KvHead } from "../../state-machine/kv/reading/range.ts";
+import type { Int64 } from "../../utils/bytes.ts";
 import {
   bytesFieldBytes,
   int64FieldBytes,
   integerFieldBytes,
   lengthFieldBytes,
   WireWriter,
-} from "../utils/wire-writer.ts";
+} from "../../utils/wire-writer.ts";
 
 /** The numbers of the fields in etcd's messages. */
 const KVS = 2;

@@ -1,12 +1,12 @@
-import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
-import { checkKey } from "../state-machine/kv/commands/command-check.ts";
-import type { KvRange, KvRangeRequest } from "../state-machine/kv/commands/query.ts";
-import { hasBounds, recordBytes } from "../state-machine/kv/reading/range.ts";
-import type { KvRecord } from "../state-machine/kv/commands/record.ts";
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import { checkKey } from "../../state-machine/kv/commands/command-check.ts";
+import type { KvRange, KvRangeRequest } from "../../state-machine/kv/commands/query.ts";
+import { hasBounds, recordBytes } from "../../state-machine/kv/reading/range.ts";
+import type { KvRecord } from "../../state-machine/kv/commands/record.ts";
 import { LimitedPages } from "./divided-range.ts";
 import type { LongRange } from "./range-reader.ts";
 import type { RangeAnswer, RangePart } from "./range-response.ts";
-import { rejectionError } from "./status.ts";
+import { rejectionError } from "../status.ts";
 
 /** The size of a message, unless a single record is larger. Many clients accept at most 4 MiB. */
 const MESSAGE_BYTES: number = 1024 * 1024;

@@ -1,8 +1,8 @@
-import type { RpcContext } from "../grpc/rpc.ts";
-import { isValueDamaged } from "../storage/values/damage-reports.ts";
-import type { Clock } from "../utils/clock.ts";
-import { createDeferred } from "../utils/deferred.ts";
-import { type NodeAccess, runningKv } from "./node-access.ts";
+import type { RpcContext } from "../../grpc/rpc.ts";
+import { isValueDamaged } from "../../storage/values/damage-reports.ts";
+import type { Clock } from "../../utils/clock.ts";
+import { createDeferred } from "../../utils/deferred.ts";
+import { type NodeAccess, runningKv } from "../node-access.ts";
 
 /** A repair takes milliseconds. If it takes this long, the client should try another member. */
 const WAIT_MS_MAX = 2000;

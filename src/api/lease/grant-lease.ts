@@ -3,7 +3,7 @@ import type { etcdserverpb } from "../../gen/proto.js";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
 import type { LeaseId } from "../../state-machine/kv/commands/operations.ts";
-import type { NodePort } from "../node-port.ts";
+import type { NodePort } from "../served-node.ts";
 import { type ProposalCall, proposeCommand } from "../propose-command.ts";
 import type { ResponseHeaders } from "../response-header.ts";
 import { type KeySpace, spaceOf } from "../tenants/key-space.ts";

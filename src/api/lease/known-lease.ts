@@ -1,6 +1,6 @@
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
 import type { LeaseId } from "../../state-machine/kv/commands/operations.ts";
-import type { NodePort } from "../node-port.ts";
+import type { NodePort } from "../served-node.ts";
 
 /**
  * False if there is certainly no such lease. Then nothing is proposed for it, and no leader is

@@ -1,4 +1,4 @@
-import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 
 const LENGTH_MAX = 1000;
 

@@ -1,4 +1,4 @@
-import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 
 /**
  * Checks a field of a request in which 0, or no value, has a meaning of its own.

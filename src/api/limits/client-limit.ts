@@ -1,7 +1,7 @@
-import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
-import type { RpcContext } from "../grpc/rpc.ts";
-import type { Clock } from "../utils/clock.ts";
-import { onAbort } from "../utils/on-abort.ts";
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import type { RpcContext } from "../../grpc/rpc.ts";
+import type { Clock } from "../../utils/clock.ts";
+import { onAbort } from "../../utils/on-abort.ts";
 
 /** How soon a call that outlasts the server's limit ends when its client does not wait any more. */
 const LOOK_INTERVAL_MS = 250;

@@ -1,7 +1,7 @@
-import type { Clock } from "../utils/clock.ts";
-import { DeadlineTimers } from "../utils/deadline.ts";
-import { NumberMap } from "../utils/number-map.ts";
-import { onAbort } from "../utils/on-abort.ts";
+import type { Clock } from "../../utils/clock.ts";
+import { DeadlineTimers } from "../../utils/deadline.ts";
+import { NumberMap } from "../../utils/number-map.ts";
+import { onAbort } from "../../utils/on-abort.ts";
 
 /** How late the deadline of a waiting read may fire. */
 const DEADLINE_STEP_MS = 20;

@@ -1,4 +1,4 @@
-import type { Clock } from "../utils/clock.ts";
+import type { Clock } from "../../utils/clock.ts";
 
 /**
  * The deadline for one step of a call that as a whole may take longer than the server allows a

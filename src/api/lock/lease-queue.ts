@@ -16,7 +16,7 @@ import {
 } from "../../state-machine/kv/commands/query.ts";
 import type { KvRecord } from "../../state-machine/kv/commands/record.ts";
 import { assert } from "../../utils/assert.ts";
-import { type Caller, CLUSTER } from "../../utils/caller.ts";
+import { type Caller, CLUSTER } from "../../model/caller.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { type CalledBy, checkRead, checkWrite } from "../auth/key-rights.ts";
 import { grantLease } from "../lease/grant-lease.ts";
@@ -25,7 +25,7 @@ import { type ProposalCall, type ProposedCommand, proposeCommand } from "../prop
 import { ResponseHeaders } from "../response-header.ts";
 import { checkServedState } from "../served-state.ts";
 import { rejectionError } from "../status.ts";
-import { stepDeadline } from "../step-limit.ts";
+import { stepDeadline } from "../limits/step-limit.ts";
 import { spaceOf } from "../tenants/key-space.ts";
 import type { InnerWatchesDependencies, Since } from "../watch/inner-watches.ts";
 import { nextEvent } from "../watch/next-event.ts";

@@ -25,7 +25,7 @@ export const SNAPSHOT_CHUNK_BYTES: number = 64 * 1024;
 export interface SnapshotFileHeader {
   /** The program that wrote the file. */
   readonly program: string;
-  /** What a program must know to read the state (utils/format-versions.ts). */
+  /** What a program must know to read the state (model/format-versions.ts). */
   readonly formatVersion: number;
   readonly clusterId: string;
   readonly revision: number;

@@ -1,37 +1,37 @@
 import { isIP } from "node:net";
-import { raft } from "../gen/proto.js";
-import type { NodeStatus } from "../node.ts";
-import { setAuthModeMethod, toAuthStatus } from "./auth/auth-mode.ts";
-import { checkBound } from "./bounded-field.ts";
-import { checkCommandLine } from "./command-line.ts";
-import { compactLogMethod } from "./compact-log.ts";
-import { hashStateMethod } from "./hash-state.ts";
+import { raft } from "../../gen/proto.js";
+import type { NodeStatus } from "../../node.ts";
+import { setAuthModeMethod, toAuthStatus } from "../auth/auth-mode.ts";
+import { checkBound } from "../limits/bounded-field.ts";
+import { checkCommandLine } from "../limits/advised-command.ts";
+import { compactLogMethod } from "../admin/compact-log.ts";
+import { hashStateMethod } from "../admin/hash-state.ts";
 import {
   checkAbandoned,
   checkIdentityRequest,
   checkPeerAddress,
   checkRecoveryRequest,
-} from "./identity-request.ts";
-import { checkSchedule, toIntegrityMessage } from "./integrity/integrity-messages.ts";
-import type { IntegrityPort } from "./integrity/integrity-port.ts";
-import { createMembershipMethods } from "./membership-methods.ts";
-import type { NodeAccess } from "./node-access.ts";
-import { type RpcService, unaryMethod } from "../grpc/rpc.ts";
-import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
+} from "../identity-request.ts";
+import { checkSchedule, toIntegrityMessage } from "../integrity/integrity-messages.ts";
+import type { IntegrityPort } from "../integrity/integrity-port.ts";
+import { createMembershipMethods } from "../admin/membership-methods.ts";
+import type { NodeAccess } from "../node-access.ts";
+import { type RpcService, unaryMethod } from "../../grpc/rpc.ts";
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import {
   HISTORY_AGE_SECONDS_MAX,
   HISTORY_AGE_SECONDS_MIN,
   HISTORY_REVISIONS_MAX,
   HISTORY_REVISIONS_MIN,
   type HistoryBounds,
-} from "../state-machine/kv/history-window.ts";
-import type { PeerPlace } from "../transport/types.ts";
-import { FORMAT_VERSIONS } from "../utils/format-versions.ts";
-import { parseHostPort } from "../utils/host-port.ts";
-import { checkTlsPolicy, toTlsStatus } from "./tls-messages.ts";
-import type { ProcessControl, ProcessStatus } from "./process-control.ts";
-import type { ServiceRegistration } from "./service-host.ts";
-import { toRaftStatus } from "./status.ts";
+} from "../../state-machine/kv/history-window.ts";
+import type { PeerPlace } from "../../transport/types.ts";
+import { FORMAT_VERSIONS } from "../../model/format-versions.ts";
+import { parseHostPort } from "../../utils/host-port.ts";
+import { checkTlsPolicy, toTlsStatus } from "../admin/tls-messages.ts";
+import type { ProcessControl, ProcessStatus } from "../process-control.ts";
+import type { ServiceRegistration } from "../service-environment.ts";
+import { toRaftStatus } from "../status.ts";
 
 export interface AdminServiceOptions {
   readonly version: string;

@@ -1,26 +1,26 @@
-import { authpb, etcdserverpb } from "../gen/proto.js";
-import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
-import { type RpcContext, type RpcService, unaryMethod } from "../grpc/rpc.ts";
-import { fromByteString, toByteString } from "../state-machine/bytes.ts";
-import { type AuthChange, PERMISSION_TYPES } from "../state-machine/kv/commands/auth-change.ts";
-import { AuthState, ROOT } from "../state-machine/kv/auth/auth-state.ts";
+import { authpb, etcdserverpb } from "../../gen/proto.js";
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import { type RpcContext, type RpcService, unaryMethod } from "../../grpc/rpc.ts";
+import { fromByteString, toByteString } from "../../state-machine/bytes.ts";
+import { type AuthChange, PERMISSION_TYPES } from "../../state-machine/kv/commands/auth-change.ts";
+import { AuthState, ROOT } from "../../state-machine/kv/auth/auth-state.ts";
 import {
   AUTH_FAILED,
   AUTH_NOT_ENABLED,
   PERMISSION_NOT_GIVEN,
   ROLE_NOT_FOUND,
   USER_NOT_FOUND,
-} from "../state-machine/kv/auth/auth-texts.ts";
-import type { ProposalRefusal } from "../state-machine/types.ts";
-import { callersOf, type Callers, refuseCall, tokensOf } from "./auth/callers.ts";
-import { checkRoot } from "./auth/key-rights.ts";
-import { Passwords } from "./auth/passwords.ts";
-import type { Tokens } from "./auth/tokens.ts";
-import { type NodeAccess, runningKv } from "./node-access.ts";
-import { proposeCommand } from "./propose-command.ts";
-import { ResponseHeaders } from "./response-header.ts";
-import type { ServiceRegistration } from "./service-host.ts";
-import { rejectionError, toEtcdStatus } from "./status.ts";
+} from "../../state-machine/kv/auth/auth-texts.ts";
+import type { ProposalRefusal } from "../../state-machine/types.ts";
+import { callersOf, type Callers, refuseCall, tokensOf } from "../auth/callers.ts";
+import { checkRoot } from "../auth/key-rights.ts";
+import { Passwords } from "../auth/passwords.ts";
+import type { Tokens } from "../auth/tokens.ts";
+import { type NodeAccess, runningKv } from "../node-access.ts";
+import { proposeCommand } from "../propose-command.ts";
+import { ResponseHeaders } from "../response-header.ts";
+import type { ServiceRegistration } from "../service-environment.ts";
+import { rejectionError, toEtcdStatus } from "../status.ts";
 
 /** What the role root may do, whether it exists or has permissions of its own. */
 const ROOT_PERMISSION: authpb.Permission.$Properties = {

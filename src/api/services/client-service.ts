@@ -1,20 +1,20 @@
-import { RaftError } from "../core/errors.ts";
-import { raft } from "../gen/proto.js";
-import type { ProposalResult } from "../node.ts";
-import { encodeCalled } from "../state-machine/kv/commands/command.ts";
+import { RaftError } from "../../core/errors.ts";
+import { raft } from "../../gen/proto.js";
+import type { ProposalResult } from "../../node.ts";
+import { encodeCalled } from "../../state-machine/kv/commands/command.ts";
 import {
   decodeOpenResult,
   encodeOpenSession,
   encodePlainProposal,
   encodeSessionProposal,
-} from "../state-machine/sessions/session-envelope.ts";
-import type { StateMachine } from "../state-machine/types.ts";
-import type { Clock } from "../utils/clock.ts";
-import { ClientLimit } from "./client-limit.ts";
-import { locateMembers } from "./cluster/member-list.ts";
-import type { NodeAccess } from "./node-access.ts";
+} from "../../state-machine/sessions/session-envelope.ts";
+import type { StateMachine } from "../../state-machine/types.ts";
+import type { Clock } from "../../utils/clock.ts";
+import { ClientLimit } from "../limits/client-limit.ts";
+import { locateMembers } from "./member-list.ts";
+import type { NodeAccess } from "../node-access.ts";
 import { ProposalStream } from "./proposal-stream.ts";
-import { type RangeBudget, RangeBudgetError } from "./range-budget.ts";
+import { type RangeBudget, RangeBudgetError } from "../limits/range-budget.ts";
 import { checkRawCommand } from "./raw-command.ts";
 import {
   type RpcContext,
@@ -22,12 +22,12 @@ import {
   checkInteger,
   streamMethod,
   unaryMethod,
-} from "../grpc/rpc.ts";
-import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
-import type { ServiceRegistration } from "./service-host.ts";
-import { LEADER_ADDRESS_TRAILER, refusalError, toRaftStatus } from "./status.ts";
-import { stepDeadline } from "./step-limit.ts";
-import type { NodePort } from "./node-port.ts";
+} from "../../grpc/rpc.ts";
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import type { ServiceRegistration } from "../service-environment.ts";
+import { LEADER_ADDRESS_TRAILER, refusalError, toRaftStatus } from "../status.ts";
+import { stepDeadline } from "../limits/step-limit.ts";
+import type { NodePort } from "../served-node.ts";
 
 export interface ClientServiceOptions {
   readonly requestTimeoutMs: number;

@@ -1,12 +1,12 @@
-import { etcdserverpb } from "../gen/proto.js";
-import { type RpcMethod, type RpcService, unaryMethod } from "../grpc/rpc.ts";
-import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
-import { listMembers } from "./cluster/member-list.ts";
-import type { NodeAccess } from "./node-access.ts";
-import type { ProcessControl } from "./process-control.ts";
-import { ResponseHeaders } from "./response-header.ts";
-import type { ServiceRegistration } from "./service-host.ts";
-import { toEtcdStatus } from "./status.ts";
+import { etcdserverpb } from "../../gen/proto.js";
+import { type RpcMethod, type RpcService, unaryMethod } from "../../grpc/rpc.ts";
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import { listMembers } from "./member-list.ts";
+import type { NodeAccess } from "../node-access.ts";
+import type { ProcessControl } from "../process-control.ts";
+import { ResponseHeaders } from "../response-header.ts";
+import type { ServiceRegistration } from "../service-environment.ts";
+import { toEtcdStatus } from "../status.ts";
 
 export interface ClusterServiceDependencies {
   readonly access: NodeAccess;

@@ -1,5 +1,5 @@
-import { mvccpb, v3electionpb } from "../gen/proto.js";
-import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
+import { mvccpb, v3electionpb } from "../../gen/proto.js";
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import {
   checkSignedInteger,
   longUnaryMethod,
@@ -8,21 +8,21 @@ import {
   type RpcService,
   streamMethod,
   unaryMethod,
-} from "../grpc/rpc.ts";
-import { UntilStopped } from "../grpc/until-stopped.ts";
-import { compareBytes } from "../state-machine/bytes.ts";
-import { toClientStatus } from "./lock/client-status.ts";
+} from "../../grpc/rpc.ts";
+import { UntilStopped } from "../../grpc/until-stopped.ts";
+import { compareBytes } from "../../state-machine/bytes.ts";
+import { toClientStatus } from "../lock/client-status.ts";
 import {
   LeaseQueue,
   type QueueEntry,
   type QueueDependencies,
   type QueueOptions,
   storedRequest,
-} from "./lock/lease-queue.ts";
-import { toKeyValue } from "./range-response.ts";
+} from "../lock/lease-queue.ts";
+import { toKeyValue } from "../kv/range-response.ts";
 import { resumable } from "./resumable-stream.ts";
-import type { ServiceRegistration } from "./service-host.ts";
-import { spaceOf } from "./tenants/key-space.ts";
+import type { ServiceRegistration } from "../service-environment.ts";
+import { spaceOf } from "../tenants/key-space.ts";
 
 const { KeyValue } = mvccpb;
 

@@ -1,8 +1,8 @@
-import { grpc } from "../gen/proto.js";
-import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
-import { type RpcContext, type RpcService, streamMethod, unaryMethod } from "../grpc/rpc.ts";
-import { onAbort } from "../utils/on-abort.ts";
-import { WakeUp } from "../utils/wake-up.ts";
+import { grpc } from "../../gen/proto.js";
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import { type RpcContext, type RpcService, streamMethod, unaryMethod } from "../../grpc/rpc.ts";
+import { onAbort } from "../../utils/on-abort.ts";
+import { WakeUp } from "../../utils/wake-up.ts";
 
 const { v1 } = grpc.health;
 const { SERVING, NOT_SERVING, SERVICE_UNKNOWN } = v1.HealthCheckResponse.ServingStatus;

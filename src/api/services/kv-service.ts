@@ -1,57 +1,57 @@
-import { etcdserverpb } from "../gen/proto.js";
-import { checkReadTxn } from "../state-machine/kv/commands/command-check.ts";
-import { FUTURE_REVISION, LEASE_NOT_FOUND } from "../state-machine/kv/commands/etcd-errors.ts";
+import { etcdserverpb } from "../../gen/proto.js";
+import { checkReadTxn } from "../../state-machine/kv/commands/command-check.ts";
+import { FUTURE_REVISION, LEASE_NOT_FOUND } from "../../state-machine/kv/commands/etcd-errors.ts";
 import {
   type KvCommand,
   type KvTxnCommand,
   LARGE_TXN,
-} from "../state-machine/kv/commands/operations.ts";
-import type { KvRange, KvRangeRequest } from "../state-machine/kv/commands/query.ts";
-import { isReadOnlyTxn, rangesOf } from "../state-machine/kv/commands/txn-contents.ts";
-import { assert } from "../utils/assert.ts";
-import type { Clock } from "../utils/clock.ts";
+} from "../../state-machine/kv/commands/operations.ts";
+import type { KvRange, KvRangeRequest } from "../../state-machine/kv/commands/query.ts";
+import { isReadOnlyTxn, rangesOf } from "../../state-machine/kv/commands/txn-contents.ts";
+import { assert } from "../../utils/assert.ts";
+import type { Clock } from "../../utils/clock.ts";
 import {
   isSerializableTxn,
   toDeleteRangeCommand,
   toPutCommand,
   toRangeRequest,
   toTxnCommand,
-} from "./kv-requests.ts";
+} from "../kv/kv-requests.ts";
 import {
   toDeleteRangeResponse,
   toPutResponse,
   toTxnResponse,
   txnAnswerBytes,
-} from "./kv-responses.ts";
-import { checkReadCommand, checkWrite } from "./auth/key-rights.ts";
-import { ClientLimit } from "./client-limit.ts";
-import { proposeDeletion } from "./large-deletions.ts";
-import { proposeTxn, type TxnSteps } from "./large-txns.ts";
-import { divideRange } from "./divided-range.ts";
-import { isLeaseKnown } from "./lease/known-lease.ts";
-import { runningKv } from "./node-access.ts";
+} from "../kv/kv-responses.ts";
+import { checkReadCommand, checkWrite } from "../auth/key-rights.ts";
+import { ClientLimit } from "../limits/client-limit.ts";
+import { proposeDeletion } from "../kv/large-deletions.ts";
+import { proposeTxn, type TxnSteps } from "../kv/large-txns.ts";
+import { divideRange } from "../kv/divided-range.ts";
+import { isLeaseKnown } from "../lease/known-lease.ts";
+import { runningKv } from "../node-access.ts";
 import {
   type ProposalCall,
   type ProposedCommand,
   proposeCommand,
   refuseWrong,
-} from "./propose-command.ts";
+} from "../propose-command.ts";
 import {
   isList,
   type LongRange,
   RangeReader,
   type RangeReaderDependencies,
   type RangeReaderOptions,
-} from "./range-reader.ts";
+} from "../kv/range-reader.ts";
 import {
   encodeRangeAnswer,
   encodeStreamPart,
   type RangeAnswer,
   type RangePart,
-} from "./range-response.ts";
-import { checkStreamed, streamRange } from "./range-stream.ts";
-import { RepairWait } from "./repair-wait.ts";
-import { ResponseHeaders } from "./response-header.ts";
+} from "../kv/range-response.ts";
+import { checkStreamed, streamRange } from "../kv/range-stream.ts";
+import { RepairWait } from "../kv/repair-wait.ts";
+import { ResponseHeaders } from "../response-header.ts";
 import {
   type DividedAnswer,
   longUnaryMethod,
@@ -61,13 +61,13 @@ import {
   type RpcService,
   streamMethod,
   unaryMethod,
-} from "../grpc/rpc.ts";
-import { UntilStopped } from "../grpc/until-stopped.ts";
-import type { ServiceRegistration } from "./service-host.ts";
-import { checkServedState } from "./served-state.ts";
-import { rejectionError, toEtcdStatus } from "./status.ts";
-import { stepDeadline } from "./step-limit.ts";
-import { type KeySpace, spaceOf } from "./tenants/key-space.ts";
+} from "../../grpc/rpc.ts";
+import { UntilStopped } from "../../grpc/until-stopped.ts";
+import type { ServiceRegistration } from "../service-environment.ts";
+import { checkServedState } from "../served-state.ts";
+import { rejectionError, toEtcdStatus } from "../status.ts";
+import { stepDeadline } from "../limits/step-limit.ts";
+import { type KeySpace, spaceOf } from "../tenants/key-space.ts";
 
 export interface KvServiceOptions extends RangeReaderOptions {
   /** For each step of a compaction, which as a whole may take longer. */

@@ -1,9 +1,9 @@
-import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
-import { type RpcContext, type RpcMethod, type RpcService, withSignal } from "../grpc/rpc.ts";
-import type { Clock } from "../utils/clock.ts";
-import type { NodeAccess } from "./node-access.ts";
-import { checkServedState } from "./served-state.ts";
-import { NO_LEADER_TEXT } from "./status.ts";
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import { type RpcContext, type RpcMethod, type RpcService, withSignal } from "../../grpc/rpc.ts";
+import type { Clock } from "../../utils/clock.ts";
+import type { NodeAccess } from "../node-access.ts";
+import { checkServedState } from "../served-state.ts";
+import { NO_LEADER_TEXT } from "../status.ts";
 
 /**
  * Metadata of etcd clients (`clientv3.WithRequireLeader`): a node that knows no leader must refuse

@@ -1,10 +1,10 @@
-import { raft } from "../gen/proto.js";
-import { type RpcService, unaryMethod } from "../grpc/rpc.ts";
-import { toLeftMs, toQuestions } from "./lease/lease-questions.ts";
+import { raft } from "../../gen/proto.js";
+import { type RpcService, unaryMethod } from "../../grpc/rpc.ts";
+import { toLeftMs, toQuestions } from "../lease/lease-questions.ts";
 import { checkMeant } from "./meant-member.ts";
-import { type NodeAccess, runningKv } from "./node-access.ts";
-import type { ServiceRegistration } from "./service-host.ts";
-import { toRaftStatus } from "./status.ts";
+import { type NodeAccess, runningKv } from "../node-access.ts";
+import type { ServiceRegistration } from "../service-environment.ts";
+import { toRaftStatus } from "../status.ts";
 
 export const registration: ServiceRegistration = {
   port: "peer",

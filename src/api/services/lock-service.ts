@@ -1,14 +1,14 @@
-import { v3lockpb } from "../gen/proto.js";
-import { longUnaryMethod, type RpcService, unaryMethod } from "../grpc/rpc.ts";
+import { v3lockpb } from "../../gen/proto.js";
+import { longUnaryMethod, type RpcService, unaryMethod } from "../../grpc/rpc.ts";
 import {
   LeaseQueue,
   type QueueDependencies,
   type QueueOptions,
   storedRequest,
-} from "./lock/lease-queue.ts";
-import { toClientStatus } from "./lock/client-status.ts";
-import type { ServiceRegistration } from "./service-host.ts";
-import { spaceOf } from "./tenants/key-space.ts";
+} from "../lock/lease-queue.ts";
+import { toClientStatus } from "../lock/client-status.ts";
+import type { ServiceRegistration } from "../service-environment.ts";
+import { spaceOf } from "../tenants/key-space.ts";
 
 const EMPTY = new Uint8Array(0);
 /** The text of etcd's client library, on which etcd's service is built. */

@@ -1,4 +1,4 @@
-import { etcdserverpb } from "../gen/proto.js";
+import { etcdserverpb } from "../../gen/proto.js";
 import {
   type RpcContext,
   type RpcService,
@@ -6,27 +6,27 @@ import {
   longUnaryMethod,
   streamMethod,
   unaryMethod,
-} from "../grpc/rpc.ts";
-import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
-import { alarmOfFullVolumes } from "../storage/full-volume.ts";
-import { tenantOfCaller } from "../utils/caller.ts";
-import { type Clock, yieldToIo } from "../utils/clock.ts";
-import type { AdminToken } from "./admin-token.ts";
-import { checkRoot } from "./auth/key-rights.ts";
-import type { EtcdRelease } from "./etcd-version.ts";
-import { alarmText, shortMembers, toAlarm } from "./maintenance/alarms.ts";
-import { answerDowngrade } from "./maintenance/downgrade.ts";
-import { SNAPSHOT_CHUNK_BYTES, snapshotFile } from "./maintenance/snapshot-file.ts";
-import { SnapshotReaders } from "./maintenance/snapshot-readers.ts";
-import { Turns } from "./maintenance/turns.ts";
-import { TENANT_HEADER } from "./auth/named-tenant.ts";
-import { type NodeAccess, runningKv } from "./node-access.ts";
-import type { ProcessControl } from "./process-control.ts";
-import { ResponseHeaders } from "./response-header.ts";
-import type { ServiceRegistration } from "./service-host.ts";
-import { rejectionError, toEtcdStatus } from "./status.ts";
-import { RESTORE_FACTS_TRAILER, restoreFactsFor } from "./tenants/restore-facts.ts";
-import type { UserMeters } from "./tenants/user-meters.ts";
+} from "../../grpc/rpc.ts";
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import { alarmOfFullVolumes } from "../../storage/space/full-volume.ts";
+import { tenantOfCaller } from "../../model/caller.ts";
+import { type Clock, yieldToIo } from "../../utils/clock.ts";
+import type { AdminToken } from "../admin-token.ts";
+import { checkRoot } from "../auth/key-rights.ts";
+import type { EtcdRelease } from "../etcd-version.ts";
+import { alarmText, shortMembers, toAlarm } from "../maintenance/alarms.ts";
+import { answerDowngrade } from "../maintenance/downgrade.ts";
+import { SNAPSHOT_CHUNK_BYTES, snapshotFile } from "../maintenance/snapshot-file.ts";
+import { SnapshotReaders } from "../maintenance/snapshot-readers.ts";
+import { Turns } from "../maintenance/serial-reads.ts";
+import { TENANT_HEADER } from "../auth/named-tenant.ts";
+import { type NodeAccess, runningKv } from "../node-access.ts";
+import type { ProcessControl } from "../process-control.ts";
+import { ResponseHeaders } from "../response-header.ts";
+import type { ServiceRegistration } from "../service-environment.ts";
+import { rejectionError, toEtcdStatus } from "../status.ts";
+import { RESTORE_FACTS_TRAILER, restoreFactsFor } from "../tenants/restore-facts.ts";
+import type { UserMeters } from "../tenants/user-meters.ts";
 
 /** Hashes that are computed or wait; they run one after another. */
 const HASHES_MAX = 16;

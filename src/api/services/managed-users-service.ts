@@ -1,29 +1,29 @@
 import { randomBytes } from "node:crypto";
-import { raft } from "../gen/proto.js";
-import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
-import { checkInteger, type RpcContext, type RpcService, unaryMethod } from "../grpc/rpc.ts";
-import { AuthState } from "../state-machine/kv/auth/auth-state.ts";
-import { USER_EXISTS } from "../state-machine/kv/auth/auth-texts.ts";
-import { prefixOf } from "../state-machine/kv/auth/managed-users.ts";
-import { LEASE_NOT_FOUND } from "../state-machine/kv/commands/etcd-errors.ts";
-import type { ManagedChange } from "../state-machine/kv/commands/managed-change.ts";
-import type { KvCommand } from "../state-machine/kv/commands/operations.ts";
-import { prefixBounds, toKeyBounds } from "../state-machine/kv/rows/key-bounds.ts";
-import { assert } from "../utils/assert.ts";
-import { CLUSTER } from "../utils/caller.ts";
-import { Passwords } from "./auth/passwords.ts";
-import { proposeLargeDeletion } from "./large-deletions.ts";
-import { type NodeAccess, runningKv } from "./node-access.ts";
-import { type ProposedCommand, proposeCommand } from "./propose-command.ts";
-import { ResponseHeaders } from "./response-header.ts";
-import type { ServiceRegistration } from "./service-host.ts";
-import { rejectionError, toRaftStatus } from "./status.ts";
+import { raft } from "../../gen/proto.js";
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import { checkInteger, type RpcContext, type RpcService, unaryMethod } from "../../grpc/rpc.ts";
+import { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
+import { USER_EXISTS } from "../../state-machine/kv/auth/auth-texts.ts";
+import { prefixOf } from "../../state-machine/kv/auth/managed-users.ts";
+import { LEASE_NOT_FOUND } from "../../state-machine/kv/commands/etcd-errors.ts";
+import type { ManagedChange } from "../../state-machine/kv/commands/managed-change.ts";
+import type { KvCommand } from "../../state-machine/kv/commands/operations.ts";
+import { prefixBounds, toKeyBounds } from "../../state-machine/kv/rows/key-bounds.ts";
+import { assert } from "../../utils/assert.ts";
+import { CLUSTER } from "../../model/caller.ts";
+import { Passwords } from "../auth/passwords.ts";
+import { proposeLargeDeletion } from "../kv/large-deletions.ts";
+import { type NodeAccess, runningKv } from "../node-access.ts";
+import { type ProposedCommand, proposeCommand } from "../propose-command.ts";
+import { ResponseHeaders } from "../response-header.ts";
+import type { ServiceRegistration } from "../service-environment.ts";
+import { rejectionError, toRaftStatus } from "../status.ts";
 import {
   checkLimits,
   checkManagedUser,
   checkPrefix,
   toManagedUser,
-} from "./tenants/user-messages.ts";
+} from "../tenants/user-messages.ts";
 
 const REVOKED_AT_ONCE = 256;
 

@@ -1,5 +1,5 @@
-import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
-import { checkInteger } from "../grpc/rpc.ts";
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import { checkInteger } from "../../grpc/rpc.ts";
 
 /**
  * Refuses a peer's request that names another member, because an address may lead to another pod

@@ -1,16 +1,16 @@
 import { Buffer } from "node:buffer";
-import { raft } from "../gen/proto.js";
-import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
-import { checkInteger, longUnaryMethod, type RpcService, unaryMethod } from "../grpc/rpc.ts";
+import { raft } from "../../gen/proto.js";
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import { checkInteger, longUnaryMethod, type RpcService, unaryMethod } from "../../grpc/rpc.ts";
 import {
   fromComparisonMessage,
   fromWantedMessage,
   toCopyMessage,
-} from "./integrity/integrity-messages.ts";
-import { FETCHED_VALUES_MAX } from "./integrity/integrity-port.ts";
+} from "../integrity/integrity-messages.ts";
+import { FETCHED_VALUES_MAX } from "../integrity/integrity-port.ts";
 import { checkMeant } from "./meant-member.ts";
-import type { ServiceHost, ServiceRegistration } from "./service-host.ts";
-import { toRaftStatus } from "./status.ts";
+import type { ServiceHost, ServiceRegistration } from "../service-environment.ts";
+import { toRaftStatus } from "../status.ts";
 
 const { v1 } = raft;
 

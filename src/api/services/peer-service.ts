@@ -1,10 +1,10 @@
-import { TransportError, type TransportErrorDetail } from "../transport/transport-error.ts";
-import { assertNever } from "../utils/assert.ts";
-import type { RpcService } from "../grpc/rpc.ts";
-import { RPC_CODE, type RpcCode, RpcError } from "../grpc/rpc-error.ts";
-import type { NodeAccess } from "./node-access.ts";
-import type { ServiceRegistration } from "./service-host.ts";
-import { toRaftStatus } from "./status.ts";
+import { TransportError, type TransportErrorDetail } from "../../transport/transport-error.ts";
+import { assertNever } from "../../utils/assert.ts";
+import type { RpcService } from "../../grpc/rpc.ts";
+import { RPC_CODE, type RpcCode, RpcError } from "../../grpc/rpc-error.ts";
+import type { NodeAccess } from "../node-access.ts";
+import type { ServiceRegistration } from "../service-environment.ts";
+import { toRaftStatus } from "../status.ts";
 
 export const registration: ServiceRegistration = {
   port: "peer",

@@ -1,11 +1,11 @@
-import type { RpcService } from "../grpc/rpc.ts";
-import { type AdminToken, requireToken } from "./admin-token.ts";
-import { callersOf } from "./auth/callers.ts";
-import { actAsCluster, guardService } from "./auth/guarded-service.ts";
+import type { RpcService } from "../../grpc/rpc.ts";
+import { type AdminToken, requireToken } from "../admin-token.ts";
+import { callersOf } from "../auth/callers.ts";
+import { actAsCluster, guardService } from "../auth/guarded-service.ts";
 import { honorLeaderRequirement } from "./leader-requirement.ts";
-import type { ServiceHost, ServiceRegistration } from "./service-host.ts";
+import type { ServiceHost, ServiceRegistration } from "../service-environment.ts";
 import { SERVICES } from "./services.ts";
-import { meterService } from "./tenants/metered-service.ts";
+import { meterService } from "../tenants/metered-service.ts";
 
 export type PortServices = Readonly<Record<ServiceRegistration["port"], readonly RpcService[]>>;
 

@@ -1,5 +1,5 @@
-import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
-import { onAbort, onSharedAbort } from "../utils/on-abort.ts";
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import { onAbort, onSharedAbort } from "../../utils/on-abort.ts";
 
 export interface ProposalStreamOptions {
   /** Proposals in flight or with an unread answer; at this number no further one is read. */

@@ -1,9 +1,9 @@
-import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
-import { decodeKvCommand, callerOf } from "../state-machine/kv/commands/command.ts";
-import type { KvCommand } from "../state-machine/kv/commands/operations.ts";
-import { StateMachineError } from "../state-machine/errors.ts";
-import { assertNever } from "../utils/assert.ts";
-import { checkLeaseGrant, type LeaseGrantDependencies } from "./lease/grant-lease.ts";
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import { decodeKvCommand, callerOf } from "../../state-machine/kv/commands/command.ts";
+import type { KvCommand } from "../../state-machine/kv/commands/operations.ts";
+import { StateMachineError } from "../../state-machine/errors.ts";
+import { assertNever } from "../../utils/assert.ts";
+import { checkLeaseGrant, type LeaseGrantDependencies } from "../lease/grant-lease.ts";
 
 /**
  * Checks a command of the key-value machine that a client has encoded itself. What etcd's API

@@ -1,7 +1,7 @@
-import { grpc } from "../gen/proto.js";
-import { RPC_CODE } from "../grpc/rpc-error.ts";
-import { type RpcService, streamMethod } from "../grpc/rpc.ts";
-import type { ProtoFiles } from "./proto-files.ts";
+import { grpc } from "../../gen/proto.js";
+import { RPC_CODE } from "../../grpc/rpc-error.ts";
+import { type RpcService, streamMethod } from "../../grpc/rpc.ts";
+import type { ProtoFiles } from "../proto-files.ts";
 
 const { v1 } = grpc.reflection;
 
@@ -15,7 +15,8 @@ type Response = grpc.reflection.v1.ServerReflectionResponse.$Properties;
 export function reflectionServices(names: readonly string[]): readonly RpcService[] {
   let files: Promise<ProtoFiles> | null = null;
   // Few clients ask for it, and the descriptors take longer to load than the node itself.
-  const load = async (): Promise<ProtoFiles> => new (await import("./proto-files.ts")).ProtoFiles();
+  const load = async (): Promise<ProtoFiles> =>
+    new (await import("../proto-files.ts")).ProtoFiles();
   async function* answerAll(requests: AsyncIterable<Request>): AsyncIterable<Response> {
     for await (const request of requests) {
       const answer = toAnswer(request, { files: await (files ??= load()), names });

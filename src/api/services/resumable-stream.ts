@@ -1,6 +1,6 @@
-import { RPC_CODE, type RpcCode, RpcError } from "../grpc/rpc-error.ts";
-import type { RpcContext, RpcMethod } from "../grpc/rpc.ts";
-import { NO_LEADER_TEXT, toEtcdStatus } from "./status.ts";
+import { RPC_CODE, type RpcCode, RpcError } from "../../grpc/rpc-error.ts";
+import type { RpcContext, RpcMethod } from "../../grpc/rpc.ts";
+import { NO_LEADER_TEXT, toEtcdStatus } from "../status.ts";
 
 /** For faults of this member, not of the request: the code on which clients try another member. */
 const OWN_FAULTS: ReadonlyMap<RpcCode, RpcCode> = new Map([

@@ -16,7 +16,7 @@ import { registration as memberChecks } from "./member-checks-service.ts";
 import { registration as peer } from "./peer-service.ts";
 import { registration as volumes } from "./volumes-service.ts";
 import { registration as watch } from "./watch-service.ts";
-import type { ServiceRegistration } from "./service-host.ts";
+import type { ServiceRegistration } from "../service-environment.ts";
 
 export const SERVICES: Readonly<Record<string, ServiceRegistration>> = {
   admin,

@@ -1,9 +1,9 @@
-import { raft } from "../gen/proto.js";
-import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
-import { type RpcService, unaryMethod } from "../grpc/rpc.ts";
-import type { ProcessControl } from "./process-control.ts";
-import type { ServiceRegistration } from "./service-host.ts";
-import { toRaftStatus } from "./status.ts";
+import { raft } from "../../gen/proto.js";
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import { type RpcService, unaryMethod } from "../../grpc/rpc.ts";
+import type { ProcessControl } from "../process-control.ts";
+import type { ServiceRegistration } from "../service-environment.ts";
+import { toRaftStatus } from "../status.ts";
 
 export const registration: ServiceRegistration = {
   port: "peer",

@@ -1,18 +1,18 @@
-import { etcdserverpb } from "../gen/proto.js";
-import type { RpcContext, RpcService } from "../grpc/rpc.ts";
-import { streamMethod } from "../grpc/rpc.ts";
-import type { Clock } from "../utils/clock.ts";
-import { WatchRights } from "./watch/watch-rights.ts";
-import { type NodeAccess, runningKv } from "./node-access.ts";
-import { ResponseHeaders } from "./response-header.ts";
+import { etcdserverpb } from "../../gen/proto.js";
+import type { RpcContext, RpcService } from "../../grpc/rpc.ts";
+import { streamMethod } from "../../grpc/rpc.ts";
+import type { Clock } from "../../utils/clock.ts";
+import { WatchRights } from "../watch/watch-rights.ts";
+import { type NodeAccess, runningKv } from "../node-access.ts";
+import { ResponseHeaders } from "../response-header.ts";
 import { resumable } from "./resumable-stream.ts";
-import { checkServedState } from "./served-state.ts";
-import type { ServiceRegistration } from "./service-host.ts";
-import { toEtcdStatus } from "./status.ts";
-import { spaceOf } from "./tenants/key-space.ts";
-import type { UserMeters } from "./tenants/user-meters.ts";
-import type { WatchHubs } from "./watch/watch-hubs.ts";
-import { WatchStream } from "./watch/watch-stream.ts";
+import { checkServedState } from "../served-state.ts";
+import type { ServiceRegistration } from "../service-environment.ts";
+import { toEtcdStatus } from "../status.ts";
+import { spaceOf } from "../tenants/key-space.ts";
+import type { UserMeters } from "../tenants/user-meters.ts";
+import type { WatchHubs } from "../watch/watch-hubs.ts";
+import { WatchStream } from "../watch/watch-stream.ts";
 
 export interface WatchServiceDependencies {
   readonly access: NodeAccess;

@@ -18,7 +18,7 @@ import { type KvRecord, leaseFields, leaseOf } from "../../state-machine/kv/comm
 import type { OpenRange } from "../../state-machine/kv/reading/range.ts";
 import { prefixBounds } from "../../state-machine/kv/rows/key-bounds.ts";
 import { assertNever } from "../../utils/assert.ts";
-import { type Caller, type Tenant, tenantOfCaller } from "../../utils/caller.ts";
+import { type Caller, type Tenant, tenantOfCaller } from "../../model/caller.ts";
 import { rejectionError } from "../status.ts";
 
 interface Keys {

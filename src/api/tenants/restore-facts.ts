@@ -1,7 +1,7 @@
 import { userOfTenant } from "../../state-machine/kv/auth/managed-users.ts";
 import { encodeCalled } from "../../state-machine/kv/commands/command.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
-import { type Caller, tenantOfCaller } from "../../utils/caller.ts";
+import { type Caller, tenantOfCaller } from "../../model/caller.ts";
 import { valueAt } from "../../utils/json.ts";
 import type { UserMeters } from "./user-meters.ts";
 

@@ -7,7 +7,7 @@ import type {
 import { KV_RANGE_DEFAULTS } from "../../state-machine/kv/commands/query.ts";
 import { STORED_OVERHEAD_BYTES } from "../../state-machine/kv/counting/stored-bytes.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
-import type { Caller } from "../../utils/caller.ts";
+import type { Caller } from "../../model/caller.ts";
 
 /**
  * Beyond the limit, this share of it is left for updates that barely grow. Kubernetes needs them to

@@ -10,7 +10,7 @@ import type {
   UserLimits,
 } from "../../state-machine/kv/commands/managed-change.ts";
 import { assertNever } from "../../utils/assert.ts";
-import { checkCommandLine } from "../command-line.ts";
+import { checkCommandLine } from "../limits/advised-command.ts";
 
 const { ManagedUser, UserAccess, UserRange } = raft.v1;
 

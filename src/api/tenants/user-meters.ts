@@ -2,7 +2,7 @@ import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
 import { NO_LIMITS, type UserLimits } from "../../state-machine/kv/commands/managed-change.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
-import type { Caller } from "../../utils/caller.ts";
+import type { Caller } from "../../model/caller.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { DeadlineTimers } from "../../utils/deadline.ts";
 import { CallLimit, type CallLimitDependencies } from "./call-limit.ts";

@@ -2,7 +2,7 @@ import { etcdserverpb, mvccpb } from "../../gen/proto.js";
 import { fromByteString } from "../../state-machine/bytes.ts";
 import type { ChangeRecords, KeyChange } from "../../state-machine/kv/reading/changes.ts";
 import { decodeHead, decodeRecord, toKvRecord } from "../../state-machine/kv/rows/stored-record.ts";
-import { toKeyValue } from "../range-response.ts";
+import { toKeyValue } from "../kv/range-response.ts";
 import type { KeySpace } from "../tenants/key-space.ts";
 
 const { PUT, DELETE } = mvccpb.Event.EventType;

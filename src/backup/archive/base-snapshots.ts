@@ -4,7 +4,7 @@ import { baseMarkerName, parseSnapshotName } from "../snapshot-names.ts";
 import { type ArchiveFolder, begunMs, type SnapshotEntry } from "./archive-index.ts";
 import { type ChangeSource, SourceError } from "./change-source.ts";
 import { writeOnce } from "./file-buffer.ts";
-import type { Follower, ProvedConnection } from "./follower.ts";
+import type { Follower, ProvedConnection } from "./change-recorder.ts";
 import type { History } from "./histories.ts";
 import type { KnownIndex, OwnHistory } from "./known-index.ts";
 

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { constants, gunzipSync, gzipSync } from "node:zlib";
 import { ByteReader, ByteWriter, type Int64 } from "../../utils/bytes.ts";
-import type { KeyValue } from "../../utils/key-value.ts";
+import type { KeyValue } from "../../model/key-value.ts";
 import { BackupError } from "../backup-error.ts";
 
 /**
@@ -83,7 +83,7 @@ export interface HistoryFacts {
 
 export interface ChangeFileHead {
   readonly clusterId: string;
-  /** What a program must know to read the state (utils/format-versions.ts). */
+  /** What a program must know to read the state (model/format-versions.ts). */
   readonly formatVersion: number;
   readonly first: number;
   /** `first - 1` if no key has changed. */

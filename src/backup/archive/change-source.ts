@@ -1,5 +1,5 @@
 import type { Int64 } from "../../utils/bytes.ts";
-import type { KeyValue } from "../../utils/key-value.ts";
+import type { KeyValue } from "../../model/key-value.ts";
 import type { Change } from "./change-file.ts";
 
 /** The cluster cannot be asked now. Trying again may help. */

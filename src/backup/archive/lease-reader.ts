@@ -1,5 +1,5 @@
 import { type Int64, toInt64 } from "../../utils/bytes.ts";
-import type { KeyValue } from "../../utils/key-value.ts";
+import type { KeyValue } from "../../model/key-value.ts";
 import type { Change, LeaseReading } from "./change-file.ts";
 import type { SourceConnection, WallClock } from "./change-source.ts";
 

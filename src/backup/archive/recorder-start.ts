@@ -3,7 +3,7 @@ import type { ArchiveFolder, ArchiveIndex, ChangeFileEntry } from "./archive-ind
 import type { ChangeFile } from "./change-file.ts";
 import type { ChangeSource } from "./change-source.ts";
 import type { FileBuffer } from "./file-buffer.ts";
-import type { FollowerOptions } from "./follower.ts";
+import type { FollowerOptions } from "./change-recorder.ts";
 import { historiesOf } from "./histories.ts";
 import { readChangeFile } from "./read-files.ts";
 

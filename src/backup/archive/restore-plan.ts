@@ -1,5 +1,5 @@
 import { assert, assertNever } from "../../utils/assert.ts";
-import type { KeyValue } from "../../utils/key-value.ts";
+import type { KeyValue } from "../../model/key-value.ts";
 import { BackupError } from "../backup-error.ts";
 import {
   type ArchiveFolder,

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { exponentialMs } from "../utils/backoff.ts";
-import { BackupError } from "./backup-error.ts";
+import { exponentialMs } from "../../utils/backoff.ts";
+import { BackupError } from "../backup-error.ts";
 import { DeleteObjectCommand, HeadObjectCommand, type S3Client } from "./s3-client.ts";
 import { statusOf } from "./s3-errors.ts";
 

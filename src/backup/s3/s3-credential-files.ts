@@ -1,8 +1,8 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { errorCode, errorText } from "../utils/thrown.ts";
-import { BackupError } from "./backup-error.ts";
+import { errorCode, errorText } from "../../utils/thrown.ts";
+import { BackupError } from "../backup-error.ts";
 import { readSetting } from "./s3-settings.ts";
 
 const NAMES = ["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN"] as const;

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { errorText } from "../utils/thrown.ts";
-import { BackupError } from "./backup-error.ts";
+import { errorText } from "../../utils/thrown.ts";
+import { BackupError } from "../backup-error.ts";
 import type { S3Client } from "./s3-client.ts";
 
 /** Where a pod gets credentials of its own. They may come some seconds after its start. */

@@ -1,6 +1,6 @@
 import { getFips } from "node:crypto";
 import { Readable } from "node:stream";
-import type { BackupDestination } from "./backup-destination.ts";
+import type { BackupDestination } from "../backup-destination.ts";
 import {
   DeleteObjectCommand,
   GetObjectCommand,

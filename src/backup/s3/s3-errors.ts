@@ -1,5 +1,5 @@
-import { errorCode, errorText } from "../utils/thrown.ts";
-import { BackupError, type BackupErrorCode } from "./backup-error.ts";
+import { errorCode, errorText } from "../../utils/thrown.ts";
+import { BackupError, type BackupErrorCode } from "../backup-error.ts";
 
 export interface S3Request {
   readonly bucket: string;

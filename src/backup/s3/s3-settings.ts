@@ -1,4 +1,4 @@
-import { BackupError } from "./backup-error.ts";
+import { BackupError } from "../backup-error.ts";
 
 export const SERVER_SIDE_KINDS = ["AES256", "aws:kms", "aws:kms:dsse"] as const;
 

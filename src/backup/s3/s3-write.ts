@@ -1,5 +1,5 @@
 import { createHash, randomUUID } from "node:crypto";
-import { BackupError } from "./backup-error.ts";
+import { BackupError } from "../backup-error.ts";
 import {
   AbortMultipartUploadCommand,
   CompleteMultipartUploadCommand,

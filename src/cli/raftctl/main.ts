@@ -4,11 +4,11 @@ import { CertificateError } from "../../tls/pem.ts";
 import { assertNever } from "../../utils/assert.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
-import { CliError } from "./cli-error.ts";
-import { parseCommandLine } from "./command-line.ts";
-import type { CommandContext } from "./context.ts";
-import type { OwnNode } from "./own-node.ts";
-import { type Terminal, withPlainText } from "./terminal.ts";
+import { CliError } from "./shell/cli-error.ts";
+import { parseCommandLine } from "./shell/command-line.ts";
+import type { CommandContext } from "./shell/context.ts";
+import type { OwnNode } from "./shell/own-node.ts";
+import { type Terminal, withPlainText } from "./shell/terminal.ts";
 import { isDiskFull } from "../../utils/thrown.ts";
 
 export interface ProgramInput {
@@ -61,69 +61,69 @@ export async function run(
 async function runCommand(context: CommandContext): Promise<ExitCode> {
   switch (context.command.name) {
     case "local up":
-      return await (await import("./local-up.ts")).localUp(context);
+      return await (await import("./local/local-up.ts")).localUp(context);
     case "local stop":
-      return await (await import("./local-stop.ts")).localStop(context);
+      return await (await import("./local/local-stop.ts")).localStop(context);
     case "local get":
-      return await (await import("./local-get.ts")).localGet(context);
+      return await (await import("./local/local-get.ts")).localGet(context);
     case "local env":
-      return await (await import("./local-env.ts")).localEnv(context);
+      return await (await import("./local/local-env.ts")).localEnv(context);
     case "local scale":
-      return await (await import("./local-scale.ts")).localScale(context);
+      return await (await import("./local/local-scale.ts")).localScale(context);
     case "local delete":
-      return await (await import("./local-get.ts")).localDelete(context);
+      return await (await import("./local/local-get.ts")).localDelete(context);
     case "kv put":
-      return await (await import("./kv.ts")).kvPut(context);
+      return await (await import("./kv/kv.ts")).kvPut(context);
     case "kv get":
-      return await (await import("./kv.ts")).kvGet(context);
+      return await (await import("./kv/kv.ts")).kvGet(context);
     case "kv del":
-      return await (await import("./kv.ts")).kvDelete(context);
+      return await (await import("./kv/kv.ts")).kvDelete(context);
     case "kv compact":
-      return await (await import("./kv.ts")).kvCompact(context);
+      return await (await import("./kv/kv.ts")).kvCompact(context);
     case "propose":
-      return await (await import("./own-state-machine.ts")).propose(context);
+      return await (await import("./kv/own-state-machine.ts")).propose(context);
     case "query":
-      return await (await import("./own-state-machine.ts")).query(context);
+      return await (await import("./kv/own-state-machine.ts")).query(context);
     case "snapshot save":
-      return await (await import("./snapshot-save.ts")).snapshotSave(context);
+      return await (await import("./snapshot/snapshot-save.ts")).snapshotSave(context);
     case "snapshot status":
-      return await (await import("./snapshot-status.ts")).snapshotStatus(context);
+      return await (await import("./snapshot/snapshot-status.ts")).snapshotStatus(context);
     case "snapshot restore":
-      return await (await import("./snapshot-restore.ts")).snapshotRestore(context);
+      return await (await import("./snapshot/snapshot-restore.ts")).snapshotRestore(context);
     case "snapshot export":
-      return await (await import("./snapshot-export.ts")).snapshotExport(context);
+      return await (await import("./snapshot/snapshot-export.ts")).snapshotExport(context);
     case "snapshot verify":
-      return await (await import("./snapshot-verify.ts")).snapshotVerify(context);
+      return await (await import("./snapshot/snapshot-verify.ts")).snapshotVerify(context);
     case "archive":
-      return await (await import("./archive.ts")).archive(context);
+      return await (await import("./archive/archive.ts")).archive(context);
     case "backups":
-      return await (await import("./backups.ts")).backups(context);
+      return await (await import("./backups/backups.ts")).backups(context);
     case "tenant save":
-      return await (await import("./tenant-save.ts")).tenantSave(context);
+      return await (await import("./tenant/tenant-save.ts")).tenantSave(context);
     case "tenant restore":
-      return await (await import("./tenant-restore.ts")).tenantRestore(context);
+      return await (await import("./tenant/tenant-restore.ts")).tenantRestore(context);
     case "tenant export":
-      return await (await import("./tenant-save.ts")).tenantExport(context);
+      return await (await import("./tenant/tenant-save.ts")).tenantExport(context);
     case "user remove":
-      return await (await import("./user-remove.ts")).userRemove(context);
+      return await (await import("./tenant/user-remove.ts")).userRemove(context);
     case "member list":
-      return await (await import("./members.ts")).memberList(context);
+      return await (await import("./member/members.ts")).memberList(context);
     case "member read":
-      return await (await import("./member-read.ts")).memberRead(context);
+      return await (await import("./member/member-read.ts")).memberRead(context);
     case "member recover":
-      return await (await import("./member-recover.ts")).memberRecover(context);
+      return await (await import("./member/member-recover.ts")).memberRecover(context);
     case "recover":
-      return await (await import("./recover.ts")).recover(context);
+      return await (await import("./member/recover.ts")).recover(context);
     case "status":
-      return await (await import("./status.ts")).status(context);
+      return await (await import("./status/status.ts")).status(context);
     case "check":
-      return await (await import("./integrity/check.ts")).check(context);
+      return await (await import("./check/check.ts")).check(context);
     case "ui":
-      return await (await import("./ui.ts")).ui(context);
+      return await (await import("./live/ui.ts")).ui(context);
     case "force-delete":
-      return await (await import("./force-delete.ts")).forceDelete(context);
+      return await (await import("./member/force-delete.ts")).forceDelete(context);
     case "demo":
-      return await (await import("./demo.ts")).demo(context);
+      return await (await import("./demo/demo.ts")).demo(context);
     default:
       return assertNever(context.command.name);
   }

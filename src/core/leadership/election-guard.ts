@@ -1,9 +1,9 @@
-import type { ConfState, Message, NodeId } from "../raft/index.ts";
-import type { Storage } from "../storage/types.ts";
-import type { PeerContact, Transport } from "../transport/types.ts";
-import type { Clock } from "../utils/clock.ts";
-import type { Logger } from "../utils/logger.ts";
-import type { RaftCore } from "./raft-core.ts";
+import type { ConfState, Message, NodeId } from "../../raft/index.ts";
+import type { Storage } from "../../storage/types.ts";
+import type { PeerContact, Transport } from "../../transport/types.ts";
+import type { Clock } from "../../utils/clock.ts";
+import type { Logger } from "../../utils/logger.ts";
+import type { RaftCore } from "../raft-core.ts";
 
 /** Elections that must have failed before a member may leave its cluster for a new one. */
 export const RECOVERY_ELECTIONS_MIN = 10;

@@ -1,7 +1,7 @@
-import type { LogIndex, NodeId, RaftStatus } from "../raft/index.ts";
-import type { DeadlineTimers } from "../utils/deadline.ts";
-import { RaftError } from "./errors.ts";
-import { type WaitLimits, Waiter } from "./waiter.ts";
+import type { LogIndex, NodeId, RaftStatus } from "../../raft/index.ts";
+import type { DeadlineTimers } from "../../utils/deadline.ts";
+import { RaftError } from "../errors.ts";
+import { type WaitLimits, Waiter } from "../requests/waiter.ts";
 
 const TRANSFERS_PENDING_MAX = 16;
 

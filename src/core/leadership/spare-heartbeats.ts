@@ -1,5 +1,5 @@
-import type { Message, MessageOf, NodeId } from "../raft/index.ts";
-import type { Clock } from "../utils/clock.ts";
+import type { Message, MessageOf, NodeId } from "../../raft/index.ts";
+import type { Clock } from "../../utils/clock.ts";
 
 /**
  * Far longer than a fast peer needs to respond, and short enough for a read to wait if it does not.

@@ -1,6 +1,6 @@
-import type { NodeId, RaftStatus } from "../raft/index.ts";
-import type { MemberBook } from "../storage/types.ts";
-import { RaftError } from "./errors.ts";
+import type { NodeId, RaftStatus } from "../../raft/index.ts";
+import type { MemberBook } from "../../storage/types.ts";
+import { RaftError } from "../errors.ts";
 import type { TransferRequest } from "./leadership-transfers.ts";
 
 /**

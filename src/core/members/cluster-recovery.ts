@@ -4,9 +4,9 @@ import {
   EMPTY_BYTES,
   type Entry,
   type LogIndex,
-} from "../raft/index.ts";
-import type { ClusterRecovery, MemberBook, Storage } from "../storage/types.ts";
-import { assert } from "../utils/assert.ts";
+} from "../../raft/index.ts";
+import type { ClusterRecovery, MemberBook, Storage } from "../../storage/types.ts";
+import { assert } from "../../utils/assert.ts";
 import { memberIds, updateMemberBook } from "./member-book.ts";
 
 const READ_BYTES_MAX = 8 * 1024 * 1024;

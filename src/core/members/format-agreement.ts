@@ -6,11 +6,11 @@ import {
   type Entry,
   type NodeId,
   type RaftStatus,
-} from "../raft/index.ts";
-import type { Storage } from "../storage/types.ts";
-import type { Transport } from "../transport/types.ts";
-import { FORMAT_VERSIONS } from "../utils/format-versions.ts";
-import { RaftError } from "./errors.ts";
+} from "../../raft/index.ts";
+import type { Storage } from "../../storage/types.ts";
+import type { Transport } from "../../transport/types.ts";
+import { FORMAT_VERSIONS } from "../../model/format-versions.ts";
+import { RaftError } from "../errors.ts";
 import { memberIds } from "./member-book.ts";
 import { decodeFormatContext, encodeFormatContext, MemberContextError } from "./member-context.ts";
 

@@ -1,5 +1,5 @@
-import type { IdentityAssignment, MemberAddress } from "../storage/types.ts";
-import { assert } from "../utils/assert.ts";
+import type { IdentityAssignment, MemberAddress } from "../../storage/types.ts";
+import { assert } from "../../utils/assert.ts";
 
 /**
  * Every log starts with a snapshot at this index, which all first members of the cluster share. It

@@ -1,7 +1,7 @@
-import type { LogIndex } from "../raft/index.ts";
-import type { DeadlineTimers } from "../utils/deadline.ts";
-import { RaftError } from "./errors.ts";
-import { type GiveUpReason, type WaitLimits, Waiter } from "./waiter.ts";
+import type { LogIndex } from "../../raft/index.ts";
+import type { DeadlineTimers } from "../../utils/deadline.ts";
+import { RaftError } from "../errors.ts";
+import { type GiveUpReason, type WaitLimits, Waiter } from "../requests/waiter.ts";
 
 interface ExitWaiter {
   /** Index of the joint configuration. */

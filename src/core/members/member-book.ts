@@ -1,6 +1,6 @@
-import type { ConfChangeRequest, ConfState, LogIndex, NodeId } from "../raft/index.ts";
-import type { MemberAddress, MemberBook } from "../storage/types.ts";
-import { FORMAT_VERSIONS } from "../utils/format-versions.ts";
+import type { ConfChangeRequest, ConfState, LogIndex, NodeId } from "../../raft/index.ts";
+import type { MemberAddress, MemberBook } from "../../storage/types.ts";
+import { FORMAT_VERSIONS } from "../../model/format-versions.ts";
 import { decodeFormatContext, decodeMemberContext } from "./member-context.ts";
 
 /** All ids in the configuration, in ascending order, including the outgoing half of a joint one. */

@@ -1,6 +1,6 @@
-import { checkSafeInteger, EMPTY_BYTES } from "../raft/index.ts";
-import type { MemberAddress } from "../storage/types.ts";
-import { FORMAT_VERSIONS } from "../utils/format-versions.ts";
+import { checkSafeInteger, EMPTY_BYTES } from "../../raft/index.ts";
+import type { MemberAddress } from "../../storage/types.ts";
+import { FORMAT_VERSIONS } from "../../model/format-versions.ts";
 
 /**
  * Format version of the bytes below. A node stops at a newer one instead of guessing at addresses.

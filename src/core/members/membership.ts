@@ -5,10 +5,10 @@ import {
   type LogIndex,
   type NodeId,
   type RaftStatus,
-} from "../raft/index.ts";
-import type { MemberAddress, MemberBook } from "../storage/types.ts";
-import { assertNever } from "../utils/assert.ts";
-import { RaftError, type RaftErrorDetail } from "./errors.ts";
+} from "../../raft/index.ts";
+import type { MemberAddress, MemberBook } from "../../storage/types.ts";
+import { assertNever } from "../../utils/assert.ts";
+import { RaftError, type RaftErrorDetail } from "../errors.ts";
 import { encodeMemberContext } from "./member-context.ts";
 
 /** A membership request, named after the ConfChange that it becomes. */

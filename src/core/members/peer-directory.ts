@@ -1,8 +1,8 @@
-import type { NodeId } from "../raft/index.ts";
-import type { MemberBook } from "../storage/types.ts";
-import type { PeerAddress, Transport } from "../transport/types.ts";
-import type { Logger } from "../utils/logger.ts";
-import type { NodeMetrics } from "./node-metrics.ts";
+import type { NodeId } from "../../raft/index.ts";
+import type { MemberBook } from "../../storage/types.ts";
+import type { PeerAddress, Transport } from "../../transport/types.ts";
+import type { Logger } from "../../utils/logger.ts";
+import type { NodeMetrics } from "../node-metrics.ts";
 
 /**
  * Limit for peers that are known only because they introduced themselves. No cluster needs more.

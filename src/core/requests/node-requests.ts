@@ -1,6 +1,6 @@
-import type { LogIndex, NodeId, Term } from "../raft/index.ts";
-import type { CommandResult } from "../state-machine/types.ts";
-import type { MemberAddress } from "../storage/types.ts";
+import type { LogIndex, NodeId, Term } from "../../raft/index.ts";
+import type { CommandResult } from "../../state-machine/types.ts";
+import type { MemberAddress } from "../../storage/types.ts";
 
 /** `deadlineMs` is an absolute time on the scale of the clock's `now()`. */
 export interface RequestOptions {

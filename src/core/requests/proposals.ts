@@ -1,9 +1,9 @@
-import type { Entry, EntryId, LogIndex, NodeId, Term } from "../raft/index.ts";
-import type { CommandResult } from "../state-machine/types.ts";
-import type { DeadlineTimers } from "../utils/deadline.ts";
-import type { NodeMetrics, ProposalOutcome } from "./node-metrics.ts";
-import { NumberMap } from "../utils/number-map.ts";
-import { type ProposalDropReason, RaftError, type RaftErrorDetail } from "./errors.ts";
+import type { Entry, EntryId, LogIndex, NodeId, Term } from "../../raft/index.ts";
+import type { CommandResult } from "../../state-machine/types.ts";
+import type { DeadlineTimers } from "../../utils/deadline.ts";
+import type { NodeMetrics, ProposalOutcome } from "../node-metrics.ts";
+import { NumberMap } from "../../utils/number-map.ts";
+import { type ProposalDropReason, RaftError, type RaftErrorDetail } from "../errors.ts";
 import { RequestIds } from "./request-id.ts";
 import { type GiveUpReason, type WaitLimits, Waiter } from "./waiter.ts";
 

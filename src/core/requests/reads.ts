@@ -1,8 +1,8 @@
-import type { LogIndex, NodeId, ReadState } from "../raft/index.ts";
-import type { DeadlineTimers } from "../utils/deadline.ts";
-import type { NodeMetrics } from "./node-metrics.ts";
-import { NumberMap } from "../utils/number-map.ts";
-import { RaftError } from "./errors.ts";
+import type { LogIndex, NodeId, ReadState } from "../../raft/index.ts";
+import type { DeadlineTimers } from "../../utils/deadline.ts";
+import type { NodeMetrics } from "../node-metrics.ts";
+import { NumberMap } from "../../utils/number-map.ts";
+import { RaftError } from "../errors.ts";
 import { RequestIds } from "./request-id.ts";
 import { type GiveUpReason, type WaitLimits, Waiter } from "./waiter.ts";
 

@@ -1,6 +1,6 @@
-import type { NodeId } from "../raft/index.ts";
-import { assert } from "../utils/assert.ts";
-import { readUint64, writeUint64 } from "../utils/bytes.ts";
+import type { NodeId } from "../../raft/index.ts";
+import { assert } from "../../utils/assert.ts";
+import { readUint64, writeUint64 } from "../../utils/bytes.ts";
 
 /**
  * Identifies a request forever: the node that received it, the run of that node (`startNonce` is

@@ -1,5 +1,5 @@
-import { createDeferred } from "../utils/deferred.ts";
-import { onAbort } from "../utils/on-abort.ts";
+import { createDeferred } from "../../utils/deferred.ts";
+import { onAbort } from "../../utils/on-abort.ts";
 
 /**
  * Passes chunks on until the signal aborts. Then the current or next read rejects at once with the

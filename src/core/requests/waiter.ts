@@ -1,6 +1,6 @@
-import type { DeadlineTimers } from "../utils/deadline.ts";
-import { onAbort } from "../utils/on-abort.ts";
-import type { RaftError } from "./errors.ts";
+import type { DeadlineTimers } from "../../utils/deadline.ts";
+import { onAbort } from "../../utils/on-abort.ts";
+import type { RaftError } from "../errors.ts";
 
 /** Why a caller no longer waits: its deadline passed, or its signal was aborted. */
 export type GiveUpReason = "expired" | "cancelled";

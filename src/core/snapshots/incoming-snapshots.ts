@@ -5,22 +5,22 @@ import type {
   Snapshot,
   SnapshotMetadata,
   Term,
-} from "../raft/index.ts";
-import type { StateMachine } from "../state-machine/types.ts";
-import type { MemberBook, StagedSnapshot, StagedState, Storage } from "../storage/types.ts";
-import { endChunks } from "../transport/chunks.ts";
-import { SNAPSHOT_CHUNK_BYTES_MAX, type SnapshotTransfer } from "../transport/types.ts";
-import { assert } from "../utils/assert.ts";
-import type { Clock } from "../utils/clock.ts";
-import type { CrashPointHook } from "../utils/crash-point.ts";
-import { FORMAT_VERSION_FIRST } from "../utils/format-versions.ts";
-import type { Logger } from "../utils/logger.ts";
-import type { NodeMetrics } from "./node-metrics.ts";
-import type { NodeCrashPoint } from "./crash-points.ts";
-import { RaftError } from "./errors.ts";
+} from "../../raft/index.ts";
+import type { StateMachine } from "../../state-machine/types.ts";
+import type { MemberBook, StagedSnapshot, StagedState, Storage } from "../../storage/types.ts";
+import { endChunks } from "../../transport/chunks.ts";
+import { SNAPSHOT_CHUNK_BYTES_MAX, type SnapshotTransfer } from "../../transport/types.ts";
+import { assert } from "../../utils/assert.ts";
+import type { Clock } from "../../utils/clock.ts";
+import type { CrashPointHook } from "../../utils/crash-point.ts";
+import { FORMAT_VERSION_FIRST } from "../../model/format-versions.ts";
+import type { Logger } from "../../utils/logger.ts";
+import type { NodeMetrics } from "../node-metrics.ts";
+import type { NodeCrashPoint } from "../crash-points.ts";
+import { RaftError } from "../errors.ts";
 import { decodeSnapshotDescription } from "./snapshot-description.ts";
 import type { SnapshotSpace } from "./snapshot-space.ts";
-import { untilAborted } from "./until-aborted.ts";
+import { untilAborted } from "../requests/until-aborted.ts";
 
 type SnapshotMessage = MessageOf<"snapshot">;
 

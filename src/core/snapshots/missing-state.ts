@@ -1,5 +1,5 @@
-import type { Storage } from "../storage/types.ts";
-import { RaftError } from "./errors.ts";
+import type { Storage } from "../../storage/types.ts";
+import { RaftError } from "../errors.ts";
 
 /**
  * @throws RaftError NOT_LEADER, because the request had no effect here and another member can serve

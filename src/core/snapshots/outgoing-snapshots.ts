@@ -1,17 +1,17 @@
-import type { MessageOf, NodeId } from "../raft/index.ts";
-import type { StateMachine } from "../state-machine/types.ts";
-import type { Storage } from "../storage/types.ts";
+import type { MessageOf, NodeId } from "../../raft/index.ts";
+import type { StateMachine } from "../../state-machine/types.ts";
+import type { Storage } from "../../storage/types.ts";
 import {
   SNAPSHOT_CHUNK_BYTES_MAX,
   SNAPSHOTS_OUTGOING_MAX,
   type Transport,
-} from "../transport/types.ts";
-import { type BackoffOptions, exponentialMs } from "../utils/backoff.ts";
-import { assert } from "../utils/assert.ts";
-import type { Clock } from "../utils/clock.ts";
-import { FORMAT_VERSION_FIRST } from "../utils/format-versions.ts";
-import type { Logger } from "../utils/logger.ts";
-import type { NodeMetrics } from "./node-metrics.ts";
+} from "../../transport/types.ts";
+import { type BackoffOptions, exponentialMs } from "../../utils/backoff.ts";
+import { assert } from "../../utils/assert.ts";
+import type { Clock } from "../../utils/clock.ts";
+import { FORMAT_VERSION_FIRST } from "../../model/format-versions.ts";
+import type { Logger } from "../../utils/logger.ts";
+import type { NodeMetrics } from "../node-metrics.ts";
 import { encodeSnapshotDescription } from "./snapshot-description.ts";
 
 /**

@@ -1,6 +1,6 @@
-import { checkSafeInteger } from "../raft/index.ts";
-import type { MemberBook } from "../storage/types.ts";
-import { decodeMemberContext, encodeMemberContext } from "./member-context.ts";
+import { checkSafeInteger } from "../../raft/index.ts";
+import type { MemberBook } from "../../storage/types.ts";
+import { decodeMemberContext, encodeMemberContext } from "../members/member-context.ts";
 
 /** Format version of the bytes below; a node refuses a newer one. */
 const SNAPSHOT_DESCRIPTION_VERSION = 1;

@@ -1,13 +1,13 @@
-import type { StepResult } from "../raft/index.ts";
-import type { StateStage } from "../state-machine/types.ts";
-import { FULL_VOLUME_EVENTS, noSpaceForSnapshot } from "../storage/full-volume.ts";
-import type { Storage } from "../storage/types.ts";
-import type { Clock } from "../utils/clock.ts";
-import type { CrashPointHook } from "../utils/crash-point.ts";
-import { FORMAT_VERSION_MISSING_STATE } from "../utils/format-versions.ts";
-import type { Logger } from "../utils/logger.ts";
-import type { NodeCrashPoint } from "./crash-points.ts";
-import { RaftError } from "./errors.ts";
+import type { StepResult } from "../../raft/index.ts";
+import type { StateStage } from "../../state-machine/types.ts";
+import { FULL_VOLUME_EVENTS, noSpaceForSnapshot } from "../../storage/space/full-volume.ts";
+import type { Storage } from "../../storage/types.ts";
+import type { Clock } from "../../utils/clock.ts";
+import type { CrashPointHook } from "../../utils/crash-point.ts";
+import { FORMAT_VERSION_MISSING_STATE } from "../../model/format-versions.ts";
+import type { Logger } from "../../utils/logger.ts";
+import type { NodeCrashPoint } from "../crash-points.ts";
+import { RaftError } from "../errors.ts";
 
 /**
  * How many margins a snapshot leaves free beside a state that can be given up. With less than one,

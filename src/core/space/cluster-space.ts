@@ -1,6 +1,6 @@
-import type { NodeId } from "../raft/index.ts";
-import type { Storage, StorageSpace } from "../storage/types.ts";
-import type { MemberVolume, Transport, VolumeReport } from "../transport/types.ts";
+import type { NodeId } from "../../raft/index.ts";
+import type { Storage, StorageSpace } from "../../storage/types.ts";
+import type { MemberVolume, Transport, VolumeReport } from "../../transport/types.ts";
 import { refuseForSpace, type SpaceRequest } from "./volume-space.ts";
 
 /**

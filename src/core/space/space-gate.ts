@@ -1,8 +1,8 @@
-import type { StateMachine } from "../state-machine/types.ts";
-import type { Clock } from "../utils/clock.ts";
+import type { StateMachine } from "../../state-machine/types.ts";
+import type { Clock } from "../../utils/clock.ts";
 import type { ClusterSpace, SpaceRefusal } from "./cluster-space.ts";
-import { RaftError } from "./errors.ts";
-import type { RequestOptions } from "./node-requests.ts";
+import { RaftError } from "../errors.ts";
+import type { RequestOptions } from "../requests/node-requests.ts";
 import { SMALL_BYTES_MAX, SmallWrites } from "./small-writes.ts";
 import type { SpaceUse } from "./volume-space.ts";
 

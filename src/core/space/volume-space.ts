@@ -1,6 +1,6 @@
-import { nearlyFull } from "../storage/full-volume.ts";
-import type { StorageSpace } from "../storage/types.ts";
-import { assertNever } from "../utils/assert.ts";
+import { nearlyFull } from "../../storage/space/full-volume.ts";
+import type { StorageSpace } from "../../storage/types.ts";
+import { assertNever } from "../../utils/assert.ts";
 
 /**
  * A proposal is written to the log and to the state, and once more when the files of each are

@@ -1,5 +1,5 @@
 import type { LocalCall, LocalCallOptions } from "../local-call.ts";
-import type { MessageTurns } from "../message-turns.ts";
+import type { MessageTurns } from "../message-pacer.ts";
 import type { RequestMemory } from "../request-memory.ts";
 import type { RpcError } from "../rpc-error.ts";
 

@@ -9,7 +9,7 @@ import {
   TEMPLATE_HASH_ANNOTATION,
 } from "../crd/names.ts";
 import { hashOf } from "../crd/template-hash.ts";
-import { type Manifest, ownedMeta } from "../kubernetes/manifests/manifest.ts";
+import { type Manifest, ownedMeta } from "../kubernetes-host/manifests/manifest.ts";
 import { clusterAccess } from "./cluster-access.ts";
 import {
   buildDestinationPod,

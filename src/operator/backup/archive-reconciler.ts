@@ -9,11 +9,11 @@ import {
 import { suspensionStage } from "../crd/archive-suspension.ts";
 import type { Schedule } from "../crd/backup-schedule.ts";
 import type { ClusterKey } from "../crd/names.ts";
-import type { EventSubject } from "../kube/event-recorder.ts";
-import { JOBS, RAFT_CLUSTERS } from "../kube/kube-kinds.ts";
-import type { Reconciler } from "../kube/main-loop.ts";
-import { OwnedObjects } from "../kubernetes/owned-objects.ts";
-import { toRaftCluster } from "../kubernetes/raft-cluster.ts";
+import type { EventSubject } from "../kube-runtime/event-recorder.ts";
+import { JOBS, RAFT_CLUSTERS } from "../kube-runtime/kube-kinds.ts";
+import type { Reconciler } from "../kube-runtime/main-loop.ts";
+import { OwnedObjects } from "../kubernetes-host/owned-objects.ts";
+import { toRaftCluster } from "../kubernetes-host/raft-cluster.ts";
 import type { ArchiveReport } from "./archive-report.ts";
 import { locationIn } from "./destination-pod.ts";
 import {

@@ -1,7 +1,7 @@
 import type { RaftCluster } from "../crd/api-types.ts";
 import { BACKUP_LABEL, backupJobName, CLIENT_OF_LABEL } from "../crd/names.ts";
-import { apiVersionOf, type WritableObject } from "../kube/kube-object.ts";
-import { JOBS, RAFT_BACKUPS } from "../kube/kube-kinds.ts";
+import { apiVersionOf, type WritableObject } from "../kube-runtime/kube-object.ts";
+import { JOBS, RAFT_BACKUPS } from "../kube-runtime/kube-kinds.ts";
 import { clusterAccess, voterEndpoints } from "./cluster-access.ts";
 import {
   ATTEMPTS,

@@ -1,13 +1,13 @@
 import { BACKUP_LABEL, type ClusterKey, SCHEDULED_LABEL } from "../crd/names.ts";
 import { integerAt, valueAt } from "../../utils/json.ts";
-import { JOBS, RAFT_BACKUPS, RAFT_CLUSTERS } from "../kube/kube-kinds.ts";
-import type { KubeObject, ResourceKind } from "../kube/kube-object.ts";
+import { JOBS, RAFT_BACKUPS, RAFT_CLUSTERS } from "../kube-runtime/kube-kinds.ts";
+import type { KubeObject, ResourceKind } from "../kube-runtime/kube-object.ts";
 import {
   MainLoop,
   type MainLoopDependencies,
   type MainLoopOptions,
   type WatchedKind,
-} from "../kube/main-loop.ts";
+} from "../kube-runtime/main-loop.ts";
 import { ArchiveReconciler } from "./archive-reconciler.ts";
 import { askArchive } from "./archive-report.ts";
 import { BackupReconciler, type BackupReconcilerDependencies } from "./backup-reconciler.ts";

@@ -8,7 +8,7 @@ import {
   tlsSecretName,
   tokenSecretName,
 } from "../crd/names.ts";
-import { TLS_PATH } from "../kubernetes/manifests/pod-template.ts";
+import { TLS_PATH } from "../kubernetes-host/manifests/pod-template.ts";
 
 export interface ClusterAccess {
   /** The client Service, which leads to any ready member. */

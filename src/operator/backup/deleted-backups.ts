@@ -1,5 +1,5 @@
-import type { KubeClient } from "../kube/kube-client.ts";
-import { RAFT_BACKUPS } from "../kube/kube-kinds.ts";
+import type { KubeClient } from "../kube-runtime/kube-client.ts";
+import { RAFT_BACKUPS } from "../kube-runtime/kube-kinds.ts";
 import { toRaftBackup } from "./raft-backup.ts";
 
 /** Deletes the resources of backups whose files are deleted: all before the oldest that is kept. */

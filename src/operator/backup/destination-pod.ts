@@ -1,7 +1,7 @@
 import type { RaftCluster } from "../crd/api-types.ts";
-import { literalText } from "../kubernetes/manifests/literal-text.ts";
+import { literalText } from "../kubernetes-host/manifests/literal-text.ts";
 import { CLUSTER_LABEL, CONTAINER_NAME, objectLabels } from "../crd/names.ts";
-import { buildPodTemplate } from "../kubernetes/manifests/pod-template.ts";
+import { buildPodTemplate } from "../kubernetes-host/manifests/pod-template.ts";
 import { valueAt } from "../../utils/json.ts";
 import type { Encryption } from "./encryption-secret.ts";
 import type { Destination } from "./raft-backup.ts";

@@ -1,6 +1,6 @@
 import { textAt, valueAt, isRecord } from "../../utils/json.ts";
-import type { KubeClient } from "../kube/kube-client.ts";
-import { SECRETS } from "../kube/kube-kinds.ts";
+import type { KubeClient } from "../kube-runtime/kube-client.ts";
+import { SECRETS } from "../kube-runtime/kube-kinds.ts";
 import type { RaftBackupSpec } from "./raft-backup.ts";
 
 export type Encryption = RaftBackupSpec["encryption"];

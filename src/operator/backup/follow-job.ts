@@ -1,10 +1,10 @@
 import { HostError } from "../crd/host-error.ts";
-import { nodeContainer } from "../kubernetes/pod-problem.ts";
-import { whyJobHasNoPod } from "../kubernetes/refused-pods.ts";
+import { nodeContainer } from "../kubernetes-host/pod-problem.ts";
+import { whyJobHasNoPod } from "../kubernetes-host/refused-pods.ts";
 import { integerAt } from "../../utils/json.ts";
-import type { KubeClient } from "../kube/kube-client.ts";
-import { JOBS, PODS } from "../kube/kube-kinds.ts";
-import type { KubeObject } from "../kube/kube-object.ts";
+import type { KubeClient } from "../kube-runtime/kube-client.ts";
+import { JOBS, PODS } from "../kube-runtime/kube-kinds.ts";
+import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { isHeld, isOver, type JobOutcome, outcomeOf, podsOf } from "./job-outcome.ts";
 
 /** Counted from the pod's start, so a pod that has worked ends at once. */

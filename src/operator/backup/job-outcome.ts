@@ -1,7 +1,7 @@
-import { nodeContainer, podProblem } from "../kubernetes/pod-problem.ts";
+import { nodeContainer, podProblem } from "../kubernetes-host/pod-problem.ts";
 import { CONTAINER_NAME } from "../crd/names.ts";
 import { integerAt, listAt, textAt, valueAt } from "../../utils/json.ts";
-import { type KubeObject, trueConditionOf } from "../kube/kube-object.ts";
+import { type KubeObject, trueConditionOf } from "../kube-runtime/kube-object.ts";
 import { VOLUME_PATH, withImageAdvice } from "./destination-pod.ts";
 import type { RaftBackupStatus } from "./raft-backup.ts";
 

@@ -1,7 +1,7 @@
 import type { RaftBackupSpec, RaftBackupStatus } from "../../gen/raftbackup.d.ts";
 import { HostError } from "../crd/host-error.ts";
 import { isRecord, textAt, valueAt } from "../../utils/json.ts";
-import type { KubeObject } from "../kube/kube-object.ts";
+import type { KubeObject } from "../kube-runtime/kube-object.ts";
 
 export type { RaftBackupSpec, RaftBackupStatus };
 export type Destination = RaftBackupSpec["destination"];

@@ -1,7 +1,7 @@
 import type { RaftCluster } from "../crd/api-types.ts";
 import { claimName, DATA_VOLUME_NAME } from "../crd/names.ts";
-import { ownedMeta, type Manifest } from "../kubernetes/manifests/manifest.ts";
-import { DATA_PATH } from "../kubernetes/manifests/pod-template.ts";
+import { ownedMeta, type Manifest } from "../kubernetes-host/manifests/manifest.ts";
+import { DATA_PATH } from "../kubernetes-host/manifests/pod-template.ts";
 import { hashOf } from "../crd/template-hash.ts";
 import { ATTEMPTS, buildDestinationPod, jobLabels, locationIn } from "./destination-pod.ts";
 import type { Encryption } from "./encryption-secret.ts";

@@ -12,11 +12,11 @@ import {
   RESTORED_FOR_ANNOTATION,
 } from "../crd/names.ts";
 import { plainTime } from "../crd/rfc3339.ts";
-import { dataClaim } from "../kubernetes/manifests/stateful-set.ts";
-import type { KubeClient } from "../kube/kube-client.ts";
-import { JOBS, RAFT_BACKUPS, VOLUME_CLAIMS } from "../kube/kube-kinds.ts";
-import { listClaims } from "../kubernetes/claims.ts";
-import { isOwned, type OwnedObjects } from "../kubernetes/owned-objects.ts";
+import { dataClaim } from "../kubernetes-host/manifests/stateful-set.ts";
+import type { KubeClient } from "../kube-runtime/kube-client.ts";
+import { JOBS, RAFT_BACKUPS, VOLUME_CLAIMS } from "../kube-runtime/kube-kinds.ts";
+import { listClaims } from "../kubernetes-host/claims.ts";
+import { isOwned, type OwnedObjects } from "../kubernetes-host/owned-objects.ts";
 
 const LOOK_EVERY_MS = 2000;
 /** A new pod may wait this long for its volume or a Kubernetes node before that is a problem. */

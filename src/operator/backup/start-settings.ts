@@ -2,8 +2,8 @@ import { textAt } from "../../utils/json.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import { serviceAccountName } from "../crd/names.ts";
 import { hashOf } from "../crd/template-hash.ts";
-import type { KubeClient } from "../kube/kube-client.ts";
-import { SECRETS, SERVICE_ACCOUNTS } from "../kube/kube-kinds.ts";
+import type { KubeClient } from "../kube-runtime/kube-client.ts";
+import { SECRETS, SERVICE_ACCOUNTS } from "../kube-runtime/kube-kinds.ts";
 import type { Destination } from "./raft-backup.ts";
 
 /**

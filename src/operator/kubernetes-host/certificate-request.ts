@@ -5,9 +5,9 @@ import type { CertificateRequest } from "../cluster-certificates/certificate-sto
 import { HostError } from "../crd/host-error.ts";
 import { textAt, valueAt } from "../../utils/json.ts";
 import { issuedSecretName } from "../crd/names.ts";
-import type { KubeClient } from "../kube/kube-client.ts";
-import { CERTIFICATES } from "../kube/kube-kinds.ts";
-import { conditionOf, type KubeObject } from "../kube/kube-object.ts";
+import type { KubeClient } from "../kube-runtime/kube-client.ts";
+import { CERTIFICATES } from "../kube-runtime/kube-kinds.ts";
+import { conditionOf, type KubeObject } from "../kube-runtime/kube-object.ts";
 import { isOurs, type OwnedObjects } from "./owned-objects.ts";
 
 /**

@@ -15,8 +15,8 @@ import {
   buildTlsSecret,
 } from "./manifests/certificate-secrets.ts";
 import { authoritySecretName, issuedSecretName, tlsSecretName } from "../crd/names.ts";
-import type { KubeClient } from "../kube/kube-client.ts";
-import { SECRETS } from "../kube/kube-kinds.ts";
+import type { KubeClient } from "../kube-runtime/kube-client.ts";
+import { SECRETS } from "../kube-runtime/kube-kinds.ts";
 import { requestCertificate } from "./certificate-request.ts";
 import { assertUsable, type OwnedObjects } from "./owned-objects.ts";
 

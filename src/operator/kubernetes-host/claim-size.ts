@@ -2,13 +2,13 @@ import type { GrowthProblem } from "../facts/host.ts";
 import { HostError } from "../crd/host-error.ts";
 import { claimOrdinal, podName } from "../crd/names.ts";
 import { textAt } from "../../utils/json.ts";
-import type { KubeClient } from "../kube/kube-client.ts";
+import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import {
   describeRef,
   type KubeObject,
   type ObjectRef,
   trueConditionOf,
-} from "../kube/kube-object.ts";
+} from "../kube-runtime/kube-object.ts";
 import { quantityValue } from "../crd/schema.ts";
 import { eventsOf } from "./object-events.ts";
 

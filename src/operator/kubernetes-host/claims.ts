@@ -1,9 +1,9 @@
 import type { RaftCluster } from "../crd/api-types.ts";
 import { MEMBERS_MAX } from "../crd/api-types.ts";
 import { claimName, selectorText } from "../crd/names.ts";
-import type { KubeClient } from "../kube/kube-client.ts";
-import { VOLUME_CLAIMS } from "../kube/kube-kinds.ts";
-import type { KubeObject } from "../kube/kube-object.ts";
+import type { KubeClient } from "../kube-runtime/kube-client.ts";
+import { VOLUME_CLAIMS } from "../kube-runtime/kube-kinds.ts";
+import type { KubeObject } from "../kube-runtime/kube-object.ts";
 
 /**
  * The claims of this cluster. A StatefulSet takes a claim by its name, whoever made it, so those

@@ -1,6 +1,6 @@
 import { Gauge, type Registry } from "prom-client";
 import { listAt, textAt, valueAt } from "../../utils/json.ts";
-import type { KubeObject } from "../kube/kube-object.ts";
+import type { KubeObject } from "../kube-runtime/kube-object.ts";
 
 const CLUSTER_LABELS = ["namespace", "raftcluster"] as const;
 /** `read` gets the status, and returns null if the series is missing. */

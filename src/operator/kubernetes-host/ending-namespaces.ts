@@ -3,10 +3,10 @@ import type { Logger } from "../../utils/logger.ts";
 import { FINALIZER } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
 import { pause } from "../../utils/call-deadline.ts";
-import type { KubeClient } from "../kube/kube-client.ts";
-import { NAMESPACES, RAFT_CLUSTERS } from "../kube/kube-kinds.ts";
-import type { KubeObject } from "../kube/kube-object.ts";
-import type { Reconciler } from "../kube/main-loop.ts";
+import type { KubeClient } from "../kube-runtime/kube-client.ts";
+import { NAMESPACES, RAFT_CLUSTERS } from "../kube-runtime/kube-kinds.ts";
+import type { KubeObject } from "../kube-runtime/kube-object.ts";
+import type { Reconciler } from "../kube-runtime/main-loop.ts";
 
 /**
  * Kubernetes waits 5 s after a namespace was deleted before it deletes anything in it

@@ -1,10 +1,10 @@
 import type { ClusterEvent } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
 import { integerAt, listAt, textAt } from "../../utils/json.ts";
-import { type Answer, isObjectNotFound, succeed } from "../kube/kube-answer.ts";
-import type { KubeClient } from "../kube/kube-client.ts";
-import { POD_DISRUPTION_BUDGETS } from "../kube/kube-kinds.ts";
-import { describeRef, type ObjectRef } from "../kube/kube-object.ts";
+import { type Answer, isObjectNotFound, succeed } from "../kube-runtime/kube-answer.ts";
+import type { KubeClient } from "../kube-runtime/kube-client.ts";
+import { POD_DISRUPTION_BUDGETS } from "../kube-runtime/kube-kinds.ts";
+import { describeRef, type ObjectRef } from "../kube-runtime/kube-object.ts";
 
 /**
  * Why a pod has to be deleted directly, because no eviction of it can ever succeed. `event` tells

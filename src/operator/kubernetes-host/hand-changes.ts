@@ -1,6 +1,6 @@
 import { CLAIM_RETENTION, UPDATE_STRATEGY } from "./manifests/stateful-set.ts";
 import { integerAt, isRecord, listAt, textAt, valueAt } from "../../utils/json.ts";
-import type { KubeObject } from "../kube/kube-object.ts";
+import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { RESTARTED_AT } from "./observation.ts";
 import { requestedFirstOrdinal } from "./pod-range.ts";
 

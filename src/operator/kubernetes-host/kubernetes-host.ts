@@ -27,10 +27,10 @@ import {
 import { networkPolicyName } from "./manifests/network-policy.ts";
 import type { PodDisruptionBudgetManifest } from "./manifests/pod-disruption-budget.ts";
 import { buildTokenSecret } from "./manifests/token-secret.ts";
-import type { EventRecorder } from "../kube/event-recorder.ts";
+import type { EventRecorder } from "../kube-runtime/event-recorder.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { integerAt, textAt } from "../../utils/json.ts";
-import { KUBE_CLIENT_DEFAULTS, type KubeClient } from "../kube/kube-client.ts";
+import { KUBE_CLIENT_DEFAULTS, type KubeClient } from "../kube-runtime/kube-client.ts";
 import {
   NETWORK_POLICIES,
   POD_DISRUPTION_BUDGETS,
@@ -41,13 +41,13 @@ import {
   SERVICES,
   STATEFUL_SETS,
   VOLUME_CLAIMS,
-} from "../kube/kube-kinds.ts";
+} from "../kube-runtime/kube-kinds.ts";
 import {
   describeRef,
   type KubeObject,
   type ObjectRef,
   type ResourceKind,
-} from "../kube/kube-object.ts";
+} from "../kube-runtime/kube-object.ts";
 import { CertificateSecrets } from "./certificate-secrets.ts";
 import { findGrowthProblem, podsToRemount, resizeClaim } from "./claim-size.ts";
 import { listClaims } from "./claims.ts";

@@ -2,9 +2,13 @@ import type { RaftClusterStatus } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
 import { countByMachine, machineFaultTolerance } from "../facts/placement.ts";
 import { isRecord, isTextMap, listAt, textAt, valueAt } from "../../utils/json.ts";
-import type { KubeClient } from "../kube/kube-client.ts";
-import { NODES, PERSISTENT_VOLUMES } from "../kube/kube-kinds.ts";
-import { type KubeObject, type ResourceKind, trueConditionOf } from "../kube/kube-object.ts";
+import type { KubeClient } from "../kube-runtime/kube-client.ts";
+import { NODES, PERSISTENT_VOLUMES } from "../kube-runtime/kube-kinds.ts";
+import {
+  type KubeObject,
+  type ResourceKind,
+  trueConditionOf,
+} from "../kube-runtime/kube-object.ts";
 import { matchesTerms } from "./selectors.ts";
 import { isReady } from "./pod-problem.ts";
 import type { KubernetesNodeState } from "./stuck-pod.ts";

@@ -1,8 +1,8 @@
 import { integerAt, textAt } from "../../utils/json.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import type { CompleteBackup } from "../facts/host.ts";
-import type { KubeClient } from "../kube/kube-client.ts";
-import { RAFT_BACKUPS } from "../kube/kube-kinds.ts";
+import type { KubeClient } from "../kube-runtime/kube-client.ts";
+import { RAFT_BACKUPS } from "../kube-runtime/kube-kinds.ts";
 
 /**
  * The complete RaftBackup of this cluster with the highest revision. Backups are recognized by the

@@ -1,8 +1,8 @@
 import { HostError } from "../crd/host-error.ts";
 import { textAt } from "../../utils/json.ts";
-import type { KubeClient } from "../kube/kube-client.ts";
-import { EVENTS } from "../kube/kube-kinds.ts";
-import type { KubeObject } from "../kube/kube-object.ts";
+import type { KubeClient } from "../kube-runtime/kube-client.ts";
+import { EVENTS } from "../kube-runtime/kube-kinds.ts";
+import type { KubeObject } from "../kube-runtime/kube-object.ts";
 
 export interface SeenEvent {
   readonly reason: string;

@@ -24,7 +24,7 @@ import { hasCertificates } from "../crd/api-types.ts";
 import { quantityValue } from "../crd/schema.ts";
 import { isHashOfInput, templateInput } from "./manifests/template-input.ts";
 import { listAt, textAt } from "../../utils/json.ts";
-import type { KubeObject } from "../kube/kube-object.ts";
+import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { isFileSystemPending } from "./claim-size.ts";
 import { podRangeOf } from "./pod-range.ts";
 import { isReady, isRunning, podProblem, restartsOf, runsSince } from "./pod-problem.ts";

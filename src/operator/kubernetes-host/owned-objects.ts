@@ -3,14 +3,14 @@ import { HostError } from "../crd/host-error.ts";
 import { type Manifest, ownedMeta } from "./manifests/manifest.ts";
 import { CLUSTER_LABEL } from "../crd/names.ts";
 import { listAt, textAt } from "../../utils/json.ts";
-import type { KubeClient } from "../kube/kube-client.ts";
-import { RAFT_CLUSTERS } from "../kube/kube-kinds.ts";
+import type { KubeClient } from "../kube-runtime/kube-client.ts";
+import { RAFT_CLUSTERS } from "../kube-runtime/kube-kinds.ts";
 import {
   describeRef,
   type KubeObject,
   type ObjectRef,
   type ResourceKind,
-} from "../kube/kube-object.ts";
+} from "../kube-runtime/kube-object.ts";
 
 /** Others write these objects too, such as controllers that keep a status in them. */
 const APPLY_ATTEMPTS_MAX = 3;

@@ -1,5 +1,5 @@
 import { integerAt, listAt, textAt, valueAt } from "../../utils/json.ts";
-import { conditionOf, type KubeObject } from "../kube/kube-object.ts";
+import { conditionOf, type KubeObject } from "../kube-runtime/kube-object.ts";
 import { RAN_WELL_MS } from "../facts/host.ts";
 import { CONTAINER_NAME } from "../crd/names.ts";
 import { exitReason } from "./exit-reason.ts";

@@ -1,7 +1,7 @@
 import { integerAt, textAt, valueAt } from "../../utils/json.ts";
 import { FIRST_ORDINAL_ANNOTATION } from "../crd/names.ts";
 import type { WorkloadObservation } from "../facts/host.ts";
-import type { KubeObject } from "../kube/kube-object.ts";
+import type { KubeObject } from "../kube-runtime/kube-object.ts";
 
 /**
  * The ordinals that a StatefulSet runs pods for. An API server whose feature

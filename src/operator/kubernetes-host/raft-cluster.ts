@@ -3,7 +3,7 @@ import type { Schema } from "../../gen/raftcluster.js";
 import type { RaftCluster } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
 import { isRecord, valueAt } from "../../utils/json.ts";
-import type { KubeObject } from "../kube/kube-object.ts";
+import type { KubeObject } from "../kube-runtime/kube-object.ts";
 
 /**
  * The only place that converts JSON to a RaftCluster. The API server has already validated the

@@ -1,6 +1,6 @@
 import { podName, podOrdinal } from "../crd/names.ts";
-import type { KubeClient } from "../kube/kube-client.ts";
-import type { KubeObject } from "../kube/kube-object.ts";
+import type { KubeClient } from "../kube-runtime/kube-client.ts";
+import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { eventsOf, type SeenEvent } from "./object-events.ts";
 import { podRangeOf } from "./pod-range.ts";
 

@@ -13,9 +13,9 @@ import {
   parseAbandoned,
 } from "../facts/abandoned-clusters.ts";
 import type { SharedFiles } from "../facts/host.ts";
-import type { KubeClient } from "../kube/kube-client.ts";
-import { RAFT_CLUSTERS, SECRETS } from "../kube/kube-kinds.ts";
-import { describeRef, type KubeObject, type ObjectRef } from "../kube/kube-object.ts";
+import type { KubeClient } from "../kube-runtime/kube-client.ts";
+import { RAFT_CLUSTERS, SECRETS } from "../kube-runtime/kube-kinds.ts";
+import { describeRef, type KubeObject, type ObjectRef } from "../kube-runtime/kube-object.ts";
 import { assertUsable } from "./owned-objects.ts";
 import { toRaftCluster } from "./raft-cluster.ts";
 

@@ -1,12 +1,12 @@
 import type { RaftCluster } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
 import type { WorkloadRequest } from "../facts/host.ts";
-import { STATEFUL_SETS, VOLUME_CLAIMS } from "../kube/kube-kinds.ts";
+import { STATEFUL_SETS, VOLUME_CLAIMS } from "../kube-runtime/kube-kinds.ts";
 import { claimOrdinal, selectorText, statefulSetName } from "../crd/names.ts";
 import { type StatefulSetManifest, withClaimSize } from "./manifests/stateful-set.ts";
 import { isRecord, listAt, textAt } from "../../utils/json.ts";
-import type { KubeClient } from "../kube/kube-client.ts";
-import { describeRef, type KubeObject, type ObjectRef } from "../kube/kube-object.ts";
+import type { KubeClient } from "../kube-runtime/kube-client.ts";
+import { describeRef, type KubeObject, type ObjectRef } from "../kube-runtime/kube-object.ts";
 import { checkPolicy } from "../crd/spec.ts";
 import { undoingPatch } from "./hand-changes.ts";
 import { assertUsable, type OwnedObjects } from "./owned-objects.ts";

@@ -1,6 +1,6 @@
 import { assertNever } from "../../utils/assert.ts";
 import { integerAt, textAt } from "../../utils/json.ts";
-import type { KubeMetadata, KubeObject } from "../kube/kube-object.ts";
+import type { KubeMetadata, KubeObject } from "../kube-runtime/kube-object.ts";
 
 /**
  * Kubernetes then deletes the Kubernetes node's pods and detaches their volumes without waiting for

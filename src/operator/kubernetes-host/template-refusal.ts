@@ -1,5 +1,5 @@
 import { HostError } from "../crd/host-error.ts";
-import { describeRef, type ObjectRef } from "../kube/kube-object.ts";
+import { describeRef, type ObjectRef } from "../kube-runtime/kube-object.ts";
 
 /** `spec.template.spec.tolerations[0].operator`, as the API server writes it. */
 const TEMPLATE_FIELD = /\bspec\.template\.((?:metadata|spec)(?:\.\w+(?:\[[^\]]*\])*)+)/;

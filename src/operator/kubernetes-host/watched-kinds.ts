@@ -8,10 +8,10 @@ import {
   SERVICES,
   STATEFUL_SETS,
   VOLUME_CLAIMS,
-} from "../kube/kube-kinds.ts";
+} from "../kube-runtime/kube-kinds.ts";
 import { integerAt, listAt } from "../../utils/json.ts";
-import type { KubeObject, ResourceKind } from "../kube/kube-object.ts";
-import type { WatchedKind } from "../kube/main-loop.ts";
+import type { KubeObject, ResourceKind } from "../kube-runtime/kube-object.ts";
+import type { WatchedKind } from "../kube-runtime/main-loop.ts";
 import { shownStatus } from "./cluster-metrics.ts";
 
 /**

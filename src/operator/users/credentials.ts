@@ -7,7 +7,7 @@ import { issueLeaf, type KeyPair } from "../cluster-certificates/issue.ts";
 import { BACKDATED_MS } from "../cluster-certificates/lifetimes.ts";
 import { isValidFor } from "../cluster-certificates/user-certificates.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
-import type { KubeObject } from "../kube/kube-object.ts";
+import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import type { UserFacts } from "./look-at-user.ts";
 import { type CredentialsRecord, type RaftUser, userNameOf } from "./raft-user.ts";
 import { ownerOf, recordIn, textIn } from "./user-secret.ts";

@@ -2,7 +2,7 @@ import { readCertificates } from "../../tls/pem.ts";
 import type { CertificateFiles } from "../cluster-certificates/inspect.ts";
 import { keyText } from "../crd/names.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
-import { matchesLabels } from "../kubernetes/selectors.ts";
+import { matchesLabels } from "../kubernetes-host/selectors.ts";
 import { assignedPods, leaderOf } from "../members/identity.ts";
 import { PASSWORD_BYTES_MAX, passwordIn } from "./credentials.ts";
 import type { LeaderAnswer, UserFacts } from "./look-at-user.ts";

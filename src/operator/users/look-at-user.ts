@@ -3,9 +3,9 @@ import type { ClusterKey } from "../crd/names.ts";
 import { AdminError, type AdminTarget } from "../facts/admin-client.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import type { StoredUser, UserAdmin } from "../facts/user-admin.ts";
-import type { KubeClient } from "../kube/kube-client.ts";
-import { NAMESPACES, RAFT_USERS, SECRETS } from "../kube/kube-kinds.ts";
-import type { KubeObject } from "../kube/kube-object.ts";
+import type { KubeClient } from "../kube-runtime/kube-client.ts";
+import { NAMESPACES, RAFT_USERS, SECRETS } from "../kube-runtime/kube-kinds.ts";
+import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { assignedPods, leaderOf } from "../members/identity.ts";
 import {
   clusterKeyOf,

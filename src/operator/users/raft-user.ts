@@ -3,7 +3,7 @@ import type { RaftUserSpec, RaftUserStatus } from "../../gen/raftuser.d.ts";
 import { isRecord, textAt, valueAt } from "../../utils/json.ts";
 import { HostError } from "../crd/host-error.ts";
 import { type ClusterKey, keyText } from "../crd/names.ts";
-import type { KubeObject } from "../kube/kube-object.ts";
+import type { KubeObject } from "../kube-runtime/kube-object.ts";
 
 export type { RaftUserSpec, RaftUserStatus };
 /** Which credentials of a user are valid. */

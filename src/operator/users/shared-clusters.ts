@@ -6,8 +6,8 @@ import type { AdminApi } from "../facts/admin-client.ts";
 import { ask, type ClusterObservation } from "../facts/ask.ts";
 import type { Host } from "../facts/host.ts";
 import { look } from "../facts/look.ts";
-import type { KubeClient } from "../kube/kube-client.ts";
-import { RAFT_CLUSTERS } from "../kube/kube-kinds.ts";
+import type { KubeClient } from "../kube-runtime/kube-client.ts";
+import { RAFT_CLUSTERS } from "../kube-runtime/kube-kinds.ts";
 
 /** How long the users of one cluster share a look at it, while its resource does not change. */
 const SHARED_MS = 10_000;

@@ -3,7 +3,7 @@ import type { ClusterKey } from "../crd/names.ts";
 import { AdminError } from "../facts/admin-client.ts";
 import type { UndeclaredUsersQuestion } from "../facts/ask.ts";
 import type { UserAdminClient } from "../facts/user-admin.ts";
-import type { KubeObject } from "../kube/kube-object.ts";
+import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { usersLeader } from "./look-at-user.ts";
 import { userNameOf } from "./raft-user.ts";
 

@@ -1,6 +1,6 @@
 import { Gauge, type Registry } from "prom-client";
 import { textAt } from "../../utils/json.ts";
-import { conditionOf, type KubeObject } from "../kube/kube-object.ts";
+import { conditionOf, type KubeObject } from "../kube-runtime/kube-object.ts";
 
 /** The part of a RaftUser that the metrics and the condition UsersDeclared need. */
 export function shownUser(object: KubeObject): Readonly<Record<string, unknown>> {

@@ -8,10 +8,10 @@ import { HostError } from "../crd/host-error.ts";
 import { type ClusterKey, keyText } from "../crd/names.ts";
 import { AdminError } from "../facts/admin-client.ts";
 import type { ManagedUser } from "../facts/user-admin.ts";
-import type { EventSubject } from "../kube/event-recorder.ts";
-import { RAFT_USERS, SECRETS } from "../kube/kube-kinds.ts";
-import type { ObjectRef } from "../kube/kube-object.ts";
-import type { Reconciler } from "../kube/main-loop.ts";
+import type { EventSubject } from "../kube-runtime/event-recorder.ts";
+import { RAFT_USERS, SECRETS } from "../kube-runtime/kube-kinds.ts";
+import type { ObjectRef } from "../kube-runtime/kube-object.ts";
+import type { Reconciler } from "../kube-runtime/main-loop.ts";
 import { issueCertificate } from "./credentials.ts";
 import type { UserVerdict } from "./judge-user.ts";
 import {

@@ -10,8 +10,8 @@ import {
   USER_ANNOTATION,
 } from "../crd/names.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
-import type { KubeObject } from "../kube/kube-object.ts";
-import type { Manifest } from "../kubernetes/manifests/manifest.ts";
+import type { KubeObject } from "../kube-runtime/kube-object.ts";
+import type { Manifest } from "../kubernetes-host/manifests/manifest.ts";
 import { type CredentialsRecord, type RaftUser, secretNameOf, userNameOf } from "./raft-user.ts";
 
 export type Login = KeyPair | { readonly password: string };

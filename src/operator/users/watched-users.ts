@@ -1,5 +1,5 @@
-import { RAFT_USERS } from "../kube/kube-kinds.ts";
-import type { WatchedKind } from "../kube/main-loop.ts";
+import { RAFT_USERS } from "../kube-runtime/kube-kinds.ts";
+import type { WatchedKind } from "../kube-runtime/main-loop.ts";
 import { shownUser } from "./user-metrics.ts";
 
 /** Optional: the operator also works where this CRD, or the rights to it, are missing. */

@@ -1,7 +1,7 @@
-import { RaftError } from "../core/errors.ts";
-import type { RaftNode } from "../node.ts";
-import type { Clock } from "../utils/clock.ts";
-import type { Logger } from "../utils/logger.ts";
+import { RaftError } from "../../core/errors.ts";
+import type { RaftNode } from "../../node.ts";
+import type { Clock } from "../../utils/clock.ts";
+import type { Logger } from "../../utils/logger.ts";
 
 const LOOK_INTERVAL_MS = 1000;
 const SWITCH_TIMEOUT_MS = 10_000;

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { type HistoryBounds, isBounded } from "../state-machine/kv/history-window.ts";
-import type { Logger } from "../utils/logger.ts";
+import { type HistoryBounds, isBounded } from "../../state-machine/kv/history-window.ts";
+import type { Logger } from "../../utils/logger.ts";
 
 /** As a kube-apiserver compacts its own etcd. */
 const TENANTS_AGE_SECONDS = 300;

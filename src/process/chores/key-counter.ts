@@ -1,6 +1,6 @@
-import type { KvStateMachine } from "../state-machine/kv/kv-state-machine.ts";
-import { StorageError } from "../storage/types.ts";
-import type { Clock } from "../utils/clock.ts";
+import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
+import { StorageError } from "../../storage/types.ts";
+import type { Clock } from "../../utils/clock.ts";
 
 /** How soon counting begins after the start or a snapshot. */
 const LOOK_INTERVAL_MS = 500;

@@ -1,12 +1,12 @@
-import { RaftError } from "../core/errors.ts";
-import type { RaftNode } from "../node.ts";
-import { encodeCalled, encodeKvCommand } from "../state-machine/kv/commands/command.ts";
-import { type HistoryBounds, HistoryWindow } from "../state-machine/kv/history-window.ts";
-import type { KvStateMachine } from "../state-machine/kv/kv-state-machine.ts";
-import { FIRST_REVISION } from "../state-machine/kv/rows/stored-state.ts";
-import { ANONYMOUS, CLUSTER } from "../utils/caller.ts";
-import type { Clock } from "../utils/clock.ts";
-import type { Logger } from "../utils/logger.ts";
+import { RaftError } from "../../core/errors.ts";
+import type { RaftNode } from "../../node.ts";
+import { encodeCalled, encodeKvCommand } from "../../state-machine/kv/commands/command.ts";
+import { type HistoryBounds, HistoryWindow } from "../../state-machine/kv/history-window.ts";
+import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
+import { FIRST_REVISION } from "../../state-machine/kv/rows/stored-state.ts";
+import { ANONYMOUS, CLUSTER } from "../../model/caller.ts";
+import type { Clock } from "../../utils/clock.ts";
+import type { Logger } from "../../utils/logger.ts";
 
 const LOOK_INTERVAL_MS = 1000;
 const COMPACT_TIMEOUT_MS = 10_000;

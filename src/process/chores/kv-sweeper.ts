@@ -1,10 +1,10 @@
-import { RaftError } from "../core/errors.ts";
-import type { RaftNode } from "../node.ts";
-import { encodeKvCommand } from "../state-machine/kv/commands/command.ts";
-import type { KvStateMachine } from "../state-machine/kv/kv-state-machine.ts";
-import { SWEEP_CHANGES_MAX } from "../state-machine/kv/writing/sweep.ts";
-import type { Clock } from "../utils/clock.ts";
-import type { Logger } from "../utils/logger.ts";
+import { RaftError } from "../../core/errors.ts";
+import type { RaftNode } from "../../node.ts";
+import { encodeKvCommand } from "../../state-machine/kv/commands/command.ts";
+import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
+import { SWEEP_CHANGES_MAX } from "../../state-machine/kv/writing/sweep.ts";
+import type { Clock } from "../../utils/clock.ts";
+import type { Logger } from "../../utils/logger.ts";
 
 /** How soon removal begins after a compaction or a change of leader. */
 const LOOK_INTERVAL_MS = 500;

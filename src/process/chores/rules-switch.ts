@@ -1,8 +1,8 @@
-import type { RaftNode } from "../node.ts";
-import type { NodeId } from "../raft/index.ts";
-import type { RulesVersions } from "../state-machine/types.ts";
-import type { Clock } from "../utils/clock.ts";
-import type { Logger } from "../utils/logger.ts";
+import type { RaftNode } from "../../node.ts";
+import type { NodeId } from "../../raft/index.ts";
+import type { RulesVersions } from "../../state-machine/types.ts";
+import type { Clock } from "../../utils/clock.ts";
+import type { Logger } from "../../utils/logger.ts";
 
 const LOOK_INTERVAL_MS = 250;
 const SWITCH_TIMEOUT_MS = 10_000;

@@ -1,7 +1,7 @@
-import { checkStateKept } from "../node.ts";
-import type { StateStore } from "../state-machine/types.ts";
-import { StorageError, type Storage, type StorageErrorCode } from "../storage/types.ts";
-import { type KeyValueView, postponeTails } from "../utils/key-value.ts";
+import { checkStateKept } from "../../node.ts";
+import type { StateStore } from "../../state-machine/types.ts";
+import { StorageError, type Storage, type StorageErrorCode } from "../../storage/types.ts";
+import { type KeyValueView, postponeTails } from "../../model/key-value.ts";
 
 /**
  * Three errors concern only the reader. `CLOSED` means that the store closed while the reader was

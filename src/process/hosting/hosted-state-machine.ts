@@ -1,13 +1,13 @@
-import { KvStateMachine, type ValueRepairs } from "../state-machine/kv/kv-state-machine.ts";
-import { hideSessionRows } from "../state-machine/sessions/session-rows.ts";
-import type { SessionMetrics } from "../state-machine/sessions/session-metrics.ts";
-import { SessionStateMachine } from "../state-machine/sessions/session-state-machine.ts";
-import type { RulesVersions, StateMachine, StateStore } from "../state-machine/types.ts";
-import { FORMAT_VERSION_VALUES_ONCE } from "../utils/format-versions.ts";
-import type { Logger } from "../utils/logger.ts";
-import { type MemoryPlan, shareRangeBytes } from "./memory-plan.ts";
-import type { NodeProcessOptions } from "./options.ts";
-import { ConfigurationError } from "./process-outcome.ts";
+import { KvStateMachine, type ValueRepairs } from "../../state-machine/kv/kv-state-machine.ts";
+import { hideSessionRows } from "../../state-machine/sessions/session-rows.ts";
+import type { SessionMetrics } from "../../state-machine/sessions/session-metrics.ts";
+import { SessionStateMachine } from "../../state-machine/sessions/session-state-machine.ts";
+import type { RulesVersions, StateMachine, StateStore } from "../../state-machine/types.ts";
+import { FORMAT_VERSION_VALUES_ONCE } from "../../model/format-versions.ts";
+import type { Logger } from "../../utils/logger.ts";
+import { type MemoryPlan, shareRangeBytes } from "../memory/memory-plan.ts";
+import type { NodeProcessOptions } from "../options.ts";
+import { ConfigurationError } from "../process-outcome.ts";
 import { createStateMachine, loadStateMachine } from "./state-machine-module.ts";
 
 export interface HostedStateMachine {

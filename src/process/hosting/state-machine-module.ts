@@ -1,15 +1,15 @@
 import { pathToFileURL } from "node:url";
-import { rowStateMachine } from "../state-machine/rows/row-state-machine.ts";
-import type { RowRules } from "../state-machine/rows/types.ts";
+import { rowStateMachine } from "../../state-machine/rows/row-state-machine.ts";
+import type { RowRules } from "../../state-machine/rows/types.ts";
 import type {
   CreateStateMachine,
   StateMachine,
   StateMachineCore,
   StateStore,
-} from "../state-machine/types.ts";
-import type { Logger } from "../utils/logger.ts";
-import { errorText } from "../utils/thrown.ts";
-import { ConfigurationError } from "./process-outcome.ts";
+} from "../../state-machine/types.ts";
+import type { Logger } from "../../utils/logger.ts";
+import { errorText } from "../../utils/thrown.ts";
+import { ConfigurationError } from "../process-outcome.ts";
 
 const METHODS: readonly (keyof StateMachine)[] = [
   "apply",

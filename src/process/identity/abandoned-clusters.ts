@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { Clock } from "../utils/clock.ts";
-import { writeDurably } from "../utils/durable-file.ts";
-import type { Logger } from "../utils/logger.ts";
-import { errorCode, errorText } from "../utils/thrown.ts";
+import type { Clock } from "../../utils/clock.ts";
+import { writeDurably } from "../../utils/durable-file.ts";
+import type { Logger } from "../../utils/logger.ts";
+import { errorCode, errorText } from "../../utils/thrown.ts";
 
 /** Beside the admin token: in Kubernetes both are keys of the Secret that every pod mounts. */
 const LISTED_FILE = "abandoned-clusters";

@@ -1,4 +1,4 @@
-import type { MemberAddress, MemberBook } from "../storage/types.ts";
+import type { MemberAddress, MemberBook } from "../../storage/types.ts";
 
 /**
  * Host names of pods as the operator creates them:

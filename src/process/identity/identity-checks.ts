@@ -1,6 +1,6 @@
-import type { IdentityRequest } from "../api/identity-request.ts";
-import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
-import type { Storage } from "../storage/types.ts";
+import type { IdentityRequest } from "../../api/identity-request.ts";
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import type { Storage } from "../../storage/types.ts";
 
 export type IdentityStep = "bootstrap" | "join";
 

@@ -1,8 +1,8 @@
-import { initialClusterState } from "../node.ts";
-import type { IdentityAssignment } from "../storage/types.ts";
-import { FORMAT_VERSION_VALUE_FILES } from "../utils/format-versions.ts";
-import type { IdentityRequest } from "../api/identity-request.ts";
-import type { StateMachineChoice } from "./options.ts";
+import { initialClusterState } from "../../node.ts";
+import type { IdentityAssignment } from "../../storage/types.ts";
+import { FORMAT_VERSION_VALUE_FILES } from "../../model/format-versions.ts";
+import type { IdentityRequest } from "../../api/identity-request.ts";
+import type { StateMachineChoice } from "../options.ts";
 
 /**
  * The initial state of a cluster with one member. No older release has run in it that could be put

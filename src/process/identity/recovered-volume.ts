@@ -1,14 +1,14 @@
 import { stat } from "node:fs/promises";
 import { join } from "node:path";
-import { planClusterRecovery, whyNotRecoverable } from "../core/cluster-recovery.ts";
-import { DEFAULT_ROCKSDB_STORAGE_OPTIONS } from "../storage/rocksdb-options.ts";
-import { RocksDbStorage } from "../storage/rocksdb-storage.ts";
-import { SystemClock } from "../utils/clock.ts";
-import { SILENT_LOGGER } from "../utils/logger.ts";
-import { errorCode } from "../utils/thrown.ts";
+import { planClusterRecovery, whyNotRecoverable } from "../../core/members/cluster-recovery.ts";
+import { DEFAULT_ROCKSDB_STORAGE_OPTIONS } from "../../storage/rocksdb-options.ts";
+import { RocksDbStorage } from "../../storage/rocksdb-storage.ts";
+import { SystemClock } from "../../utils/clock.ts";
+import { SILENT_LOGGER } from "../../utils/logger.ts";
+import { errorCode } from "../../utils/thrown.ts";
 import { AbandonedClusters } from "./abandoned-clusters.ts";
-import { ConfigurationError } from "./process-outcome.ts";
-import { refuseUnfinishedRestore } from "./snapshots/unfinished-restore.ts";
+import { ConfigurationError } from "../process-outcome.ts";
+import { refuseUnfinishedRestore } from "./unfinished-restore.ts";
 
 /** Exists in every database of RocksDB. */
 const DATABASE_FILE = "CURRENT";

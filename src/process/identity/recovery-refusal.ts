@@ -1,10 +1,10 @@
-import { checkVolume } from "../api/identity-request.ts";
-import type { RecoveryRequest } from "../api/process-control.ts";
-import { RECOVERY_ELECTIONS_MIN } from "../core/absence.ts";
-import { whyNotRecoverable } from "../core/cluster-recovery.ts";
-import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
-import type { Storage, StoreIdentity } from "../storage/types.ts";
-import { REPLACED_CLUSTER } from "../transport/other-cluster.ts";
+import { checkVolume } from "../../api/identity-request.ts";
+import type { RecoveryRequest } from "../../api/process-control.ts";
+import { RECOVERY_ELECTIONS_MIN } from "../../core/leadership/election-guard.ts";
+import { whyNotRecoverable } from "../../core/members/cluster-recovery.ts";
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import type { Storage, StoreIdentity } from "../../storage/types.ts";
+import { REPLACED_CLUSTER } from "../../transport/other-cluster.ts";
 
 export const ABANDONED: string = `the cluster of this member ${REPLACED_CLUSTER}, so it serves nobody. If no recovery was made, the operator corrects this by itself, so keep the volume. Otherwise you can read its data with raftctl member read, and delete the volume once status.abandoned.volumes lists it`;
 

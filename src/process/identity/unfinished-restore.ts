@@ -1,6 +1,6 @@
 import { lstat, open, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { RocksDb } from "../../storage/rocksdb-binding.ts";
+import { RocksDb } from "../../storage/rocksdb/rocksdb-binding.ts";
 import { syncFolder } from "../../utils/durable-file.ts";
 import { ConfigurationError } from "../process-outcome.ts";
 

@@ -1,4 +1,4 @@
-import { MemoryStorage } from "../../storage/memory-storage.ts";
+import { MemoryStorage } from "../../storage/memory/memory-storage.ts";
 import { type Storage, StorageError } from "../../storage/types.ts";
 import { corruptionIn, forOnlyVoter } from "./damage-report.ts";
 import type { IntegrityNotes } from "./integrity-notes.ts";

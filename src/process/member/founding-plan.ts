@@ -1,5 +1,5 @@
-import type { VolumeDescription } from "../../api/volumes/describe-volume.ts";
-import { INITIAL_SNAPSHOT_INDEX } from "../../core/initial-cluster-state.ts";
+import type { VolumeDescription } from "../../api/admin/describe-volume.ts";
+import { INITIAL_SNAPSHOT_INDEX } from "../../core/members/initial-cluster-state.ts";
 import type { MemberAddress } from "../../storage/types.ts";
 
 export type FoundingPlan =

@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
-import type { Clock } from "../utils/clock.ts";
+import type { Clock } from "../../utils/clock.ts";
 
 /**
  * By how much the old objects may grow before all objects are collected. V8's own choice is a

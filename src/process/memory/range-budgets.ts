@@ -1,5 +1,5 @@
-import { RangeBudget, type RangeBudgetDependencies } from "../api/range-budget.ts";
-import type { ServiceHost } from "../api/service-host.ts";
+import { RangeBudget, type RangeBudgetDependencies } from "../../api/limits/range-budget.ts";
+import type { ServiceHost } from "../../api/service-environment.ts";
 import type { RangeShares } from "./memory-plan.ts";
 
 /** Reads that may wait for memory for their answers; a waiting read holds only its request. */

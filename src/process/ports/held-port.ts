@@ -1,7 +1,7 @@
 import { type Socket, connect, createServer } from "node:net";
-import type { HostPort } from "../utils/host-port.ts";
-import { listen } from "../utils/listen.ts";
-import type { Logger } from "../utils/logger.ts";
+import type { HostPort } from "../../utils/host-port.ts";
+import { listen } from "../../utils/listen.ts";
+import type { Logger } from "../../utils/logger.ts";
 
 const LOOPBACK = "127.0.0.1";
 

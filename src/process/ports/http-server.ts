@@ -1,15 +1,15 @@
 import { type Server, createServer } from "node:net";
 import type { Registry } from "prom-client";
-import { type Checks, type HealthAccess } from "../api/gateway/health.ts";
-import { type Page, TEXT_FIELDS, findHealthPage, urlOf } from "../api/gateway/health-pages.ts";
-import { Http1Server } from "../grpc/http/http1-server.ts";
-import type { HttpExchange } from "../grpc/http/http-exchange.ts";
-import { RequestMemory } from "../grpc/request-memory.ts";
-import type { Clock } from "../utils/clock.ts";
-import { limitConnections } from "../utils/connection-limit.ts";
-import type { HostPort } from "../utils/host-port.ts";
-import { listen } from "../utils/listen.ts";
-import type { Logger } from "../utils/logger.ts";
+import { type Checks, type HealthAccess } from "../../api/gateway/health.ts";
+import { type Page, TEXT_FIELDS, findHealthPage, urlOf } from "../../api/gateway/health-pages.ts";
+import { Http1Server } from "../../grpc/http/http1-server.ts";
+import type { HttpExchange } from "../../grpc/http/http-exchange.ts";
+import { RequestMemory } from "../../grpc/request-memory.ts";
+import type { Clock } from "../../utils/clock.ts";
+import { limitConnections } from "../../utils/connection-limit.ts";
+import type { HostPort } from "../../utils/host-port.ts";
+import { listen } from "../../utils/listen.ts";
+import type { Logger } from "../../utils/logger.ts";
 
 /** The port serves only probes and scrapes; slower requests are cut off. */
 const HEADERS_TIMEOUT_MS = 5000;

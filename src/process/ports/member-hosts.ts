@@ -1,5 +1,5 @@
-import type { Storage } from "../storage/types.ts";
-import { parseHostPort } from "../utils/host-port.ts";
+import type { Storage } from "../../storage/types.ts";
+import { parseHostPort } from "../../utils/host-port.ts";
 
 /** The names and addresses that the certificate of a member may have. */
 export function memberHosts(

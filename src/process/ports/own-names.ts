@@ -1,8 +1,8 @@
 import { X509Certificate } from "node:crypto";
-import { isForOneOf } from "../tls/certificate-hosts.ts";
-import type { NodeTls } from "../tls/node-tls.ts";
-import { parseHostPort } from "../utils/host-port.ts";
-import type { NodeProcessOptions } from "./options.ts";
+import { isForOneOf } from "../../tls/certificate-hosts.ts";
+import type { NodeTls } from "../../tls/node-tls.ts";
+import { parseHostPort } from "../../utils/host-port.ts";
+import type { NodeProcessOptions } from "../options.ts";
 
 /** Host names of pods, as the operator gives them. */
 const POD_HOST = /^(.+)-\d+\.(\1)-peers\.([^.]+)\.svc(?:\.|$)/;

@@ -1,29 +1,29 @@
 import type { Registry } from "prom-client";
-import type { Clock } from "../utils/clock.ts";
-import { type HostPort, formatHostPort } from "../utils/host-port.ts";
-import type { Logger } from "../utils/logger.ts";
+import type { Clock } from "../../utils/clock.ts";
+import { type HostPort, formatHostPort } from "../../utils/host-port.ts";
+import type { Logger } from "../../utils/logger.ts";
 import {
   CONNECTIONS_MAX_DEFAULT,
   planConnections,
   planTlsConnections,
   readOpenFilesMax,
-} from "../utils/connection-limit.ts";
-import { GrpcFront } from "../grpc/grpc-front.ts";
-import type { HttpService } from "../grpc/http/http-exchange.ts";
-import type { ReceiveWindows } from "../grpc/http2/frame-receiver.ts";
-import type { Entrance, EntranceOptions } from "../tls/entrance.ts";
-import type { NodeTls } from "../tls/node-tls.ts";
+} from "../../utils/connection-limit.ts";
+import { GrpcFront } from "../../grpc/grpc-front.ts";
+import type { HttpService } from "../../grpc/http/http-exchange.ts";
+import type { ReceiveWindows } from "../../grpc/http2/frame-receiver.ts";
+import type { Entrance, EntranceOptions } from "../../tls/entrance.ts";
+import type { NodeTls } from "../../tls/node-tls.ts";
 import { ClientPort } from "./client-port.ts";
 import { HttpServer } from "./http-server.ts";
-import type { NodeProcessOptions } from "./options.ts";
-import { callersOf, type TokenHolder } from "../api/auth/callers.ts";
-import { guardService } from "../api/auth/guarded-service.ts";
-import { GrpcHealth } from "../api/grpc-health.ts";
-import { type HealthAccess, probeChecks } from "../api/gateway/health.ts";
-import type { PortServices } from "../api/port-services.ts";
-import { reflectionServices } from "../api/reflection.ts";
-import type { ReadinessResult } from "../api/process-control.ts";
-import type { CallMetrics } from "../grpc/call-metrics.ts";
+import type { NodeProcessOptions } from "../options.ts";
+import { callersOf, type TokenHolder } from "../../api/auth/callers.ts";
+import { guardService } from "../../api/auth/guarded-service.ts";
+import { GrpcHealth } from "../../api/services/grpc-health.ts";
+import { type HealthAccess, probeChecks } from "../../api/gateway/health.ts";
+import type { PortServices } from "../../api/services/port-services.ts";
+import { reflectionServices } from "../../api/services/reflection.ts";
+import type { ReadinessResult } from "../../api/process-control.ts";
+import type { CallMetrics } from "../../grpc/call-metrics.ts";
 
 export interface PortsDependencies {
   readonly services: PortServices;

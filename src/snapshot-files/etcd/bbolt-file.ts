@@ -1,4 +1,4 @@
-import { ConfigurationError } from "../process-outcome.ts";
+import { ConfigurationError } from "../../process/process-outcome.ts";
 import {
   BBOLT_MAGIC,
   BBOLT_VERSION,
@@ -12,7 +12,7 @@ import {
   META_BYTES,
   PAGE_HEADER_BYTES,
 } from "./bbolt-format.ts";
-import { type OpenFile, readAt, type SeekableFile } from "./seekable-file.ts";
+import { type OpenFile, readAt, type SeekableFile } from "../seekable-file.ts";
 
 /** Within the file, of the first of two metas. */
 const MAGIC_OFFSET = PAGE_HEADER_BYTES;

@@ -9,13 +9,13 @@ import { LargeDeletions } from "../../state-machine/kv/rows/large-deletions.ts";
 import { LeaseTable } from "../../state-machine/kv/rows/leases.ts";
 import type { PastRecords } from "../../state-machine/kv/rows/records-at.ts";
 import { ByteWriter } from "../../utils/bytes.ts";
-import type { KeyValueView } from "../../utils/key-value.ts";
-import { ConfigurationError } from "../process-outcome.ts";
+import type { KeyValueView } from "../../model/key-value.ts";
+import { ConfigurationError } from "../../process/process-outcome.ts";
 import type { BboltEntry } from "./bbolt-format.ts";
 import { BboltWriter, emptyBucket, inlineBucket } from "./bbolt-writer.ts";
 import { eventKey } from "./etcd-keys.ts";
 import { etcdUserBuckets, lostInEtcd } from "./etcd-users.ts";
-import { type ScratchRequest, type SortedState, withSortedState } from "./sorted-state.ts";
+import { type ScratchRequest, type SortedState, withSortedState } from "../sorted-state.ts";
 
 /** What every etcd has, besides its keys and `meta`. */
 const EMPTY_BUCKETS = ["alarm", "cluster", "members", "members_removed"];

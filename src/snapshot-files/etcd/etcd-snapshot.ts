@@ -14,15 +14,15 @@ import {
   FORMAT_VERSION_FIRST,
   FORMAT_VERSION_LEASES,
   FORMAT_VERSION_USERS,
-} from "../../utils/format-versions.ts";
-import type { KeyValueWrite } from "../../utils/key-value.ts";
-import { ConfigurationError } from "../process-outcome.ts";
+} from "../../model/format-versions.ts";
+import type { KeyValueWrite } from "../../model/key-value.ts";
+import { ConfigurationError } from "../../process/process-outcome.ts";
 import { BboltFile } from "./bbolt-file.ts";
 import { type EventPosition, parseEventKey } from "./etcd-keys.ts";
 import { readEtcdUsers } from "./etcd-users.ts";
-import { readPieces, type SeekableFile } from "./seekable-file.ts";
-import type { Snapshot } from "./snapshot.ts";
-import { SnapshotCheck } from "./snapshot-check.ts";
+import { readPieces, type SeekableFile } from "../seekable-file.ts";
+import type { Snapshot } from "../snapshot.ts";
+import { SnapshotCheck } from "../snapshot-check.ts";
 
 /** Of keys, and of leases. Each takes some hundred bytes of memory. */
 const KEYS_MAX = 8_000_000;

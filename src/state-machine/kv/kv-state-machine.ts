@@ -1,7 +1,7 @@
 import type { LogIndex } from "../../raft/types.ts";
 import { assert } from "../../utils/assert.ts";
 import { yieldToIo } from "../../utils/clock.ts";
-import { type KeyValueWrite, postponeTails } from "../../utils/key-value.ts";
+import { type KeyValueWrite, postponeTails } from "../../model/key-value.ts";
 import { StateMachineError } from "../errors.ts";
 import { HeldChunks } from "../held-chunks.ts";
 import type {

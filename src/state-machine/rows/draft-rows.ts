@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
-import type { KeyValue, KeyValueView, KeyValueWrite, ScanRange } from "../../utils/key-value.ts";
-import { OrderedRows } from "../../utils/ordered-rows.ts";
+import type { KeyValue, KeyValueView, KeyValueWrite, ScanRange } from "../../model/key-value.ts";
+import { OrderedRows } from "../../model/ordered-rows.ts";
 import { asBuffer } from "../bytes.ts";
 import type { StateBatch } from "../types.ts";
 import { encodeJson } from "./json.ts";

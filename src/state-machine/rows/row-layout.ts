@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import type { KeyValueView } from "../../utils/key-value.ts";
+import type { KeyValueView } from "../../model/key-value.ts";
 import { asBuffer, compareBytes } from "../bytes.ts";
 import { StateMachineError } from "../errors.ts";
 import type { RowBounds } from "./types.ts";

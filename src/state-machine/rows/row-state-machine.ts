@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import type { LogIndex } from "../../raft/types.ts";
 import { assertNever } from "../../utils/assert.ts";
-import type { KeyValue, KeyValueView } from "../../utils/key-value.ts";
+import type { KeyValue, KeyValueView } from "../../model/key-value.ts";
 import type { Logger } from "../../utils/logger.ts";
 import { asBuffer } from "../bytes.ts";
 import { corruptSnapshot, StateMachineError } from "../errors.ts";

@@ -7,7 +7,7 @@ import {
   postponeTails,
   type RowRead,
   type RowsRequest,
-} from "../../utils/key-value.ts";
+} from "../../model/key-value.ts";
 import { asBuffer, compareBytes } from "../bytes.ts";
 import { ByteReader, ByteWriter, readUint64, writeUint64 } from "../../utils/bytes.ts";
 import { StateMachineError } from "../errors.ts";

@@ -1,4 +1,4 @@
-import type { KeyValueView } from "../../utils/key-value.ts";
+import type { KeyValueView } from "../../model/key-value.ts";
 import { corruptSnapshot } from "../errors.ts";
 import { type ChunkFormat, rowChunks, stageRowChunks } from "../row-chunks.ts";
 import type { StateStage } from "../types.ts";

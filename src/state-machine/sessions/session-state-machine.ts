@@ -1,6 +1,6 @@
 import type { LogIndex } from "../../raft/types.ts";
 import { assert, assertNever } from "../../utils/assert.ts";
-import { FORMAT_VERSIONS } from "../../utils/format-versions.ts";
+import { FORMAT_VERSIONS } from "../../model/format-versions.ts";
 import { HeldChunks } from "../held-chunks.ts";
 import { StateMachineError } from "../errors.ts";
 import type {

@@ -1,6 +1,6 @@
 import type { LogIndex } from "../../raft/types.ts";
 import { assert } from "../../utils/assert.ts";
-import type { KeyValueView } from "../../utils/key-value.ts";
+import type { KeyValueView } from "../../model/key-value.ts";
 import type { CommandResult, SessionRefusal } from "../types.ts";
 import type { SessionRequest } from "./session-envelope.ts";
 import { decodeSessionRow, sessionRows } from "./session-rows.ts";

@@ -1,11 +1,11 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { errorCode, errorText } from "../utils/thrown.ts";
-import { TableFiles } from "./readers/table-files.ts";
-import { REPLACE_OR_RESTORE_ADVICE } from "./storage-errors.ts";
-import { StorageError } from "./types.ts";
-import { checkWriteAheadLog } from "./wal-check.ts";
+import { errorCode, errorText } from "../../utils/thrown.ts";
+import { TableFiles } from "../readers/table-files.ts";
+import { REPLACE_OR_RESTORE_ADVICE } from "../storage-errors.ts";
+import { StorageError } from "../types.ts";
+import { checkWriteAheadLog } from "../wal/wal-check.ts";
 
 /** RocksDB changes its files meanwhile, so a problem counts only if it is the same this often. */
 const LOOKS = 3;

@@ -1,28 +1,28 @@
 import { Buffer } from "node:buffer";
 import { constants, existsSync } from "node:fs";
 import { open } from "node:fs/promises";
-import { crc32 } from "../utils/crc32.ts";
-import { syncFolder } from "../utils/durable-file.ts";
-import { keptCopy } from "../utils/bytes.ts";
-import { errorCode, errorText, isDiskFull } from "../utils/thrown.ts";
-import { COLUMN_NAMES, type ColumnName, keyAfter, valueKey } from "./key-layout.ts";
+import { crc32 } from "../../utils/crc32.ts";
+import { syncFolder } from "../../utils/durable-file.ts";
+import { keptCopy } from "../../utils/bytes.ts";
+import { errorCode, errorText, isDiskFull } from "../../utils/thrown.ts";
+import { COLUMN_NAMES, type ColumnName, keyAfter, valueKey } from "../key-layout.ts";
 import { checkFilesForRestart } from "./restart-check.ts";
-import { type LogStore, readPlaces } from "./rocksdb-log.ts";
-import { REPLACE_ADVICE } from "./storage-errors.ts";
+import { type LogStore, readPlaces } from "../log/rocksdb-log.ts";
+import { REPLACE_ADVICE } from "../storage-errors.ts";
 import type {
   CheckSteps,
   DamagedValue,
   RepairOutcome,
   StoreChecks,
   ValueOwner,
-} from "./store-checks.ts";
-import type { LogBounds } from "./store-state.ts";
+} from "../store-checks.ts";
+import type { LogBounds } from "../store-state.ts";
 import { TableSums } from "./table-sums.ts";
-import { StorageError, type StorageSpace } from "./types.ts";
-import { type DamageReport, isValueDamaged, valueIdOf } from "./values/damage-reports.ts";
-import { nextNamedFile, rangeOfFile, rowsInUse } from "./values/referring-rows.ts";
-import { headOfRow } from "./values/split-row.ts";
-import type { ValuePlace } from "./values/value-place.ts";
+import { StorageError, type StorageSpace } from "../types.ts";
+import { type DamageReport, isValueDamaged, valueIdOf } from "../values/damage-reports.ts";
+import { nextNamedFile, rangeOfFile, rowsInUse } from "../values/referring-rows.ts";
+import { headOfRow } from "../values/split-row.ts";
+import type { ValuePlace } from "../values/value-place.ts";
 
 /** The rows that one step reads, which takes about a millisecond. */
 const ROWS_PER_STEP = 512;

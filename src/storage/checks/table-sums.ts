@@ -1,11 +1,11 @@
 import { Buffer } from "node:buffer";
 import { type FileHandle, open, readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { crc32 } from "../utils/crc32.ts";
-import { errorCode, errorText } from "../utils/thrown.ts";
-import { REPLACE_OR_RESTORE_ADVICE } from "./storage-errors.ts";
-import type { CheckSteps } from "./store-checks.ts";
-import { StorageError } from "./types.ts";
+import { crc32 } from "../../utils/crc32.ts";
+import { errorCode, errorText } from "../../utils/thrown.ts";
+import { REPLACE_OR_RESTORE_ADVICE } from "../storage-errors.ts";
+import type { CheckSteps } from "../store-checks.ts";
+import { StorageError } from "../types.ts";
 
 const TABLE_NAME = /^\d+\.sst$/;
 /** RocksDB writes these bytes last, and never changes the file afterwards. */

@@ -1,10 +1,10 @@
-import { checkSafeInteger, type Entry, type EntryType, type LogIndex } from "../raft/types.ts";
-import { crc32c } from "../utils/crc32c.ts";
-import { readUint32, readUint64, writeUint32, writeUint64 } from "../utils/bytes.ts";
-import { LARGE_VALUE_BYTES } from "../utils/key-value.ts";
-import type { ValueFiles } from "./values/value-files.ts";
-import { PLACE_BYTES, readPlace, type ValuePlace, writePlace } from "./values/value-place.ts";
-import { createNewerFormat, createRecordCorruption } from "./record-codec.ts";
+import { checkSafeInteger, type Entry, type EntryType, type LogIndex } from "../../raft/types.ts";
+import { crc32c } from "../../utils/crc32c.ts";
+import { readUint32, readUint64, writeUint32, writeUint64 } from "../../utils/bytes.ts";
+import { LARGE_VALUE_BYTES } from "../../model/key-value.ts";
+import type { ValueFiles } from "../values/value-files.ts";
+import { PLACE_BYTES, readPlace, type ValuePlace, writePlace } from "../values/value-place.ts";
+import { createNewerFormat, createRecordCorruption } from "../record-codec.ts";
 
 /**
  * One entry: `length u32 | version u8 | type u8 | term u64 | index u64 | context length u32 |

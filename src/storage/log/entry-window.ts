@@ -1,4 +1,4 @@
-import type { Entry, LogIndex } from "../raft/types.ts";
+import type { Entry, LogIndex } from "../../raft/types.ts";
 import { entryPayloadBytes } from "./log-bounds.ts";
 
 /**

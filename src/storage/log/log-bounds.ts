@@ -1,7 +1,7 @@
-import type { EntriesResult, LogReadFailure } from "../raft/storage.ts";
-import type { Entry, LogIndex } from "../raft/types.ts";
-import { assert } from "../utils/assert.ts";
-import type { LogBounds } from "./store-state.ts";
+import type { EntriesResult, LogReadFailure } from "../../raft/storage.ts";
+import type { Entry, LogIndex } from "../../raft/types.ts";
+import { assert } from "../../utils/assert.ts";
+import type { LogBounds } from "../store-state.ts";
 
 /**
  * The size that counts towards a read's `maxBytes`: the proposer's bytes, not those of an encoding.

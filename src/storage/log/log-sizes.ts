@@ -1,6 +1,6 @@
-import type { Entry, LogIndex } from "../raft/types.ts";
+import type { Entry, LogIndex } from "../../raft/types.ts";
 import { entryPayloadBytes } from "./log-bounds.ts";
-import type { LogSizesView } from "./types.ts";
+import type { LogSizesView } from "../types.ts";
 
 /**
  * Approximate size of an entry besides its payload, so that a log of many small entries counts too.

@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import type { Entry, LogIndex } from "../raft/types.ts";
+import type { Entry, LogIndex } from "../../raft/types.ts";
 import {
   decodeRecord,
   encodeRun,
@@ -8,13 +8,13 @@ import {
   type ReadData,
   recordsOf,
 } from "./entry-codec.ts";
-import { fromLogKey, generationKey, logKey } from "./key-layout.ts";
-import { createRecordCorruption, type LogPlace } from "./record-codec.ts";
-import type { KeyRange, RocksDb, StoredRow, WriteOperation } from "./rocksdb-binding.ts";
-import { isValueDamaged } from "./values/damage-reports.ts";
-import type { ValuePlace } from "./values/value-place.ts";
-import type { ValueFiles } from "./values/value-files.ts";
-import type { LogBounds, StoreState } from "./store-state.ts";
+import { fromLogKey, generationKey, logKey } from "../key-layout.ts";
+import { createRecordCorruption, type LogPlace } from "../record-codec.ts";
+import type { KeyRange, RocksDb, StoredRow, WriteOperation } from "../rocksdb/rocksdb-binding.ts";
+import { isValueDamaged } from "../values/damage-reports.ts";
+import type { ValuePlace } from "../values/value-place.ts";
+import type { ValueFiles } from "../values/value-files.ts";
+import type { LogBounds, StoreState } from "../store-state.ts";
 
 // Splits, finds and reads the runs of entries in the log's column.
 

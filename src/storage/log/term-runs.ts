@@ -1,4 +1,4 @@
-import type { Entry, LogIndex, Term } from "../raft/types.ts";
+import type { Entry, LogIndex, Term } from "../../raft/types.ts";
 
 /**
  * The term of every entry in the log, stored as the first index of each term: only a few numbers.

@@ -1,7 +1,7 @@
-import type { Entry } from "../raft/types.ts";
-import { assert } from "../utils/assert.ts";
-import type { OrderedRows } from "../utils/ordered-rows.ts";
-import { type StoreState, stateTorn } from "./store-state.ts";
+import type { Entry } from "../../raft/types.ts";
+import { assert } from "../../utils/assert.ts";
+import type { OrderedRows } from "../../model/ordered-rows.ts";
+import { type StoreState, stateTorn } from "../store-state.ts";
 
 /**
  * The contents of a MemoryStorage at one moment. Immutable, so that a crash can return to any

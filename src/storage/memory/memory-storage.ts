@@ -1,20 +1,20 @@
 import { randomUUID } from "node:crypto";
-import type { EntriesResult, InitialState, TermResult } from "../raft/storage.ts";
-import { EMPTY_BYTES, type Entry, type LogIndex, type Snapshot } from "../raft/types.ts";
-import { assert } from "../utils/assert.ts";
-import { type CrashPointHook, NO_CRASH_POINTS } from "../utils/crash-point.ts";
+import type { EntriesResult, InitialState, TermResult } from "../../raft/storage.ts";
+import { EMPTY_BYTES, type Entry, type LogIndex, type Snapshot } from "../../raft/types.ts";
+import { assert } from "../../utils/assert.ts";
+import { type CrashPointHook, NO_CRASH_POINTS } from "../../utils/crash-point.ts";
 import type {
   KeyValueView,
   KeyValueWrite,
   RowRead,
   RowsRequest,
   ScanRange,
-} from "../utils/key-value.ts";
-import type { StorageCrashPoint } from "./crash-points.ts";
-import { entryPayloadBytes, findReadFailure, limitEntries } from "./log-bounds.ts";
-import { LogSizes } from "./log-sizes.ts";
+} from "../../model/key-value.ts";
+import type { StorageCrashPoint } from "../crash-points.ts";
+import { entryPayloadBytes, findReadFailure, limitEntries } from "../log/log-bounds.ts";
+import { LogSizes } from "../log/log-sizes.ts";
 import { MemoryDisk, type MemoryImage } from "./memory-disk.ts";
-import { OrderedRows } from "../utils/ordered-rows.ts";
+import { OrderedRows } from "../../model/ordered-rows.ts";
 import {
   createStoreState,
   isSameAssignment,
@@ -24,7 +24,7 @@ import {
   stateGivenUp,
   statePersisted,
   stateRecovered,
-} from "./store-state.ts";
+} from "../store-state.ts";
 import {
   type ApplyOperations,
   type ClusterRecovery,
@@ -35,9 +35,9 @@ import {
   type StagedState,
   type Storage,
   type StoreIdentity,
-} from "./types.ts";
-import { createClosedError, createIdentityConflict } from "./storage-errors.ts";
-import { WriteLatch } from "./write-latch.ts";
+} from "../types.ts";
+import { createClosedError, createIdentityConflict } from "../storage-errors.ts";
+import { WriteLatch } from "../write-latch.ts";
 
 /**
  * Called before each write. A test or simulation may wait here, or throw the StorageError of a

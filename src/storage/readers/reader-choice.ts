@@ -1,5 +1,5 @@
 import type { StorageSpace } from "../types.ts";
-import { resumeBytesOf } from "../space-watch.ts";
+import { resumeBytesOf } from "../space/space-watch.ts";
 
 /** Deletions are refused with less than this share of the margin free. */
 const CRITICAL_SHARE = 9 / 16;

@@ -1,5 +1,5 @@
 import type { Logger } from "../../utils/logger.ts";
-import { FULL_VOLUME_EVENTS, readerEnded } from "../full-volume.ts";
+import { FULL_VOLUME_EVENTS, readerEnded } from "../space/full-volume.ts";
 import { StorageError, type StorageSpace } from "../types.ts";
 import type { OpenReaders, Reader } from "./open-readers.ts";
 import { chooseReaders, type HeldSpace, isCritical } from "./reader-choice.ts";

@@ -2,7 +2,7 @@ import { Buffer } from "node:buffer";
 import { open, readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { ByteReader } from "../../utils/bytes.ts";
-import { BLOCK_BYTES, HEADER_BYTES, PARTS, readRecord } from "../wal-records.ts";
+import { BLOCK_BYTES, HEADER_BYTES, PARTS, readRecord } from "../wal/wal-records.ts";
 
 const TABLE_FILE = /^(\d+)\.sst$/;
 

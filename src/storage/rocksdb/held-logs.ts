@@ -1,4 +1,4 @@
-import { COLUMN_NAMES, type ColumnName, paddingKey } from "./key-layout.ts";
+import { COLUMN_NAMES, type ColumnName, paddingKey } from "../key-layout.ts";
 import { type ColumnMemory, MEMTABLES_PER_COLUMN, type WriteOperation } from "./rocksdb-binding.ts";
 
 const MEBIBYTE = 1024 * 1024;

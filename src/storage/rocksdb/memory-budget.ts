@@ -1,4 +1,4 @@
-import type { ColumnName } from "./key-layout.ts";
+import type { ColumnName } from "../key-layout.ts";
 import { type ColumnMemory, MEMTABLES_PER_COLUMN } from "./rocksdb-binding.ts";
 
 const KIBIBYTE = 1024;

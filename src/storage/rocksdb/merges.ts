@@ -1,5 +1,5 @@
 import { availableParallelism } from "node:os";
-import type { ColumnName } from "./key-layout.ts";
+import type { ColumnName } from "../key-layout.ts";
 import { type ColumnMemory, MEMTABLES_PER_COLUMN } from "./rocksdb-binding.ts";
 
 /** RocksDB merges at most 25 files at a time, and the binding makes each half a memtable large. */

@@ -2,7 +2,7 @@ import { closeSync, existsSync, openSync, readdirSync, readSync } from "node:fs"
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import process from "node:process";
-import { StorageError } from "./types.ts";
+import { StorageError } from "../types.ts";
 
 /**
  * Names as in /proc/cpuinfo. The prebuilt binding uses all of these instructions. On a processor

@@ -1,9 +1,9 @@
-import type { RowRead } from "../utils/key-value.ts";
-import { assert } from "../utils/assert.ts";
-import { errorCode, errorText } from "../utils/thrown.ts";
-import { DISK_FULL } from "./full-volume.ts";
+import type { RowRead } from "../../model/key-value.ts";
+import { assert } from "../../utils/assert.ts";
+import { errorCode, errorText } from "../../utils/thrown.ts";
+import { DISK_FULL } from "../space/full-volume.ts";
 import { LatestGaps } from "./gaps.ts";
-import { type ColumnName, SYNC_MARK_KEY } from "./key-layout.ts";
+import { type ColumnName, SYNC_MARK_KEY } from "../key-layout.ts";
 import {
   type ImportBinding,
   importBinding,
@@ -12,9 +12,9 @@ import {
   type NativeBinding,
   type NativeRow,
 } from "./rocksdb-native.ts";
-import { createClosedError, REPLACE_OR_RESTORE_ADVICE } from "./storage-errors.ts";
-import { SyncedSequence } from "./sync-mark.ts";
-import { StorageError, type StorageErrorDetail } from "./types.ts";
+import { createClosedError, REPLACE_OR_RESTORE_ADVICE } from "../storage-errors.ts";
+import { SyncedSequence } from "../wal/sync-mark.ts";
+import { StorageError, type StorageErrorDetail } from "../types.ts";
 import { WriteJournal } from "./write-journal.ts";
 
 const NO_SPACE = /No space left on device|Disk quota exceeded/;

@@ -1,6 +1,6 @@
 import process from "node:process";
 import { checkProcessor } from "./processor-check.ts";
-import { StorageError } from "./types.ts";
+import { StorageError } from "../types.ts";
 
 /**
  * The native functions of the RocksDB binding that are used here (the dependency named `rocksdb`,

@@ -1,5 +1,5 @@
-import { generationKey, raftKey, type RaftRecordName, stateRecordKey } from "./key-layout.ts";
-import type { StateRecordName } from "./key-layout.ts";
+import { generationKey, raftKey, type RaftRecordName, stateRecordKey } from "../key-layout.ts";
+import type { StateRecordName } from "../key-layout.ts";
 import {
   checkStoreFormat,
   createRecordCorruption,
@@ -16,10 +16,10 @@ import {
   encodeLogBounds,
   encodeMemberBook,
   encodeStoreFormat,
-} from "./record-codec.ts";
+} from "../record-codec.ts";
 import type { RocksDb, WriteOperation } from "./rocksdb-binding.ts";
-import { findStateInconsistency, type StoreState } from "./store-state.ts";
-import { COLUMN_NAMES } from "./key-layout.ts";
+import { findStateInconsistency, type StoreState } from "../store-state.ts";
+import { COLUMN_NAMES } from "../key-layout.ts";
 
 // Maps the records of a StoreState to keys of the database.
 

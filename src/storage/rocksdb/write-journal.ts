@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
-import { readUint32 } from "../utils/bytes.ts";
-import { generationKey, rowsEnd } from "./key-layout.ts";
+import { readUint32 } from "../../utils/bytes.ts";
+import { generationKey, rowsEnd } from "../key-layout.ts";
 
 /** The ring has the keys of roughly the last 10,000 puts. Both sizes are powers of two. */
 const RING_BYTES: number = 512 * 1024;

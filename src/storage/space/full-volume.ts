@@ -1,4 +1,4 @@
-import type { StorageSpace } from "./types.ts";
+import type { StorageSpace } from "../types.ts";
 
 // Everything that users read about a volume without enough space.
 

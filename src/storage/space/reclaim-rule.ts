@@ -1,4 +1,4 @@
-import type { StorageSpace } from "./types.ts";
+import type { StorageSpace } from "../types.ts";
 
 /** The least time between two reclaims: each writes two memtables of padding for every column. */
 export const RECLAIM_PAUSE_MS = 3000;

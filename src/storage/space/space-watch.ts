@@ -1,11 +1,11 @@
 import { readdir, stat, statfs } from "node:fs/promises";
 import { join } from "node:path";
-import type { Logger } from "../utils/logger.ts";
+import type { Logger } from "../../utils/logger.ts";
 import { FULL_VOLUME_EVENTS } from "./full-volume.ts";
 import { SpaceReserve } from "./space-reserve.ts";
-import type { StorageSpace } from "./types.ts";
+import type { StorageSpace } from "../types.ts";
 import { writeClaim } from "./volume-claim.ts";
-import { errorCode } from "../utils/thrown.ts";
+import { errorCode } from "../../utils/thrown.ts";
 
 const MEBIBYTE = 1024 * 1024;
 

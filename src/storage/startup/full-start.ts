@@ -1,19 +1,19 @@
 import { copyFile, mkdtemp, readdir, rm, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { syncFolder } from "../utils/durable-file.ts";
-import type { Logger } from "../utils/logger.ts";
-import { errorText } from "../utils/thrown.ts";
-import { FULL_VOLUME_EVENTS } from "./full-volume.ts";
-import { rewriteDurably } from "./rewrite-durably.ts";
-import { RocksDb, type RocksDbOptions } from "./rocksdb-binding.ts";
-import { readPlaces } from "./rocksdb-log.ts";
-import type { ImportBinding } from "./rocksdb-native.ts";
-import { readStoreState } from "./rocksdb-records.ts";
-import type { SpaceWatch } from "./space-watch.ts";
-import { StorageError } from "./types.ts";
-import { rangeOfFile, rowsInUse } from "./values/referring-rows.ts";
-import { ValueFiles } from "./values/value-files.ts";
+import { syncFolder } from "../../utils/durable-file.ts";
+import type { Logger } from "../../utils/logger.ts";
+import { errorText } from "../../utils/thrown.ts";
+import { FULL_VOLUME_EVENTS } from "../space/full-volume.ts";
+import { rewriteDurably } from "../files/rewrite-durably.ts";
+import { RocksDb, type RocksDbOptions } from "../rocksdb/rocksdb-binding.ts";
+import { readPlaces } from "../log/rocksdb-log.ts";
+import type { ImportBinding } from "../rocksdb/rocksdb-native.ts";
+import { readStoreState } from "../rocksdb/rocksdb-records.ts";
+import type { SpaceWatch } from "../space/space-watch.ts";
+import { StorageError } from "../types.ts";
+import { rangeOfFile, rowsInUse } from "../values/referring-rows.ts";
+import { ValueFiles } from "../values/value-files.ts";
 
 // RocksDB needs space to open a database, but only the database knows which value files are unused.
 // The binding has no read-only mode. So on a full volume, the database is first opened in a scratch

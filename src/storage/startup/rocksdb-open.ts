@@ -1,24 +1,24 @@
-import { assert } from "../utils/assert.ts";
-import { SILENT_LOGGER } from "../utils/logger.ts";
-import { type BatchWriter, ThreadBatchWriter } from "./batch-writer.ts";
-import { EntryWindow } from "./entry-window.ts";
+import { assert } from "../../utils/assert.ts";
+import { SILENT_LOGGER } from "../../utils/logger.ts";
+import { type BatchWriter, ThreadBatchWriter } from "../writer/batch-writer.ts";
+import { EntryWindow } from "../log/entry-window.ts";
 import { makeRoomToOpen } from "./full-start.ts";
-import { HeldLogs } from "./held-logs.ts";
-import { LogSizes } from "./log-sizes.ts";
-import { MEMORY_BUDGET_BYTES_MIN, shareMemory } from "./memory-budget.ts";
-import { findParallelism } from "./merges.ts";
-import { RocksDb } from "./rocksdb-binding.ts";
-import type { RocksDbStorageDependencies, RocksDbStorageOptions } from "./rocksdb-options.ts";
-import { readStoreState } from "./rocksdb-records.ts";
+import { HeldLogs } from "../rocksdb/held-logs.ts";
+import { LogSizes } from "../log/log-sizes.ts";
+import { MEMORY_BUDGET_BYTES_MIN, shareMemory } from "../rocksdb/memory-budget.ts";
+import { findParallelism } from "../rocksdb/merges.ts";
+import { RocksDb } from "../rocksdb/rocksdb-binding.ts";
+import type { RocksDbStorageDependencies, RocksDbStorageOptions } from "../rocksdb-options.ts";
+import { readStoreState } from "../rocksdb/rocksdb-records.ts";
 import { createStore, cutTornEntries, deleteLeftovers, readLog } from "./rocksdb-recovery.ts";
-import { SpaceWatch } from "./space-watch.ts";
+import { SpaceWatch } from "../space/space-watch.ts";
 import { fileSystemBytes, prepareFolder } from "./store-folder.ts";
-import type { StoreState } from "./store-state.ts";
-import type { TermRuns } from "./term-runs.ts";
-import { LargeValues } from "./values/large-values.ts";
-import { findIncompleteFiles, rangeOfFile } from "./values/referring-rows.ts";
-import { readClaim } from "./volume-claim.ts";
-import { WorkerBatchWriter } from "./worker-batch-writer.ts";
+import type { StoreState } from "../store-state.ts";
+import type { TermRuns } from "../log/term-runs.ts";
+import { LargeValues } from "../values/large-values.ts";
+import { findIncompleteFiles, rangeOfFile } from "../values/referring-rows.ts";
+import { readClaim } from "../space/volume-claim.ts";
+import { WorkerBatchWriter } from "../writer/worker-batch-writer.ts";
 
 /** The parts of a store whose files are checked and whose log is read. */
 export interface OpenStore {

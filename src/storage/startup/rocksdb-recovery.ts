@@ -1,21 +1,21 @@
 import { randomUUID } from "node:crypto";
-import type { Logger } from "../utils/logger.ts";
-import type { EntryWindow } from "./entry-window.ts";
-import type { LogSizes } from "./log-sizes.ts";
-import { type ColumnName, generationKey, rowRange } from "./key-layout.ts";
-import { createRecordCorruption } from "./record-codec.ts";
-import type { KeyRange, RocksDb } from "./rocksdb-binding.ts";
+import type { Logger } from "../../utils/logger.ts";
+import type { EntryWindow } from "../log/entry-window.ts";
+import type { LogSizes } from "../log/log-sizes.ts";
+import { type ColumnName, generationKey, rowRange } from "../key-layout.ts";
+import { createRecordCorruption } from "../record-codec.ts";
+import type { KeyRange, RocksDb } from "../rocksdb/rocksdb-binding.ts";
 import {
   compactedRange,
   findTornEntry,
   type LogStore,
   readStoredEntries,
   truncateOperations,
-} from "./rocksdb-log.ts";
-import { recordOperations } from "./rocksdb-records.ts";
-import { createStoreState, type StoreState, stateTorn } from "./store-state.ts";
-import { type LargeValues, readValuesSynced } from "./values/large-values.ts";
-import { TermRuns } from "./term-runs.ts";
+} from "../log/rocksdb-log.ts";
+import { recordOperations } from "../rocksdb/rocksdb-records.ts";
+import { createStoreState, type StoreState, stateTorn } from "../store-state.ts";
+import { type LargeValues, readValuesSynced } from "../values/large-values.ts";
+import { TermRuns } from "../log/term-runs.ts";
 
 // The work that is done once, when a store is opened.
 

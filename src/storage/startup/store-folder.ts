@@ -1,13 +1,13 @@
 import { chmod, mkdir, readdir, stat, statfs } from "node:fs/promises";
 import { join } from "node:path";
-import type { Logger } from "../utils/logger.ts";
-import { errorCode, errorText, isDiskFull } from "../utils/thrown.ts";
-import { DISK_FULL } from "./full-volume.ts";
-import { RocksDb } from "./rocksdb-binding.ts";
-import type { ImportBinding } from "./rocksdb-native.ts";
-import { REPLACE_OR_RESTORE_ADVICE } from "./storage-errors.ts";
-import { StorageError } from "./types.ts";
-import { checkWriteAheadLog, cutWriteAheadLog } from "./wal-check.ts";
+import type { Logger } from "../../utils/logger.ts";
+import { errorCode, errorText, isDiskFull } from "../../utils/thrown.ts";
+import { DISK_FULL } from "../space/full-volume.ts";
+import { RocksDb } from "../rocksdb/rocksdb-binding.ts";
+import type { ImportBinding } from "../rocksdb/rocksdb-native.ts";
+import { REPLACE_OR_RESTORE_ADVICE } from "../storage-errors.ts";
+import { StorageError } from "../types.ts";
+import { checkWriteAheadLog, cutWriteAheadLog } from "../wal/wal-check.ts";
 
 /** Names the newest manifest. RocksDB treats a folder without this file as empty. */
 const CURRENT_FILE = "CURRENT";

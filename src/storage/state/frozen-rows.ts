@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
-import { EMPTY_BYTES, type LogIndex } from "../raft/types.ts";
-import type { KeyValue, RowRead, RowsRequest, ScanRange } from "../utils/key-value.ts";
-import { type Gap, Gaps } from "./gaps.ts";
+import { EMPTY_BYTES, type LogIndex } from "../../raft/types.ts";
+import type { KeyValue, RowRead, RowsRequest, ScanRange } from "../../model/key-value.ts";
+import { type Gap, Gaps } from "../rocksdb/gaps.ts";
 import {
   fromRowKey,
   generationKey,
@@ -9,10 +9,10 @@ import {
   rowKey,
   rowsEnd,
   stateRecordKey,
-} from "./key-layout.ts";
-import { createRecordCorruption, decodeApplied } from "./record-codec.ts";
-import type { KeyRange, RocksDb, RocksDbCursor, StoredRow } from "./rocksdb-binding.ts";
-import { createClosedError } from "./storage-errors.ts";
+} from "../key-layout.ts";
+import { createRecordCorruption, decodeApplied } from "../record-codec.ts";
+import type { KeyRange, RocksDb, RocksDbCursor, StoredRow } from "../rocksdb/rocksdb-binding.ts";
+import { createClosedError } from "../storage-errors.ts";
 
 /**
  * A scan reads few rows at first, because those beyond its limit of bytes are wasted. Each further

@@ -1,5 +1,5 @@
-import type { LogIndex } from "../raft/types.ts";
-import { assert } from "../utils/assert.ts";
+import type { LogIndex } from "../../raft/types.ts";
+import { assert } from "../../utils/assert.ts";
 import type {
   KeyValue,
   KeyValueView,
@@ -7,12 +7,12 @@ import type {
   RowRead,
   RowsRequest,
   ScanRange,
-} from "../utils/key-value.ts";
+} from "../../model/key-value.ts";
 import { FrozenRows } from "./frozen-rows.ts";
-import type { OpenReaders, Reader } from "./readers/open-readers.ts";
-import type { LogStore } from "./rocksdb-log.ts";
-import type { StorageError } from "./types.ts";
-import type { FilePin } from "./values/file-pins.ts";
+import type { OpenReaders, Reader } from "../readers/open-readers.ts";
+import type { LogStore } from "../log/rocksdb-log.ts";
+import type { StorageError } from "../types.ts";
+import type { FilePin } from "../values/file-pins.ts";
 import {
   placeOfRow,
   rowHead,
@@ -20,9 +20,9 @@ import {
   type TailSource,
   wholeRow,
   wholeRows,
-} from "./values/split-row.ts";
-import type { Tail } from "./values/tail-runs.ts";
-import type { ValueFiles } from "./values/value-files.ts";
+} from "../values/split-row.ts";
+import type { Tail } from "../values/tail-runs.ts";
+import type { ValueFiles } from "../values/value-files.ts";
 
 /** Frozen rows together with the value files that they refer to. Several views share one. */
 export class FrozenState implements Reader {

@@ -1,6 +1,6 @@
 import type { OpenReaders, Reader } from "../readers/open-readers.ts";
 import type { HeldSpace } from "../readers/reader-choice.ts";
-import { resumeBytesOf } from "../space-watch.ts";
+import { resumeBytesOf } from "../space/space-watch.ts";
 import type { StorageSpace } from "../types.ts";
 
 const MEBIBYTE = 1024 * 1024;

@@ -1,10 +1,10 @@
 import type { Entry, LogIndex } from "../../raft/types.ts";
 import { assert } from "../../utils/assert.ts";
-import { LARGE_VALUE_BYTES } from "../../utils/key-value.ts";
+import { LARGE_VALUE_BYTES } from "../../model/key-value.ts";
 import { raftKey } from "../key-layout.ts";
 import { OpenReaders } from "../readers/open-readers.ts";
 import { decodeValuesSynced, encodeValuesSynced, type LogPlace } from "../record-codec.ts";
-import type { RocksDb, WriteOperation } from "../rocksdb-binding.ts";
+import type { RocksDb, WriteOperation } from "../rocksdb/rocksdb-binding.ts";
 import type { LogBounds } from "../store-state.ts";
 import type { StorageSpace } from "../types.ts";
 import { CopyPermits } from "./copy-permits.ts";

@@ -1,5 +1,5 @@
 import { fromValueKey, rowKey, valueKey } from "../key-layout.ts";
-import type { KeyRange, RocksDb } from "../rocksdb-binding.ts";
+import type { KeyRange, RocksDb } from "../rocksdb/rocksdb-binding.ts";
 import { placeOfRow } from "./split-row.ts";
 import type { ValueFiles } from "./value-files.ts";
 import type { ValuePlace } from "./value-place.ts";

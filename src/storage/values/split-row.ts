@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
-import type { KeyValueWrite, RowRead } from "../../utils/key-value.ts";
+import type { KeyValueWrite, RowRead } from "../../model/key-value.ts";
 import { rowKey, valueKey } from "../key-layout.ts";
-import type { WriteOperation } from "../rocksdb-binding.ts";
+import type { WriteOperation } from "../rocksdb/rocksdb-binding.ts";
 import type { Tail } from "./tail-runs.ts";
 import type { ValueFiles } from "./value-files.ts";
 import { PLACE_BYTES, readPlace, type ValuePlace, writePlace } from "./value-place.ts";

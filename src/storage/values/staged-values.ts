@@ -1,5 +1,5 @@
-import type { KeyValueWrite } from "../../utils/key-value.ts";
-import type { WriteOperation } from "../rocksdb-binding.ts";
+import type { KeyValueWrite } from "../../model/key-value.ts";
+import type { WriteOperation } from "../rocksdb/rocksdb-binding.ts";
 import { rowOperations } from "./split-row.ts";
 import type { ValueFiles } from "./value-files.ts";
 import { ValueStream } from "./value-stream.ts";

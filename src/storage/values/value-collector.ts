@@ -2,7 +2,7 @@ import { Buffer } from "node:buffer";
 import { toError } from "../../utils/thrown.ts";
 import { fromValueKey, keyAfter, rowKey, valueKey } from "../key-layout.ts";
 import type { OpenReaders, Reader } from "../readers/open-readers.ts";
-import type { KeyRange, RocksDb, WriteOperation } from "../rocksdb-binding.ts";
+import type { KeyRange, RocksDb, WriteOperation } from "../rocksdb/rocksdb-binding.ts";
 import type { StorageSpace } from "../types.ts";
 import type { CopyPermits } from "./copy-permits.ts";
 import { isValueDamaged } from "./damage-reports.ts";

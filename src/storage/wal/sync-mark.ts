@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
-import { checkSafeInteger } from "../raft/types.ts";
-import { readUint64, writeUint64 } from "../utils/bytes.ts";
-import { SYNC_MARK_KEY } from "./key-layout.ts";
+import { checkSafeInteger } from "../../raft/types.ts";
+import { readUint64, writeUint64 } from "../../utils/bytes.ts";
+import { SYNC_MARK_KEY } from "../key-layout.ts";
 
 /**
  * The first operation of every batch: the RocksDB sequence number up to which everything was synced

@@ -1,9 +1,9 @@
 import { open, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { REPLACE_OR_RESTORE_ADVICE } from "./storage-errors.ts";
-import { StorageError } from "./types.ts";
+import { REPLACE_OR_RESTORE_ADVICE } from "../storage-errors.ts";
+import { StorageError } from "../types.ts";
 import { readWalFile, type WalFile, WalOrderError } from "./wal-file.ts";
-import { errorCode, errorText } from "../utils/thrown.ts";
+import { errorCode, errorText } from "../../utils/thrown.ts";
 
 const ADVICE = `RocksDB would silently forget all that was written after it, votes and acknowledged entries included; ${REPLACE_OR_RESTORE_ADVICE}`;
 

@@ -1,5 +1,5 @@
 import { type FileHandle, open } from "node:fs/promises";
-import { viewOf } from "../utils/bytes.ts";
+import { viewOf } from "../../utils/bytes.ts";
 import { readSyncMark, SYNC_MARK_BYTES } from "./sync-mark.ts";
 import {
   BLOCK_BYTES,

@@ -1,5 +1,5 @@
-import { crc32c } from "../utils/crc32c.ts";
-import { viewOf } from "../utils/bytes.ts";
+import { crc32c } from "../../utils/crc32c.ts";
+import { viewOf } from "../../utils/bytes.ts";
 
 /**
  * The physical format of RocksDB's write-ahead log. It has blocks of 32 KiB with records that never

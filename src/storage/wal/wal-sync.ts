@@ -1,8 +1,8 @@
 import { fdatasync, fstatSync, openSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { assert } from "../utils/assert.ts";
-import { errorCode } from "../utils/thrown.ts";
-import { SharedDescriptor } from "./shared-descriptor.ts";
+import { assert } from "../../utils/assert.ts";
+import { errorCode } from "../../utils/thrown.ts";
+import { SharedDescriptor } from "../files/shared-descriptor.ts";
 
 const LOG_FILE = /^\d+\.log$/;
 

@@ -1,7 +1,7 @@
-import { viewOf } from "../utils/bytes.ts";
-import { COLUMN_NAMES } from "./key-layout.ts";
-import type { WriteOperation } from "./rocksdb-binding.ts";
-import { assert } from "../utils/assert.ts";
+import { viewOf } from "../../utils/bytes.ts";
+import { COLUMN_NAMES } from "../key-layout.ts";
+import type { WriteOperation } from "../rocksdb/rocksdb-binding.ts";
+import { assert } from "../../utils/assert.ts";
 
 /**
  * Encodes a batch in one buffer, which can be passed to another thread without copying. For each

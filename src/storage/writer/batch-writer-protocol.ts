@@ -1,5 +1,5 @@
-import type { KeyRange } from "./rocksdb-binding.ts";
-import type { StorageErrorDetail } from "./types.ts";
+import type { KeyRange } from "../rocksdb/rocksdb-binding.ts";
+import type { StorageErrorDetail } from "../types.ts";
 
 /** The data that the writer thread starts with. */
 export interface WriterThreadData {

@@ -2,9 +2,9 @@
 // used unless a source of it is newer. On Node.js 20 workers ignore `--import`, so tsx is registered here.
 import { readdirSync, statSync } from "node:fs";
 
-const built = new URL("../../dist/storage/batch-writer-thread.js", import.meta.url);
-const sources = ["./", "../utils/"].flatMap((folder) =>
-  readdirSync(new URL(folder, import.meta.url)).map(
+const built = new URL("../../../dist/storage/writer/batch-writer-thread.js", import.meta.url);
+const sources = ["../", "../../utils/", "../../model/"].flatMap((folder) =>
+  readdirSync(new URL(folder, import.meta.url), { recursive: true }).map(
     (name) => new URL(folder + name, import.meta.url),
   ),
 );

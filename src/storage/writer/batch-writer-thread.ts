@@ -1,10 +1,10 @@
 /** The program of the writer's thread: started by WorkerBatchWriter, never imported. */
 import { parentPort, workerData } from "node:worker_threads";
-import { assert, assertNever } from "../utils/assert.ts";
+import { assert, assertNever } from "../../utils/assert.ts";
 import { decodeBatch } from "./batch-codec.ts";
 import type { WriterRequest, WriterResponse, WriterThreadData } from "./batch-writer-protocol.ts";
-import { RocksDb } from "./rocksdb-binding.ts";
-import { StorageError } from "./types.ts";
+import { RocksDb } from "../rocksdb/rocksdb-binding.ts";
+import { StorageError } from "../types.ts";
 
 const port = parentPort;
 assert(port !== null, "the batch writer's thread is started as a worker");

@@ -1,4 +1,4 @@
-import type { KeyRange, RocksDb, WriteOperation } from "./rocksdb-binding.ts";
+import type { KeyRange, RocksDb, WriteOperation } from "../rocksdb/rocksdb-binding.ts";
 
 /** Writes batches to the database, in the order of the calls. */
 export interface BatchWriter {

@@ -1,11 +1,16 @@
 import { Worker } from "node:worker_threads";
-import { assert } from "../utils/assert.ts";
+import { assert } from "../../utils/assert.ts";
 import { encodeBatch } from "./batch-codec.ts";
 import type { BatchWriter } from "./batch-writer.ts";
 import type { WriterRequest, WriterResponse, WriterThreadData } from "./batch-writer-protocol.ts";
-import { bytesOf, type KeyRange, type RocksDb, type WriteOperation } from "./rocksdb-binding.ts";
-import { StorageError } from "./types.ts";
-import { WalSync } from "./wal-sync.ts";
+import {
+  bytesOf,
+  type KeyRange,
+  type RocksDb,
+  type WriteOperation,
+} from "../rocksdb/rocksdb-binding.ts";
+import { StorageError } from "../types.ts";
+import { WalSync } from "../wal/wal-sync.ts";
 
 interface PendingRequest {
   /** The request was a write with RocksDB's own sync. */
@@ -21,8 +26,8 @@ interface PendingRequest {
 function createWorker(workerData: WriterThreadData): Worker {
   const isSource = import.meta.url.endsWith(".ts");
   const program = isSource
-    ? "../storage/batch-writer-thread.dev.mjs"
-    : "../storage/batch-writer-thread.js";
+    ? "./batch-writer-thread.dev.mjs"
+    : "../storage/writer/batch-writer-thread.js";
   return new Worker(new URL(program, import.meta.url), { workerData });
 }
 

@@ -1,12 +1,15 @@
 import { readFileSync } from "node:fs";
-import { API_GROUP, API_VERSION, KIND } from "../../src/gen/raftcluster.js";
-import type { RaftCluster } from "../../src/operator/crd/api-types.ts";
-import { compactionOfNewCluster, type HistoryBounds } from "../../src/operator/crd/compaction.ts";
-import { nodeArguments } from "../../src/operator/crd/node-arguments.ts";
-import { buildPodTemplate } from "../../src/operator/kubernetes/manifests/pod-template.ts";
-import { isJsonObject, quantityValue } from "../../src/operator/crd/schema.ts";
-import { heapFlags } from "../../src/process/heap-restart.ts";
-import { parseManifest } from "../../src/operator/crd/spec.ts";
+import { API_GROUP, API_VERSION, KIND } from "../../../src/gen/raftcluster.js";
+import type { RaftCluster } from "../../../src/operator/crd/api-types.ts";
+import {
+  compactionOfNewCluster,
+  type HistoryBounds,
+} from "../../../src/operator/crd/compaction.ts";
+import { nodeArguments } from "../../../src/operator/crd/node-arguments.ts";
+import { buildPodTemplate } from "../../../src/operator/kubernetes-host/manifests/pod-template.ts";
+import { isJsonObject, quantityValue } from "../../../src/operator/crd/schema.ts";
+import { heapFlags } from "../../../src/process/memory/heap-restart.ts";
+import { parseManifest } from "../../../src/operator/crd/spec.ts";
 
 const MIB = 1024 * 1024;
 /** Of a pod without a limit, which would plan with all memory of whatever machine it is on. */
@@ -57,7 +60,7 @@ export function defaultPod(spec: object = {}): DefaultPod {
 }
 
 export function imageEnvironment(): Readonly<Record<string, string>> {
-  const dockerfile = readFileSync(new URL("../../Dockerfile", import.meta.url), "utf8");
+  const dockerfile = readFileSync(new URL("../../../Dockerfile", import.meta.url), "utf8");
   const [, settings = ""] = /^ENV (.*)$/m.exec(dockerfile) ?? [];
   return Object.fromEntries(
     [...settings.matchAll(/(\w+)=(\S+)/g)].map(([, name = "", value = ""]) => [name, value]),

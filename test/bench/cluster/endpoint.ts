@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { H2Connection } from "../support/h2-client.ts";
+import { H2Connection } from "../../support/h2-client.ts";
 
 export interface Endpoint {
   readonly host: string;

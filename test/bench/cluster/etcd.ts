@@ -2,10 +2,10 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { etcdserverpb } from "../../src/gen/proto.js";
-import { ByteReader } from "../../src/utils/bytes.ts";
-import type { EtcdProgram } from "../support/etcd-process.ts";
-import { freeAddress } from "../support/free-port.ts";
+import { etcdserverpb } from "../../../src/gen/proto.js";
+import { ByteReader } from "../../../src/utils/bytes.ts";
+import type { EtcdProgram } from "../../support/etcd-process.ts";
+import { freeAddress } from "../../support/free-port.ts";
 import { connect, TLS_SCHEME } from "./endpoint.ts";
 import { poll, type Subject, type SubjectMember, waitForPut } from "./subject.ts";
 

@@ -1,5 +1,5 @@
-import { etcdserverpb } from "../../src/gen/proto.js";
-import type { H2Connection } from "../support/h2-client.ts";
+import { etcdserverpb } from "../../../src/gen/proto.js";
+import type { H2Connection } from "../../support/h2-client.ts";
 import { connect } from "./endpoint.ts";
 import { poll, SETTLE_MS_MAX, type Subject } from "./subject.ts";
 

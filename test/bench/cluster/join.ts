@@ -6,8 +6,8 @@ import {
   type IncomingHttpHeaders,
 } from "node:http2";
 import { setTimeout as sleep } from "node:timers/promises";
-import { etcdserverpb } from "../../src/gen/proto.js";
-import { messagePrefix } from "../../src/grpc/grpc-wire.ts";
+import { etcdserverpb } from "../../../src/gen/proto.js";
+import { messagePrefix } from "../../../src/grpc/grpc-wire.ts";
 import { authorityOf, connect, TLS_SCHEME } from "./endpoint.ts";
 import { formatFigures } from "./figures.ts";
 import { cpuSeconds, memoryMib, writtenBytes } from "./process-usage.ts";

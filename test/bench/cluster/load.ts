@@ -1,14 +1,14 @@
 /**
  * Our own load generator, a process of its own, which prints one JSON line, a LoadResult:
  *
- *     tsx test/bench/load.ts LOAD
+ *     tsx test/bench/cluster/load.ts LOAD
  *
  * LOAD is a Load as JSON. Each client has one call under way. The one in `go/` takes and prints the
  * same, but does not fill a cluster.
  */
 import { randomBytes } from "node:crypto";
-import { etcdserverpb } from "../../src/gen/proto.js";
-import type { H2Connection } from "../support/h2-client.ts";
+import { etcdserverpb } from "../../../src/gen/proto.js";
+import type { H2Connection } from "../../support/h2-client.ts";
 import { type Call, callAt, keyOf } from "./calls.ts";
 import { connect } from "./endpoint.ts";
 import type { Load, LoadResult } from "./generators.ts";

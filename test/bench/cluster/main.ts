@@ -41,8 +41,8 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { cpus, tmpdir } from "node:os";
 import { join } from "node:path";
-import { findEtcd } from "../support/etcd-process.ts";
-import { TestCa, writeCertificates } from "../support/test-certificates.ts";
+import { findEtcd } from "../../support/etcd-process.ts";
+import { TestCa, writeCertificates } from "../../support/test-certificates.ts";
 import { type Operation, OPERATIONS } from "./calls.ts";
 import { defaultPod, withOverrides } from "./default-pod.ts";
 import { AUTHORITY_VARIABLE } from "./endpoint.ts";

@@ -1,13 +1,13 @@
 /**
- * `npx tsx test/bench/scrub.ts [OBJECTS]`: one member gets 130,000 objects of 10 to 20 kB (2 GB).
+ * `npx tsx test/bench/cluster/scrub.ts [OBJECTS]`: one member gets 130,000 objects of 10 to 20 kB (2 GB).
  * This measures what a scrub costs an idle member, and what clients notice of it. It needs a build
  * and Go, and takes about five minutes.
  */
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { raft } from "../../src/gen/proto.js";
-import { GrpcChannel } from "../support/grpc-channel.ts";
-import type { RaftNodeProcess } from "../support/raft-node-process.ts";
+import { raft } from "../../../src/gen/proto.js";
+import { GrpcChannel } from "../../support/grpc-channel.ts";
+import type { RaftNodeProcess } from "../../support/raft-node-process.ts";
 import { type Phase, runPhase } from "./objects.ts";
 import { OurCluster } from "./ours.ts";
 import { cpuSeconds } from "./process-usage.ts";

@@ -4,7 +4,7 @@
  * keys in batches of 60 puts, without a log or a network, and then reads them. Half of each value
  * is random.
  *
- * Run: npx tsx test/bench/state-rows.ts [rounds]
+ * Run: npx tsx test/bench/cluster/state-rows.ts [rounds]
  */
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
@@ -12,13 +12,13 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
-import { initialClusterState } from "../../src/core/initial-cluster-state.ts";
-import { encodeKvCommand } from "../../src/state-machine/kv/commands/command.ts";
-import { KvStateMachine } from "../../src/state-machine/kv/kv-state-machine.ts";
-import { KV_RANGE_DEFAULTS } from "../../src/state-machine/kv/commands/query.ts";
-import { RocksDbStorage } from "../../src/storage/rocksdb-storage.ts";
-import { Random } from "../support/random.ts";
-import { applyBatch } from "../support/stored-kv.ts";
+import { initialClusterState } from "../../../src/core/members/initial-cluster-state.ts";
+import { encodeKvCommand } from "../../../src/state-machine/kv/commands/command.ts";
+import { KvStateMachine } from "../../../src/state-machine/kv/kv-state-machine.ts";
+import { KV_RANGE_DEFAULTS } from "../../../src/state-machine/kv/commands/query.ts";
+import { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
+import { Random } from "../../support/random.ts";
+import { applyBatch } from "../../support/stored-kv.ts";
 import { median } from "./statistics.ts";
 import { formatTable } from "./table.ts";
 

@@ -4,14 +4,14 @@
  * and applies the one before, while the loop "receives" the next batch: RECEIVE_MICROSECONDS of
  * work an entry, in slices, as a gRPC front does.
  *
- * Run: npx tsx test/bench/storage-persist.ts [seconds]
+ * Run: npx tsx test/bench/cluster/storage-persist.ts [seconds]
  */
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
-import type { PersistIn } from "../../src/storage/persist-in.ts";
-import { RocksDbStorage } from "../../src/storage/rocksdb-storage.ts";
+import type { PersistIn } from "../../../src/storage/writer/persist-in.ts";
+import { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
 
 const RECEIVE_MICROSECONDS = 20;
 const VALUE_BYTES = 256;

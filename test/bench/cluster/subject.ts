@@ -1,4 +1,4 @@
-import { etcdserverpb } from "../../src/gen/proto.js";
+import { etcdserverpb } from "../../../src/gen/proto.js";
 import { connect } from "./endpoint.ts";
 
 /** One process of a subject. */

@@ -1,7 +1,7 @@
 import { credentials } from "@grpc/grpc-js";
-import { etcdserverpb } from "../../src/gen/proto.js";
-import type { H2Connection } from "../support/h2-client.ts";
-import { WatchClient } from "../support/watch-client.ts";
+import { etcdserverpb } from "../../../src/gen/proto.js";
+import type { H2Connection } from "../../support/h2-client.ts";
+import { WatchClient } from "../../support/watch-client.ts";
 import { authorityOf, connect, connectionAddress } from "./endpoint.ts";
 import { formatFigures } from "./figures.ts";
 import { memoryMib } from "./process-usage.ts";

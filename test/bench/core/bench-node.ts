@@ -7,7 +7,7 @@ import {
   type NodeId,
   type RaftConfig,
   RawNode,
-} from "../../src/raft/index.ts";
+} from "../../../src/raft/index.ts";
 import { MemoryLog } from "./memory-log.ts";
 
 export interface BenchNodeOptions {

@@ -1,7 +1,7 @@
 import { performance } from "node:perf_hooks";
-import { EMPTY_BYTES, type Message, type NodeId } from "../../src/raft/index.ts";
-import { jointCommittedIndex, majorityCommittedIndex } from "../../src/raft/quorum.ts";
-import { assertNever } from "../../src/utils/assert.ts";
+import { EMPTY_BYTES, type Message, type NodeId } from "../../../src/raft/index.ts";
+import { jointCommittedIndex, majorityCommittedIndex } from "../../../src/raft/quorum.ts";
+import { assertNever } from "../../../src/utils/assert.ts";
 import { BenchNode, playedAnswer, settleAll, settleWithPlayedPeers } from "./bench-node.ts";
 import type { Measured, Work } from "./work.ts";
 

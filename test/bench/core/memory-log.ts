@@ -11,7 +11,7 @@ import {
   type Snapshot,
   type Term,
   type TermResult,
-} from "../../src/raft/index.ts";
+} from "../../../src/raft/index.ts";
 
 /** The log starts after a snapshot at this index and term, as etcd's tests do. */
 const BASE: { readonly index: LogIndex; readonly term: Term } = { index: 1, term: 1 };

@@ -7,11 +7,11 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { generateIdentity } from "age-encryption";
-import { BackupEncryption } from "../../src/backup/encryption/backup-encryption.ts";
-import { EncryptedDestination } from "../../src/backup/encryption/encrypted-destination.ts";
-import { FolderDestination } from "../../src/backup/folder-destination.ts";
-import { openOwnSnapshot } from "../../src/process/snapshots/own-snapshot.ts";
-import { largeSnapshot } from "../support/large-snapshot.ts";
+import { BackupEncryption } from "../../../src/backup/encryption/backup-encryption.ts";
+import { EncryptedDestination } from "../../../src/backup/encryption/encrypted-destination.ts";
+import { FolderDestination } from "../../../src/backup/folder-destination.ts";
+import { openOwnSnapshot } from "../../../src/snapshot-files/own-snapshot.ts";
+import { largeSnapshot } from "../../support/large-snapshot.ts";
 
 const SIZES_MIB = [128, 1024];
 

@@ -1,8 +1,8 @@
 import type { Server } from "@grpc/grpc-js";
-import { CLUSTER_LABEL } from "../../src/operator/crd/names.ts";
-import type { FakeObject } from "../support/fake-api-objects.ts";
-import type { FakeApiServer } from "../support/fake-api-server.ts";
-import { raftCluster } from "../unit/operator/kube/api-harness.ts";
+import { CLUSTER_LABEL } from "../../../src/operator/crd/names.ts";
+import type { FakeObject } from "../../support/fake-api-objects.ts";
+import type { FakeApiServer } from "../../support/fake-api-server.ts";
+import { raftCluster } from "../../unit/operator/kube-runtime/api-harness.ts";
 import { podAddress, serveNode } from "./nodes.ts";
 
 interface StatefulSetSpec {

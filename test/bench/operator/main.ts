@@ -16,11 +16,11 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { cpuSeconds, memoryMib } from "../bench/process-usage.ts";
-import { FakeApiServer } from "../support/fake-api-server.ts";
+import { cpuSeconds, memoryMib } from "../cluster/process-usage.ts";
+import { FakeApiServer } from "../../support/fake-api-server.ts";
 import { IdleClusters } from "./clusters.ts";
 
-const BUILT = fileURLToPath(new URL("../../dist/cli/raft-operator.js", import.meta.url));
+const BUILT = fileURLToPath(new URL("../../../dist/cli/raft-operator.js", import.meta.url));
 /** A real API server ends each watch after the time that the operator asks for. */
 const WATCH_MS = 40_000;
 const READY_TIMEOUT_MS = 1_800_000;

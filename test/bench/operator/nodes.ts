@@ -1,6 +1,6 @@
 import { Server, ServerCredentials, type sendUnaryData } from "@grpc/grpc-js";
-import { raft } from "../../src/gen/proto.js";
-import { ADMIN_PORT, peerAddress } from "../../src/operator/crd/names.ts";
+import { raft } from "../../../src/gen/proto.js";
+import { ADMIN_PORT, peerAddress } from "../../../src/operator/crd/names.ts";
 
 const { NodeState, Role, StatusRequest, StatusResponse } = raft.v1;
 

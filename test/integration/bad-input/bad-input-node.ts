@@ -2,8 +2,8 @@ import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, onTestFinished } from "vitest";
 import { etcdserverpb, raft } from "../../../src/gen/proto.js";
-import { shareMemory } from "../../../src/storage/memory-budget.ts";
-import { RocksDb } from "../../../src/storage/rocksdb-binding.ts";
+import { shareMemory } from "../../../src/storage/rocksdb/memory-budget.ts";
+import { RocksDb } from "../../../src/storage/rocksdb/rocksdb-binding.ts";
 import { eventually } from "../../support/eventually.ts";
 import {
   RaftNodeProcess,

@@ -2,7 +2,7 @@ import { rename } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { eventually } from "../../support/eventually.ts";
-import { RaftctlProcess, type Running } from "../local/raftctl-process.ts";
+import { RaftctlProcess, type Running } from "../../support/raftctl-process.ts";
 import { AcknowledgedPuts, CODE, ServingNode, dataFolder, newFolder } from "./bad-input-node.ts";
 
 async function stop(up: Running): Promise<void> {

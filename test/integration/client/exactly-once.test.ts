@@ -7,7 +7,7 @@ import { eventually } from "../../support/eventually.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";
 
 const MODULE = fileURLToPath(
-  new URL("../../package/programs/released/counter.js", import.meta.url),
+  new URL("../../suites/package/programs/released/counter.js", import.meta.url),
 );
 const PROPOSERS = 4;
 

@@ -7,7 +7,7 @@ import { connect } from "../../../src/client/connect.ts";
 import { startTlsCluster } from "../../support/tls-cluster.ts";
 
 const MODULE = fileURLToPath(
-  new URL("../../package/programs/released/counter.js", import.meta.url),
+  new URL("../../suites/package/programs/released/counter.js", import.meta.url),
 );
 
 it("a client with the cluster's certificates is served, and others learn why they are not", async () => {

@@ -2,9 +2,9 @@ import { describe, expect, it } from "vitest";
 import { raft } from "../../../src/gen/proto.js";
 import { latestKey } from "../../../src/state-machine/kv/rows/layout.ts";
 import { raftKey, rowKey } from "../../../src/storage/key-layout.ts";
-import { shareMemory } from "../../../src/storage/memory-budget.ts";
+import { shareMemory } from "../../../src/storage/rocksdb/memory-budget.ts";
 import { decodeLogBounds } from "../../../src/storage/record-codec.ts";
-import { RocksDb } from "../../../src/storage/rocksdb-binding.ts";
+import { RocksDb } from "../../../src/storage/rocksdb/rocksdb-binding.ts";
 import { eventually } from "../../support/eventually.ts";
 import { DamagedCluster, flipBit, valueOf } from "./damaged-cluster.ts";
 

@@ -1,7 +1,7 @@
 import { readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { type Finished, RaftctlProcess } from "../local/raftctl-process.ts";
+import { type Finished, RaftctlProcess } from "../../support/raftctl-process.ts";
 import { DamagedCluster } from "./damaged-cluster.ts";
 
 interface Tools {

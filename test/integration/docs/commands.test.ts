@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { makeFreshClone } from "../../package/fresh-clone.ts";
+import { makeFreshClone } from "../../suites/package/fresh-clone.ts";
 import {
   type Block,
   missingLines,

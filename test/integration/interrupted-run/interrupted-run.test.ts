@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
-import { identify } from "../../../src/operator/local/process-identity.ts";
+import { identify } from "../../../src/operator/local-host/process-identity.ts";
 import { eventually } from "../../support/eventually.ts";
 
 const PACKAGE = fileURLToPath(new URL("../../../", import.meta.url));

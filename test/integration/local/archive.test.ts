@@ -9,7 +9,7 @@ import { RunningArchive } from "../../support/running-archive.ts";
 import { installS3Server, S3Server } from "../../support/s3-server.ts";
 import { TcpProxy } from "../../support/tcp-proxy.ts";
 import { bytes, TestClient } from "../server/grpc-client.ts";
-import { type Finished, RaftctlProcess } from "./raftctl-process.ts";
+import { type Finished, RaftctlProcess } from "../../support/raftctl-process.ts";
 
 const pb = etcdserverpb;
 const s3 = installS3Server();

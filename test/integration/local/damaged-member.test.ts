@@ -2,7 +2,7 @@ import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { eventually } from "../../support/eventually.ts";
-import { RaftctlProcess } from "./raftctl-process.ts";
+import { RaftctlProcess } from "../../support/raftctl-process.ts";
 
 const SPEC = "  replicas: 3\n  resources: { limits: { memory: 256Mi } }\n";
 

@@ -4,7 +4,7 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { eventually } from "../../support/eventually.ts";
-import { RaftctlProcess, canMount } from "./raftctl-process.ts";
+import { RaftctlProcess, canMount } from "../../support/raftctl-process.ts";
 
 const ONE = "  replicas: 1\n";
 /** Far longer than any test: a command that only ends with its time fails. */
@@ -40,7 +40,8 @@ describe("a cluster that cannot start in the background", () => {
   it("is waited for where its node ends once and comes up then", async () => {
     const raftctl = await RaftctlProcess.create(ONE);
     const [module, once] = [join(raftctl.root, "flaky.mjs"), join(raftctl.root, "failed-once")];
-    const counter = new URL("../../package/programs/released/counter.js", import.meta.url).href;
+    const counter = new URL("../../suites/package/programs/released/counter.js", import.meta.url)
+      .href;
     await writeFile(
       module,
       `import { existsSync, writeFileSync } from "node:fs";

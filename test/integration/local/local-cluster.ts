@@ -11,9 +11,13 @@ import {
 } from "../../../src/operator/facts/admin-client.ts";
 import { ClusterReconciler } from "../../../src/operator/reconcile/cluster-reconciler.ts";
 import { HostError } from "../../../src/operator/crd/host-error.ts";
-import { clusterFolder, LocalHost, readToken } from "../../../src/operator/local/local-host.ts";
-import { LocalStore, nextVersion } from "../../../src/operator/local/local-store.ts";
-import { endProcess } from "../../../src/operator/local/pod-process.ts";
+import {
+  clusterFolder,
+  LocalHost,
+  readToken,
+} from "../../../src/operator/local-host/local-host.ts";
+import { LocalStore, nextVersion } from "../../../src/operator/local-host/local-store.ts";
+import { endProcess } from "../../../src/operator/local-host/pod-process.ts";
 import { type RaftClusterStatus, RECOVER_FROM } from "../../../src/operator/crd/api-types.ts";
 import { parseManifest } from "../../../src/operator/crd/spec.ts";
 import { SystemClock } from "../../../src/utils/clock.ts";

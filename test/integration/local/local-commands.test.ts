@@ -3,10 +3,10 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { readCluster } from "../../../src/cli/raftctl/local-clusters.ts";
-import type { LocalCluster } from "../../../src/cli/raftctl/local-clusters.ts";
+import { readCluster } from "../../../src/cli/raftctl/clusters/local-clusters.ts";
+import type { LocalCluster } from "../../../src/cli/raftctl/clusters/local-clusters.ts";
 import { eventually } from "../../support/eventually.ts";
-import { RaftctlProcess } from "./raftctl-process.ts";
+import { RaftctlProcess } from "../../support/raftctl-process.ts";
 
 const RETAIN = "  replicas: 1\n";
 const DETACHED = ["--detach", "--timeout", "600"] as const;

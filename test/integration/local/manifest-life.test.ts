@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { expect, it } from "vitest";
 import { eventually } from "../../support/eventually.ts";
-import { type Finished, RaftctlProcess } from "./raftctl-process.ts";
+import { type Finished, RaftctlProcess } from "../../support/raftctl-process.ts";
 
 async function apply(raftctl: RaftctlProcess, spec: string): Promise<Finished> {
   const header = "apiVersion: raft.crabmq.io/v1alpha1\nkind: RaftCluster\nmetadata:\n  name: it\n";

@@ -1,11 +1,11 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { readCluster } from "../../../src/cli/raftctl/local-clusters.ts";
-import { identify } from "../../../src/operator/local/process-identity.ts";
+import { readCluster } from "../../../src/cli/raftctl/clusters/local-clusters.ts";
+import { identify } from "../../../src/operator/local-host/process-identity.ts";
 import { eventually } from "../../support/eventually.ts";
 import { freeAddress } from "../../support/free-port.ts";
-import { RaftctlProcess } from "./raftctl-process.ts";
+import { RaftctlProcess } from "../../support/raftctl-process.ts";
 
 const RETAIN = "  replicas: 1\n";
 const DELETE = `${RETAIN}  storage: { retentionPolicy: { whenDeleted: Delete } }\n`;

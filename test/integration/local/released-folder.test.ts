@@ -6,8 +6,8 @@ import {
   type Release,
   releasedBuild,
   testedReleases,
-} from "../../roll/released-build.ts";
-import { type Finished, RaftctlProcess } from "./raftctl-process.ts";
+} from "../../suites/roll/released-build.ts";
+import { type Finished, RaftctlProcess } from "../../support/raftctl-process.ts";
 
 const SPEC = "  replicas: 3\n  resources: { limits: { memory: 256Mi } }\n";
 const PATIENT = "--timeout=600";

@@ -2,13 +2,13 @@ import { readFile, writeFile } from "node:fs/promises";
 import { deflateSync } from "node:zlib";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { joinPieces, onePiece } from "../../../src/backup/backup-destination.ts";
-import { quoteWord } from "../../../src/cli/raftctl/invocation.ts";
-import { openSnapshot } from "../../../src/process/snapshots/open-snapshot.ts";
+import { quoteWord } from "../../../src/cli/raftctl/shell/invocation.ts";
+import { openSnapshot } from "../../../src/snapshot-files/open-snapshot.ts";
 import { largeSnapshot } from "../../support/large-snapshot.ts";
 import { commandOf } from "../../support/programs.ts";
 import { installS3Server, S3Server } from "../../support/s3-server.ts";
 import { serveSnapshot } from "../../unit/cli/raftctl/fake-kv-server.ts";
-import { canMount } from "./raftctl-process.ts";
+import { canMount } from "../../support/raftctl-process.ts";
 import { hasProgram, SnapshotShell } from "./snapshot-shell.ts";
 
 const ZIP = "python3 -m zipfile -c";

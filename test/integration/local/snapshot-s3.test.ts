@@ -15,7 +15,7 @@ import { largeSnapshot } from "../../support/large-snapshot.ts";
 import { installS3Server, S3Server } from "../../support/s3-server.ts";
 import { TcpProxy } from "../../support/tcp-proxy.ts";
 import { serveSnapshot } from "../../unit/cli/raftctl/fake-kv-server.ts";
-import { canMount, type Finished, RaftctlProcess } from "./raftctl-process.ts";
+import { canMount, type Finished, RaftctlProcess } from "../../support/raftctl-process.ts";
 
 const SPEC = "  replicas: 1\n  resources: { limits: { memory: 256Mi } }\n";
 const BUCKET = "backups";

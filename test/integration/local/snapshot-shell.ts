@@ -3,9 +3,9 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { generateIdentity, identityToRecipient } from "age-encryption";
 import { expect } from "vitest";
-import { quoteWord } from "../../../src/cli/raftctl/invocation.ts";
+import { quoteWord } from "../../../src/cli/raftctl/shell/invocation.ts";
 import { commandOf } from "../../support/programs.ts";
-import { type Finished, RaftctlProcess } from "./raftctl-process.ts";
+import { type Finished, RaftctlProcess } from "../../support/raftctl-process.ts";
 
 export function hasProgram(name: string): boolean {
   return spawnSync("sh", ["-c", `command -v ${name}`]).status === 0;

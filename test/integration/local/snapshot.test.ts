@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { expect, it } from "vitest";
-import { clientEndpoints, readCluster } from "../../../src/cli/raftctl/local-clusters.ts";
-import { BBOLT_MAGIC } from "../../../src/process/snapshots/bbolt-format.ts";
+import { clientEndpoints, readCluster } from "../../../src/cli/raftctl/clusters/local-clusters.ts";
+import { BBOLT_MAGIC } from "../../../src/snapshot-files/etcd/bbolt-format.ts";
 import { findEtcdctl } from "../../support/etcd-process.ts";
-import { type Finished, RaftctlProcess } from "./raftctl-process.ts";
+import { type Finished, RaftctlProcess } from "../../support/raftctl-process.ts";
 
 const SPEC = "  replicas: 1\n  resources: { limits: { memory: 256Mi } }\n";
 

@@ -17,7 +17,7 @@ import { latin1, textOf, UserClient } from "../../support/user-client.ts";
 import { serve } from "../../unit/cli/raftctl/fake-kv-server.ts";
 import { repositoryPath } from "../../unit/manifests/repository.ts";
 import { SharedNode } from "../tenants/shared-node.ts";
-import { type Finished, RaftctlProcess } from "./raftctl-process.ts";
+import { type Finished, RaftctlProcess } from "../../support/raftctl-process.ts";
 
 const [etcd, etcdutl] = [findEtcd(), findEtcdutl()];
 

@@ -2,16 +2,19 @@ import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { countLost, DemoWriters } from "../../../src/cli/raftctl/demo-writers.ts";
-import { KvClient } from "../../../src/cli/raftctl/kv-client.ts";
-import { adminEndpoints, clientEndpoints } from "../../../src/cli/raftctl/local-clusters.ts";
-import { askNodes } from "../../../src/cli/raftctl/node-answers.ts";
+import { countLost, DemoWriters } from "../../../src/cli/raftctl/demo/demo-writers.ts";
+import { KvClient } from "../../../src/cli/raftctl/connect/kv-client.ts";
+import {
+  adminEndpoints,
+  clientEndpoints,
+} from "../../../src/cli/raftctl/clusters/local-clusters.ts";
+import { askNodes } from "../../../src/cli/raftctl/status/node-answers.ts";
 import type { NodeTls } from "../../../src/operator/facts/admin-client.ts";
 import { readCertificates } from "../../../src/tls/pem.ts";
 import { SystemClock } from "../../../src/utils/clock.ts";
 import { eventually } from "../../support/eventually.ts";
 import { TestCa } from "../../support/test-certificates.ts";
-import { RaftctlProcess } from "./raftctl-process.ts";
+import { RaftctlProcess } from "../../support/raftctl-process.ts";
 
 const DETACHED = ["--detach", "--timeout", "600"] as const;
 const COUNTER = fileURLToPath(new URL("../../../samples/counter/counter.js", import.meta.url));

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { RaftctlProcess } from "./raftctl-process.ts";
+import { RaftctlProcess } from "../../support/raftctl-process.ts";
 
 const SPEC = "  replicas: 1\n  resources: { limits: { memory: 256Mi } }\n";
 const DENIED = expect.stringContaining("etcdserver: permission denied") as string;

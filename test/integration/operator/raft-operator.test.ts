@@ -9,7 +9,7 @@ import { eventually } from "../../support/eventually.ts";
 import { FakeApiServer } from "../../support/fake-api-server.ts";
 import { FakeStatefulSets } from "../../support/fake-stateful-sets.ts";
 import { commandOf } from "../../support/programs.ts";
-import { raftCluster } from "../../unit/operator/kube/api-harness.ts";
+import { raftCluster } from "../../unit/operator/kube-runtime/api-harness.ts";
 
 interface Ended {
   readonly code: number | null;

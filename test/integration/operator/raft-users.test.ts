@@ -4,7 +4,7 @@ import { etcdserverpb as etcd } from "../../../src/gen/proto.js";
 import { clientMethod } from "../../../src/grpc/unary-client.ts";
 import { issueLeaf } from "../../../src/operator/cluster-certificates/issue.ts";
 import { eventually } from "../../support/eventually.ts";
-import { SIGNAL } from "../../unit/operator/kubernetes/kubernetes-world.ts";
+import { SIGNAL } from "../../unit/operator/kubernetes-host/kubernetes-world.ts";
 import { DAY_MS, encode, type SharedNode, startSharedNode, UserWorld } from "./user-world.ts";
 
 const PASSWORD = { authentication: { type: "Password" } };

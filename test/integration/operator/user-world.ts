@@ -11,7 +11,7 @@ import { type UserAdmin, UserAdminClient } from "../../../src/operator/facts/use
 import type { RaftUserStatus } from "../../../src/operator/users/raft-user.ts";
 import { SharedClusters } from "../../../src/operator/users/shared-clusters.ts";
 import { UserReconciler } from "../../../src/operator/users/user-reconciler.ts";
-import { RAFT_USERS } from "../../../src/operator/kube/kube-kinds.ts";
+import { RAFT_USERS } from "../../../src/operator/kube-runtime/kube-kinds.ts";
 import { findUndeclaredUsers } from "../../../src/operator/users/undeclared-users.ts";
 import { shownUser } from "../../../src/operator/users/user-metrics.ts";
 import type { Verdict } from "../../../src/operator/verdicts/transients.ts";
@@ -29,7 +29,7 @@ import {
   SIGNAL,
   startWorld,
   type World,
-} from "../../unit/operator/kubernetes/kubernetes-world.ts";
+} from "../../unit/operator/kubernetes-host/kubernetes-world.ts";
 
 export const DAY_MS: number = 24 * 3_600_000;
 /** The operator's clock begins in the past, so that the node accepts what it issues 61 days on. */

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { EXAMPLE_OUTPUT, readLibraryExample } from "../../package/library-example.ts";
+import { EXAMPLE_OUTPUT, readLibraryExample } from "../../suites/package/library-example.ts";
 
 const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 

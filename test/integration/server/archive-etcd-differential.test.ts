@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { FolderDestination } from "../../../src/backup/folder-destination.ts";
-import { openArchivedState } from "../../../src/cli/raftctl/archived-state.ts";
+import { openArchivedState } from "../../../src/cli/raftctl/snapshot/archived-state.ts";
 import { etcdserverpb } from "../../../src/gen/proto.js";
 import { isCallError } from "../../../src/grpc/unary-client.ts";
 import { KV_RANGE_DEFAULTS } from "../../../src/state-machine/kv/commands/query.ts";
@@ -12,8 +12,8 @@ import { RaftCluster } from "../../support/raft-cluster.ts";
 import { encodeKvRequest, RandomKvRequests } from "../../support/random-kv-requests.ts";
 import { RunningArchive } from "../../support/running-archive.ts";
 import { stagedDriver } from "../../support/staged-driver.ts";
-import { ALL, hex } from "../../unit/state-machine/kv/kv-driver.ts";
-import { RaftctlProcess } from "../local/raftctl-process.ts";
+import { ALL, hex } from "../../support/kv-driver.ts";
+import { RaftctlProcess } from "../../support/raftctl-process.ts";
 import { TestClient } from "./grpc-client.ts";
 
 const REQUESTS = 600;

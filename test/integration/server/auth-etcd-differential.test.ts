@@ -6,7 +6,7 @@ import { AnonymousCalls } from "../../../src/api/auth/auth-status.ts";
 import { guardService } from "../../../src/api/auth/guarded-service.ts";
 import { Passwords } from "../../../src/api/auth/passwords.ts";
 import { Tokens } from "../../../src/api/auth/tokens.ts";
-import { createAuthService } from "../../../src/api/auth-service.ts";
+import { createAuthService } from "../../../src/api/services/auth-service.ts";
 import { etcdserverpb } from "../../../src/gen/proto.js";
 import { RpcError } from "../../../src/grpc/rpc-error.ts";
 import { differentialSeeds, namedSeeds } from "../../support/differential-seeds.ts";

@@ -4,7 +4,7 @@ import { etcdserverpb, raft } from "../../../src/gen/proto.js";
 import { encodeKvCommand } from "../../../src/state-machine/kv/commands/command.ts";
 import { eventually } from "../../support/eventually.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";
-import { put } from "../../unit/state-machine/kv/kv-driver.ts";
+import { put } from "../../support/kv-driver.ts";
 import { bytes, TestClient } from "./grpc-client.ts";
 
 const pb = etcdserverpb;

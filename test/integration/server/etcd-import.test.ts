@@ -5,10 +5,10 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { Passwords } from "../../../src/api/auth/passwords.ts";
-import { saveFromAnyMember } from "../../../src/cli/raftctl/member-snapshot.ts";
+import { saveFromAnyMember } from "../../../src/cli/raftctl/snapshot/member-snapshot.ts";
 import { etcdserverpb } from "../../../src/gen/proto.js";
 import { ConfigurationError } from "../../../src/process/process-outcome.ts";
-import { openSnapshot } from "../../../src/process/snapshots/open-snapshot.ts";
+import { openSnapshot } from "../../../src/snapshot-files/open-snapshot.ts";
 import { KvStateMachine } from "../../../src/state-machine/kv/kv-state-machine.ts";
 import {
   KV_RANGE_DEFAULTS,
@@ -23,7 +23,7 @@ import { EtcdProcess, findEtcd, findEtcdctl } from "../../support/etcd-process.t
 import { GrpcChannel } from "../../support/grpc-channel.ts";
 import { eventually } from "../../support/eventually.ts";
 import { encodeKvRequest, RandomKvRequests } from "../../support/random-kv-requests.ts";
-import { ALL, hex } from "../../unit/state-machine/kv/kv-driver.ts";
+import { ALL, hex } from "../../support/kv-driver.ts";
 import { bytes, TestClient } from "./grpc-client.ts";
 import { NodeFolder } from "./node-child.ts";
 

@@ -10,8 +10,8 @@ import {
 import { Registry } from "prom-client";
 import { afterEach, describe, expect, it } from "vitest";
 import { GrpcFront } from "../../../src/grpc/grpc-front.ts";
-import { GrpcHealth } from "../../../src/api/grpc-health.ts";
-import { reflectionServices } from "../../../src/api/reflection.ts";
+import { GrpcHealth } from "../../../src/api/services/grpc-health.ts";
+import { reflectionServices } from "../../../src/api/services/reflection.ts";
 import type { RpcContext, RpcMethod } from "../../../src/grpc/rpc.ts";
 import { RPC_CODE, RpcError } from "../../../src/grpc/rpc-error.ts";
 import { CallMetrics } from "../../../src/grpc/call-metrics.ts";

@@ -1,9 +1,9 @@
 import { spawnSync } from "node:child_process";
 import { rm } from "node:fs/promises";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { hangDisk } from "../../chaos/hanging-disk.ts";
-import { ChaosCluster } from "../../chaos/members.ts";
-import { MembershipKeeper } from "../../chaos/membership.ts";
+import { hangDisk } from "../../suites/chaos/hanging-disk.ts";
+import { ChaosCluster } from "../../suites/chaos/members.ts";
+import { MembershipKeeper } from "../../suites/chaos/membership.ts";
 import { eventually } from "../../support/eventually.ts";
 import { createNodeFolder } from "../../support/raft-node-process.ts";
 import { GrpcProbe } from "../bad-input/grpc-probe.ts";

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { raft } from "../../../src/gen/proto.js";
-import { valueOf } from "../../soak/snapshot-data.ts";
+import { valueOf } from "../../suites/soak/snapshot-data.ts";
 import { eventually } from "../../support/eventually.ts";
 import { observe } from "../../support/gate.ts";
 import { type GrpcAnswer, GrpcChannel } from "../../support/grpc-channel.ts";

@@ -6,12 +6,12 @@ import { etcdserverpb, raft } from "../../../src/gen/proto.js";
 import type { KeyPair } from "../../../src/operator/cluster-certificates/issue.ts";
 import { buildBackupJob } from "../../../src/operator/backup/backup-job.ts";
 import { toRaftBackup } from "../../../src/operator/backup/raft-backup.ts";
-import { toRaftCluster } from "../../../src/operator/kubernetes/raft-cluster.ts";
+import { toRaftCluster } from "../../../src/operator/kubernetes-host/raft-cluster.ts";
 import { eventually } from "../../support/eventually.ts";
 import { KubeApiServer } from "../../support/kube-apiserver.ts";
 import { createNodeFolder, RaftNodeProcess } from "../../support/raft-node-process.ts";
 import { TestCa, tlsOptions, writeCertificates } from "../../support/test-certificates.ts";
-import { raftCluster } from "../../unit/operator/kube/api-harness.ts";
+import { raftCluster } from "../../unit/operator/kube-runtime/api-harness.ts";
 
 const { ClientMode, ClientCertificates, PeerMode } = raft.v1.TlsPolicy;
 

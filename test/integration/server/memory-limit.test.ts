@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
 import { raft } from "../../../src/gen/proto.js";
 import { eventually } from "../../support/eventually.ts";
-import type { RestartHost } from "../../../src/process/heap-restart.ts";
+import type { RestartHost } from "../../../src/process/memory/heap-restart.ts";
 import { TestClient, bootstrap } from "./grpc-client.ts";
 import { NodeChild, NodeFolder, TOKEN } from "./node-child.ts";
 

@@ -1,8 +1,8 @@
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { OurCluster } from "../../bench/ours.ts";
-import { valueOf } from "../../soak/snapshot-data.ts";
+import { OurCluster } from "../../bench/cluster/ours.ts";
+import { valueOf } from "../../suites/soak/snapshot-data.ts";
 import { eventually } from "../../support/eventually.ts";
 import { LargeValueClient } from "../../support/large-value-client.ts";
 

@@ -2,10 +2,13 @@ import { status as GRPC_STATUS } from "@grpc/grpc-js";
 import { afterEach, describe, expect, it } from "vitest";
 import { AdminToken } from "../../../src/api/admin-token.ts";
 import { initialClusterState } from "../../../src/node.ts";
-import { AbandonedClusters } from "../../../src/process/abandoned-clusters.ts";
+import { AbandonedClusters } from "../../../src/process/identity/abandoned-clusters.ts";
 import { NodeProcess } from "../../../src/process/node-process.ts";
 import { type NodeProcessOptions, parseNodeOptions } from "../../../src/process/options.ts";
-import { MemoryStorage, type BeforeMemoryWrite } from "../../../src/storage/memory-storage.ts";
+import {
+  MemoryStorage,
+  type BeforeMemoryWrite,
+} from "../../../src/storage/memory/memory-storage.ts";
 import { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
 import { type Storage, StorageError } from "../../../src/storage/types.ts";
 import { SystemClock } from "../../../src/utils/clock.ts";

@@ -5,11 +5,11 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { snapshotFile } from "../../../src/api/maintenance/snapshot-file.ts";
 import { raft } from "../../../src/gen/proto.js";
 import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
-import { restoreVolume } from "../../../src/process/snapshots/restored-volume.ts";
-import { laterSnapshot } from "../../../src/process/snapshots/later-snapshot.ts";
-import { openSnapshot } from "../../../src/process/snapshots/open-snapshot.ts";
-import type { Snapshot } from "../../../src/process/snapshots/snapshot.ts";
-import { KvDriver, put } from "../../unit/state-machine/kv/kv-driver.ts";
+import { restoreVolume } from "../../../src/snapshot-files/restored-volume.ts";
+import { laterSnapshot } from "../../../src/snapshot-files/later-snapshot.ts";
+import { openSnapshot } from "../../../src/snapshot-files/open-snapshot.ts";
+import type { Snapshot } from "../../../src/snapshot-files/snapshot.ts";
+import { KvDriver, put } from "../../support/kv-driver.ts";
 import { bootstrap, TestClient } from "./grpc-client.ts";
 import { NodeChild, NodeFolder } from "./node-child.ts";
 

@@ -2,8 +2,14 @@ import { cp, mkdtemp, readdir, rm, stat, truncate } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { planClusterRecovery, whyNotRecoverable } from "../../../src/core/cluster-recovery.ts";
-import { encodeFormatContext, encodeMemberContext } from "../../../src/core/member-context.ts";
+import {
+  planClusterRecovery,
+  whyNotRecoverable,
+} from "../../../src/core/members/cluster-recovery.ts";
+import {
+  encodeFormatContext,
+  encodeMemberContext,
+} from "../../../src/core/members/member-context.ts";
 import { encodeConfChange } from "../../../src/raft/index.ts";
 import type { ConfChangeRequest, Entry } from "../../../src/raft/index.ts";
 import { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";

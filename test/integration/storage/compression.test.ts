@@ -3,7 +3,7 @@ import { mkdtemp, readdir, rm, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { type ColumnMemory, RocksDb } from "../../../src/storage/rocksdb-binding.ts";
+import { type ColumnMemory, RocksDb } from "../../../src/storage/rocksdb/rocksdb-binding.ts";
 
 const MIB = 1024 * 1024;
 const MEMORY: ColumnMemory = { memtableBytes: MIB, cacheBytes: MIB };

@@ -3,9 +3,9 @@ import { mkdtemp, rm, truncate, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { FULL_VOLUME_EVENTS } from "../../../src/storage/full-volume.ts";
+import { FULL_VOLUME_EVENTS } from "../../../src/storage/space/full-volume.ts";
 import type { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
-import { FORMAT_VERSION_VALUE_FILES } from "../../../src/utils/format-versions.ts";
+import { FORMAT_VERSION_VALUE_FILES } from "../../../src/model/format-versions.ts";
 import { CONF_STATE, MEMBER_BOOK, NOTHING } from "../../compliance/storage.ts";
 import { eventually } from "../../support/eventually.ts";
 import {

@@ -14,13 +14,13 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { generationKey, logKey, raftKey } from "../../../src/storage/key-layout.ts";
-import { shareMemory } from "../../../src/storage/memory-budget.ts";
+import { shareMemory } from "../../../src/storage/rocksdb/memory-budget.ts";
 import { encodeStoreFormat } from "../../../src/storage/record-codec.ts";
-import { RocksDb } from "../../../src/storage/rocksdb-binding.ts";
-import { importBinding } from "../../../src/storage/rocksdb-native.ts";
+import { RocksDb } from "../../../src/storage/rocksdb/rocksdb-binding.ts";
+import { importBinding } from "../../../src/storage/rocksdb/rocksdb-native.ts";
 import { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
 import { StorageError } from "../../../src/storage/types.ts";
-import { checkWriteAheadLog } from "../../../src/storage/wal-check.ts";
+import { checkWriteAheadLog } from "../../../src/storage/wal/wal-check.ts";
 import { crc32c } from "../../../src/utils/crc32c.ts";
 import {
   append,

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { PersistIn } from "../../../src/storage/persist-in.ts";
+import type { PersistIn } from "../../../src/storage/writer/persist-in.ts";
 import { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
 import { StorageError } from "../../../src/storage/types.ts";
 import { append, apply, codeOf, entry, readAll } from "../../compliance/storage.ts";

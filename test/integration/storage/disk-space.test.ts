@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import type { Entry } from "../../../src/raft/types.ts";
 import { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
-import type { KeyValueWrite } from "../../../src/utils/key-value.ts";
+import type { KeyValueWrite } from "../../../src/model/key-value.ts";
 import { CONF_STATE, MEMBER_BOOK, NOTHING, apply, append } from "../../compliance/storage.ts";
 import { eventually } from "../../support/eventually.ts";
 

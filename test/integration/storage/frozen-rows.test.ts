@@ -3,22 +3,25 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { MemoryStateStore } from "../../../src/state-machine/memory-state-store.ts";
-import { FrozenRows } from "../../../src/storage/frozen-rows.ts";
+import { FrozenRows } from "../../../src/storage/state/frozen-rows.ts";
 import { rowKey, rowRange } from "../../../src/storage/key-layout.ts";
-import { MEMORY_BUDGET_BYTES_MIN, shareMemory } from "../../../src/storage/memory-budget.ts";
+import {
+  MEMORY_BUDGET_BYTES_MIN,
+  shareMemory,
+} from "../../../src/storage/rocksdb/memory-budget.ts";
 import {
   RocksDb,
   RocksDbCursor,
   type WriteOperation,
-} from "../../../src/storage/rocksdb-binding.ts";
-import { createStore } from "../../../src/storage/rocksdb-recovery.ts";
-import { WorkerBatchWriter } from "../../../src/storage/worker-batch-writer.ts";
+} from "../../../src/storage/rocksdb/rocksdb-binding.ts";
+import { createStore } from "../../../src/storage/startup/rocksdb-recovery.ts";
+import { WorkerBatchWriter } from "../../../src/storage/writer/worker-batch-writer.ts";
 import type {
   KeyValue,
   KeyValueView,
   KeyValueWrite,
   ScanRange,
-} from "../../../src/utils/key-value.ts";
+} from "../../../src/model/key-value.ts";
 import { Random } from "../../support/random.ts";
 
 /** Few different bytes give many keys that are prefixes or direct neighbours of each other. */

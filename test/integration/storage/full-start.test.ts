@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { FULL_VOLUME_EVENTS } from "../../../src/storage/full-volume.ts";
+import { FULL_VOLUME_EVENTS } from "../../../src/storage/space/full-volume.ts";
 import { NOTHING } from "../../compliance/storage.ts";
 import {
   entryWith,

@@ -8,11 +8,11 @@ import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { toEtcdStatus } from "../../../src/api/status.ts";
 import { hashState } from "../../../src/core/state-hash.ts";
 import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
-import { guardStateStore } from "../../../src/process/guarded-state-store.ts";
+import { guardStateStore } from "../../../src/process/hosting/guarded-state-store.ts";
 import type { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
-import { SpaceWatch } from "../../../src/storage/space-watch.ts";
+import { SpaceWatch } from "../../../src/storage/space/space-watch.ts";
 import { ValueFiles } from "../../../src/storage/values/value-files.ts";
-import type { KeyValueView, KeyValueWrite } from "../../../src/utils/key-value.ts";
+import type { KeyValueView, KeyValueWrite } from "../../../src/model/key-value.ts";
 import { NOTHING } from "../../compliance/storage.ts";
 import {
   entryWith,

@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it } from "vitest";
 import { LARGE_DELETION_KEYS_MAX } from "../../../src/state-machine/kv/rows/large-deletions.ts";
 import { KV_RANGE_DEFAULTS } from "../../../src/state-machine/kv/commands/query.ts";
 import { StoredKv } from "../../support/stored-kv.ts";
-import { put } from "../../unit/state-machine/kv/kv-driver.ts";
+import { put } from "../../support/kv-driver.ts";
 
 /** The end of the lease takes three more entries. */
 const KEYS = 3 * LARGE_DELETION_KEYS_MAX + 10;

@@ -6,7 +6,7 @@ import {
 } from "../../../src/state-machine/kv/commands/query.ts";
 import { latestKey } from "../../../src/state-machine/kv/rows/layout.ts";
 import { StoredKv } from "../../support/stored-kv.ts";
-import { put, remove } from "../../unit/state-machine/kv/kv-driver.ts";
+import { put, remove } from "../../support/kv-driver.ts";
 
 /**
  * Each store has a few keys below a/, then many below b/, and a few below c/. The states differ in

@@ -4,11 +4,11 @@ import { hashState, openState } from "../../../src/core/state-hash.ts";
 import type { KvCommand } from "../../../src/state-machine/kv/commands/operations.ts";
 import { KV_RANGE_DEFAULTS } from "../../../src/state-machine/kv/commands/query.ts";
 import type { SnapshotOptions } from "../../../src/state-machine/types.ts";
-import { RocksDbStateView } from "../../../src/storage/rocksdb-state-view.ts";
+import { RocksDbStateView } from "../../../src/storage/state/rocksdb-state-view.ts";
 import { ValueFiles } from "../../../src/storage/values/value-files.ts";
-import { FORMAT_VERSIONS } from "../../../src/utils/format-versions.ts";
+import { FORMAT_VERSIONS } from "../../../src/model/format-versions.ts";
 import { StoredKv } from "../../support/stored-kv.ts";
-import { ALL, put, remove, show } from "../../unit/state-machine/kv/kv-driver.ts";
+import { ALL, put, remove, show } from "../../support/kv-driver.ts";
 
 const signal = new AbortController().signal;
 const PEER = { kind: "peer", formatVersion: FORMAT_VERSIONS.max } as const;

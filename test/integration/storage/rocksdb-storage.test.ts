@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { PersistIn } from "../../../src/storage/persist-in.ts";
+import type { PersistIn } from "../../../src/storage/writer/persist-in.ts";
 import { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
 import { describeStorage } from "../../compliance/storage.ts";
 

@@ -6,8 +6,8 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import type { Storage, StagedState } from "../../../src/storage/types.ts";
 import type * as DurableFile from "../../../src/utils/durable-file.ts";
-import { FORMAT_VERSION_VALUE_FILES } from "../../../src/utils/format-versions.ts";
-import { splitPut } from "../../../src/utils/key-value.ts";
+import { FORMAT_VERSION_VALUE_FILES } from "../../../src/model/format-versions.ts";
+import { splitPut } from "../../../src/model/key-value.ts";
 import { CONF_STATE, MEMBER_BOOK, NOTHING } from "../../compliance/storage.ts";
 import {
   filesIn,

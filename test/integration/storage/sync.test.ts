@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { isWalSync, isWalWrite, parseStrace } from "../../durability/strace-log.ts";
+import { isWalSync, isWalWrite, parseStrace } from "../../suites/durability/strace-log.ts";
 import { builtLibrary } from "../../support/programs.ts";
 
 const LOG_FILE = /\d+\.log/;

@@ -11,11 +11,11 @@ import {
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { shareMemory } from "../../../src/storage/memory-budget.ts";
-import { RocksDb } from "../../../src/storage/rocksdb-binding.ts";
-import { importBinding, loadBinding } from "../../../src/storage/rocksdb-native.ts";
+import { shareMemory } from "../../../src/storage/rocksdb/memory-budget.ts";
+import { RocksDb } from "../../../src/storage/rocksdb/rocksdb-binding.ts";
+import { importBinding, loadBinding } from "../../../src/storage/rocksdb/rocksdb-native.ts";
 import { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
-import { checkWriteAheadLog, cutWriteAheadLog } from "../../../src/storage/wal-check.ts";
+import { checkWriteAheadLog, cutWriteAheadLog } from "../../../src/storage/wal/wal-check.ts";
 import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
 import { eventually } from "../../support/eventually.ts";
 import {

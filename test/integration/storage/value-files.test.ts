@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import type { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
 import { ValueFiles } from "../../../src/storage/values/value-files.ts";
-import { postponeTails } from "../../../src/utils/key-value.ts";
+import { postponeTails } from "../../../src/model/key-value.ts";
 import { NOTHING } from "../../compliance/storage.ts";
 import { eventually } from "../../support/eventually.ts";
 import { slowDownDisk } from "../../support/slow-disk.ts";

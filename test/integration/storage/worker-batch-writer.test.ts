@@ -6,10 +6,10 @@ import {
   type ColumnMemory,
   RocksDb,
   type WriteOperation,
-} from "../../../src/storage/rocksdb-binding.ts";
-import { importBinding, loadBinding } from "../../../src/storage/rocksdb-native.ts";
-import { WalSync } from "../../../src/storage/wal-sync.ts";
-import { WorkerBatchWriter } from "../../../src/storage/worker-batch-writer.ts";
+} from "../../../src/storage/rocksdb/rocksdb-binding.ts";
+import { importBinding, loadBinding } from "../../../src/storage/rocksdb/rocksdb-native.ts";
+import { WalSync } from "../../../src/storage/wal/wal-sync.ts";
+import { WorkerBatchWriter } from "../../../src/storage/writer/worker-batch-writer.ts";
 
 const MEMORY: ColumnMemory = { memtableBytes: 1024 * 1024, cacheBytes: 64 * 1024 };
 const row = (key: string): readonly WriteOperation[] => [

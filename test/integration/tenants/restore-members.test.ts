@@ -7,11 +7,11 @@ import {
   NoReleasedBuildError,
   RELEASES,
   releasedBuild,
-} from "../../roll/released-build.ts";
+} from "../../suites/roll/released-build.ts";
 import { eventually } from "../../support/eventually.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";
 import { clusterLogin, UserClient, UserManager } from "../../support/user-client.ts";
-import { type Finished, RaftctlProcess } from "../local/raftctl-process.ts";
+import { type Finished, RaftctlProcess } from "../../support/raftctl-process.ts";
 
 /** This is release 0.3.0, the first one with tenants. */
 const RELEASE = RELEASES.find(({ commit }) => commit.startsWith("c1209834"))!;

@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { FakeApiServer } from "../../support/fake-api-server.ts";
 import { forwardPorts } from "../../support/fake-port-forward.ts";
-import { raftCluster } from "../../unit/operator/kube/api-harness.ts";
-import { type Finished, RaftctlProcess } from "../local/raftctl-process.ts";
+import { raftCluster } from "../../unit/operator/kube-runtime/api-harness.ts";
+import { type Finished, RaftctlProcess } from "../../support/raftctl-process.ts";
 import { SharedNode } from "./shared-node.ts";
 
 it("user remove refuses a user that has a RaftUser for this cluster", async () => {

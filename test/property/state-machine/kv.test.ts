@@ -33,7 +33,7 @@ import {
   historyKeyAfter,
   TABLE_CHANGES,
 } from "../../../src/state-machine/kv/rows/layout.ts";
-import { FORMAT_VERSIONS } from "../../../src/utils/format-versions.ts";
+import { FORMAT_VERSIONS } from "../../../src/model/format-versions.ts";
 import { plainRows } from "../../../src/state-machine/kv/snapshots/plain-rows.ts";
 import {
   decodeRecord,
@@ -58,7 +58,7 @@ import {
 } from "../../../src/state-machine/memory-state-store.ts";
 import type { Command, CommandResult } from "../../../src/state-machine/types.ts";
 import { assertNever } from "../../../src/utils/assert.ts";
-import type { KeyValue } from "../../../src/utils/key-value.ts";
+import type { KeyValue } from "../../../src/model/key-value.ts";
 import { hex, KvModel, plain, type ModelAnswer } from "./kv-model.ts";
 import { decodeChange } from "../../../src/state-machine/kv/rows/change-rows.ts";
 import { keyBounds } from "../../../src/state-machine/kv/rows/key-bounds.ts";
@@ -76,7 +76,7 @@ vi.mock("../../../src/state-machine/kv/rows/layout.ts", async (importOriginal) =
 }));
 
 /** So small that the cache has only references to the longer records. */
-vi.mock("../../../src/utils/key-value.ts", async (importOriginal) => ({
+vi.mock("../../../src/model/key-value.ts", async (importOriginal) => ({
   ...(await importOriginal<object>()),
   LARGE_VALUE_BYTES: 8,
 }));

@@ -4,7 +4,7 @@ import { describe, expect, it, vi } from "vitest";
 import type { KvCommand } from "../../../src/state-machine/kv/commands/operations.ts";
 import { KV_RANGE_DEFAULTS } from "../../../src/state-machine/kv/commands/query.ts";
 import { StoredKv } from "../../support/stored-kv.ts";
-import { put, remove } from "../../unit/state-machine/kv/kv-driver.ts";
+import { put, remove } from "../../support/kv-driver.ts";
 import { hex, KvModel, plain } from "./kv-model.ts";
 
 /** So few that the end of most leases takes several steps. */
@@ -14,7 +14,7 @@ vi.mock("../../../src/state-machine/kv/rows/large-deletions.ts", async (importOr
 }));
 
 /** So small that every value goes to a value file, where the store has them. */
-vi.mock("../../../src/utils/key-value.ts", async (importOriginal) => ({
+vi.mock("../../../src/model/key-value.ts", async (importOriginal) => ({
   ...(await importOriginal<object>()),
   LARGE_VALUE_BYTES: 1,
 }));

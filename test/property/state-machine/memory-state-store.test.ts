@@ -2,7 +2,7 @@ import { Buffer } from "node:buffer";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MemoryStateStore } from "../../../src/state-machine/memory-state-store.ts";
-import type { KeyValueView } from "../../../src/utils/key-value.ts";
+import type { KeyValueView } from "../../../src/model/key-value.ts";
 import { hex } from "./kv-model.ts";
 
 const keys = fc.uint8Array({ maxLength: 2 });

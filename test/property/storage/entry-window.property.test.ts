@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Entry } from "../../../src/raft/types.ts";
-import { EntryWindow } from "../../../src/storage/entry-window.ts";
+import { EntryWindow } from "../../../src/storage/log/entry-window.ts";
 import { entriesOf, entry } from "../../compliance/storage.ts";
 
 type Step =

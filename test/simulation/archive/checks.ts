@@ -4,12 +4,15 @@ import { historiesOf } from "../../../src/backup/archive/histories.ts";
 import type { RestoreTarget } from "../../../src/backup/archive/restore-plan.ts";
 import { type Timeline, timelineOf } from "../../../src/backup/archive/timeline.ts";
 import { BackupError } from "../../../src/backup/backup-error.ts";
-import { type ArchivedState, openArchivedState } from "../../../src/cli/raftctl/archived-state.ts";
+import {
+  type ArchivedState,
+  openArchivedState,
+} from "../../../src/cli/raftctl/snapshot/archived-state.ts";
 import { ConfigurationError } from "../../../src/process/process-outcome.ts";
 import { KV_RANGE_DEFAULTS } from "../../../src/state-machine/kv/commands/query.ts";
 import type { Int64 } from "../../../src/utils/bytes.ts";
 import { stagedDriver } from "../../support/staged-driver.ts";
-import { ALL, type KvDriver, show } from "../../unit/state-machine/kv/kv-driver.ts";
+import { ALL, type KvDriver, show } from "../../support/kv-driver.ts";
 import type { ModelCluster } from "./model-cluster.ts";
 import { MapDestination } from "./world.ts";
 import { FOLDER, LATENCY_MAX_MS, type World } from "./writer.ts";

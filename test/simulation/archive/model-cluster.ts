@@ -7,10 +7,10 @@ import { AuthState } from "../../../src/state-machine/kv/auth/auth-state.ts";
 import { encodeLease, leaseKey } from "../../../src/state-machine/kv/rows/lease-rows.ts";
 import type { Int64 } from "../../../src/utils/bytes.ts";
 import { crc32c } from "../../../src/utils/crc32c.ts";
-import { FORMAT_VERSION_USERS } from "../../../src/utils/format-versions.ts";
-import type { KeyValue } from "../../../src/utils/key-value.ts";
+import { FORMAT_VERSION_USERS } from "../../../src/model/format-versions.ts";
+import type { KeyValue } from "../../../src/model/key-value.ts";
 import { Random } from "../../support/random.ts";
-import { KvDriver, put, remove } from "../../unit/state-machine/kv/kv-driver.ts";
+import { KvDriver, put, remove } from "../../support/kv-driver.ts";
 import type { VirtualTime } from "./world.ts";
 
 const KEYS = ["a", "a\0", "b", "c", "d", "e", "f", "g"];

@@ -1,13 +1,19 @@
 import { Registry } from "prom-client";
-import { statusOf as statusPage } from "../../../src/cli/raftctl/archive-pages.ts";
+import { statusOf as statusPage } from "../../../src/cli/raftctl/archive/archive-pages.ts";
 import { ArchiveReconciler } from "../../../src/operator/backup/archive-reconciler.ts";
 import { type ArchiveReport, reportOf } from "../../../src/operator/backup/archive-report.ts";
 import type { ArchiveStatus } from "../../../src/operator/crd/api-types.ts";
 import { HostError } from "../../../src/operator/crd/host-error.ts";
 import { ARCHIVE_LABEL, HTTP_PORT } from "../../../src/operator/crd/names.ts";
-import { KUBE_CLIENT_DEFAULTS, KubeClient } from "../../../src/operator/kube/kube-client.ts";
-import type { KubeRequest, KubeResponse } from "../../../src/operator/kube/kube-transport.ts";
-import { RuntimeMetrics } from "../../../src/operator/kube/runtime-metrics.ts";
+import {
+  KUBE_CLIENT_DEFAULTS,
+  KubeClient,
+} from "../../../src/operator/kube-runtime/kube-client.ts";
+import type {
+  KubeRequest,
+  KubeResponse,
+} from "../../../src/operator/kube-runtime/kube-transport.ts";
+import { RuntimeMetrics } from "../../../src/operator/kube-runtime/runtime-metrics.ts";
 import { integerAt, valueAt } from "../../../src/utils/json.ts";
 import { type FakeAnswer, FakeApiAnswers, statusOf } from "../../support/fake-api-answers.ts";
 import {
@@ -17,7 +23,7 @@ import {
   mergePatch,
   type WriteScope,
 } from "../../support/fake-api-objects.ts";
-import { raftCluster } from "../../unit/operator/kube/api-harness.ts";
+import { raftCluster } from "../../unit/operator/kube-runtime/api-harness.ts";
 import { MapDestination } from "./world.ts";
 import { FOLDER, LATENCY_MAX_MS, type World, Writer, type WriterSettings } from "./writer.ts";
 

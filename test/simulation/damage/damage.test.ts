@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { Coverage } from "../../sim/coverage.ts";
-import { simulate } from "../../sim/run.ts";
+import { Coverage } from "../../suites/simulator/coverage.ts";
+import { simulate } from "../../suites/simulator/run.ts";
 
 const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8];
 

@@ -1,9 +1,9 @@
 import { ListObjectsV2Command, PutObjectCommand } from "@aws-sdk/client-s3";
-import type { ArchiveStatus } from "../../src/operator/crd/api-types.ts";
-import { archiveName, CLIENT_PORT } from "../../src/operator/crd/names.ts";
-import { valueAt } from "../../src/utils/json.ts";
+import type { ArchiveStatus } from "../../../src/operator/crd/api-types.ts";
+import { archiveName, CLIENT_PORT } from "../../../src/operator/crd/names.ts";
+import { valueAt } from "../../../src/utils/json.ts";
 import { SteadyLoad } from "../e2e/steady-load.ts";
-import { S3Server } from "../support/s3-server.ts";
+import { S3Server } from "../../support/s3-server.ts";
 import { encoded } from "./cluster-faults.ts";
 import type { Fault } from "./member-faults.ts";
 import { waitUntil } from "./wait-until.ts";

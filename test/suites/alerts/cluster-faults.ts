@@ -1,9 +1,9 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { createCa, issueLeaf } from "../../src/operator/cluster-certificates/issue.ts";
-import { certificateNames } from "../../src/operator/cluster-certificates/names.ts";
-import { podName } from "../../src/operator/crd/names.ts";
-import { textAt } from "../../src/utils/json.ts";
+import { createCa, issueLeaf } from "../../../src/operator/cluster-certificates/issue.ts";
+import { certificateNames } from "../../../src/operator/cluster-certificates/names.ts";
+import { podName } from "../../../src/operator/crd/names.ts";
+import { textAt } from "../../../src/utils/json.ts";
 import type { Fault } from "./member-faults.ts";
 import { waitUntil } from "./wait-until.ts";
 import type { WatchedOperator } from "./watched-operator.ts";

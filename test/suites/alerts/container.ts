@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { FakeApiServer, FakeObject } from "../support/fake-api-server.ts";
-import { commandOf, type ProgramName } from "../support/programs.ts";
+import type { FakeApiServer, FakeObject } from "../../support/fake-api-server.ts";
+import { commandOf, type ProgramName } from "../../support/programs.ts";
 
 const CLUSTER_DNS = fileURLToPath(new URL("cluster-dns.mjs", import.meta.url));
 const OUTPUT_LENGTH_MAX = 4096;

@@ -1,9 +1,9 @@
 import { randomBytes } from "node:crypto";
 import { open, readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { call, START_SCRUB } from "../../src/operator/facts/admin-client.ts";
-import { WAIT_MAX_MS } from "../support/patience.ts";
-import { RaftCluster } from "../support/raft-cluster.ts";
+import { call, START_SCRUB } from "../../../src/operator/facts/admin-client.ts";
+import { WAIT_MAX_MS } from "../../support/patience.ts";
+import { RaftCluster } from "../../support/raft-cluster.ts";
 import { closing, type Fault } from "./member-faults.ts";
 
 /**

@@ -1,10 +1,10 @@
 import { mkdtemp, rm, truncate, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { raft } from "../../src/gen/proto.js";
-import { RaftCluster, type RaftClusterOptions } from "../support/raft-cluster.ts";
-import { putKey } from "../support/raft-node-process.ts";
-import { TestCa, writeCertificates } from "../support/test-certificates.ts";
+import { raft } from "../../../src/gen/proto.js";
+import { RaftCluster, type RaftClusterOptions } from "../../support/raft-cluster.ts";
+import { putKey } from "../../support/raft-node-process.ts";
+import { TestCa, writeCertificates } from "../../support/test-certificates.ts";
 import type { Scene } from "./scene.ts";
 
 const VOLUME_MIB = 64;

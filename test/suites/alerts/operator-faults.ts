@@ -1,4 +1,4 @@
-import { raftCluster } from "../unit/operator/kube/api-harness.ts";
+import { raftCluster } from "../../unit/operator/kube-runtime/api-harness.ts";
 import type { Fault } from "./member-faults.ts";
 import { OPERATOR } from "./scene.ts";
 import { CLOSED, type WatchedOperator } from "./watched-operator.ts";

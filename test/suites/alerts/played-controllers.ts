@@ -4,8 +4,8 @@ import {
   DATA_VOLUME_NAME,
   podName,
   selectorLabels,
-} from "../../src/operator/crd/names.ts";
-import type { FakeApiServer, FakeObject } from "../support/fake-api-server.ts";
+} from "../../../src/operator/crd/names.ts";
+import type { FakeApiServer, FakeObject } from "../../support/fake-api-server.ts";
 import type { PodSpec } from "./container.ts";
 
 const LOOK_EVERY_MS = 250;

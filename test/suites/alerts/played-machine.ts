@@ -7,8 +7,8 @@ import {
   HTTP_PORT,
   podHost,
   podName,
-} from "../../src/operator/crd/names.ts";
-import type { FakeApiServer, FakeObject } from "../support/fake-api-server.ts";
+} from "../../../src/operator/crd/names.ts";
+import type { FakeApiServer, FakeObject } from "../../support/fake-api-server.ts";
 import { Container } from "./container.ts";
 
 const LOOK_EVERY_MS = 250;

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { freeAddress } from "../support/free-port.ts";
+import { freeAddress } from "../../support/free-port.ts";
 import { waitUntil } from "./wait-until.ts";
 
 export type Labels = Readonly<Record<string, string>>;

@@ -57,7 +57,7 @@ export interface Dashboard {
   }[];
 }
 
-const root = fileURLToPath(new URL("../..", import.meta.url));
+const root = fileURLToPath(new URL("../../..", import.meta.url));
 const FILES = `${root}charts/raft-operator/files`;
 export const ALERTS_FILES: readonly string[] = readdirSync(FILES)
   .filter((name) => name.endsWith("alerts.yaml"))

@@ -1,7 +1,7 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { slowDisk } from "../chaos/hanging-disk.ts";
-import { RaftCluster } from "../support/raft-cluster.ts";
+import { RaftCluster } from "../../support/raft-cluster.ts";
 import { closing, type Fault, tryPuts, startCluster } from "./member-faults.ts";
 
 /** Each way. Elections take longer, so that the leader stays. */

@@ -1,7 +1,7 @@
 import { cp, mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { RaftCluster } from "../support/raft-cluster.ts";
+import type { RaftCluster } from "../../support/raft-cluster.ts";
 import { closing, type Fault, startCluster } from "./member-faults.ts";
 
 const ALL = [1, 2, 3];

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { WAIT_MAX_MS } from "../support/patience.ts";
+import { WAIT_MAX_MS } from "../../support/patience.ts";
 
 const LOOK_EVERY_MS = 250;
 

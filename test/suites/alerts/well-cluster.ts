@@ -1,7 +1,7 @@
-import { etcdserverpb } from "../../src/gen/proto.js";
-import { CLIENT_PORT } from "../../src/operator/crd/names.ts";
-import { H2Connection } from "../support/h2-client.ts";
-import { putKey } from "../support/raft-node-process.ts";
+import { etcdserverpb } from "../../../src/gen/proto.js";
+import { CLIENT_PORT } from "../../../src/operator/crd/names.ts";
+import { H2Connection } from "../../support/h2-client.ts";
+import { putKey } from "../../support/raft-node-process.ts";
 import { EVERY_MINUTE } from "./cluster-faults.ts";
 import type { EtcdMixin } from "./etcd-mixin.ts";
 import type { Fault } from "./member-faults.ts";

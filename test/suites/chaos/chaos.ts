@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { Random } from "../support/random.ts";
+import { Random } from "../../support/random.ts";
 import { checkHistory, checkNodes, compareStates, untilWhole, WHOLE_WITHIN_MS } from "./checks.ts";
 import {
   createDiskFullFault,

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { raft } from "../../src/gen/proto.js";
-import { checkLinearizable } from "../support/linearizability.ts";
-import { REGISTER_MODEL } from "../support/register-model.ts";
+import { raft } from "../../../src/gen/proto.js";
+import { checkLinearizable } from "../../support/linearizability.ts";
+import { REGISTER_MODEL } from "../../support/register-model.ts";
 import type { ChaosCluster } from "./members.ts";
 import type { MembershipKeeper } from "./membership.ts";
 import type { RegisterHistory } from "./register-history.ts";

@@ -2,8 +2,8 @@ import { randomBytes } from "node:crypto";
 import { cp, mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { etcdserverpb, raft } from "../../src/gen/proto.js";
-import { GrpcChannel } from "../support/grpc-channel.ts";
+import { etcdserverpb, raft } from "../../../src/gen/proto.js";
+import { GrpcChannel } from "../../support/grpc-channel.ts";
 import type { ChaosCluster } from "./members.ts";
 import { mountSmallDisk } from "./small-disk.ts";
 

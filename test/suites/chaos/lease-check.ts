@@ -1,4 +1,4 @@
-import { assertNever } from "../../src/utils/assert.ts";
+import { assertNever } from "../../../src/utils/assert.ts";
 
 /** What its client saw of one lease, in this order. Times are of the client's clock. */
 export type LeaseRecord =

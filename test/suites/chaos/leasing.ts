@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { etcdserverpb } from "../../src/gen/proto.js";
-import type { GrpcAnswer } from "../support/grpc-channel.ts";
+import { etcdserverpb } from "../../../src/gen/proto.js";
+import type { GrpcAnswer } from "../../support/grpc-channel.ts";
 import { pause } from "./faults.ts";
 import type { LeaseHistory, LeaseRecord } from "./lease-check.ts";
 import { type ClientDependencies, RoamingClient } from "./roaming-client.ts";

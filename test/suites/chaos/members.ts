@@ -1,11 +1,11 @@
 import { randomUUID } from "node:crypto";
 import { mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { raft } from "../../src/gen/proto.js";
-import { freeAddress } from "../support/free-port.ts";
-import { type GrpcAnswer, GrpcChannel } from "../support/grpc-channel.ts";
-import { LinkNetwork } from "../support/link-network.ts";
-import { RaftNodeProcess } from "../support/raft-node-process.ts";
+import { raft } from "../../../src/gen/proto.js";
+import { freeAddress } from "../../support/free-port.ts";
+import { type GrpcAnswer, GrpcChannel } from "../../support/grpc-channel.ts";
+import { LinkNetwork } from "../../support/link-network.ts";
+import { RaftNodeProcess } from "../../support/raft-node-process.ts";
 import { ChaosViolation } from "./violation.ts";
 
 const ADMIN_TIMEOUT_MS = 2000;

@@ -1,4 +1,4 @@
-import { raft } from "../../src/gen/proto.js";
+import { raft } from "../../../src/gen/proto.js";
 import type { ChaosCluster, NodeStatus } from "./members.ts";
 import { ChaosViolation } from "./violation.ts";
 

@@ -1,6 +1,6 @@
-import { LARGE_VALUE_BYTES } from "../../src/utils/key-value.ts";
-import type { Operation } from "../support/linearizability.ts";
-import type { RegisterInput, RegisterOutput } from "../support/register-model.ts";
+import { LARGE_VALUE_BYTES } from "../../../src/model/key-value.ts";
+import type { Operation } from "../../support/linearizability.ts";
+import type { RegisterInput, RegisterOutput } from "../../support/register-model.ts";
 
 /** Every so many values, one is large enough for a value file. */
 const LARGE_EVERY = 8;

@@ -1,4 +1,4 @@
-import { type GrpcAnswer, GrpcChannel } from "../support/grpc-channel.ts";
+import { type GrpcAnswer, GrpcChannel } from "../../support/grpc-channel.ts";
 
 export interface ClientDependencies {
   readonly places: readonly number[];

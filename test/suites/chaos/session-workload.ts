@@ -1,7 +1,7 @@
-import { RaftClientError } from "../../src/client/client-error.ts";
-import { connect } from "../../src/client/connect.ts";
-import type { ClientSession, RaftClient } from "../../src/client/types.ts";
-import type { RegisterInput, RegisterOutput } from "../support/register-model.ts";
+import { RaftClientError } from "../../../src/client/client-error.ts";
+import { connect } from "../../../src/client/connect.ts";
+import type { ClientSession, RaftClient } from "../../../src/client/types.ts";
+import type { RegisterInput, RegisterOutput } from "../../support/register-model.ts";
 import type { RegisterHistory } from "./register-history.ts";
 import type { ClientDependencies } from "./roaming-client.ts";
 import { ChaosViolation } from "./violation.ts";

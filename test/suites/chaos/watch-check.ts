@@ -1,4 +1,4 @@
-import { assertNever } from "../../src/utils/assert.ts";
+import { assertNever } from "../../../src/utils/assert.ts";
 import type { AcknowledgedWrite, Change } from "./write-log.ts";
 
 export interface WatchedEvent extends Change {

@@ -1,6 +1,6 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { type etcdserverpb, mvccpb } from "../../src/gen/proto.js";
-import { WatchClient } from "../support/watch-client.ts";
+import { type etcdserverpb, mvccpb } from "../../../src/gen/proto.js";
+import { WatchClient } from "../../support/watch-client.ts";
 import type { ClientDependencies } from "./roaming-client.ts";
 import { ChaosViolation } from "./violation.ts";
 import type { WatchHistory, WatchRecord } from "./watch-check.ts";

@@ -1,4 +1,4 @@
-import { etcdserverpb } from "../../src/gen/proto.js";
+import { etcdserverpb } from "../../../src/gen/proto.js";
 import { pause } from "./faults.ts";
 import { checkLeases, type LeaseHistory } from "./lease-check.ts";
 import { type LeaseResult, LeasingClients } from "./leasing.ts";

@@ -1,8 +1,8 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { etcdserverpb } from "../../src/gen/proto.js";
-import { assertNever } from "../../src/utils/assert.ts";
-import type { GrpcAnswer, GrpcChannel } from "../support/grpc-channel.ts";
-import type { RegisterInput, RegisterOutput } from "../support/register-model.ts";
+import { etcdserverpb } from "../../../src/gen/proto.js";
+import { assertNever } from "../../../src/utils/assert.ts";
+import type { GrpcAnswer, GrpcChannel } from "../../support/grpc-channel.ts";
+import type { RegisterInput, RegisterOutput } from "../../support/register-model.ts";
 import { type ClientDependencies, connectToAny } from "./roaming-client.ts";
 import type { RegisterHistory } from "./register-history.ts";
 import { ChaosViolation } from "./violation.ts";

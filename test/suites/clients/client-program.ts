@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
-import { HANGS_AFTER_MS } from "../support/patience.ts";
+import { HANGS_AFTER_MS } from "../../support/patience.ts";
 
 /** One call of the table; what was wrong with it, or null. */
 export interface CallResult {

@@ -3,12 +3,12 @@ import { copyFile, mkdir, readFile, symlink, writeFile } from "node:fs/promises"
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { missingLines, readBlocks, runnerOf } from "../support/manual.ts";
+import { missingLines, readBlocks, runnerOf } from "../../support/manual.ts";
 import { bring } from "./languages.ts";
 
 /** The page for etcd's clients, whose table also says how they use TLS. */
 const PAGE = "docs/using/clients.md";
-const PACKAGE = fileURLToPath(new URL("../../", import.meta.url));
+const PACKAGE = fileURLToPath(new URL("../../../", import.meta.url));
 
 /** A program that the manual prints, with the commands below it. */
 export interface Example {

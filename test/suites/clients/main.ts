@@ -10,9 +10,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { RaftCluster } from "../support/raft-cluster.ts";
-import { RaftNodeProcess } from "../support/raft-node-process.ts";
-import { startTlsCluster, type TlsCluster } from "../support/tls-cluster.ts";
+import { RaftCluster } from "../../support/raft-cluster.ts";
+import { RaftNodeProcess } from "../../support/raft-node-process.ts";
+import { startTlsCluster, type TlsCluster } from "../../support/tls-cluster.ts";
 import { runClientProgram } from "./client-program.ts";
 import { readExamples, tryExample } from "./examples.ts";
 import { CLIENTS, type Command, NotHereError } from "./languages.ts";
@@ -24,7 +24,7 @@ const MANUAL = "manual";
 const ETCD_PAGE = "docs/using/clients.md";
 /** Its programs use the sample's state machine. */
 const OWN_PAGE = "docs/extending/clients.md";
-const COUNTER = fileURLToPath(new URL("../../samples/counter/counter.js", import.meta.url));
+const COUNTER = fileURLToPath(new URL("../../../samples/counter/counter.js", import.meta.url));
 
 /** What clients use, and the members require in the last two cases. */
 type Form = "plaintext" | "TLS" | "TLS and client certificates";

@@ -1,8 +1,8 @@
 import { readFile } from "node:fs/promises";
 import type { ConnectionOptions } from "node:tls";
-import { authpb, etcdserverpb, raft } from "../../src/gen/proto.js";
-import { H2Connection } from "../support/h2-client.ts";
-import type { TlsCluster } from "../support/tls-cluster.ts";
+import { authpb, etcdserverpb, raft } from "../../../src/gen/proto.js";
+import { H2Connection } from "../../support/h2-client.ts";
+import type { TlsCluster } from "../../support/tls-cluster.ts";
 
 const pb = etcdserverpb;
 

@@ -15,17 +15,17 @@ import {
   type Snapshot,
   type SoftState,
   type StepResult,
-} from "../../src/raft/index.ts";
+} from "../../../src/raft/index.ts";
 import {
   describeEntryList,
   describeMessage,
   describeSnapshot,
   hex,
-} from "../../src/raft/formatter.ts";
-import { type ProposedEntry, propose } from "../../src/raft/leader.ts";
-import { isMember } from "../../src/raft/membership.ts";
-import { Raft } from "../../src/raft/raft.ts";
-import { describeStatus } from "../../src/raft/status.ts";
+} from "../../../src/raft/formatter.ts";
+import { type ProposedEntry, propose } from "../../../src/raft/leader.ts";
+import { isMember } from "../../../src/raft/membership.ts";
+import { Raft } from "../../../src/raft/raft.ts";
+import { describeStatus } from "../../../src/raft/status.ts";
 
 /**
  * etcd's asynchronous storage mode, for scripts only: Readies are handed out while earlier ones are

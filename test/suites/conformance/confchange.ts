@@ -4,20 +4,20 @@ import {
   EMPTY_CONF_STATE,
   type ConfState,
   type RaftConfig,
-} from "../../src/raft/index.ts";
+} from "../../../src/raft/index.ts";
 import {
   describeConfiguration,
   describeProgress,
   describeRefusal,
-} from "../../src/raft/formatter.ts";
+} from "../../../src/raft/formatter.ts";
 import {
   changeSimple,
   enterJoint,
   leaveJoint,
   memberIds,
   type MembershipResult,
-} from "../../src/raft/membership.ts";
-import { LeaderRole } from "../../src/raft/role.ts";
+} from "../../../src/raft/membership.ts";
+import { LeaderRole } from "../../../src/raft/role.ts";
 import type { Case } from "./script.ts";
 
 const CONFIG: RaftConfig = { ...DEFAULT_RAFT_CONFIG, nodeId: 1, applied: 0 };

@@ -7,7 +7,7 @@ import {
   type ProposeResult,
   type Snapshot,
   type StepResult,
-} from "../../src/raft/index.ts";
+} from "../../../src/raft/index.ts";
 import {
   describeEntry,
   describeMessage,
@@ -15,7 +15,7 @@ import {
   describeReady,
   messageName,
   roleName,
-} from "../../src/raft/formatter.ts";
+} from "../../../src/raft/formatter.ts";
 import {
   AsyncNode,
   describeParcel,

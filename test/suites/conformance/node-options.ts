@@ -1,4 +1,4 @@
-import { DEFAULT_RAFT_CONFIG, type NodeId, type RaftConfig } from "../../src/raft/index.ts";
+import { DEFAULT_RAFT_CONFIG, type NodeId, type RaftConfig } from "../../../src/raft/index.ts";
 import type { Argument } from "./script.ts";
 
 /** etcd's options of a node in a script; everything that raft-rs adds is off. */

@@ -1,4 +1,4 @@
-import type { RaftLogger } from "../../src/raft/index.ts";
+import type { RaftLogger } from "../../../src/raft/index.ts";
 
 const LEVELS = ["DEBUG", "INFO", "WARN", "ERROR", "FATAL", "NONE"] as const;
 

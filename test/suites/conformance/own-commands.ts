@@ -1,6 +1,6 @@
-import type { Message, StepResult } from "../../src/raft/index.ts";
-import { RawNode } from "../../src/raft/index.ts";
-import { describeMessage } from "../../src/raft/formatter.ts";
+import type { Message, StepResult } from "../../../src/raft/index.ts";
+import { RawNode } from "../../../src/raft/index.ts";
+import { describeMessage } from "../../../src/raft/formatter.ts";
 import { CommandError } from "./node-options.ts";
 import type { Output } from "./output.ts";
 import type { Case } from "./script.ts";

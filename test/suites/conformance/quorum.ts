@@ -5,8 +5,8 @@ import {
   majorityCommittedIndex,
   majorityVoteResult,
   type VoteResult,
-} from "../../src/raft/quorum.ts";
-import type { LogIndex, NodeId } from "../../src/raft/index.ts";
+} from "../../../src/raft/quorum.ts";
+import type { LogIndex, NodeId } from "../../../src/raft/index.ts";
 import type { Case } from "./script.ts";
 
 /**

@@ -11,9 +11,9 @@ import {
   RawNode,
   type Ready,
   type Snapshot,
-} from "../../src/raft/index.ts";
+} from "../../../src/raft/index.ts";
 import { AsyncNode, type ThreadWork } from "./async-node.ts";
-import { TestStorage } from "../unit/raft/support/test-storage.ts";
+import { TestStorage } from "../../unit/raft/support/test-storage.ts";
 
 export interface ScriptNodeOptions {
   readonly config: RaftConfig;

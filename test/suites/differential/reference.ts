@@ -6,7 +6,7 @@ import { join, resolve } from "node:path";
 import { createInterface, type Interface } from "node:readline";
 import type { Readable, Writable } from "node:stream";
 import type { Kind } from "../conformance/runner.ts";
-import { whyNoGoModule } from "../support/go-module.ts";
+import { whyNoGoModule } from "../../support/go-module.ts";
 
 export interface Command {
   readonly directive: string;

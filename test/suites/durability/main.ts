@@ -4,7 +4,12 @@ import { execFileSync } from "node:child_process";
 import { cpSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { RaftNodeProcess, createNodeFolder, putKey, range } from "../support/raft-node-process.ts";
+import {
+  RaftNodeProcess,
+  createNodeFolder,
+  putKey,
+  range,
+} from "../../support/raft-node-process.ts";
 import { failedSyncStopsTheMember } from "./member-sync.ts";
 import {
   isOwnSync,
@@ -16,7 +21,7 @@ import {
   type SystemCall,
 } from "./strace-log.ts";
 
-const root = fileURLToPath(new URL("../..", import.meta.url));
+const root = fileURLToPath(new URL("../../..", import.meta.url));
 const PUTS = 40;
 /** Goes to a value file, and is small enough for strace to print it whole. */
 const LARGE_BYTES = 6000;

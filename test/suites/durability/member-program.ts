@@ -2,8 +2,8 @@
  * A program with a member in its own process: `FOLDER ADDRESS`. It prints what the member holds,
  * each sum that was acknowledged, and what ended the member.
  */
-import { startMember } from "../../src/index.ts";
-import { errorText } from "../../src/utils/thrown.ts";
+import { startMember } from "../../../src/index.ts";
+import { errorText } from "../../../src/utils/thrown.ts";
 
 const [folder = "", address = ""] = process.argv.slice(2);
 const member = await startMember({

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
-import { freePort } from "../support/free-port.ts";
+import { freePort } from "../../support/free-port.ts";
 
 const PROGRAM = fileURLToPath(new URL("member-program.ts", import.meta.url));
 

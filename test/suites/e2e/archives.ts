@@ -1,6 +1,6 @@
-import type { ArchiveStatus } from "../../src/operator/crd/api-types.ts";
-import { CLIENT_PORT, podName } from "../../src/operator/crd/names.ts";
-import { textAt } from "../../src/utils/json.ts";
+import type { ArchiveStatus } from "../../../src/operator/crd/api-types.ts";
+import { CLIENT_PORT, podName } from "../../../src/operator/crd/names.ts";
+import { textAt } from "../../../src/utils/json.ts";
 import type { ClusterRef } from "./clients.ts";
 import { waitFor } from "./kubernetes.ts";
 import { check, type ScenarioContext } from "./scenario.ts";

@@ -1,5 +1,5 @@
-import type { Destination, RaftBackupStatus } from "../../src/operator/backup/raft-backup.ts";
-import { installS3Server, S3Server } from "../support/s3-server.ts";
+import type { Destination, RaftBackupStatus } from "../../../src/operator/backup/raft-backup.ts";
+import { installS3Server, S3Server } from "../../support/s3-server.ts";
 import type { ClusterRef } from "./clients.ts";
 import { type KubernetesObject, waitFor } from "./kubernetes.ts";
 import { check, type ScenarioContext } from "./scenario.ts";

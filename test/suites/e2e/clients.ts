@@ -1,11 +1,11 @@
-import type { RaftCluster } from "../../src/operator/crd/api-types.ts";
+import type { RaftCluster } from "../../../src/operator/crd/api-types.ts";
 import {
   claimName,
   clientServiceName,
   podName,
   podOrdinal,
   selectorText,
-} from "../../src/operator/crd/names.ts";
+} from "../../../src/operator/crd/names.ts";
 import { conditionOf, isPodReady, isReady, type PodObject, waitFor } from "./kubernetes.ts";
 import { check, type ScenarioContext } from "./scenario.ts";
 

@@ -1,4 +1,4 @@
-import type { Condition, ConditionType } from "../../src/operator/crd/api-types.ts";
+import type { Condition, ConditionType } from "../../../src/operator/crd/api-types.ts";
 import type { ClusterRef } from "./clients.ts";
 import { KubectlWatch } from "./kubectl-watch.ts";
 import { check, type ScenarioContext } from "./scenario.ts";

@@ -1,5 +1,5 @@
-import type { KubeApiServer } from "../support/kube-apiserver.ts";
-import type { SecretClient } from "../support/secret-client.ts";
+import type { KubeApiServer } from "../../support/kube-apiserver.ts";
+import type { SecretClient } from "../../support/secret-client.ts";
 import { check } from "./scenario.ts";
 
 const MAPS = "/api/v1/namespaces/default/configmaps";

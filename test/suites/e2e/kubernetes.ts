@@ -1,5 +1,5 @@
 import { delimiter, dirname } from "node:path";
-import type { RaftCluster } from "../../src/operator/crd/api-types.ts";
+import type { RaftCluster } from "../../../src/operator/crd/api-types.ts";
 import { type CommandResult, mustRun, runCommand } from "./command.ts";
 
 const POLL_MS = 300;

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import type { RaftCluster } from "../../src/operator/crd/api-types.ts";
-import { missingLines, readCommands } from "../support/manual.ts";
+import type { RaftCluster } from "../../../src/operator/crd/api-types.ts";
+import { missingLines, readCommands } from "../../support/manual.ts";
 import { backUpToVolume } from "./backups.ts";
 import { expectValue, put, waitReady } from "./clients.ts";
 import { conditionOf, waitFor } from "./kubernetes.ts";

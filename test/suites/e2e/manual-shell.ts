@@ -1,7 +1,7 @@
 import { mkdir, mkdtemp, rm, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { readCommands } from "../support/manual.ts";
+import { readCommands } from "../../support/manual.ts";
 import { mustRun } from "./command.ts";
 import type { ScenarioContext } from "./scenario.ts";
 import { runInShell } from "./shell.ts";

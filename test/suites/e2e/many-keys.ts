@@ -1,6 +1,6 @@
-import { etcdserverpb as etcd } from "../../src/gen/proto.js";
-import { clientMethod } from "../../src/grpc/unary-client.ts";
-import { SecretClient } from "../support/secret-client.ts";
+import { etcdserverpb as etcd } from "../../../src/gen/proto.js";
+import { clientMethod } from "../../../src/grpc/unary-client.ts";
+import { SecretClient } from "../../support/secret-client.ts";
 import { type ClusterRef, waitReady } from "./clients.ts";
 import type { ScenarioContext } from "./scenario.ts";
 

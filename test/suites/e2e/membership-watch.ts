@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import type { ChildProcess } from "node:child_process";
-import type { OperationStatus } from "../../src/operator/crd/api-types.ts";
-import { podDisruptionBudgetName, selectorText } from "../../src/operator/crd/names.ts";
+import type { OperationStatus } from "../../../src/operator/crd/api-types.ts";
+import { podDisruptionBudgetName, selectorText } from "../../../src/operator/crd/names.ts";
 import type { ClusterRef } from "./clients.ts";
 import type { PodObject } from "./kubernetes.ts";
 import { check, type ScenarioContext } from "./scenario.ts";

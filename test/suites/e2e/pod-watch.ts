@@ -1,4 +1,4 @@
-import { selectorText } from "../../src/operator/crd/names.ts";
+import { selectorText } from "../../../src/operator/crd/names.ts";
 import type { ClusterRef } from "./clients.ts";
 import { KubectlWatch } from "./kubectl-watch.ts";
 import type { ScenarioContext } from "./scenario.ts";

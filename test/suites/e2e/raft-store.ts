@@ -1,8 +1,8 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { readCluster } from "../../src/cli/raftctl/local-clusters.ts";
-import { podName } from "../../src/operator/crd/names.ts";
+import { readCluster } from "../../../src/cli/raftctl/clusters/local-clusters.ts";
+import { podName } from "../../../src/operator/crd/names.ts";
 import { mustRun } from "./command.ts";
 import { check } from "./scenario.ts";
 

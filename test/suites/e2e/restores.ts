@@ -1,4 +1,4 @@
-import { textAt, listAt } from "../../src/utils/json.ts";
+import { textAt, listAt } from "../../../src/utils/json.ts";
 import { type ClusterRef, waitReady } from "./clients.ts";
 import { check, type ScenarioContext } from "./scenario.ts";
 

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { etcdserverpb as etcd } from "../../src/gen/proto.js";
-import { clientMethod } from "../../src/grpc/unary-client.ts";
-import { SecretClient } from "../support/secret-client.ts";
+import { etcdserverpb as etcd } from "../../../src/gen/proto.js";
+import { clientMethod } from "../../../src/grpc/unary-client.ts";
+import { SecretClient } from "../../support/secret-client.ts";
 import { check } from "./scenario.ts";
 
 const KV = "etcdserverpb.KV";

@@ -7,7 +7,7 @@ import { mustRun, runCommand } from "./command.ts";
 import { waitFor } from "./kubernetes.ts";
 import { check, type ScenarioContext } from "./scenario.ts";
 
-const PROGRAM = "test/e2e/pod-programs/webhook.ts";
+const PROGRAM = "test/suites/e2e/pod-programs/webhook.ts";
 const PORT = 9443;
 /** The longest that Kubernetes waits for one webhook. */
 const TIMEOUT_SECONDS = 30;

@@ -5,12 +5,12 @@ import {
   tlsSecretName,
   tokenSecretName,
   userSecretName,
-} from "../../src/operator/crd/names.ts";
+} from "../../../src/operator/crd/names.ts";
 import type { ClusterRef } from "./clients.ts";
 import { type PodObject, waitFor } from "./kubernetes.ts";
 import { check, type ScenarioContext } from "./scenario.ts";
 
-const PROGRAM = "test/e2e/pod-programs/writer.ts";
+const PROGRAM = "test/suites/e2e/pod-programs/writer.ts";
 const STOP_FILE = "/tmp/stop";
 /**
  * Number of ordinals whose configuration is checked: one more than the largest cluster of the

@@ -2,8 +2,8 @@ import { execFile } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { whyNoGoModule } from "../support/go-module.ts";
-import { cachedFolder, USER_CACHE } from "../support/user-cache.ts";
+import { whyNoGoModule } from "../../support/go-module.ts";
+import { cachedFolder, USER_CACHE } from "../../support/user-cache.ts";
 
 const MODULE: string = join(import.meta.dirname, "go");
 const PROGRAMS: Readonly<Record<string, string>> = {

@@ -1,5 +1,5 @@
 /**
- * `npx tsx test/http2/cpu.ts`: CPU time by our HTTP/2 and by the libraries, of a unary call in the
+ * `npx tsx test/suites/http2/cpu.ts`: CPU time by our HTTP/2 and by the libraries, of a unary call in the
  * process that serves it, and of a message to a peer in the process that sends it. They take turns.
  * Other work on the machine changes the times, so compare the ratios.
  */
@@ -10,12 +10,12 @@ import { type ClientHttp2Session, connect, createServer } from "node:http2";
 import type { AddressInfo } from "node:net";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
 import { Registry } from "prom-client";
-import { CallMetrics } from "../../src/grpc/call-metrics.ts";
-import { GrpcFront } from "../../src/grpc/grpc-front.ts";
-import { messagePrefix } from "../../src/grpc/grpc-wire.ts";
-import { SystemClock } from "../../src/utils/clock.ts";
-import { SILENT_LOGGER } from "../../src/utils/logger.ts";
-import { median } from "../bench/statistics.ts";
+import { CallMetrics } from "../../../src/grpc/call-metrics.ts";
+import { GrpcFront } from "../../../src/grpc/grpc-front.ts";
+import { messagePrefix } from "../../../src/grpc/grpc-wire.ts";
+import { SystemClock } from "../../../src/utils/clock.ts";
+import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
+import { median } from "../../bench/cluster/statistics.ts";
 import {
   measurePeer,
   PEER_CLIENTS,

@@ -3,16 +3,16 @@ import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 import { connect } from "node:http2";
 import { Registry } from "prom-client";
-import { CallMetrics } from "../../src/grpc/call-metrics.ts";
-import { GrpcFront } from "../../src/grpc/grpc-front.ts";
-import { messagePrefix } from "../../src/grpc/grpc-wire.ts";
-import { PEER_WINDOWS } from "../../src/process/ports.ts";
-import { GrpcAnswerReader } from "../../src/transport/grpc-answer-reader.ts";
-import { Http2Dialer } from "../../src/transport/http2-dialer.ts";
-import type { PeerDialer } from "../../src/transport/peer-dialer.ts";
-import { SystemClock } from "../../src/utils/clock.ts";
-import { SILENT_LOGGER } from "../../src/utils/logger.ts";
-import { totalBytes } from "../../src/utils/bytes.ts";
+import { CallMetrics } from "../../../src/grpc/call-metrics.ts";
+import { GrpcFront } from "../../../src/grpc/grpc-front.ts";
+import { messagePrefix } from "../../../src/grpc/grpc-wire.ts";
+import { PEER_WINDOWS } from "../../../src/process/ports/ports.ts";
+import { GrpcAnswerReader } from "../../../src/transport/grpc-answer-reader.ts";
+import { Http2Dialer } from "../../../src/transport/http2-dialer.ts";
+import type { PeerDialer } from "../../../src/transport/peer-dialer.ts";
+import { SystemClock } from "../../../src/utils/clock.ts";
+import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
+import { totalBytes } from "../../../src/utils/bytes.ts";
 
 /** Of messages on one stream, each of which is answered. */
 export interface PeerLoad {

@@ -5,7 +5,7 @@ import { copyFile, cp, mkdtemp, readFile, rm, writeFile } from "node:fs/promises
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { cachedFolder } from "../support/user-cache.ts";
+import { cachedFolder } from "../../support/user-cache.ts";
 
 const VERSION = "v0.37.4";
 /** Replaces the etcd that the tests would start in their own process. */

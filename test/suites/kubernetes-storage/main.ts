@@ -7,8 +7,8 @@
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
-import { PATIENT_NODE } from "../support/patience.ts";
-import { RaftCluster } from "../support/raft-cluster.ts";
+import { PATIENT_NODE } from "../../support/patience.ts";
+import { RaftCluster } from "../../support/raft-cluster.ts";
 import { buildStorageTests } from "./build.ts";
 
 /** These watch from revision 1, so each needs a store that no other test has written to. */

@@ -1,5 +1,5 @@
-import { freePort } from "../support/free-port.ts";
-import { readBlocks, readCommands } from "../support/manual.ts";
+import { freePort } from "../../support/free-port.ts";
+import { readBlocks, readCommands } from "../../support/manual.ts";
 
 const PAGE = "docs/extending/library.md";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { freeAddress } from "../support/free-port.ts";
+import { freeAddress } from "../../support/free-port.ts";
 import { EXAMPLE_OUTPUT, readLibraryExample } from "./library-example.ts";
 import type { Shell } from "./shell.ts";
 

@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { freeAddress } from "../support/free-port.ts";
+import { freeAddress } from "../../support/free-port.ts";
 import type { Project } from "./try-package.ts";
 
-const ROOT = fileURLToPath(new URL("../..", import.meta.url));
+const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 /** Also for types in comments, and for those of the package itself. */
 const SETTINGS = {
   strict: true,
@@ -68,7 +68,7 @@ export async function trySamples(project: Project): Promise<void> {
 
 /** A program in TypeScript that starts members and connects to them. */
 export async function tryTypedProgram(project: Project): Promise<void> {
-  const compiled = await compile(project, "test/package/programs/typed");
+  const compiled = await compile(project, "test/suites/package/programs/typed");
   const peers = [await freeAddress(), await freeAddress(), await freeAddress()].join();
   assert.equal(
     await project.shell.run(`node ${compiled}/counter.mjs ${peers}`),
@@ -81,7 +81,7 @@ export async function tryTypedProgram(project: Project): Promise<void> {
  * part of a node. They were compiled with the types of that release and must stay as they are.
  */
 export async function tryReleasedPrograms(project: Project): Promise<void> {
-  const folder = "test/package/programs/released";
+  const folder = "test/suites/package/programs/released";
   await compile(project, folder);
   await project.shell.run(`node ${folder}/exports.js`);
   await project.shell.run(`node ${folder}/later-exports.js`);

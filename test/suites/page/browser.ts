@@ -1,8 +1,8 @@
 import { delimiter, join } from "node:path";
 import axe from "axe-core";
 import { type Browser, type BrowserContext, chromium, type Page } from "playwright-core";
-import { isProgram } from "../../scripts/release/programs.ts";
-import { WAIT_MAX_MS } from "../support/patience.ts";
+import { isProgram } from "../../../scripts/release/programs.ts";
+import { WAIT_MAX_MS } from "../../support/patience.ts";
 
 const NAMES = ["chromium", "chromium-browser", "google-chrome", "google-chrome-stable"];
 /** The tests talk to this machine only, so the browser must not either. */

@@ -1,7 +1,7 @@
 import { type ChildProcessByStdio, spawn } from "node:child_process";
 import type { Readable } from "node:stream";
 import { createInterface } from "node:readline";
-import { commandOf } from "../support/programs.ts";
+import { commandOf } from "../../support/programs.ts";
 
 /** `raftctl ui`, as people start it. */
 export class LivePage {

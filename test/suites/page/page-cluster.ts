@@ -2,8 +2,8 @@ import { execFile } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { readCluster } from "../../src/cli/raftctl/local-clusters.ts";
-import { commandOf } from "../support/programs.ts";
+import { readCluster } from "../../../src/cli/raftctl/clusters/local-clusters.ts";
+import { commandOf } from "../../support/programs.ts";
 import { LivePage } from "./live-page.ts";
 
 const KEY = { namespace: "default", name: "page" };

@@ -6,7 +6,7 @@ import { delimiter, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { makeFreshClone } from "../package/fresh-clone.ts";
 
-const ROOT = fileURLToPath(new URL("../../", import.meta.url));
+const ROOT = fileURLToPath(new URL("../../../", import.meta.url));
 const RECIPE = "scripts/rocksdb.mk";
 const BINDING = "node_modules/rocksdb/build/Release/rocksdb.node";
 

@@ -22,9 +22,9 @@ const EVERYWHERE: Steps = {
 const STEPS: Readonly<Record<Architecture, Steps>> = {
   x64: {
     ...EVERYWHERE,
-    "the soak test": "test/soak/main.ts --kills=200 --snapshot-mib=256",
+    "the soak test": "test/suites/soak/main.ts --kills=200 --snapshot-mib=256",
     'the speed: "ours" is the prebuilt binary, "ours 2" the compiled one':
-      "test/bench/main.ts --no-etcd --by=node --only=put,get --clients=1,64 --program=test/processors/prebuilt-node.mjs --program=dist/cli/raft-node.js",
+      "test/bench/cluster/main.ts --no-etcd --by=node --only=put,get --clients=1,64 --program=test/suites/processors/prebuilt-node.mjs --program=dist/cli/raft-node.js",
   },
   // The emulator is so slow that neither a soak test nor a speed would say anything.
   arm64: EVERYWHERE,

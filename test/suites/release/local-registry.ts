@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { closeSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { waitUntil } from "../alerts/wait-until.ts";
-import { freePort } from "../support/free-port.ts";
+import { freePort } from "../../support/free-port.ts";
 
 /** Debian's `docker-registry`, on loopback. */
 export class LocalRegistry implements AsyncDisposable {

@@ -27,9 +27,9 @@ import { LocalRegistry } from "./local-registry.ts";
 import { provideNodeImage } from "./node-image.ts";
 import { tryInKubernetes } from "./try-in-kubernetes.ts";
 // @ts-expect-error: a script without types.
-import { clusterScript, findTool } from "../../scripts/tools.mjs";
+import { clusterScript, findTool } from "../../../scripts/tools.mjs";
 
-const ROOT = fileURLToPath(new URL("../..", import.meta.url));
+const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 const PROGRAMS = ["docker-registry", "buildah", "skopeo", "helm", "syft", "python3"] as const;
 /** Knows which releases were made, and with which files. */
 const GITHUB = `#!/bin/sh

@@ -4,9 +4,9 @@ import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { mustRun } from "../e2e/command.ts";
 import { TestCluster } from "../e2e/test-cluster.ts";
-import { readCommands } from "../support/manual.ts";
+import { readCommands } from "../../support/manual.ts";
 
-const ROOT = fileURLToPath(new URL("../..", import.meta.url));
+const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 const MACHINES = 3;
 
 export interface Published {

@@ -7,7 +7,7 @@
  */
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { Random } from "../support/random.ts";
+import { Random } from "../../support/random.ts";
 import { restoreOldBackups } from "./old-backups.ts";
 import { keepPastRevisions } from "./past-revisions.ts";
 import { RELEASES, type Release, releasedBuild, testedReleases } from "./released-build.ts";
@@ -17,7 +17,7 @@ import { rollUnderWrites } from "./scenario.ts";
 import { Writers } from "./writers.ts";
 
 const PROGRAM = "dist/cli/raft-node.js";
-const PRESENT = fileURLToPath(new URL(`../../${PROGRAM}`, import.meta.url));
+const PRESENT = fileURLToPath(new URL(`../../../${PROGRAM}`, import.meta.url));
 
 interface Options {
   readonly seed: number;

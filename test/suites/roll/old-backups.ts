@@ -2,10 +2,10 @@ import { randomBytes } from "node:crypto";
 import { mkdir, mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { RaftCluster } from "../support/raft-cluster.ts";
-import { type RaftNodeProcess, range } from "../support/raft-node-process.ts";
-import { runRaftctl, startRaftctl } from "../support/raftctl-child.ts";
-import { restorablePeriods, withRestoredNode } from "../support/restored-node.ts";
+import { RaftCluster } from "../../support/raft-cluster.ts";
+import { type RaftNodeProcess, range } from "../../support/raft-node-process.ts";
+import { runRaftctl, startRaftctl } from "../../support/raftctl-child.ts";
+import { restorablePeriods, withRestoredNode } from "../../support/restored-node.ts";
 import { canAlwaysGoBackTo, type Release } from "./released-build.ts";
 import type { Version } from "./rolling-cluster.ts";
 

@@ -1,7 +1,7 @@
-import { etcdserverpb } from "../../src/gen/proto.js";
-import { FORMAT_VERSION_VALUE_FILES } from "../../src/utils/format-versions.ts";
-import { GrpcChannel } from "../support/grpc-channel.ts";
-import { RaftCluster } from "../support/raft-cluster.ts";
+import { etcdserverpb } from "../../../src/gen/proto.js";
+import { FORMAT_VERSION_VALUE_FILES } from "../../../src/model/format-versions.ts";
+import { GrpcChannel } from "../../support/grpc-channel.ts";
+import { RaftCluster } from "../../support/raft-cluster.ts";
 
 const CALL_TIMEOUT_MS = 20_000;
 const WRITES = 60;

@@ -3,8 +3,8 @@ import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { FORMAT_VERSIONS } from "../../src/utils/format-versions.ts";
-import { cachedFolder } from "../support/user-cache.ts";
+import { FORMAT_VERSIONS } from "../../../src/model/format-versions.ts";
+import { cachedFolder } from "../../support/user-cache.ts";
 
 export interface Release {
   readonly commit: string;
@@ -47,7 +47,7 @@ export function canAlwaysGoBackTo({ formatVersionMax }: Release): boolean {
   return formatVersionMax >= FORMAT_VERSIONS.max;
 }
 
-const REPOSITORY = fileURLToPath(new URL("../../", import.meta.url));
+const REPOSITORY = fileURLToPath(new URL("../../../", import.meta.url));
 const run = promisify(execFile);
 
 /** A released version cannot be built here: a sentence that says what to do. */

@@ -1,11 +1,11 @@
 import { randomBytes } from "node:crypto";
-import { etcdserverpb, raft } from "../../src/gen/proto.js";
-import { FORMAT_VERSION_VALUE_FILES } from "../../src/utils/format-versions.ts";
-import { type GrpcAnswer, GrpcChannel } from "../support/grpc-channel.ts";
-import { LargeValueClient } from "../support/large-value-client.ts";
-import { RaftCluster } from "../support/raft-cluster.ts";
-import type { Random } from "../support/random.ts";
-import { range } from "../support/raft-node-process.ts";
+import { etcdserverpb, raft } from "../../../src/gen/proto.js";
+import { FORMAT_VERSION_VALUE_FILES } from "../../../src/model/format-versions.ts";
+import { type GrpcAnswer, GrpcChannel } from "../../support/grpc-channel.ts";
+import { LargeValueClient } from "../../support/large-value-client.ts";
+import { RaftCluster } from "../../support/raft-cluster.ts";
+import type { Random } from "../../support/random.ts";
+import { range } from "../../support/raft-node-process.ts";
 
 export type Version = "released" | "present";
 

@@ -1,15 +1,22 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { toDeleteRangeCommand, toPutCommand, toTxnCommand } from "../../src/api/kv-requests.ts";
-import { RpcError } from "../../src/grpc/rpc-error.ts";
-import { etcdserverpb } from "../../src/gen/proto.js";
-import { KvStateMachine } from "../../src/state-machine/kv/kv-state-machine.ts";
-import type { KvCommand } from "../../src/state-machine/kv/commands/operations.ts";
-import { MemoryStateBatch, MemoryStateStore } from "../../src/state-machine/memory-state-store.ts";
-import { assertNever } from "../../src/utils/assert.ts";
-import { type KvModules, LogApplier } from "../support/log-applier.ts";
-import { RandomKvRequests } from "../support/random-kv-requests.ts";
+import {
+  toDeleteRangeCommand,
+  toPutCommand,
+  toTxnCommand,
+} from "../../../src/api/kv/kv-requests.ts";
+import { RpcError } from "../../../src/grpc/rpc-error.ts";
+import { etcdserverpb } from "../../../src/gen/proto.js";
+import { KvStateMachine } from "../../../src/state-machine/kv/kv-state-machine.ts";
+import type { KvCommand } from "../../../src/state-machine/kv/commands/operations.ts";
+import {
+  MemoryStateBatch,
+  MemoryStateStore,
+} from "../../../src/state-machine/memory-state-store.ts";
+import { assertNever } from "../../../src/utils/assert.ts";
+import { type KvModules, LogApplier } from "../../support/log-applier.ts";
+import { RandomKvRequests } from "../../support/random-kv-requests.ts";
 
 const COMMANDS = 3000;
 

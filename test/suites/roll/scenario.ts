@@ -1,6 +1,6 @@
-import type { GrpcAnswer } from "../support/grpc-channel.ts";
-import { FORMAT_VERSION_VALUE_FILES } from "../../src/utils/format-versions.ts";
-import type { Random } from "../support/random.ts";
+import type { GrpcAnswer } from "../../support/grpc-channel.ts";
+import { FORMAT_VERSION_VALUE_FILES } from "../../../src/model/format-versions.ts";
+import type { Random } from "../../support/random.ts";
 import { canAlwaysGoBackTo, type Release } from "./released-build.ts";
 import type { RollingCluster, Version } from "./rolling-cluster.ts";
 import type { Writers } from "./writers.ts";

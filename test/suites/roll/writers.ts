@@ -1,9 +1,9 @@
 import { setTimeout as pause } from "node:timers/promises";
-import { etcdserverpb, raft } from "../../src/gen/proto.js";
-import { encodeKvCommand } from "../../src/state-machine/kv/commands/command.ts";
-import { LARGE_VALUE_BYTES } from "../../src/utils/key-value.ts";
-import { type GrpcAnswer, GrpcChannel } from "../support/grpc-channel.ts";
-import type { Random } from "../support/random.ts";
+import { etcdserverpb, raft } from "../../../src/gen/proto.js";
+import { encodeKvCommand } from "../../../src/state-machine/kv/commands/command.ts";
+import { LARGE_VALUE_BYTES } from "../../../src/model/key-value.ts";
+import { type GrpcAnswer, GrpcChannel } from "../../support/grpc-channel.ts";
+import type { Random } from "../../support/random.ts";
 
 const REQUEST_TIMEOUT_MS = 5000;
 const KEYS_PER_WRITER = 40;

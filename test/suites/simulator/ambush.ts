@@ -1,4 +1,4 @@
-import type { Random } from "../support/random.ts";
+import type { Random } from "../../support/random.ts";
 import type { Check } from "./checks/check.ts";
 import type { Life, SimProcess } from "./node.ts";
 import type { Simulation } from "./simulation.ts";

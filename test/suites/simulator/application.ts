@@ -1,9 +1,9 @@
-import { encodeKvCommand } from "../../src/state-machine/kv/commands/command.ts";
-import { KvStateMachine } from "../../src/state-machine/kv/kv-state-machine.ts";
-import { plainRows } from "../../src/state-machine/kv/snapshots/plain-rows.ts";
-import { decodeKvRange, encodeKvQuery } from "../../src/state-machine/kv/commands/query.ts";
-import type { StateMachine, StateStore } from "../../src/state-machine/types.ts";
-import type { KeyValue, KeyValueView } from "../../src/utils/key-value.ts";
+import { encodeKvCommand } from "../../../src/state-machine/kv/commands/command.ts";
+import { KvStateMachine } from "../../../src/state-machine/kv/kv-state-machine.ts";
+import { plainRows } from "../../../src/state-machine/kv/snapshots/plain-rows.ts";
+import { decodeKvRange, encodeKvQuery } from "../../../src/state-machine/kv/commands/query.ts";
+import type { StateMachine, StateStore } from "../../../src/state-machine/types.ts";
+import type { KeyValue, KeyValueView } from "../../../src/model/key-value.ts";
 import { fromRange, type GroupState, groupRange } from "./kv-model.ts";
 import type { Life } from "./life.ts";
 import type { SimOptions } from "./options.ts";

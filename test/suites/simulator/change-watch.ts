@@ -1,8 +1,8 @@
-import { AFTER_ALL_KEYS } from "../../src/api/watch/range-tree.ts";
-import { isPending, type Watch, WatchHub } from "../../src/api/watch/watch-hub.ts";
-import { etcdserverpb } from "../../src/gen/proto.js";
-import type { KvStateMachine } from "../../src/state-machine/kv/kv-state-machine.ts";
-import { isValueDamaged } from "../../src/storage/values/damage-reports.ts";
+import { AFTER_ALL_KEYS } from "../../../src/api/watch/range-tree.ts";
+import { isPending, type Watch, WatchHub } from "../../../src/api/watch/watch-hub.ts";
+import { etcdserverpb } from "../../../src/gen/proto.js";
+import type { KvStateMachine } from "../../../src/state-machine/kv/kv-state-machine.ts";
+import { isValueDamaged } from "../../../src/storage/values/damage-reports.ts";
 import type { Life } from "./life.ts";
 import type { Simulation } from "./simulation.ts";
 

@@ -1,4 +1,4 @@
-import type { Random } from "../support/random.ts";
+import type { Random } from "../../support/random.ts";
 import type { Simulation } from "./simulation.ts";
 
 const IDLE_TICKS = 5;

@@ -8,7 +8,7 @@ import { RevisionReader } from "./revision-reader.ts";
 import { UserClient } from "./user-client.ts";
 import { RowRequests } from "./rows/row-requests.ts";
 import type { Simulation } from "./simulation.ts";
-import type { Random } from "../support/random.ts";
+import type { Random } from "../../support/random.ts";
 
 /** That share a session at a time. */
 const SESSION_REQUESTS_MAX = 3;

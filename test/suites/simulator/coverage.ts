@@ -1,4 +1,4 @@
-import type { MessageType } from "../../src/raft/index.ts";
+import type { MessageType } from "../../../src/raft/index.ts";
 import type { Profile } from "./profiles.ts";
 
 /** What the issue asks to be covered, and what else tells whether a run was worth its time. */

@@ -1,7 +1,7 @@
-import type { EntriesResult, InitialState, TermResult } from "../../src/raft/storage.ts";
-import type { LogIndex, Snapshot } from "../../src/raft/types.ts";
-import { MemoryDisk, type MemoryImage } from "../../src/storage/memory-disk.ts";
-import { MemoryStorage } from "../../src/storage/memory-storage.ts";
+import type { EntriesResult, InitialState, TermResult } from "../../../src/raft/storage.ts";
+import type { LogIndex, Snapshot } from "../../../src/raft/types.ts";
+import { MemoryDisk, type MemoryImage } from "../../../src/storage/memory/memory-disk.ts";
+import { MemoryStorage } from "../../../src/storage/memory/memory-storage.ts";
 import type {
   ApplyOperations,
   ClusterRecovery,
@@ -13,25 +13,25 @@ import type {
   Storage,
   StorageSpace,
   StoreIdentity,
-} from "../../src/storage/types.ts";
+} from "../../../src/storage/types.ts";
 import {
   createStoreState,
   FIRST_GENERATION,
   isFilled,
   stateAssigned,
   stateFilled,
-} from "../../src/storage/store-state.ts";
-import { StorageError } from "../../src/storage/types.ts";
+} from "../../../src/storage/store-state.ts";
+import { StorageError } from "../../../src/storage/types.ts";
 import type {
   KeyValueView,
   KeyValueWrite,
   RowRead,
   RowsRequest,
-} from "../../src/utils/key-value.ts";
-import { assert } from "../../src/utils/assert.ts";
-import { FORMAT_VERSIONS } from "../../src/utils/format-versions.ts";
-import { OrderedRows } from "../../src/utils/ordered-rows.ts";
-import type { Random } from "../support/random.ts";
+} from "../../../src/model/key-value.ts";
+import { assert } from "../../../src/utils/assert.ts";
+import { FORMAT_VERSIONS } from "../../../src/model/format-versions.ts";
+import { OrderedRows } from "../../../src/model/ordered-rows.ts";
+import type { Random } from "../../support/random.ts";
 import { SimChecks } from "./damage/sim-checks.ts";
 import { VolumeDamage } from "./damage/volume-damage.ts";
 

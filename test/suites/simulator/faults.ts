@@ -1,8 +1,8 @@
-import { NODE_CRASH_POINTS } from "../../src/node.ts";
-import { RaftError } from "../../src/core/errors.ts";
-import { StorageError } from "../../src/storage/types.ts";
-import { assertNever } from "../../src/utils/assert.ts";
-import type { Random } from "../support/random.ts";
+import { NODE_CRASH_POINTS } from "../../../src/node.ts";
+import { RaftError } from "../../../src/core/errors.ts";
+import { StorageError } from "../../../src/storage/types.ts";
+import { assertNever } from "../../../src/utils/assert.ts";
+import type { Random } from "../../support/random.ts";
 import { Ambushes, OCCASIONS } from "./ambush.ts";
 import type { DamageDriver } from "./damage/damage-driver.ts";
 import type { History } from "./history.ts";

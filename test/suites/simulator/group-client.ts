@@ -1,4 +1,4 @@
-import type { Random } from "../support/random.ts";
+import type { Random } from "../../support/random.ts";
 import type { History } from "./history.ts";
 import type { GroupInput, GroupOutput } from "./kv-model.ts";
 import type { Outcome } from "./node-calls.ts";

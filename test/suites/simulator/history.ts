@@ -1,5 +1,5 @@
-import { checkLinearizable, type Operation } from "../support/linearizability.ts";
-import type { Random } from "../support/random.ts";
+import { checkLinearizable, type Operation } from "../../support/linearizability.ts";
+import type { Random } from "../../support/random.ts";
 import {
   createGroupModel,
   type GroupInput,

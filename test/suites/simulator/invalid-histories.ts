@@ -1,4 +1,4 @@
-import { checkLinearizable, type Operation } from "../support/linearizability.ts";
+import { checkLinearizable, type Operation } from "../../support/linearizability.ts";
 import { createGroupModel, type GroupInput, type GroupOutput } from "./kv-model.ts";
 
 type History = readonly Operation<GroupInput, GroupOutput>[];

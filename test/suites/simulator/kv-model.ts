@@ -1,14 +1,14 @@
 import { Buffer } from "node:buffer";
-import type { KvCommand, KvResult } from "../../src/state-machine/kv/commands/operations.ts";
+import type { KvCommand, KvResult } from "../../../src/state-machine/kv/commands/operations.ts";
 import {
   KV_RANGE_DEFAULTS,
   type KvRange,
   type KvRangeRequest,
   type KvRangeResult,
-} from "../../src/state-machine/kv/commands/query.ts";
-import type { KvRecord } from "../../src/state-machine/kv/commands/record.ts";
-import { assertNever } from "../../src/utils/assert.ts";
-import type { Model } from "../support/linearizability.ts";
+} from "../../../src/state-machine/kv/commands/query.ts";
+import type { KvRecord } from "../../../src/state-machine/kv/commands/record.ts";
+import { assertNever } from "../../../src/utils/assert.ts";
+import type { Model } from "../../support/linearizability.ts";
 
 /**
  * The values of a group's keys, in order; null: absent. Written values are unique in a run, so that

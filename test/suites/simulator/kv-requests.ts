@@ -1,11 +1,11 @@
-import { decodeKvResult, encodeKvCommand } from "../../src/state-machine/kv/commands/command.ts";
+import { decodeKvResult, encodeKvCommand } from "../../../src/state-machine/kv/commands/command.ts";
 import {
   decodeOpenResult,
   encodeOpenSession,
   encodePlainProposal,
   encodeSessionProposal,
-} from "../../src/state-machine/sessions/session-envelope.ts";
-import type { Random } from "../support/random.ts";
+} from "../../../src/state-machine/sessions/session-envelope.ts";
+import type { Random } from "../../support/random.ts";
 import type { GroupRequests } from "./group-client.ts";
 import type { History } from "./history.ts";
 import { fromResult, type GroupInput, type GroupOutput, toCommand } from "./kv-model.ts";

@@ -1,7 +1,7 @@
-import { encodeKvCommand } from "../../src/state-machine/kv/commands/command.ts";
-import type { LeaseId } from "../../src/state-machine/kv/commands/operations.ts";
-import { encodePlainProposal } from "../../src/state-machine/sessions/session-envelope.ts";
-import type { Random } from "../support/random.ts";
+import { encodeKvCommand } from "../../../src/state-machine/kv/commands/command.ts";
+import type { LeaseId } from "../../../src/state-machine/kv/commands/operations.ts";
+import { encodePlainProposal } from "../../../src/state-machine/sessions/session-envelope.ts";
+import type { Random } from "../../support/random.ts";
 import { NodeCalls } from "./node-calls.ts";
 import type { Simulation } from "./simulation.ts";
 

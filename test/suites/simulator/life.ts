@@ -3,25 +3,25 @@ import {
   DEFAULT_RAFT_NODE_LIMITS,
   RaftNode,
   type RaftNodeOptions,
-} from "../../src/node.ts";
-import { DivergedError, type LogIndex, type NodeId } from "../../src/raft/index.ts";
-import { Lessor, type LessorDependencies } from "../../src/api/lease/lessor.ts";
-import { KvCompactor } from "../../src/process/kv-compactor.ts";
-import { KvSweeper } from "../../src/process/kv-sweeper.ts";
-import { RulesSwitch } from "../../src/process/rules-switch.ts";
-import { type HistoryBounds, isBounded } from "../../src/state-machine/kv/history-window.ts";
-import { KvStateMachine } from "../../src/state-machine/kv/kv-state-machine.ts";
-import { hideSessionRows } from "../../src/state-machine/sessions/session-rows.ts";
-import { SessionStateMachine } from "../../src/state-machine/sessions/session-state-machine.ts";
-import type { RulesVersions } from "../../src/state-machine/types.ts";
+} from "../../../src/node.ts";
+import { DivergedError, type LogIndex, type NodeId } from "../../../src/raft/index.ts";
+import { Lessor, type LessorDependencies } from "../../../src/api/lease/lessor.ts";
+import { KvCompactor } from "../../../src/process/chores/kv-compactor.ts";
+import { KvSweeper } from "../../../src/process/chores/kv-sweeper.ts";
+import { RulesSwitch } from "../../../src/process/chores/rules-switch.ts";
+import { type HistoryBounds, isBounded } from "../../../src/state-machine/kv/history-window.ts";
+import { KvStateMachine } from "../../../src/state-machine/kv/kv-state-machine.ts";
+import { hideSessionRows } from "../../../src/state-machine/sessions/session-rows.ts";
+import { SessionStateMachine } from "../../../src/state-machine/sessions/session-state-machine.ts";
+import type { RulesVersions } from "../../../src/state-machine/types.ts";
 import {
   type ApplyOperations,
   type IdentityAssignment,
   type PersistOperations,
   StorageError,
   type StoreIdentity,
-} from "../../src/storage/types.ts";
-import { type Logger, SILENT_LOGGER } from "../../src/utils/logger.ts";
+} from "../../../src/storage/types.ts";
+import { type Logger, SILENT_LOGGER } from "../../../src/utils/logger.ts";
 import { MemberIntegrity } from "./damage/member-integrity.ts";
 import type { SimProcess } from "./node.ts";
 import type { SimStorage, SimVolume, StorageObserver, VolumeUser } from "./disk.ts";

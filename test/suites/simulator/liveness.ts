@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
-import type { LogIndex, NodeId } from "../../src/raft/index.ts";
-import { RaftError } from "../../src/core/errors.ts";
-import type { Random } from "../support/random.ts";
+import type { LogIndex, NodeId } from "../../../src/raft/index.ts";
+import { RaftError } from "../../../src/core/errors.ts";
+import type { Random } from "../../support/random.ts";
 import type { Application } from "./application.ts";
 import type { ClientLoop } from "./client-loop.ts";
 import type { History } from "./history.ts";

@@ -1,8 +1,8 @@
-import type { LogIndex, NodeId } from "../../src/raft/index.ts";
-import { RaftError } from "../../src/core/errors.ts";
-import type { NodeStatus } from "../../src/core/node-status.ts";
-import type { RaftNode } from "../../src/node.ts";
-import type { Random } from "../support/random.ts";
+import type { LogIndex, NodeId } from "../../../src/raft/index.ts";
+import { RaftError } from "../../../src/core/errors.ts";
+import type { NodeStatus } from "../../../src/core/node-status.ts";
+import type { RaftNode } from "../../../src/node.ts";
+import type { Random } from "../../support/random.ts";
 import type { Life, SimProcess } from "./node.ts";
 import { CLUSTER_ID, type Simulation } from "./simulation.ts";
 

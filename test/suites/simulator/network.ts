@@ -1,8 +1,8 @@
-import type { Message, NodeId } from "../../src/raft/index.ts";
-import { decodeMessage, encodeMessage } from "../../src/transport/message-codec.ts";
-import { endChunks } from "../../src/transport/chunks.ts";
-import type { PeerAddress, PeerMessage, SnapshotTransfer } from "../../src/transport/types.ts";
-import type { Random } from "../support/random.ts";
+import type { Message, NodeId } from "../../../src/raft/index.ts";
+import { decodeMessage, encodeMessage } from "../../../src/transport/message-codec.ts";
+import { endChunks } from "../../../src/transport/chunks.ts";
+import type { PeerAddress, PeerMessage, SnapshotTransfer } from "../../../src/transport/types.ts";
+import type { Random } from "../../support/random.ts";
 import type { NetworkOptions } from "./options.ts";
 import type { Simulation } from "./simulation.ts";
 import { SnapshotCarrier } from "./snapshot-carrier.ts";

@@ -1,6 +1,6 @@
-import { RaftError } from "../../src/core/errors.ts";
-import { isValueDamaged } from "../../src/storage/values/damage-reports.ts";
-import type { Random } from "../support/random.ts";
+import { RaftError } from "../../../src/core/errors.ts";
+import { isValueDamaged } from "../../../src/storage/values/damage-reports.ts";
+import type { Random } from "../../support/random.ts";
 import type { AssignedParts, Life } from "./node.ts";
 import type { Simulation } from "./simulation.ts";
 

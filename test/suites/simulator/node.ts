@@ -1,7 +1,7 @@
-import type { RaftNode } from "../../src/node.ts";
-import type { NodeId } from "../../src/raft/index.ts";
-import type { PeerAddress } from "../../src/transport/types.ts";
-import { assert } from "../../src/utils/assert.ts";
+import type { RaftNode } from "../../../src/node.ts";
+import type { NodeId } from "../../../src/raft/index.ts";
+import type { PeerAddress } from "../../../src/transport/types.ts";
+import { assert } from "../../../src/utils/assert.ts";
 import type { SimVolume } from "./disk.ts";
 import { Life, type Task } from "./life.ts";
 import type { Simulation } from "./simulation.ts";

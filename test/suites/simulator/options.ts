@@ -1,13 +1,13 @@
 import {
   type HistoryBounds,
   UNBOUNDED_HISTORY,
-} from "../../src/state-machine/kv/history-window.ts";
-import type { RaftNodeOptions } from "../../src/node.ts";
+} from "../../../src/state-machine/kv/history-window.ts";
+import type { RaftNodeOptions } from "../../../src/node.ts";
 import {
   SESSION_LIMITS,
   type SessionLimits,
-} from "../../src/state-machine/sessions/session-table.ts";
-import { Random } from "../support/random.ts";
+} from "../../../src/state-machine/sessions/session-table.ts";
+import { Random } from "../../support/random.ts";
 
 /** Kinds of faults, each of which a seed weighs for itself. */
 export const FAULT_KINDS = [

@@ -1,7 +1,7 @@
-import { assertNever } from "../../src/utils/assert.ts";
-import { SESSION_LIMITS } from "../../src/state-machine/sessions/session-table.ts";
-import { LARGE_VALUE_BYTES } from "../../src/utils/key-value.ts";
-import { Random } from "../support/random.ts";
+import { assertNever } from "../../../src/utils/assert.ts";
+import { SESSION_LIMITS } from "../../../src/state-machine/sessions/session-table.ts";
+import { LARGE_VALUE_BYTES } from "../../../src/model/key-value.ts";
+import { Random } from "../../support/random.ts";
 import { drawOptions, type FaultKind, NO_FAULTS, type SimOptions } from "./options.ts";
 
 /**

@@ -1,5 +1,5 @@
-import type { MemoryImage } from "../../src/storage/memory-disk.ts";
-import type { Random } from "../support/random.ts";
+import type { MemoryImage } from "../../../src/storage/memory/memory-disk.ts";
+import type { Random } from "../../support/random.ts";
 import { termIn } from "./checks/ledger.ts";
 import type { History } from "./history.ts";
 import type { SimProcess } from "./node.ts";

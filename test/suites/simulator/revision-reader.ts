@@ -1,9 +1,9 @@
-import { encodeKvCommand } from "../../src/state-machine/kv/commands/command.ts";
-import { decodeKvRange, encodeKvQuery } from "../../src/state-machine/kv/commands/query.ts";
-import { COMPACTED_REVISION } from "../../src/state-machine/kv/commands/etcd-errors.ts";
-import { StateMachineError } from "../../src/state-machine/errors.ts";
-import { encodePlainProposal } from "../../src/state-machine/sessions/session-envelope.ts";
-import type { Random } from "../support/random.ts";
+import { encodeKvCommand } from "../../../src/state-machine/kv/commands/command.ts";
+import { decodeKvRange, encodeKvQuery } from "../../../src/state-machine/kv/commands/query.ts";
+import { COMPACTED_REVISION } from "../../../src/state-machine/kv/commands/etcd-errors.ts";
+import { StateMachineError } from "../../../src/state-machine/errors.ts";
+import { encodePlainProposal } from "../../../src/state-machine/sessions/session-envelope.ts";
+import type { Random } from "../../support/random.ts";
 import type { History } from "./history.ts";
 import { describeAnswer, groupRange } from "./kv-model.ts";
 import { NodeCalls, type Outcome } from "./node-calls.ts";

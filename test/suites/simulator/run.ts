@@ -1,4 +1,4 @@
-import { StateMachineError } from "../../src/state-machine/errors.ts";
+import { StateMachineError } from "../../../src/state-machine/errors.ts";
 import type { ClientLoop } from "./client-loop.ts";
 import { createClients } from "./clients.ts";
 import type { CoverageCounts } from "./coverage.ts";

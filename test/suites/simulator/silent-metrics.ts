@@ -1,5 +1,5 @@
 import { Registry } from "prom-client";
-import { NodeMetrics } from "../../src/core/node-metrics.ts";
+import { NodeMetrics } from "../../../src/core/node-metrics.ts";
 
 const NAMES: readonly string[] = Object.keys(new NodeMetrics({ registry: new Registry() }));
 

@@ -1,7 +1,7 @@
 import { Abandonment } from "./abandonment.ts";
-import { initialClusterState } from "../../src/node.ts";
-import type { LogIndex, NodeId } from "../../src/raft/index.ts";
-import type { NodeMetrics } from "../../src/core/node-metrics.ts";
+import { initialClusterState } from "../../../src/node.ts";
+import type { LogIndex, NodeId } from "../../../src/raft/index.ts";
+import type { NodeMetrics } from "../../../src/core/node-metrics.ts";
 import { type Application, createKvApplication } from "./application.ts";
 import { ChangeWatch } from "./change-watch.ts";
 import { Checks } from "./checks/check.ts";

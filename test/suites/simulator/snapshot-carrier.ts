@@ -1,7 +1,7 @@
-import { StorageError } from "../../src/storage/types.ts";
-import { endChunks } from "../../src/transport/chunks.ts";
-import type { PeerAddress, SnapshotTransfer } from "../../src/transport/types.ts";
-import type { Random } from "../support/random.ts";
+import { StorageError } from "../../../src/storage/types.ts";
+import { endChunks } from "../../../src/transport/chunks.ts";
+import type { PeerAddress, SnapshotTransfer } from "../../../src/transport/types.ts";
+import type { Random } from "../../support/random.ts";
 import type { SimNetwork } from "./network.ts";
 import type { NetworkOptions } from "./options.ts";
 import type { Simulation } from "./simulation.ts";

@@ -1,4 +1,4 @@
-import type { Logger } from "../../src/utils/logger.ts";
+import type { Logger } from "../../../src/utils/logger.ts";
 import type { Life } from "./node.ts";
 import type { Trace } from "./trace.ts";
 

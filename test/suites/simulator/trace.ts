@@ -1,4 +1,4 @@
-import type { ConfState, Message, NodeId, RoleName } from "../../src/raft/index.ts";
+import type { ConfState, Message, NodeId, RoleName } from "../../../src/raft/index.ts";
 
 /** What becomes of a message when it is sent. */
 export type MessageFate = "carried" | "lost" | "cut" | "unreachable" | "refused";

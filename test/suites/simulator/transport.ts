@@ -1,4 +1,4 @@
-import type { Message, NodeId } from "../../src/raft/index.ts";
+import type { Message, NodeId } from "../../../src/raft/index.ts";
 import type {
   PeerAddress,
   PeerContact,
@@ -6,8 +6,8 @@ import type {
   SnapshotTransfer,
   Transport,
   TransportReceiver,
-} from "../../src/transport/types.ts";
-import { FORMAT_VERSIONS } from "../../src/utils/format-versions.ts";
+} from "../../../src/transport/types.ts";
+import { FORMAT_VERSIONS } from "../../../src/model/format-versions.ts";
 import type { SimNetwork } from "./network.ts";
 import type { Life } from "./node.ts";
 

@@ -1,8 +1,8 @@
-import { encodeCalled, encodeKvCommand } from "../../src/state-machine/kv/commands/command.ts";
-import type { KvCommand } from "../../src/state-machine/kv/commands/operations.ts";
-import type { CommandResult } from "../../src/state-machine/types.ts";
-import { type Caller, CLUSTER } from "../../src/utils/caller.ts";
-import type { Random } from "../support/random.ts";
+import { encodeCalled, encodeKvCommand } from "../../../src/state-machine/kv/commands/command.ts";
+import type { KvCommand } from "../../../src/state-machine/kv/commands/operations.ts";
+import type { CommandResult } from "../../../src/state-machine/types.ts";
+import { type Caller, CLUSTER } from "../../../src/model/caller.ts";
+import type { Random } from "../../support/random.ts";
 import { toCommand } from "./kv-model.ts";
 import { NodeCalls } from "./node-calls.ts";
 import type { Simulation } from "./simulation.ts";

@@ -1,6 +1,6 @@
-import { assert } from "../../src/utils/assert.ts";
-import type { Clock } from "../../src/utils/clock.ts";
-import { Random } from "../support/random.ts";
+import { assert } from "../../../src/utils/assert.ts";
+import type { Clock } from "../../../src/utils/clock.ts";
+import { Random } from "../../support/random.ts";
 import { Trace } from "./trace.ts";
 
 /** Something that will happen at a time; disposed of, it will not. */

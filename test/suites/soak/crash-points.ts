@@ -1,4 +1,4 @@
-import { ALL_CRASH_POINTS } from "../../src/process/crash-points.ts";
+import { ALL_CRASH_POINTS } from "../../../src/process/crash-points.ts";
 
 /** Passed only while a volume gets its identity: test/integration kills there. */
 export const IDENTITY_CRASH_POINTS: readonly string[] = ALL_CRASH_POINTS.filter((point) =>

@@ -1,4 +1,4 @@
-import type { etcdserverpb } from "../../src/gen/proto.js";
+import type { etcdserverpb } from "../../../src/gen/proto.js";
 
 /** What a soak found wrong: a sentence with the facts. */
 export class SoakViolation extends Error {

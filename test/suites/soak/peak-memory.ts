@@ -1,5 +1,5 @@
 import { writeFileSync } from "node:fs";
-import { memoryMib } from "../bench/process-usage.ts";
+import { memoryMib } from "../../bench/cluster/process-usage.ts";
 
 /** `echo 5`: the kernel counts VmHWM anew from what is resident now (proc(5)). */
 const RESET_PEAK = "5";

@@ -1,12 +1,12 @@
-import { planMemory } from "../../src/process/memory-plan.ts";
-import { heapFlags } from "../../src/process/heap-restart.ts";
-import { imageEnvironment } from "../bench/default-pod.ts";
-import { raft } from "../../src/gen/proto.js";
-import { GrpcChannel } from "../support/grpc-channel.ts";
-import { RaftCluster } from "../support/raft-cluster.ts";
+import { planMemory } from "../../../src/process/memory/memory-plan.ts";
+import { heapFlags } from "../../../src/process/memory/heap-restart.ts";
+import { imageEnvironment } from "../../bench/cluster/default-pod.ts";
+import { raft } from "../../../src/gen/proto.js";
+import { GrpcChannel } from "../../support/grpc-channel.ts";
+import { RaftCluster } from "../../support/raft-cluster.ts";
 import { SoakViolation } from "./ledger.ts";
 import { PeakMemory } from "./peak-memory.ts";
-import { LargeValueClient } from "../support/large-value-client.ts";
+import { LargeValueClient } from "../../support/large-value-client.ts";
 import { keyOf, valueOf } from "./snapshot-data.ts";
 import { SnapshotWriters, type WriteFigures } from "./snapshot-writers.ts";
 

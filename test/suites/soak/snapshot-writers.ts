@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { RaftCluster } from "../support/raft-cluster.ts";
-import { LargeValueClient } from "../support/large-value-client.ts";
+import type { RaftCluster } from "../../support/raft-cluster.ts";
+import { LargeValueClient } from "../../support/large-value-client.ts";
 import { keyOf, valueOf } from "./snapshot-data.ts";
 
 const RECONNECT_PAUSE_MS = 50;

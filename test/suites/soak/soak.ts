@@ -1,7 +1,12 @@
-import type { etcdserverpb } from "../../src/gen/proto.js";
-import { SERVER_CRASH_POINTS } from "../../src/process/crash-points.ts";
-import type { H2Connection } from "../support/h2-client.ts";
-import { RaftNodeProcess, createNodeFolder, putKey, range } from "../support/raft-node-process.ts";
+import type { etcdserverpb } from "../../../src/gen/proto.js";
+import { SERVER_CRASH_POINTS } from "../../../src/process/crash-points.ts";
+import type { H2Connection } from "../../support/h2-client.ts";
+import {
+  RaftNodeProcess,
+  createNodeFolder,
+  putKey,
+  range,
+} from "../../support/raft-node-process.ts";
 import { Ledger, SoakViolation } from "./ledger.ts";
 
 export interface SoakOptions {

@@ -1,5 +1,5 @@
-import { table } from "../../src/cli/raftctl/terminal.ts";
-import { median } from "../bench/statistics.ts";
+import { table } from "../../../src/cli/raftctl/shell/terminal.ts";
+import { median } from "../../bench/cluster/statistics.ts";
 
 interface Row {
   failed: number;

@@ -1,5 +1,5 @@
 import { defineConfig, type ViteUserConfig } from "vitest/config";
-import base from "../../vitest.config.ts";
+import base from "../../../vitest.config.ts";
 import { ProgressReporter } from "./progress-reporter.ts";
 
 /** One of several test runs that share a machine, each with its own order of files. */

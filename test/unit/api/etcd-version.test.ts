@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { ReleaseOfAll } from "../../../src/api/etcd-version.ts";
-import { FORMAT_VERSION_RANGE_STREAM } from "../../../src/utils/format-versions.ts";
+import { FORMAT_VERSION_RANGE_STREAM } from "../../../src/model/format-versions.ts";
 
 const NEW = FORMAT_VERSION_RANGE_STREAM;
 const OLD = 8;

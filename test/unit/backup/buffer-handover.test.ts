@@ -6,7 +6,7 @@ import { joinPieces, onePiece } from "../../../src/backup/backup-destination.ts"
 import { BackupError } from "../../../src/backup/backup-error.ts";
 import { offerBuffer } from "../../../src/backup/buffer-handover.ts";
 import { FolderDestination } from "../../../src/backup/folder-destination.ts";
-import { takeOverBuffers } from "../../../src/cli/raftctl/buffer-takeover.ts";
+import { takeOverBuffers } from "../../../src/cli/raftctl/archive/buffer-takeover.ts";
 import { freePort } from "../../support/free-port.ts";
 
 const FILES = ["changes/1.changes", "changes/2.changes"];

@@ -16,7 +16,7 @@ import {
 } from "../../../src/backup/archive/restore-plan.ts";
 import { BackupError } from "../../../src/backup/backup-error.ts";
 import { baseMarkerName, compactTime, snapshotName } from "../../../src/backup/snapshot-names.ts";
-import type { KeyValue } from "../../../src/utils/key-value.ts";
+import type { KeyValue } from "../../../src/model/key-value.ts";
 import { MapDestination } from "../../simulation/archive/world.ts";
 
 const START_MS = Date.parse("2026-03-10T14:00:00Z");

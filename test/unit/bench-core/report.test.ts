@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { figuresOf, growthOf, median } from "../../bench-core/report.ts";
+import { figuresOf, growthOf, median } from "../../bench/core/report.ts";
 
 describe("the report of bench:core", () => {
   const sizes = [10, 100, 1000];

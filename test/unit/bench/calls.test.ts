@@ -7,7 +7,7 @@ import {
   OPERATIONS,
   type Operation,
   type Work,
-} from "../../bench/calls.ts";
+} from "../../bench/cluster/calls.ts";
 
 /** Unless told how many: so many that each known key has had its turn in every kind of call. */
 function callsOf(work: Work, { run = 1, count = 0 } = {}) {
@@ -76,7 +76,7 @@ describe("what the load generators do", () => {
   });
 
   it("is the same in Go", () => {
-    const source = readFileSync("test/bench/go/main.go", "utf8");
+    const source = readFileSync("test/bench/cluster/go/main.go", "utf8");
     const stride = callAt(OPERATIONS.get, { run: 1, number: 1 }).first;
 
     expect(/stride\s+= (\d+)/.exec(source)?.[1]).toBe(String(stride));

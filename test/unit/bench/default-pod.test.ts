@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { defaultPod, heapFlagsIn, withOverrides } from "../../bench/default-pod.ts";
+import { defaultPod, heapFlagsIn, withOverrides } from "../../bench/cluster/default-pod.ts";
 import { parseNodeOptions } from "../../../src/process/options.ts";
 
 const PLACE = ["--data-dir=/data", "--admin-token-file=/token"];

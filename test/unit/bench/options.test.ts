@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { OPERATION_NAMES } from "../../bench/calls.ts";
-import { readOptions } from "../../bench/options.ts";
+import { OPERATION_NAMES } from "../../bench/cluster/calls.ts";
+import { readOptions } from "../../bench/cluster/options.ts";
 
 describe("the options of the bench", () => {
   it("measures everything by default", () => {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { formatFigures } from "../../bench/figures.ts";
-import { formatRatios, formatRows, ratiosOf, summarize } from "../../bench/report.ts";
-import type { Measurement, Row } from "../../bench/rounds.ts";
-import { median, quantile } from "../../bench/statistics.ts";
+import { formatFigures } from "../../bench/cluster/figures.ts";
+import { formatRatios, formatRows, ratiosOf, summarize } from "../../bench/cluster/report.ts";
+import type { Measurement, Row } from "../../bench/cluster/rounds.ts";
+import { median, quantile } from "../../bench/cluster/statistics.ts";
 
 function measurement(perSecond: number, changes: Partial<Measurement> = {}): Measurement {
   return {

@@ -5,7 +5,7 @@ import {
   LogCompactor,
 } from "../../../src/core/log-compactor.ts";
 import type { ProgressStatus } from "../../../src/raft/index.ts";
-import { MemoryStorage } from "../../../src/storage/memory-storage.ts";
+import { MemoryStorage } from "../../../src/storage/memory/memory-storage.ts";
 
 const ENTRY_BYTES = 100;
 

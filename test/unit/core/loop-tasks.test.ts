@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { BetweenTurns } from "../../../src/core/between-turns.ts";
+import { BetweenTurns } from "../../../src/core/loop-tasks.ts";
 import { RaftError } from "../../../src/core/errors.ts";
 import { rejection } from "../../support/node-harness.ts";
 

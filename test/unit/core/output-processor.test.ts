@@ -2,19 +2,19 @@ import { Readable } from "node:stream";
 import { Registry } from "prom-client";
 import { describe, expect, it } from "vitest";
 import { type CrashPointHook, NO_CRASH_POINTS } from "../../../src/utils/crash-point.ts";
-import { IncomingSnapshots } from "../../../src/core/incoming-snapshots.ts";
-import { initialClusterState } from "../../../src/core/initial-cluster-state.ts";
-import { encodeMemberContext } from "../../../src/core/member-context.ts";
-import { OutgoingSnapshots } from "../../../src/core/outgoing-snapshots.ts";
+import { IncomingSnapshots } from "../../../src/core/snapshots/incoming-snapshots.ts";
+import { initialClusterState } from "../../../src/core/members/initial-cluster-state.ts";
+import { encodeMemberContext } from "../../../src/core/members/member-context.ts";
+import { OutgoingSnapshots } from "../../../src/core/snapshots/outgoing-snapshots.ts";
 import { OutputProcessor } from "../../../src/core/output-processor.ts";
-import { PeerDirectory } from "../../../src/core/peer-directory.ts";
-import type { AppliedEntry } from "../../../src/core/proposals.ts";
+import { PeerDirectory } from "../../../src/core/members/peer-directory.ts";
+import type { AppliedEntry } from "../../../src/core/requests/proposals.ts";
 import {
   isPersistEmpty,
   type OutboundMessage,
   type RaftOutput,
 } from "../../../src/core/raft-output.ts";
-import { encodeSnapshotDescription } from "../../../src/core/snapshot-description.ts";
+import { encodeSnapshotDescription } from "../../../src/core/snapshots/snapshot-description.ts";
 import { encodeConfChange } from "../../../src/raft/conf-change-codec.ts";
 import type { Message } from "../../../src/raft/message.ts";
 import {
@@ -24,8 +24,8 @@ import {
   type Entry,
   type EntryType,
 } from "../../../src/raft/types.ts";
-import { MemoryDisk } from "../../../src/storage/memory-disk.ts";
-import { MemoryStorage } from "../../../src/storage/memory-storage.ts";
+import { MemoryDisk } from "../../../src/storage/memory/memory-disk.ts";
+import { MemoryStorage } from "../../../src/storage/memory/memory-storage.ts";
 import { InvariantError } from "../../../src/utils/assert.ts";
 import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
 import { NodeMetrics } from "../../../src/core/node-metrics.ts";

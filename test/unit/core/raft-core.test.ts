@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { initialClusterState } from "../../../src/core/initial-cluster-state.ts";
+import { initialClusterState } from "../../../src/core/members/initial-cluster-state.ts";
 import { RaftCore } from "../../../src/core/raft-core.ts";
 import { DEFAULT_RAFT_CONFIG } from "../../../src/raft/index.ts";
 import { EMPTY_BYTES } from "../../../src/raft/types.ts";
-import { MemoryStorage } from "../../../src/storage/memory-storage.ts";
+import { MemoryStorage } from "../../../src/storage/memory/memory-storage.ts";
 import { InvariantError } from "../../../src/utils/assert.ts";
 import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
 

@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
-import { PAGES } from "../../e2e/manual-pages.ts";
+import { PAGES } from "../../suites/e2e/manual-pages.ts";
 import {
   type Block,
   BY_HAND,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { FLAG, FRAME } from "../../../src/grpc/http2/protocol.ts";
-import { InflateTurns } from "../../../src/grpc/inflate-turns.ts";
-import { MESSAGES_PER_TURN, MessageTurns } from "../../../src/grpc/message-turns.ts";
+import { InflateTurns } from "../../../src/grpc/inflate-queue.ts";
+import { MESSAGES_PER_TURN, MessageTurns } from "../../../src/grpc/message-pacer.ts";
 import { CALL_BYTES, RequestMemory } from "../../../src/grpc/request-memory.ts";
 import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
 import { StreamCall } from "../../../src/grpc/stream-call.ts";

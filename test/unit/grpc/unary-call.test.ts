@@ -2,7 +2,7 @@ import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
 import { FLAG, FRAME } from "../../../src/grpc/http2/protocol.ts";
-import { InflateTurns } from "../../../src/grpc/inflate-turns.ts";
+import { InflateTurns } from "../../../src/grpc/inflate-queue.ts";
 import { CALL_BYTES, RequestMemory } from "../../../src/grpc/request-memory.ts";
 import { RequestHeaders } from "../../../src/grpc/http2/request-headers.ts";
 import { UnaryCall } from "../../../src/grpc/unary-call.ts";

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { parse, parseAllDocuments } from "yaml";
-import * as kinds from "../../../src/operator/kube/kube-kinds.ts";
+import * as kinds from "../../../src/operator/kube-runtime/kube-kinds.ts";
 import { repositoryPath } from "./repository.ts";
 // @ts-expect-error: a script without types.
 import { findTool } from "../../../scripts/tools.mjs";

@@ -2,14 +2,14 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { OperatorProcess } from "../../../src/operator/operator-process.ts";
-import { ClientNodeTransport } from "../../../src/operator/kube/kube-transport.ts";
+import { ClientNodeTransport } from "../../../src/operator/kube-runtime/kube-transport.ts";
 import { SystemClock } from "../../../src/utils/clock.ts";
 import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
 import { AuthorizedTransport, type Rule } from "../../support/authorized-transport.ts";
 import { eventually } from "../../support/eventually.ts";
 import { FakeApiServer, type FakeInput } from "../../support/fake-api-server.ts";
 import { freePort } from "../../support/free-port.ts";
-import { raftCluster } from "../operator/kube/api-harness.ts";
+import { raftCluster } from "../operator/kube-runtime/api-harness.ts";
 import { repositoryPath } from "./repository.ts";
 
 const ADOPTED = [

@@ -1,8 +1,8 @@
 import { Buffer } from "node:buffer";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { OrderedRows } from "../../../src/utils/ordered-rows.ts";
-import type { KeyValueWrite } from "../../../src/utils/key-value.ts";
+import { OrderedRows } from "../../../src/model/ordered-rows.ts";
+import type { KeyValueWrite } from "../../../src/model/key-value.ts";
 
 const keyArbitrary = fc.uint8Array({ maxLength: 2 });
 const writeArbitrary: fc.Arbitrary<KeyValueWrite> = fc.oneof(

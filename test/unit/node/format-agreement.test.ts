@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from "vitest";
-import { encodeFormatContext } from "../../../src/core/member-context.ts";
+import { encodeFormatContext } from "../../../src/core/members/member-context.ts";
 import { encodeConfChange } from "../../../src/raft/index.ts";
 import { FOREVER, MemoryCluster } from "../../support/memory-cluster.ts";
 import { bytes, rejection } from "../../support/node-harness.ts";

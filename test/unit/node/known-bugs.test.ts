@@ -159,7 +159,7 @@ describe("a known bug does not occur: the applied index is set apart from apply"
       await first.node.propose(bytes("d"), FOREVER);
       first.disk.crash({ unsyncedKept });
 
-      const { MemoryStorage } = await import("../../../src/storage/memory-storage.ts");
+      const { MemoryStorage } = await import("../../../src/storage/memory/memory-storage.ts");
       const storage = new MemoryStorage({ disk: first.disk });
       const view = storage.stateView();
       const rows = view.scan({ start: new Uint8Array(0), end: null, limit: 100 });

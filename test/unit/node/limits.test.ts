@@ -1,7 +1,7 @@
 import { Readable } from "node:stream";
 import { describe, expect, it } from "vitest";
 import { RaftError } from "../../../src/core/errors.ts";
-import { encodeSnapshotDescription } from "../../../src/core/snapshot-description.ts";
+import { encodeSnapshotDescription } from "../../../src/core/snapshots/snapshot-description.ts";
 import { NODE_CRASH_POINTS } from "../../../src/node.ts";
 import { StorageError } from "../../../src/storage/types.ts";
 import { FakeTransport } from "../../support/fake-transport.ts";

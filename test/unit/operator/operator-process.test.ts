@@ -4,14 +4,14 @@ import {
   type OperatorProcessOptions,
 } from "../../../src/operator/operator-process.ts";
 import { valueAt } from "../../../src/utils/json.ts";
-import { ClientNodeTransport } from "../../../src/operator/kube/kube-transport.ts";
+import { ClientNodeTransport } from "../../../src/operator/kube-runtime/kube-transport.ts";
 import { SystemClock } from "../../../src/utils/clock.ts";
 import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
 import { FakeApiServer } from "../../support/fake-api-server.ts";
 import { FakeStatefulSets } from "../../support/fake-stateful-sets.ts";
 import { freePort } from "../../support/free-port.ts";
 import { eventually } from "../../support/eventually.ts";
-import { raftCluster } from "./kube/api-harness.ts";
+import { raftCluster } from "./kube-runtime/api-harness.ts";
 
 interface Operator extends AsyncDisposable {
   stop(): Promise<void>;

@@ -3,7 +3,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { RELEASES } from "../../roll/released-build.ts";
+import { RELEASES } from "../../suites/roll/released-build.ts";
 import { repositoryPath } from "../manifests/repository.ts";
 
 const INSTALL = "docs/operating/install-and-upgrade.md";

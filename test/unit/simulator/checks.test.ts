@@ -7,18 +7,18 @@ import {
   type HardState,
   type Message,
 } from "../../../src/raft/index.ts";
-import type { MemoryImage } from "../../../src/storage/memory-disk.ts";
+import type { MemoryImage } from "../../../src/storage/memory/memory-disk.ts";
 import { createStoreState } from "../../../src/storage/store-state.ts";
 import type { ApplyOperations, MemberBook, PersistOperations } from "../../../src/storage/types.ts";
-import { OrderedRows } from "../../../src/utils/ordered-rows.ts";
-import { Configurations } from "../../sim/checks/configurations.ts";
-import { Durability } from "../../sim/checks/durability.ts";
-import { Elections } from "../../sim/checks/elections.ts";
-import { Ledger } from "../../sim/checks/ledger.ts";
-import { Logs } from "../../sim/checks/logs.ts";
-import { Coverage } from "../../sim/coverage.ts";
-import type { Life } from "../../sim/node.ts";
-import { World } from "../../sim/world.ts";
+import { OrderedRows } from "../../../src/model/ordered-rows.ts";
+import { Configurations } from "../../suites/simulator/checks/configurations.ts";
+import { Durability } from "../../suites/simulator/checks/durability.ts";
+import { Elections } from "../../suites/simulator/checks/elections.ts";
+import { Ledger } from "../../suites/simulator/checks/ledger.ts";
+import { Logs } from "../../suites/simulator/checks/logs.ts";
+import { Coverage } from "../../suites/simulator/coverage.ts";
+import type { Life } from "../../suites/simulator/node.ts";
+import { World } from "../../suites/simulator/world.ts";
 
 const VOTERS: ConfState = { ...EMPTY_CONF_STATE, voters: [1, 2, 3] };
 const FIRST_BOOK: MemberBook = {

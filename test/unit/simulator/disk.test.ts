@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { initialClusterState } from "../../../src/node.ts";
 import { EMPTY_BYTES, type Entry } from "../../../src/raft/index.ts";
 import type { PersistOperations } from "../../../src/storage/types.ts";
-import { type SimStorage, SimVolume, type StorageObserver } from "../../sim/disk.ts";
+import { type SimStorage, SimVolume, type StorageObserver } from "../../suites/simulator/disk.ts";
 import { Random } from "../../support/random.ts";
 
 const OBSERVER: StorageObserver = {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { checkLinearizable } from "../../support/linearizability.ts";
-import { findAccepted, INVALID_HISTORIES } from "../../sim/invalid-histories.ts";
-import { createGroupModel } from "../../sim/kv-model.ts";
+import { findAccepted, INVALID_HISTORIES } from "../../suites/simulator/invalid-histories.ts";
+import { createGroupModel } from "../../suites/simulator/kv-model.ts";
 
 describe("the checker of histories", () => {
   it.each(Object.entries(INVALID_HISTORIES))("rejects %s", (_name, history) => {

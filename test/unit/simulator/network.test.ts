@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { EMPTY_BYTES, type Message } from "../../../src/raft/index.ts";
 import type { PeerMessage, TransportReceiver } from "../../../src/transport/types.ts";
-import type { Life, Task } from "../../sim/node.ts";
-import { drawOptions, type NetworkOptions } from "../../sim/options.ts";
-import { CLUSTER_ID, Simulation } from "../../sim/simulation.ts";
-import { SimTransport } from "../../sim/transport.ts";
-import { runOutsidePromises, World } from "../../sim/world.ts";
+import type { Life, Task } from "../../suites/simulator/node.ts";
+import { drawOptions, type NetworkOptions } from "../../suites/simulator/options.ts";
+import { CLUSTER_ID, Simulation } from "../../suites/simulator/simulation.ts";
+import { SimTransport } from "../../suites/simulator/transport.ts";
+import { runOutsidePromises, World } from "../../suites/simulator/world.ts";
 
 const TWICE: NetworkOptions = {
   delayLeastUs: 10,

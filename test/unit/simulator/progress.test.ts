@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { commandOf, describeSeed, parseArguments } from "../../sim/arguments.ts";
-import { Coverage } from "../../sim/coverage.ts";
-import { Progress } from "../../sim/progress.ts";
+import { commandOf, describeSeed, parseArguments } from "../../suites/simulator/arguments.ts";
+import { Coverage } from "../../suites/simulator/coverage.ts";
+import { Progress } from "../../suites/simulator/progress.ts";
 
 function result(seed: number): Parameters<Progress["done"]>[0] {
   const coverage = { counters: { crashes: 2 }, delivered: { append: 3 }, faults: {} };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { Profile } from "../../sim/profiles.ts";
-import { simulate } from "../../sim/run.ts";
+import type { Profile } from "../../suites/simulator/profiles.ts";
+import { simulate } from "../../suites/simulator/run.ts";
 
 interface Regression {
   readonly name: string;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type RunDescription, simulate } from "../../sim/run.ts";
+import { type RunDescription, simulate } from "../../suites/simulator/run.ts";
 
 /** One with an administrator, one with operators, one with a row-based state machine. */
 const SEEDS: readonly RunDescription[] = [

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { runOutsidePromises, SimClock, World } from "../../sim/world.ts";
+import { runOutsidePromises, SimClock, World } from "../../suites/simulator/world.ts";
 
 describe("World", () => {
   it("runs events in order of time, and those of one time in the order in which they were scheduled", async () => {

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { openOwnSnapshot } from "../../../../src/process/snapshots/own-snapshot.ts";
-import { largeSnapshot } from "../../../support/large-snapshot.ts";
+import { openOwnSnapshot } from "../../../src/snapshot-files/own-snapshot.ts";
+import { largeSnapshot } from "../../support/large-snapshot.ts";
 
 const NOWHERE = { write: async () => {} };
 

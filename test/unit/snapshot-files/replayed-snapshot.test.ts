@@ -1,19 +1,19 @@
 import { describe, expect, it } from "vitest";
-import { snapshotFile } from "../../../../src/api/maintenance/snapshot-file.ts";
-import type { Change } from "../../../../src/backup/archive/change-file.ts";
-import { joinPieces, onePiece } from "../../../../src/backup/backup-destination.ts";
-import { openOwnSnapshot } from "../../../../src/process/snapshots/own-snapshot.ts";
-import type { ReadLeases } from "../../../../src/process/snapshots/replayed-leases.ts";
-import { replayedSnapshot } from "../../../../src/process/snapshots/replayed-snapshot.ts";
-import { KV_RANGE_DEFAULTS } from "../../../../src/state-machine/kv/commands/query.ts";
-import { LARGE_DELETION_KEYS_MAX } from "../../../../src/state-machine/kv/rows/large-deletions.ts";
+import { snapshotFile } from "../../../src/api/maintenance/snapshot-file.ts";
+import type { Change } from "../../../src/backup/archive/change-file.ts";
+import { joinPieces, onePiece } from "../../../src/backup/backup-destination.ts";
+import { openOwnSnapshot } from "../../../src/snapshot-files/own-snapshot.ts";
+import type { ReadLeases } from "../../../src/snapshot-files/replayed-leases.ts";
+import { replayedSnapshot } from "../../../src/snapshot-files/replayed-snapshot.ts";
+import { KV_RANGE_DEFAULTS } from "../../../src/state-machine/kv/commands/query.ts";
+import { LARGE_DELETION_KEYS_MAX } from "../../../src/state-machine/kv/rows/large-deletions.ts";
 import {
   encodeLease,
   type Lease,
   leaseKey,
-} from "../../../../src/state-machine/kv/rows/lease-rows.ts";
-import { stagedDriver } from "../../../support/staged-driver.ts";
-import { ALL, KvDriver, put } from "../../state-machine/kv/kv-driver.ts";
+} from "../../../src/state-machine/kv/rows/lease-rows.ts";
+import { stagedDriver } from "../../support/staged-driver.ts";
+import { ALL, KvDriver, put } from "../../support/kv-driver.ts";
 
 /** The state of `kv`, and one more revision for each key with its lease. */
 async function replayed(

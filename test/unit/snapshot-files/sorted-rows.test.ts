@@ -2,9 +2,9 @@ import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { SortedRows } from "../../../src/process/snapshots/sorted-rows.ts";
-import type { KeyValue, KeyValueWrite } from "../../../src/utils/key-value.ts";
-import { OrderedRows } from "../../../src/utils/ordered-rows.ts";
+import { SortedRows } from "../../../src/snapshot-files/sorted-rows.ts";
+import type { KeyValue, KeyValueWrite } from "../../../src/model/key-value.ts";
+import { OrderedRows } from "../../../src/model/ordered-rows.ts";
 
 const keyOf = (number: number): Buffer => Buffer.of((number * 37) % 256, number % 7);
 const hex = (bytes: Uint8Array | null): string | null =>

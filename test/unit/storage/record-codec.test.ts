@@ -19,7 +19,7 @@ import {
 } from "../../../src/storage/record-codec.ts";
 import { EMPTY_MEMBER_BOOK, StorageError, type StoreIdentity } from "../../../src/storage/types.ts";
 import { crc32c } from "../../../src/utils/crc32c.ts";
-import { FORMAT_VERSIONS } from "../../../src/utils/format-versions.ts";
+import { FORMAT_VERSIONS } from "../../../src/model/format-versions.ts";
 import { CONF_STATE, MEMBER_BOOK } from "../../compliance/storage.ts";
 
 const IDENTITY: StoreIdentity = {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { checkLeases, type LeaseRecord } from "../../chaos/lease-check.ts";
+import { checkLeases, type LeaseRecord } from "../../suites/chaos/lease-check.ts";
 
 const RULES = { calmSinceMs: 20_000, lateMsMax: 10_000 };
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { findShortfall } from "../../chaos/targets.ts";
+import { findShortfall } from "../../suites/chaos/targets.ts";
 
 const ENOUGH = { kills: 60, leaderKills: 20, acknowledgedWrites: 50_000 };
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { Chronicle, type Row } from "../../chaos/together/chronicle.ts";
-import { Tally } from "../../chaos/together/tally.ts";
-import { isLabel, LABELLED_VALUES, Labels } from "../../chaos/together/values.ts";
+import { Chronicle, type Row } from "../../suites/chaos/together/chronicle.ts";
+import { Tally } from "../../suites/chaos/together/tally.ts";
+import { isLabel, LABELLED_VALUES, Labels } from "../../suites/chaos/together/values.ts";
 import { Random } from "../../support/random.ts";
 
 const [FIRST, SECOND] = ["<<1:100>>", "<<2:100>>"];

@@ -1,6 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { checkWatches, type WatchHistory, type WatchRecord } from "../../chaos/watch-check.ts";
-import type { AcknowledgedWrite } from "../../chaos/write-log.ts";
+import {
+  checkWatches,
+  type WatchHistory,
+  type WatchRecord,
+} from "../../suites/chaos/watch-check.ts";
+import type { AcknowledgedWrite } from "../../suites/chaos/write-log.ts";
 
 /** `key=value@revision`, or `key@revision` for a deletion. */
 function event(text: string): { revision: number; key: string; value: string | null } {

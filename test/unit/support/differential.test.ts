@@ -1,9 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { createInterpreter, type Kind } from "../../conformance/runner.ts";
-import { compare, shrink, toCase } from "../../differential/compare.ts";
-import { writeInteractionScript } from "../../differential/interaction-script.ts";
-import { writeConfChangeScript, writeQuorumScript } from "../../differential/pure-scripts.ts";
-import type { Answer, Command, Player } from "../../differential/reference.ts";
+import { createInterpreter, type Kind } from "../../suites/conformance/runner.ts";
+import { compare, shrink, toCase } from "../../suites/differential/compare.ts";
+import { writeInteractionScript } from "../../suites/differential/interaction-script.ts";
+import {
+  writeConfChangeScript,
+  writeQuorumScript,
+} from "../../suites/differential/pure-scripts.ts";
+import type { Answer, Command, Player } from "../../suites/differential/reference.ts";
 
 /** Says what our side says, but for one word. */
 class AlmostUs implements Player {

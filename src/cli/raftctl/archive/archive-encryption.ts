@@ -1,8 +1,8 @@
-import type { ArchiveFolder } from "../../backup/archive/archive-index.ts";
-import type { BackupDestination } from "../../backup/backup-destination.ts";
-import { BackupError } from "../../backup/backup-error.ts";
-import { pause } from "./pause.ts";
-import { destinationFailed } from "./snapshot-destination.ts";
+import type { ArchiveFolder } from "../../../backup/archive/archive-index.ts";
+import type { BackupDestination } from "../../../backup/backup-destination.ts";
+import { BackupError } from "../../../backup/backup-error.ts";
+import { pause } from "../shell/pause.ts";
+import { destinationFailed } from "../snapshot/snapshot-destination.ts";
 
 /** If a bucket takes longer to answer, the archiver starts and reports that in its status. */
 const FIRST_CHECK_MAX_MS = 10_000;

@@ -1,16 +1,21 @@
 import type { Registry } from "prom-client";
-import type { ArchiveFolder } from "../../backup/archive/archive-index.ts";
-import type { ArchiveMetrics } from "../../backup/archive/archive-metrics.ts";
-import type { Archiver, ArchiveState } from "../../backup/archive/archiver.ts";
-import { timelineText } from "../../backup/archive/timeline.ts";
-import { formatHostPort, type HostPort, parseHostPort } from "../../utils/host-port.ts";
-import { listen, ListenError } from "../../utils/listen.ts";
-import { closePageServer, createPageServer, type Page, textPage } from "../../utils/page-server.ts";
-import { errorText } from "../../utils/thrown.ts";
-import { EXIT_CODE } from "../exit-codes.ts";
-import { CliError } from "./cli-error.ts";
-import { type Command, usage } from "./command-line.ts";
-import type { Terminal } from "./terminal.ts";
+import type { ArchiveFolder } from "../../../backup/archive/archive-index.ts";
+import type { ArchiveMetrics } from "../../../backup/archive/archive-metrics.ts";
+import type { Archiver, ArchiveState } from "../../../backup/archive/archiver.ts";
+import { timelineText } from "../../../backup/archive/timeline.ts";
+import { formatHostPort, type HostPort, parseHostPort } from "../../../utils/host-port.ts";
+import { listen, ListenError } from "../../../utils/listen.ts";
+import {
+  closePageServer,
+  createPageServer,
+  type Page,
+  textPage,
+} from "../../../utils/page-server.ts";
+import { errorText } from "../../../utils/thrown.ts";
+import { EXIT_CODE } from "../../exit-codes.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { type Command, usage } from "../shell/command-line.ts";
+import type { Terminal } from "../shell/terminal.ts";
 
 /** The status of a RaftCluster must stay small. */
 const PERIODS_MAX = 20;

@@ -3,31 +3,31 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Registry } from "prom-client";
-import type { ArchiveFolder } from "../../backup/archive/archive-index.ts";
-import { ArchiveMetrics } from "../../backup/archive/archive-metrics.ts";
+import type { ArchiveFolder } from "../../../backup/archive/archive-index.ts";
+import { ArchiveMetrics } from "../../../backup/archive/archive-metrics.ts";
 import {
   type ArchiveEvent,
   Archiver,
   type ArchiverOptions,
-} from "../../backup/archive/archiver.ts";
-import type { WallClock } from "../../backup/archive/change-source.ts";
-import { FileBuffer } from "../../backup/archive/file-buffer.ts";
-import { removeLeftovers } from "../../backup/archive/leftovers.ts";
-import { timeText } from "../../backup/archive/timeline.ts";
-import { FolderDestination } from "../../backup/folder-destination.ts";
-import { errorText } from "../../utils/thrown.ts";
-import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
+} from "../../../backup/archive/archiver.ts";
+import type { WallClock } from "../../../backup/archive/change-source.ts";
+import { FileBuffer } from "../../../backup/archive/file-buffer.ts";
+import { removeLeftovers } from "../../../backup/archive/leftovers.ts";
+import { timeText } from "../../../backup/archive/timeline.ts";
+import { FolderDestination } from "../../../backup/folder-destination.ts";
+import { errorText } from "../../../utils/thrown.ts";
+import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { checkedForWriting } from "./archive-encryption.ts";
 import { listenAddress, serveArchivePages } from "./archive-pages.ts";
 import { takeOverBuffers } from "./buffer-takeover.ts";
-import { CliError } from "./cli-error.ts";
+import { CliError } from "../shell/cli-error.ts";
 import { ClusterSource } from "./cluster-source.ts";
-import { type Command, integerOption } from "./command-line.ts";
-import type { CommandContext } from "./context.ts";
-import { quoteWord } from "./invocation.ts";
-import { pause } from "./pause.ts";
-import { findFolder } from "./snapshot-destination.ts";
-import { asCliError } from "./snapshot-status.ts";
+import { type Command, integerOption } from "../shell/command-line.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { quoteWord } from "../shell/invocation.ts";
+import { pause } from "../shell/pause.ts";
+import { findFolder } from "../snapshot/snapshot-destination.ts";
+import { asCliError } from "../snapshot/snapshot-status.ts";
 
 const MIB = 1024 * 1024;
 const HOUR_MS = 3_600_000;

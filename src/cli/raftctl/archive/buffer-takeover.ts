@@ -1,22 +1,22 @@
 import { lookup } from "node:dns/promises";
-import type { ArchiveFolder } from "../../backup/archive/archive-index.ts";
-import type { BackupDestination } from "../../backup/backup-destination.ts";
-import { BackupError } from "../../backup/backup-error.ts";
+import type { ArchiveFolder } from "../../../backup/archive/archive-index.ts";
+import type { BackupDestination } from "../../../backup/backup-destination.ts";
+import { BackupError } from "../../../backup/backup-error.ts";
 import {
   askForOffer,
   copyOffer,
   type Offer,
   offerBuffer,
   type SharedBuffer,
-} from "../../backup/buffer-handover.ts";
-import { formatHostPort, type HostPort, parseHostPort } from "../../utils/host-port.ts";
-import { ListenError } from "../../utils/listen.ts";
-import { errorText } from "../../utils/thrown.ts";
-import { EXIT_CODE } from "../exit-codes.ts";
-import { CliError } from "./cli-error.ts";
-import { readTokenFile } from "./client-target.ts";
-import { usage } from "./command-line.ts";
-import type { CommandContext } from "./context.ts";
+} from "../../../backup/buffer-handover.ts";
+import { formatHostPort, type HostPort, parseHostPort } from "../../../utils/host-port.ts";
+import { ListenError } from "../../../utils/listen.ts";
+import { errorText } from "../../../utils/thrown.ts";
+import { EXIT_CODE } from "../../exit-codes.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { readTokenFile } from "../connect/client-target.ts";
+import { usage } from "../shell/command-line.ts";
+import type { CommandContext } from "../shell/context.ts";
 
 type Context = Pick<CommandContext, "environment"> & {
   readonly terminal: Pick<CommandContext["terminal"], "note">;

@@ -1,29 +1,29 @@
 import { connectivityState } from "@grpc/grpc-js";
-import type { ArchiveFolder } from "../../backup/archive/archive-index.ts";
+import type { ArchiveFolder } from "../../../backup/archive/archive-index.ts";
 import {
   type ChangeSource,
   type ChangeWatch,
   type Observation,
   type SourceConnection,
   SourceError,
-} from "../../backup/archive/change-source.ts";
-import { etcdserverpb, raft } from "../../gen/proto.js";
-import { RPC_CODE } from "../../grpc/rpc-error.ts";
-import { clientMethod, isCallError } from "../../grpc/unary-client.ts";
-import { HostError } from "../../operator/crd/host-error.ts";
-import { ConfigurationError } from "../../process/process-outcome.ts";
-import { CertificateError } from "../../tls/pem.ts";
-import type { Int64 } from "../../utils/bytes.ts";
-import type { KeyValue } from "../../utils/key-value.ts";
-import { GrpcChangeWatch } from "./change-watch.ts";
-import { CliError } from "./cli-error.ts";
-import { clientTarget } from "./client-target.ts";
-import type { CommandContext } from "./context.ts";
-import { isInKubernetes } from "./in-kubernetes.ts";
-import { KvClient, type KvClientOptions } from "./kv-client.ts";
-import type { MemberConnection } from "./member-connection.ts";
-import { askHash, saveBackup } from "./save-backup.ts";
-import { clusterOfSnapshot } from "./snapshot-cluster.ts";
+} from "../../../backup/archive/change-source.ts";
+import { etcdserverpb, raft } from "../../../gen/proto.js";
+import { RPC_CODE } from "../../../grpc/rpc-error.ts";
+import { clientMethod, isCallError } from "../../../grpc/unary-client.ts";
+import { HostError } from "../../../operator/crd/host-error.ts";
+import { ConfigurationError } from "../../../process/process-outcome.ts";
+import { CertificateError } from "../../../tls/pem.ts";
+import type { Int64 } from "../../../utils/bytes.ts";
+import type { KeyValue } from "../../../model/key-value.ts";
+import { GrpcChangeWatch } from "../connect/change-watch.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { clientTarget } from "../connect/client-target.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { isInKubernetes } from "../shell/in-kubernetes.ts";
+import { KvClient, type KvClientOptions } from "../connect/kv-client.ts";
+import type { MemberConnection } from "../connect/pinned-connection.ts";
+import { askHash, saveBackup } from "../snapshot/save-backup.ts";
+import { clusterOfSnapshot } from "../snapshot/snapshot-cluster.ts";
 
 const OBSERVE = clientMethod<raft.v1.ObserveRequest.$Shape, raft.v1.ObserveResponse>(
   "raft.v1.Archive",

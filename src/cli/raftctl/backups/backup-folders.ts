@@ -1,5 +1,9 @@
-import { type Destination, folderOf, type RaftBackup } from "../../operator/backup/raft-backup.ts";
-import type { RaftCluster } from "../../operator/crd/api-types.ts";
+import {
+  type Destination,
+  folderOf,
+  type RaftBackup,
+} from "../../../operator/backup/raft-backup.ts";
+import type { RaftCluster } from "../../../operator/crd/api-types.ts";
 
 /** The fields of `spec.bootstrap.restore` that say where a folder is and how it is read. */
 export interface FolderAccess {

@@ -1,22 +1,22 @@
 import { existsSync } from "node:fs";
-import { archiveIndexOf } from "../../backup/archive/archive-index.ts";
-import { historiesOf } from "../../backup/archive/histories.ts";
+import { archiveIndexOf } from "../../../backup/archive/archive-index.ts";
+import { historiesOf } from "../../../backup/archive/histories.ts";
 import {
   type PeriodText,
   timelineOf,
   type TimelineText,
   timelineText,
-} from "../../backup/archive/timeline.ts";
-import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
-import { newestFirst, withoutRemovedArchive } from "./archived-state.ts";
-import { usage } from "./command-line.ts";
-import { type CommandContext, givenOptions } from "./context.ts";
-import { isInKubernetes } from "./in-kubernetes.ts";
-import { quoteWord } from "./invocation.ts";
-import { findSavedFolder, whyNoSnapshot } from "./saved-folder.ts";
-import { asCliError } from "./snapshot-status.ts";
+} from "../../../backup/archive/timeline.ts";
+import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import { newestFirst, withoutRemovedArchive } from "../snapshot/archived-state.ts";
+import { usage } from "../shell/command-line.ts";
+import { type CommandContext, givenOptions } from "../shell/context.ts";
+import { isInKubernetes } from "../shell/in-kubernetes.ts";
+import { quoteWord } from "../shell/invocation.ts";
+import { findSavedFolder, whyNoSnapshot } from "../snapshot/saved-folder.ts";
+import { asCliError } from "../snapshot/snapshot-status.ts";
 import { timelineLines, timelineNames } from "./timeline-lines.ts";
-import { listFolder, type UnreadableFiles, unreadableText } from "./unreadable-files.ts";
+import { listFolder, type UnreadableFiles, unreadableText } from "../snapshot/unreadable-files.ts";
 
 /** Shows what can be restored. Exit code 1 if nothing can. */
 export async function backups(context: CommandContext): Promise<ExitCode> {

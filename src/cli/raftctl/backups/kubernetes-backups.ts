@@ -1,8 +1,8 @@
-import type { TimelineText } from "../../backup/archive/timeline.ts";
-import { type RaftBackup, toRaftBackup } from "../../operator/backup/raft-backup.ts";
-import type { ArchiveStatus, RaftCluster } from "../../operator/crd/api-types.ts";
-import { textAt, valueAt } from "../../utils/json.ts";
-import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
+import type { TimelineText } from "../../../backup/archive/timeline.ts";
+import { type RaftBackup, toRaftBackup } from "../../../operator/backup/raft-backup.ts";
+import type { ArchiveStatus, RaftCluster } from "../../../operator/crd/api-types.ts";
+import { textAt, valueAt } from "../../../utils/json.ts";
+import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import {
   currentFolder,
   type EarlierFolder,
@@ -11,10 +11,10 @@ import {
   folderOfBackup,
   nameOf,
 } from "./backup-folders.ts";
-import { CliError } from "./cli-error.ts";
-import { type CommandContext, kubectlLine } from "./context.ts";
-import { KubernetesClusters } from "./kubernetes-clusters.ts";
-import { table } from "./terminal.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { type CommandContext, kubectlLine } from "../shell/context.ts";
+import { KubernetesClusters } from "../clusters/kubernetes-clusters.ts";
+import { table } from "../shell/terminal.ts";
 import { timelineLines, timelineNames } from "./timeline-lines.ts";
 
 /** The CRD allows this many characters in the name of a RaftCluster. */

@@ -1,5 +1,5 @@
-import type { PeriodText, TimelineText } from "../../backup/archive/timeline.ts";
-import { table } from "./terminal.ts";
+import type { PeriodText, TimelineText } from "../../../backup/archive/timeline.ts";
+import { table } from "../shell/terminal.ts";
 
 /** A table of the periods and what is between them, the oldest first. */
 export function timelineLines(shown: TimelineText): readonly string[] {

@@ -5,10 +5,10 @@ import {
   type START_SCRUB,
 } from "../../../operator/facts/admin-client.ts";
 import type { Clock } from "../../../utils/clock.ts";
-import type { NodeAnswer } from "../cluster-view.ts";
-import type { AdminEndpoint } from "../local-clusters.ts";
-import { askNodes } from "../node-answers.ts";
-import { pause } from "../pause.ts";
+import type { NodeAnswer } from "../status/cluster-view.ts";
+import type { AdminEndpoint } from "../clusters/local-clusters.ts";
+import { askNodes } from "../status/node-answers.ts";
+import { pause } from "../shell/pause.ts";
 
 const CALL_MAX_MS = 10_000;
 /** A small store is checked within moments, and a large one need not be asked that often. */

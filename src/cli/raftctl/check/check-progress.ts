@@ -1,6 +1,6 @@
-import type { CommandContext } from "../context.ts";
-import { LiveScreen } from "../live-screen.ts";
-import { fit } from "../member-table.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { LiveScreen } from "../shell/live-screen.ts";
+import { fit } from "../status/member-table.ts";
 import type { ReportProgress } from "./check-calls.ts";
 
 const LOG_INTERVAL_MS = 5000;

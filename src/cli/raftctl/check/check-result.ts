@@ -1,7 +1,7 @@
 import { bytesText } from "../../../utils/bytes-text.ts";
-import type { ClusterView, MemberView, NodeAnswer } from "../cluster-view.ts";
-import { fit } from "../member-table.ts";
-import { table } from "../terminal.ts";
+import type { ClusterView, MemberView, NodeAnswer } from "../status/cluster-view.ts";
+import { fit } from "../status/member-table.ts";
+import { table } from "../shell/terminal.ts";
 import { assignedOf } from "./check-calls.ts";
 import type { ComparisonOutcome } from "./compare-members.ts";
 import {
@@ -10,7 +10,7 @@ import {
   countOf,
   damageSummary,
   type DamageView,
-} from "../integrity-view.ts";
+} from "../status/integrity-view.ts";
 import type { ScrubOutcome } from "./scrub-member.ts";
 
 /** The result of `raftctl check`, as `--json` prints it. */

@@ -1,14 +1,14 @@
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
-import { CliError } from "../cli-error.ts";
-import { type ClusterView, type NodeAnswer, viewOfAnswers } from "../cluster-view.ts";
-import { timeoutSeconds, usage, withCluster } from "../command-line.ts";
-import type { CommandContext } from "../context.ts";
-import { type Asked, askedOf, requirePods } from "../node-answers.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { type ClusterView, type NodeAnswer, viewOfAnswers } from "../status/cluster-view.ts";
+import { timeoutSeconds, usage, withCluster } from "../shell/command-line.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { type Asked, askedOf, requirePods } from "../status/node-answers.ts";
 import { ask, assignedOf, type CheckRun } from "./check-calls.ts";
 import { CheckProgress } from "./check-progress.ts";
 import { type CheckFacts, type CheckResult, resultLines, resultOf } from "./check-result.ts";
 import { compareMembers } from "./compare-members.ts";
-import { commandFor, findings } from "./findings.ts";
+import { commandFor, findings } from "../status/findings.ts";
 import { scrubMember, type ScrubOutcome } from "./scrub-member.ts";
 
 const EXIT_CODES: Readonly<Record<CheckResult["result"], ExitCode>> = {

@@ -2,9 +2,9 @@ import { randomUUID } from "node:crypto";
 import { START_COMPARISON } from "../../../operator/facts/admin-client.ts";
 import type { NodeComparison } from "../../../operator/facts/node-integrity.ts";
 import { bytesText } from "../../../utils/bytes-text.ts";
-import type { NodeAnswer } from "../cluster-view.ts";
-import type { AdminEndpoint } from "../local-clusters.ts";
-import { pause } from "../pause.ts";
+import type { NodeAnswer } from "../status/cluster-view.ts";
+import type { AdminEndpoint } from "../clusters/local-clusters.ts";
+import { pause } from "../shell/pause.ts";
 import {
   ask,
   assignedOf,
@@ -14,7 +14,7 @@ import {
   type ReportProgress,
   startCheck,
 } from "./check-calls.ts";
-import { percentOf } from "./last-checks.ts";
+import { percentOf } from "../status/last-checks.ts";
 
 const ATTEMPTS_MAX = 3;
 /** The pause is random so that two users who check at once do not collide again. */

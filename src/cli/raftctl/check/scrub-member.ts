@@ -2,8 +2,8 @@ import { randomUUID } from "node:crypto";
 import { type AssignedNodeStatus, START_SCRUB } from "../../../operator/facts/admin-client.ts";
 import type { NodeIntegrity, NodeScrub } from "../../../operator/facts/node-integrity.ts";
 import { bytesText } from "../../../utils/bytes-text.ts";
-import type { NodeAnswer } from "../cluster-view.ts";
-import type { AdminEndpoint } from "../local-clusters.ts";
+import type { NodeAnswer } from "../status/cluster-view.ts";
+import type { AdminEndpoint } from "../clusters/local-clusters.ts";
 import {
   ask,
   assignedOf,
@@ -13,8 +13,8 @@ import {
   type ReportProgress,
   startCheck,
 } from "./check-calls.ts";
-import { countOf } from "../integrity-view.ts";
-import { percentOf } from "./last-checks.ts";
+import { countOf } from "../status/integrity-view.ts";
+import { percentOf } from "../status/last-checks.ts";
 
 /** A member that restarts during every scrub must not keep the command running for ever. */
 const STARTS_MAX = 4;

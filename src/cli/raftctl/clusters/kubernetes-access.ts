@@ -1,6 +1,9 @@
-import { type ClusterConfig, loadClusterConfig } from "../../operator/kube/cluster-config.ts";
-import type { Command } from "./command-line.ts";
-import { KUBECTL_OPTIONS } from "./commands.ts";
+import {
+  type ClusterConfig,
+  loadClusterConfig,
+} from "../../../operator/kube-runtime/cluster-config.ts";
+import type { Command } from "../shell/command-line.ts";
+import { KUBECTL_OPTIONS } from "../shell/commands.ts";
 
 /**
  * How to reach Kubernetes, by the same options as kubectl. Without one it is what kubectl would

@@ -1,26 +1,26 @@
 import { Registry } from "prom-client";
-import { FINALIZER, type RaftCluster, RECOVER_FROM } from "../../operator/crd/api-types.ts";
-import type { ClusterKey } from "../../operator/crd/names.ts";
-import { HostError } from "../../operator/crd/host-error.ts";
-import { ClusterConfigError } from "../../operator/kube/cluster-config.ts";
-import { toRaftCluster } from "../../operator/kubernetes/raft-cluster.ts";
-import { KUBE_CLIENT_DEFAULTS, KubeClient } from "../../operator/kube/kube-client.ts";
-import type { KubeConfig } from "../../operator/kube/client-node.ts";
-import { isRecord, valueAt } from "../../utils/json.ts";
+import { FINALIZER, type RaftCluster, RECOVER_FROM } from "../../../operator/crd/api-types.ts";
+import type { ClusterKey } from "../../../operator/crd/names.ts";
+import { HostError } from "../../../operator/crd/host-error.ts";
+import { ClusterConfigError } from "../../../operator/kube-runtime/cluster-config.ts";
+import { toRaftCluster } from "../../../operator/kubernetes-host/raft-cluster.ts";
+import { KUBE_CLIENT_DEFAULTS, KubeClient } from "../../../operator/kube-runtime/kube-client.ts";
+import type { KubeConfig } from "../../../operator/kube-runtime/client-node.ts";
+import { isRecord, valueAt } from "../../../utils/json.ts";
 import {
   EVENTS,
   RAFT_BACKUPS,
   RAFT_CLUSTERS,
   RAFT_USERS,
   SECRETS,
-} from "../../operator/kube/kube-kinds.ts";
-import type { KubeObject, ResourceKind } from "../../operator/kube/kube-object.ts";
-import { ClientNodeTransport } from "../../operator/kube/kube-transport.ts";
-import { RuntimeMetrics } from "../../operator/kube/runtime-metrics.ts";
-import type { Clock } from "../../utils/clock.ts";
-import { EXIT_CODE } from "../exit-codes.ts";
-import { CliError } from "./cli-error.ts";
-import { type Command, usage } from "./command-line.ts";
+} from "../../../operator/kube-runtime/kube-kinds.ts";
+import type { KubeObject, ResourceKind } from "../../../operator/kube-runtime/kube-object.ts";
+import { ClientNodeTransport } from "../../../operator/kube-runtime/kube-transport.ts";
+import { RuntimeMetrics } from "../../../operator/kube-runtime/runtime-metrics.ts";
+import type { Clock } from "../../../utils/clock.ts";
+import { EXIT_CODE } from "../../exit-codes.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { type Command, usage } from "../shell/command-line.ts";
 import { kubernetesAccess } from "./kubernetes-access.ts";
 
 /** Another program may write the resource at the same time. */

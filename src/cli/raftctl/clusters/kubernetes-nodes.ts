@@ -1,5 +1,5 @@
-import type { ChannelSecurity } from "../../grpc/unary-client.ts";
-import type { RaftCluster } from "../../operator/crd/api-types.ts";
+import type { ChannelSecurity } from "../../../grpc/unary-client.ts";
+import type { RaftCluster } from "../../../operator/crd/api-types.ts";
 import {
   ADMIN_PORT,
   CLIENT_PORT,
@@ -8,12 +8,12 @@ import {
   TOKEN_KEY,
   tlsSecretName,
   tokenSecretName,
-} from "../../operator/crd/names.ts";
-import { createCredentials, textsOf } from "../../tls/certificate-folder.ts";
-import { named } from "../../tls/pem.ts";
-import { secureContextOf } from "../../tls/secure-socket.ts";
-import { CliError } from "./cli-error.ts";
-import type { CommandContext } from "./context.ts";
+} from "../../../operator/crd/names.ts";
+import { createCredentials, textsOf } from "../../../tls/certificate-folder.ts";
+import { named } from "../../../tls/pem.ts";
+import { secureContextOf } from "../../../tls/secure-socket.ts";
+import { CliError } from "../shell/cli-error.ts";
+import type { CommandContext } from "../shell/context.ts";
 import { KubernetesClusters } from "./kubernetes-clusters.ts";
 import type { AdminEndpoint } from "./local-clusters.ts";
 import { forwardPort, type ForwardTarget } from "./port-forward.ts";

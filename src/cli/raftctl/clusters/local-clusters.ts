@@ -1,31 +1,31 @@
-import type { ChannelSecurity } from "../../grpc/unary-client.ts";
+import type { ChannelSecurity } from "../../../grpc/unary-client.ts";
 import { readdir } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
-import type { RaftCluster } from "../../operator/crd/api-types.ts";
-import type { ClusterKey } from "../../operator/crd/names.ts";
+import type { RaftCluster } from "../../../operator/crd/api-types.ts";
+import type { ClusterKey } from "../../../operator/crd/names.ts";
 import {
   clusterFolder,
   hasVolumes,
   localVolumes,
   readToken,
   runLock,
-} from "../../operator/local/local-host.ts";
-import { LocalStore } from "../../operator/local/local-store.ts";
-import { ADMIN_PORT, CLIENT_PORT } from "../../operator/crd/names.ts";
-import { isRunning } from "../../operator/local/process-identity.ts";
-import type { LocalState, PodFailure } from "../../operator/local/local-store.ts";
-import { EXIT_CODE } from "../exit-codes.ts";
-import { CliError } from "./cli-error.ts";
-import type { Command } from "./command-line.ts";
-import { usage } from "./command-line.ts";
-import { COMMANDS } from "./commands.ts";
-import { hintLine } from "./context.ts";
-import type { CommandContext } from "./context.ts";
-import { quoteWord } from "./invocation.ts";
+} from "../../../operator/local-host/local-host.ts";
+import { LocalStore } from "../../../operator/local-host/local-store.ts";
+import { ADMIN_PORT, CLIENT_PORT } from "../../../operator/crd/names.ts";
+import { isRunning } from "../../../operator/local-host/process-identity.ts";
+import type { LocalState, PodFailure } from "../../../operator/local-host/local-store.ts";
+import { EXIT_CODE } from "../../exit-codes.ts";
+import { CliError } from "../shell/cli-error.ts";
+import type { Command } from "../shell/command-line.ts";
+import { usage } from "../shell/command-line.ts";
+import { COMMANDS } from "../shell/commands.ts";
+import { hintLine } from "../shell/context.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { quoteWord } from "../shell/invocation.ts";
 import { type LocalTls, readLocalTls } from "./local-tls.ts";
-import { CERTIFICATE_FILE, KEY_FILE, TRUSTED_FILE } from "../../tls/certificate-folder.ts";
-import { errorCode } from "../../utils/thrown.ts";
+import { CERTIFICATE_FILE, KEY_FILE, TRUSTED_FILE } from "../../../tls/certificate-folder.ts";
+import { errorCode } from "../../../utils/thrown.ts";
 
 /** A local cluster, according to its files. */
 export interface LocalCluster {

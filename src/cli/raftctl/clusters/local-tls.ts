@@ -1,7 +1,10 @@
-import type { ChannelSecurity } from "../../grpc/unary-client.ts";
-import { certificateFolder, readNodeCredentials } from "../../operator/local/local-certificates.ts";
-import type { LocalState } from "../../operator/local/local-store.ts";
-import { secureContextOf } from "../../tls/secure-socket.ts";
+import type { ChannelSecurity } from "../../../grpc/unary-client.ts";
+import {
+  certificateFolder,
+  readNodeCredentials,
+} from "../../../operator/local-host/local-certificates.ts";
+import type { LocalState } from "../../../operator/local-host/local-store.ts";
+import { secureContextOf } from "../../../tls/secure-socket.ts";
 
 /** How the members of a local cluster are reached. */
 export interface LocalTls {

@@ -1,8 +1,8 @@
-import { AdminClient, AdminError } from "../../operator/facts/admin-client.ts";
-import { ADMIN_PORT } from "../../operator/crd/names.ts";
-import { parseHostPort } from "../../utils/host-port.ts";
+import { AdminClient, AdminError } from "../../../operator/facts/admin-client.ts";
+import { ADMIN_PORT } from "../../../operator/crd/names.ts";
+import { parseHostPort } from "../../../utils/host-port.ts";
 import type { AdminEndpoint } from "./local-clusters.ts";
-import type { OwnNode } from "./own-node.ts";
+import type { OwnNode } from "../shell/own-node.ts";
 
 type Access = Pick<AdminEndpoint, "token" | "security">;
 

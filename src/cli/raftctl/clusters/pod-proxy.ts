@@ -1,8 +1,8 @@
 import { HostError } from "../../../operator/crd/host-error.ts";
-import type { KubeConfig } from "../../../operator/kube/client-node.ts";
+import type { KubeConfig } from "../../../operator/kube-runtime/client-node.ts";
 import { textAt } from "../../../utils/json.ts";
-import { errorOfConnection } from "../../../operator/kube/kube-error.ts";
-import { ClientNodeTransport } from "../../../operator/kube/kube-transport.ts";
+import { errorOfConnection } from "../../../operator/kube-runtime/kube-error.ts";
+import { ClientNodeTransport } from "../../../operator/kube-runtime/kube-transport.ts";
 import type { Clock } from "../../../utils/clock.ts";
 
 export interface PodPort {

@@ -1,7 +1,7 @@
 import { createServer, type Socket } from "node:net";
 import { Writable } from "node:stream";
-import { type KubeConfig, PortForward } from "../../operator/kube/client-node.ts";
-import { errorText } from "../../utils/thrown.ts";
+import { type KubeConfig, PortForward } from "../../../operator/kube-runtime/client-node.ts";
+import { errorText } from "../../../utils/thrown.ts";
 
 export interface ForwardTarget {
   readonly namespace: string;

@@ -1,9 +1,9 @@
-import { NOT_DONE_TRAILER } from "../../api/status.ts";
-import { RPC_CODE } from "../../grpc/rpc-error.ts";
-import { type CallError, isCallError } from "../../grpc/unary-client.ts";
-import { USER_EMPTY } from "../../state-machine/kv/auth/auth-texts.ts";
-import { EXIT_CODE } from "../exit-codes.ts";
-import { CliError } from "./cli-error.ts";
+import { NOT_DONE_TRAILER } from "../../../api/status.ts";
+import { RPC_CODE } from "../../../grpc/rpc-error.ts";
+import { type CallError, isCallError } from "../../../grpc/unary-client.ts";
+import { USER_EMPTY } from "../../../state-machine/kv/auth/auth-texts.ts";
+import { EXIT_CODE } from "../../exit-codes.ts";
+import { CliError } from "../shell/cli-error.ts";
 
 /**
  * After these codes a write may have taken effect. A connection that breaks after the request also

@@ -1,14 +1,14 @@
 import type { Client, ClientDuplexStream, Metadata } from "@grpc/grpc-js";
-import type { Change } from "../../backup/archive/change-file.ts";
+import type { Change } from "../../../backup/archive/change-file.ts";
 import {
   type ChangeWatch,
   SourceError,
   type WatchStep,
-} from "../../backup/archive/change-source.ts";
-import { etcdserverpb, mvccpb } from "../../gen/proto.js";
-import { isCallError } from "../../grpc/unary-client.ts";
-import { onAbort } from "../../utils/on-abort.ts";
-import { WakeUp } from "../../utils/wake-up.ts";
+} from "../../../backup/archive/change-source.ts";
+import { etcdserverpb, mvccpb } from "../../../gen/proto.js";
+import { isCallError } from "../../../grpc/unary-client.ts";
+import { onAbort } from "../../../utils/on-abort.ts";
+import { WakeUp } from "../../../utils/wake-up.ts";
 
 /** Received changes that wait. Beyond this, the member keeps them in its history. */
 const WAITING_BYTES_MAX = 16 * 1024 * 1024;

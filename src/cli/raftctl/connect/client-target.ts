@@ -1,10 +1,10 @@
 import { readFile } from "node:fs/promises";
-import { errorCode, errorText } from "../../utils/thrown.ts";
-import { EXIT_CODE } from "../exit-codes.ts";
-import { CliError } from "./cli-error.ts";
-import { timeoutSeconds } from "./command-line.ts";
-import { type CommandContext, hintLine } from "./context.ts";
-import { isInKubernetes } from "./in-kubernetes.ts";
+import { errorCode, errorText } from "../../../utils/thrown.ts";
+import { EXIT_CODE } from "../../exit-codes.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { timeoutSeconds } from "../shell/command-line.ts";
+import { type CommandContext, hintLine } from "../shell/context.ts";
+import { isInKubernetes } from "../shell/in-kubernetes.ts";
 import type { KvClientOptions } from "./kv-client.ts";
 import {
   clientEndpoints,
@@ -13,10 +13,10 @@ import {
   type LocalCluster,
   namespaceOf,
   rootFolder,
-} from "./local-clusters.ts";
+} from "../clusters/local-clusters.ts";
 import { givenLogin } from "./login.ts";
-import { readToken } from "../../operator/local/local-host.ts";
-import { ownNodeFor } from "./own-node.ts";
+import { readToken } from "../../../operator/local-host/local-host.ts";
+import { ownNodeFor } from "../shell/own-node.ts";
 import { parseEndpoints } from "./parse-endpoints.ts";
 import { clientSecurity, localSecurity } from "./tls-options.ts";
 
@@ -95,7 +95,7 @@ async function kubernetesOptions(
   timeoutMs: number,
 ): Promise<KvClientOptions> {
   // Takes half a second to load, which other commands should not pay for.
-  const { KubernetesNodes } = await import("./kubernetes-nodes.ts");
+  const { KubernetesNodes } = await import("../clusters/kubernetes-nodes.ts");
   const nodes = await KubernetesNodes.find(context);
   const { name } = nodes.resource.metadata;
   const { endpoints, security } = await nodes.clients();

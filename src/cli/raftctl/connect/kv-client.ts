@@ -1,5 +1,5 @@
 import type { Client, Metadata } from "@grpc/grpc-js";
-import { etcdserverpb } from "../../gen/proto.js";
+import { etcdserverpb } from "../../../gen/proto.js";
 import {
   type ClientMethod,
   callUnary,
@@ -8,15 +8,15 @@ import {
   tokenMetadata,
   type ChannelSecurity,
   openChannel,
-} from "../../grpc/unary-client.ts";
-import { AUTH_NOT_ENABLED } from "../../state-machine/kv/auth/auth-texts.ts";
-import { EXIT_CODE } from "../exit-codes.ts";
+} from "../../../grpc/unary-client.ts";
+import { AUTH_NOT_ENABLED } from "../../../state-machine/kv/auth/auth-texts.ts";
+import { EXIT_CODE } from "../../exit-codes.ts";
 import { callFailed, isOtherMachine, mayAskAnother } from "./call-failure.ts";
-import { CliError } from "./cli-error.ts";
+import { CliError } from "../shell/cli-error.ts";
 import { connectionProblem } from "./connection-problem.ts";
 import type { Login } from "./login.ts";
-import { MemberConnection } from "./member-connection.ts";
-import { onAbort } from "../../utils/on-abort.ts";
+import { MemberConnection } from "./pinned-connection.ts";
+import { onAbort } from "../../../utils/on-abort.ts";
 
 export interface KeyValueRow {
   readonly key: Uint8Array;

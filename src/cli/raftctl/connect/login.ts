@@ -1,5 +1,5 @@
-import type { CommandContext } from "./context.ts";
-import { usage } from "./command-line.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { usage } from "../shell/command-line.ts";
 
 /** A user of the etcd API. */
 export interface Login {

@@ -1,4 +1,4 @@
-import { usage } from "./command-line.ts";
+import { usage } from "../shell/command-line.ts";
 
 /**
  * Parses a list such as `127.0.0.1:2379,[::1]:2379`, also with URLs, as etcdctl accepts them.

@@ -1,15 +1,15 @@
 import { readFileSync } from "node:fs";
 import { createSecureContext } from "node:tls";
-import type { ChannelSecurity } from "../../grpc/unary-client.ts";
-import { readCredentials } from "../../tls/certificate-folder.ts";
-import { createClientContext, type GivenPem } from "../../tls/client-context.ts";
-import { named } from "../../tls/pem.ts";
-import { secureContextOf } from "../../tls/secure-socket.ts";
-import { errorCode, errorText } from "../../utils/thrown.ts";
-import { EXIT_CODE } from "../exit-codes.ts";
-import { CliError } from "./cli-error.ts";
-import { usage } from "./command-line.ts";
-import type { CommandContext } from "./context.ts";
+import type { ChannelSecurity } from "../../../grpc/unary-client.ts";
+import { readCredentials } from "../../../tls/certificate-folder.ts";
+import { createClientContext, type GivenPem } from "../../../tls/client-context.ts";
+import { named } from "../../../tls/pem.ts";
+import { secureContextOf } from "../../../tls/secure-socket.ts";
+import { errorCode, errorText } from "../../../utils/thrown.ts";
+import { EXIT_CODE } from "../../exit-codes.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { usage } from "../shell/command-line.ts";
+import type { CommandContext } from "../shell/context.ts";
 
 type TlsContext = Pick<CommandContext, "command" | "environment">;
 

@@ -1,7 +1,7 @@
-import type { ClusterView } from "./cluster-view.ts";
-import { LiveScreen } from "./live-screen.ts";
-import { drawMembers, fit } from "./member-table.ts";
-import type { Screen } from "./terminal.ts";
+import type { ClusterView } from "../status/cluster-view.ts";
+import { LiveScreen } from "../shell/live-screen.ts";
+import { drawMembers, fit } from "../status/member-table.ts";
+import type { Screen } from "../shell/terminal.ts";
 
 export interface DemoStep {
   readonly title: string;

@@ -1,28 +1,28 @@
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { clusterFolder } from "../../operator/local/local-host.ts";
-import { LocalStore } from "../../operator/local/local-store.ts";
-import { signalProcess } from "../../operator/local/process-identity.ts";
-import type { ProcessIdentity } from "../../operator/local/process-identity.ts";
-import { parseManifest } from "../../operator/crd/spec.ts";
-import type { Clock } from "../../utils/clock.ts";
-import { EXIT_CODE } from "../exit-codes.ts";
-import { CliError } from "./cli-error.ts";
-import { type ClusterView, type MemberView, viewOfAnswers } from "./cluster-view.ts";
+import { clusterFolder } from "../../../operator/local-host/local-host.ts";
+import { LocalStore } from "../../../operator/local-host/local-store.ts";
+import { signalProcess } from "../../../operator/local-host/process-identity.ts";
+import type { ProcessIdentity } from "../../../operator/local-host/process-identity.ts";
+import { parseManifest } from "../../../operator/crd/spec.ts";
+import type { Clock } from "../../../utils/clock.ts";
+import { EXIT_CODE } from "../../exit-codes.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { type ClusterView, type MemberView, viewOfAnswers } from "../status/cluster-view.ts";
 import type { DemoDisplay, DemoStep } from "./demo-display.ts";
 import { DemoWriters, countLost } from "./demo-writers.ts";
-import { KvClient } from "./kv-client.ts";
+import { KvClient } from "../connect/kv-client.ts";
 import {
   adminEndpoints,
   clientEndpoints,
   type LocalCluster,
   readCluster,
-} from "./local-clusters.ts";
-import { conditionStatus } from "./local-get.ts";
-import { MemberChanges } from "./member-changes.ts";
-import { askNodes } from "./node-answers.ts";
-import { askVolumes, withVolumes } from "./live/node-volumes.ts";
+} from "../clusters/local-clusters.ts";
+import { conditionStatus } from "../local/local-get.ts";
+import { MemberChanges } from "../status/member-changes.ts";
+import { askNodes } from "../status/node-answers.ts";
+import { askVolumes, withVolumes } from "../status/node-volumes.ts";
 
 export const DEMO_KEY = { namespace: "default", name: "demo" } as const;
 

@@ -1,13 +1,13 @@
-import { RPC_CODE } from "../../grpc/rpc-error.ts";
-import { isCallError } from "../../grpc/unary-client.ts";
-import { CliError } from "./cli-error.ts";
-import type { Command } from "./command-line.ts";
-import { KUBECTL_OPTIONS } from "./commands.ts";
-import { givenOptions, hintLine } from "./context.ts";
-import type { CommandContext } from "./context.ts";
-import type { KvClient } from "./kv-client.ts";
-import type { LocalCluster } from "./local-clusters.ts";
-import { findTroubles, troubleSentence } from "./local-trouble.ts";
+import { RPC_CODE } from "../../../grpc/rpc-error.ts";
+import { isCallError } from "../../../grpc/unary-client.ts";
+import { CliError } from "../shell/cli-error.ts";
+import type { Command } from "../shell/command-line.ts";
+import { KUBECTL_OPTIONS } from "../shell/commands.ts";
+import { givenOptions, hintLine } from "../shell/context.ts";
+import type { CommandContext } from "../shell/context.ts";
+import type { KvClient } from "../connect/kv-client.ts";
+import type { LocalCluster } from "../clusters/local-clusters.ts";
+import { findTroubles, troubleSentence } from "../status/local-trouble.ts";
 
 /** The members that a command about keys is sent to. */
 export interface KvTarget {

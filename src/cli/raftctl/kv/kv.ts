@@ -1,14 +1,14 @@
-import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
-import { clientTarget } from "./client-target.ts";
-import { integerOption, usage } from "./command-line.ts";
-import type { Command } from "./command-line.ts";
-import type { CommandContext } from "./context.ts";
-import { KvClient } from "./kv-client.ts";
-import type { KeyValueRow } from "./kv-client.ts";
+import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import { clientTarget } from "../connect/client-target.ts";
+import { integerOption, usage } from "../shell/command-line.ts";
+import type { Command } from "../shell/command-line.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { KvClient } from "../connect/kv-client.ts";
+import type { KeyValueRow } from "../connect/kv-client.ts";
 import { explainingSpace, type KvTarget } from "./kv-space.ts";
-import { decodeUtf8, escapeUnprintable } from "./printable.ts";
-import { readStandardInput } from "./standard-input.ts";
-import type { Terminal } from "./terminal.ts";
+import { decodeUtf8, escapeUnprintable } from "../shell/printable.ts";
+import { readStandardInput } from "../shell/standard-input.ts";
+import type { Terminal } from "../shell/terminal.ts";
 
 const LIMIT_DEFAULT = 1000;
 const VALUE = { what: "value", verb: "store", done: "stored" };

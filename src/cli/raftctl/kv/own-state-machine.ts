@@ -1,16 +1,16 @@
 import { readFile } from "node:fs/promises";
-import { RaftClientError } from "../../client/client-error.ts";
-import { MemberClient } from "../../client/member-client.ts";
-import type { RaftClient } from "../../client/types.ts";
-import { errorCode, errorText } from "../../utils/thrown.ts";
-import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
-import { CliError } from "./cli-error.ts";
-import { clientTarget } from "./client-target.ts";
-import { usage } from "./command-line.ts";
-import { type CommandContext, hintLine } from "./context.ts";
+import { RaftClientError } from "../../../client/client-error.ts";
+import { MemberClient } from "../../../client/member-client.ts";
+import type { RaftClient } from "../../../client/types.ts";
+import { errorCode, errorText } from "../../../utils/thrown.ts";
+import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { clientTarget } from "../connect/client-target.ts";
+import { usage } from "../shell/command-line.ts";
+import { type CommandContext, hintLine } from "../shell/context.ts";
 import { field, printRows, requireOneForm } from "./kv.ts";
-import { KvClient } from "./kv-client.ts";
-import { readStandardInput } from "./standard-input.ts";
+import { KvClient } from "../connect/kv-client.ts";
+import { readStandardInput } from "../shell/standard-input.ts";
 
 const COMMAND = { what: "command", verb: "send", done: "sent" };
 const REQUEST = { what: "request", verb: "send", done: "sent" };

@@ -1,6 +1,6 @@
-import { isHealthy } from "../cluster-view.ts";
-import type { ClusterView } from "../cluster-view.ts";
-import { MemberChanges } from "../member-changes.ts";
+import { isHealthy } from "../status/cluster-view.ts";
+import type { ClusterView } from "../status/cluster-view.ts";
+import { MemberChanges } from "../status/member-changes.ts";
 import type { Change } from "./live-state.ts";
 
 const CHANGES_MAX = 100;

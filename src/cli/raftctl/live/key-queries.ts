@@ -1,5 +1,5 @@
 import { HostError } from "../../../operator/crd/host-error.ts";
-import { CliError } from "../cli-error.ts";
+import { CliError } from "../shell/cli-error.ts";
 import type { At, KeyBrowser } from "./key-browser.ts";
 import type { KeyProblem } from "./key-views.ts";
 import type { KeyQueries } from "./live-server.ts";

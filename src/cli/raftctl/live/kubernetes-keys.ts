@@ -4,10 +4,10 @@ import { CLIENT_PORT } from "../../../operator/crd/names.ts";
 import { USER_EMPTY } from "../../../state-machine/kv/auth/auth-texts.ts";
 import { integerAt, listAt, textAt, valueAt } from "../../../utils/json.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
-import { CliError } from "../cli-error.ts";
-import type { CommandContext } from "../context.ts";
-import { KubernetesNodes } from "../kubernetes-nodes.ts";
-import { KvClient, type KvClientOptions } from "../kv-client.ts";
+import { CliError } from "../shell/cli-error.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { KubernetesNodes } from "../clusters/kubernetes-nodes.ts";
+import { KvClient, type KvClientOptions } from "../connect/kv-client.ts";
 import {
   isCompacted,
   type KeyRange,
@@ -16,7 +16,7 @@ import {
   type KeyStore,
   rangeOf,
 } from "./key-store.ts";
-import type { PodProxy } from "./pod-proxy.ts";
+import type { PodProxy } from "../clusters/pod-proxy.ts";
 
 const READ_MAX_MS = 10_000;
 

@@ -1,15 +1,15 @@
 import type { RaftCluster } from "../../../operator/crd/api-types.ts";
 import { integerAt, textAt } from "../../../utils/json.ts";
-import type { KubeObject } from "../../../operator/kube/kube-object.ts";
-import { viewOfResource } from "../cluster-view.ts";
-import type { CommandContext } from "../context.ts";
-import { KubernetesClusters } from "../kubernetes-clusters.ts";
+import type { KubeObject } from "../../../operator/kube-runtime/kube-object.ts";
+import { viewOfResource } from "../status/cluster-view.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { KubernetesClusters } from "../clusters/kubernetes-clusters.ts";
 import { KubernetesKeys } from "./kubernetes-keys.ts";
-import { withAnswers } from "./kubernetes-members.ts";
+import { withAnswers } from "../status/kubernetes-members.ts";
 import type { Change, LiveSource } from "./live-state.ts";
 import { conditionsOf, reportsOf } from "./operator-report.ts";
-import { askPods } from "./pod-answers.ts";
-import { PodProxy } from "./pod-proxy.ts";
+import { askPods } from "../status/pod-answers.ts";
+import { PodProxy } from "../clusters/pod-proxy.ts";
 
 /** @throws CliError, HostError if there is no such cluster. */
 export async function kubernetesSource(context: CommandContext): Promise<LiveSource> {

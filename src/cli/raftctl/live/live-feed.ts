@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { HostError } from "../../../operator/crd/host-error.ts";
 import { WakeUp } from "../../../utils/wake-up.ts";
-import { CliError } from "../cli-error.ts";
-import { differenceSentence, newestComparison, stillDiffers } from "../integrity/differences.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { differenceSentence, newestComparison, stillDiffers } from "../status/differences.ts";
 import { ChangeLog } from "./change-log.ts";
 import type { LiveMessage, LiveReading, LiveSource, LiveState } from "./live-state.ts";
 import { writeStateOf } from "./write-state.ts";

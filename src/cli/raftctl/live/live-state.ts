@@ -1,4 +1,4 @@
-import type { ClusterView, MemberView, VolumeUse } from "../cluster-view.ts";
+import type { ClusterView, MemberView, VolumeUse } from "../status/cluster-view.ts";
 import type { KeyStore } from "./key-store.ts";
 
 export type { VolumeUse };

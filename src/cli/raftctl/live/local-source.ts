@@ -1,10 +1,10 @@
-import { diskProblem } from "../../../operator/local/disk-space.ts";
-import { readToken } from "../../../operator/local/local-host.ts";
+import { diskProblem } from "../../../operator/local-host/disk-space.ts";
+import { readToken } from "../../../operator/local-host/local-host.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
-import { CliError } from "../cli-error.ts";
-import { viewOfAnswers } from "../cluster-view.ts";
-import type { CommandContext } from "../context.ts";
-import { KvClient } from "../kv-client.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { viewOfAnswers } from "../status/cluster-view.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { KvClient } from "../connect/kv-client.ts";
 import {
   adminEndpoints,
   chooseCluster,
@@ -12,9 +12,9 @@ import {
   type LocalCluster,
   readCluster,
   rootFolder,
-} from "../local-clusters.ts";
-import { askNodes, unattended } from "../node-answers.ts";
-import { askVolumes, withVolumes } from "./node-volumes.ts";
+} from "../clusters/local-clusters.ts";
+import { askNodes, unattended } from "../status/node-answers.ts";
+import { askVolumes, withVolumes } from "../status/node-volumes.ts";
 import { rangeOf } from "./key-store.ts";
 import type { LiveSource } from "./live-state.ts";
 import { conditionsOf, reportsOf } from "./operator-report.ts";

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { errorCode } from "../../../utils/thrown.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import { PAGE_FOLDER, readPageFile } from "../../page-folder.ts";
-import { CliError } from "../cli-error.ts";
+import { CliError } from "../shell/cli-error.ts";
 
 export interface PageFile {
   readonly contentType: string;

@@ -1,20 +1,20 @@
 import { randomBytes } from "node:crypto";
-import { createDeferred } from "../../utils/deferred.ts";
-import { ListenError } from "../../utils/listen.ts";
-import { toError } from "../../utils/thrown.ts";
-import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
-import { CliError } from "./cli-error.ts";
-import { integerOption } from "./command-line.ts";
-import type { CommandContext } from "./context.ts";
-import { isInKubernetes } from "./in-kubernetes.ts";
-import { KeyBrowser } from "./live/key-browser.ts";
-import { keyQueries } from "./live/key-queries.ts";
-import { LiveFeed } from "./live/live-feed.ts";
-import { LiveServer } from "./live/live-server.ts";
-import type { LiveSource } from "./live/live-state.ts";
-import { localSource } from "./live/local-source.ts";
-import { openBrowser, openerOf } from "./live/open-browser.ts";
-import { readPageFiles } from "./live/page-files.ts";
+import { createDeferred } from "../../../utils/deferred.ts";
+import { ListenError } from "../../../utils/listen.ts";
+import { toError } from "../../../utils/thrown.ts";
+import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { integerOption } from "../shell/command-line.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { isInKubernetes } from "../shell/in-kubernetes.ts";
+import { KeyBrowser } from "./key-browser.ts";
+import { keyQueries } from "./key-queries.ts";
+import { LiveFeed } from "./live-feed.ts";
+import { LiveServer } from "./live-server.ts";
+import type { LiveSource } from "./live-state.ts";
+import { localSource } from "./local-source.ts";
+import { openBrowser, openerOf } from "./open-browser.ts";
+import { readPageFiles } from "./page-files.ts";
 
 const TOKEN_BYTES = 24;
 
@@ -57,7 +57,7 @@ async function sourceOf(context: CommandContext): Promise<LiveSource> {
     return await localSource(context);
   }
   // Takes half a second to load, which local clusters do not need.
-  const { kubernetesSource } = await import("./live/kubernetes-source.ts");
+  const { kubernetesSource } = await import("./kubernetes-source.ts");
   return await kubernetesSource(context);
 }
 

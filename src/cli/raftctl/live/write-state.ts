@@ -1,4 +1,4 @@
-import type { MemberView } from "../cluster-view.ts";
+import type { MemberView } from "../status/cluster-view.ts";
 import type { WriteState } from "./live-state.ts";
 
 /** Whether clients can write, judged from what the members report; nothing is written for it. */

@@ -1,8 +1,14 @@
-import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
-import { CliError } from "./cli-error.ts";
-import type { CommandContext } from "./context.ts";
-import { hintLine } from "./context.ts";
-import { chooseCluster, clientFiles, clientUrls, exportLine, isUp } from "./local-clusters.ts";
+import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import { CliError } from "../shell/cli-error.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { hintLine } from "../shell/context.ts";
+import {
+  chooseCluster,
+  clientFiles,
+  clientUrls,
+  exportLine,
+  isUp,
+} from "../clusters/local-clusters.ts";
 
 /** Scripts need the addresses of this cluster, and the default ones may be another program's. */
 export async function localEnv(context: CommandContext): Promise<ExitCode> {

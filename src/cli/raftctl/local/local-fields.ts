@@ -1,4 +1,4 @@
-import { isJsonObject, within } from "../../operator/crd/schema.ts";
+import { isJsonObject, within } from "../../../operator/crd/schema.ts";
 
 /** What `local up` does with a field of the spec. */
 export type LocalUse =

@@ -1,17 +1,17 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { AdminClient } from "../../operator/facts/admin-client.ts";
-import type { ConditionType, RaftCluster } from "../../operator/crd/api-types.ts";
-import type { ClusterKey } from "../../operator/crd/names.ts";
-import { clusterFolder, hasVolumes, runLock } from "../../operator/local/local-host.ts";
-import { LocalOperator } from "../../operator/local-operator.ts";
-import { LocalStore } from "../../operator/local/local-store.ts";
-import { SILENT_LOGGER } from "../../utils/logger.ts";
-import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
-import { CliError } from "./cli-error.ts";
-import { timeoutSeconds } from "./command-line.ts";
-import { hintLine } from "./context.ts";
-import type { CommandContext } from "./context.ts";
-import { quoteWord } from "./invocation.ts";
+import { AdminClient } from "../../../operator/facts/admin-client.ts";
+import type { ConditionType, RaftCluster } from "../../../operator/crd/api-types.ts";
+import type { ClusterKey } from "../../../operator/crd/names.ts";
+import { clusterFolder, hasVolumes, runLock } from "../../../operator/local-host/local-host.ts";
+import { LocalOperator } from "../../../operator/local-operator.ts";
+import { LocalStore } from "../../../operator/local-host/local-store.ts";
+import { SILENT_LOGGER } from "../../../utils/logger.ts";
+import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { timeoutSeconds } from "../shell/command-line.ts";
+import { hintLine } from "../shell/context.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { quoteWord } from "../shell/invocation.ts";
 import {
   clientUrls,
   isKept,
@@ -21,11 +21,11 @@ import {
   readCluster,
   requireName,
   rootFolder,
-} from "./local-clusters.ts";
-import type { LocalCluster } from "./local-clusters.ts";
-import { findTroubles, troubleSentence } from "./local-trouble.ts";
-import { nodeEnvironment } from "./node-command.ts";
-import { table } from "./terminal.ts";
+} from "../clusters/local-clusters.ts";
+import type { LocalCluster } from "../clusters/local-clusters.ts";
+import { findTroubles, troubleSentence } from "../status/local-trouble.ts";
+import { nodeEnvironment } from "../shell/node-command.ts";
+import { table } from "../shell/terminal.ts";
 
 const POLL_MS = 100;
 const HEAD = [

@@ -1,28 +1,28 @@
 import { stat } from "node:fs/promises";
 import { resolve } from "node:path";
-import { API_GROUP, API_VERSION, KIND } from "../../operator/crd/api-types.ts";
-import type { RaftCluster } from "../../operator/crd/api-types.ts";
-import type { ClusterKey } from "../../operator/crd/names.ts";
-import { mergeFile } from "../../operator/local/apply-file.ts";
+import { API_GROUP, API_VERSION, KIND } from "../../../operator/crd/api-types.ts";
+import type { RaftCluster } from "../../../operator/crd/api-types.ts";
+import type { ClusterKey } from "../../../operator/crd/names.ts";
+import { mergeFile } from "../../../operator/local-host/apply-file.ts";
 import {
   clusterFolder,
   hasVolumes,
   localVolumes,
   runLock,
-} from "../../operator/local/local-host.ts";
-import { applied, LocalStore, withStateMachine } from "../../operator/local/local-store.ts";
-import type { LocalState } from "../../operator/local/local-store.ts";
-import type { JsonObject } from "../../operator/crd/schema.ts";
-import { isRestoreUnfinished } from "../../process/snapshots/unfinished-restore.ts";
-import { EXIT_CODE } from "../exit-codes.ts";
-import { CliError } from "./cli-error.ts";
-import { usage } from "./command-line.ts";
-import { hintLine } from "./context.ts";
-import type { CommandContext } from "./context.ts";
-import { namespaceOf, requireName, rootFolder } from "./local-clusters.ts";
+} from "../../../operator/local-host/local-host.ts";
+import { applied, LocalStore, withStateMachine } from "../../../operator/local-host/local-store.ts";
+import type { LocalState } from "../../../operator/local-host/local-store.ts";
+import type { JsonObject } from "../../../operator/crd/schema.ts";
+import { isRestoreUnfinished } from "../../../process/identity/unfinished-restore.ts";
+import { EXIT_CODE } from "../../exit-codes.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { usage } from "../shell/command-line.ts";
+import { hintLine } from "../shell/context.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { namespaceOf, requireName, rootFolder } from "../clusters/local-clusters.ts";
 import { announceShrinking } from "./local-shrinking.ts";
 import { type ManifestFile, readManifest } from "./manifest-file.ts";
-import { errorCode } from "../../utils/thrown.ts";
+import { errorCode } from "../../../utils/thrown.ts";
 
 /** The default name of a new cluster. */
 const NAME_DEFAULT = "demo";

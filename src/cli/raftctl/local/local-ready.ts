@@ -1,23 +1,23 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { raft } from "../../gen/proto.js";
-import { RPC_CODE } from "../../grpc/rpc-error.ts";
+import { raft } from "../../../gen/proto.js";
+import { RPC_CODE } from "../../../grpc/rpc-error.ts";
 import {
   callUnary,
   type ChannelSecurity,
   clientMethod,
   isCallError,
   openChannel,
-} from "../../grpc/unary-client.ts";
-import type { RaftCluster } from "../../operator/crd/api-types.ts";
-import { isSuspended } from "../../operator/crd/api-types.ts";
-import type { ClusterKey } from "../../operator/crd/names.ts";
-import { readToken } from "../../operator/local/local-host.ts";
-import { isRunning } from "../../operator/local/process-identity.ts";
-import { CliError } from "./cli-error.ts";
-import { KvClient } from "./kv-client.ts";
-import { clientEndpoints, clientUrls, readCluster } from "./local-clusters.ts";
-import type { LocalCluster } from "./local-clusters.ts";
+} from "../../../grpc/unary-client.ts";
+import type { RaftCluster } from "../../../operator/crd/api-types.ts";
+import { isSuspended } from "../../../operator/crd/api-types.ts";
+import type { ClusterKey } from "../../../operator/crd/names.ts";
+import { readToken } from "../../../operator/local-host/local-host.ts";
+import { isRunning } from "../../../operator/local-host/process-identity.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { KvClient } from "../connect/kv-client.ts";
+import { clientEndpoints, clientUrls, readCluster } from "../clusters/local-clusters.ts";
+import type { LocalCluster } from "../clusters/local-clusters.ts";
 import { conditionStatus } from "./local-get.ts";
 
 const LOOK_EVERY_MS = 200;

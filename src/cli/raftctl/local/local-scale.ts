@@ -1,15 +1,15 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { keepsVolumes } from "../../operator/local/apply-file.ts";
-import { parseManifest } from "../../operator/crd/spec.ts";
-import type { RaftClusterManifest } from "../../operator/crd/spec.ts";
-import { LocalStore } from "../../operator/local/local-store.ts";
-import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
-import { CliError } from "./cli-error.ts";
-import { timeoutSeconds, usage } from "./command-line.ts";
-import { hintLine } from "./context.ts";
-import type { CommandContext } from "./context.ts";
-import { chooseCluster, readCluster, rootFolder } from "./local-clusters.ts";
-import type { LocalCluster } from "./local-clusters.ts";
+import { keepsVolumes } from "../../../operator/local-host/apply-file.ts";
+import { parseManifest } from "../../../operator/crd/spec.ts";
+import type { RaftClusterManifest } from "../../../operator/crd/spec.ts";
+import { LocalStore } from "../../../operator/local-host/local-store.ts";
+import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { timeoutSeconds, usage } from "../shell/command-line.ts";
+import { hintLine } from "../shell/context.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { chooseCluster, readCluster, rootFolder } from "../clusters/local-clusters.ts";
+import type { LocalCluster } from "../clusters/local-clusters.ts";
 import { conditionStatus } from "./local-get.ts";
 import { announceShrinking } from "./local-shrinking.ts";
 

@@ -1,7 +1,7 @@
 import { join } from "node:path";
-import type { RaftCluster, RaftClusterSpec } from "../../operator/crd/api-types.ts";
-import { LocalVolumes } from "../../operator/local/local-volumes.ts";
-import type { CommandContext } from "./context.ts";
+import type { RaftCluster, RaftClusterSpec } from "../../../operator/crd/api-types.ts";
+import { LocalVolumes } from "../../../operator/local-host/local-volumes.ts";
+import type { CommandContext } from "../shell/context.ts";
 
 /**
  * Prints in advance which members will leave a cluster that becomes smaller, and what happens to

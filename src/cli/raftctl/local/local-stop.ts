@@ -1,14 +1,14 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { runLock } from "../../operator/local/local-host.ts";
-import { endProcess } from "../../operator/local/pod-process.ts";
-import { signalProcess } from "../../operator/local/process-identity.ts";
-import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
-import { CliError } from "./cli-error.ts";
-import { timeoutSeconds } from "./command-line.ts";
-import { hintLine } from "./context.ts";
-import type { CommandContext } from "./context.ts";
-import { chooseCluster, isUp } from "./local-clusters.ts";
-import type { LocalCluster } from "./local-clusters.ts";
+import { runLock } from "../../../operator/local-host/local-host.ts";
+import { endProcess } from "../../../operator/local-host/pod-process.ts";
+import { signalProcess } from "../../../operator/local-host/process-identity.ts";
+import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { timeoutSeconds } from "../shell/command-line.ts";
+import { hintLine } from "../shell/context.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { chooseCluster, isUp } from "../clusters/local-clusters.ts";
+import type { LocalCluster } from "../clusters/local-clusters.ts";
 
 const POLL_MS = 50;
 const ORPHAN_GRACE_MS = 10_000;

@@ -1,14 +1,14 @@
 import { spawn } from "node:child_process";
 import { closeSync } from "node:fs";
 import { join } from "node:path";
-import type { ClusterKey } from "../../operator/crd/names.ts";
-import { clusterFolder, logFolder } from "../../operator/local/local-host.ts";
-import { diskProblem } from "../../operator/local/disk-space.ts";
-import { lastWords, logEnd } from "../../operator/local/last-words.ts";
-import { openLog } from "../../operator/local/log-file.ts";
-import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
-import type { CommandContext } from "./context.ts";
-import { raftctlCommand } from "./node-command.ts";
+import type { ClusterKey } from "../../../operator/crd/names.ts";
+import { clusterFolder, logFolder } from "../../../operator/local-host/local-host.ts";
+import { diskProblem } from "../../../operator/local-host/disk-space.ts";
+import { lastWords, logEnd } from "../../../operator/local-host/last-words.ts";
+import { openLog } from "../../../operator/local-host/log-file.ts";
+import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { raftctlCommand } from "../shell/node-command.ts";
 
 /** Those with which a command reports that it has not succeeded. */
 const EXIT_CODES = Object.values(EXIT_CODE).filter((code) => code !== EXIT_CODE.ok);

@@ -1,35 +1,35 @@
-import type { ClusterEvent } from "../../operator/crd/api-types.ts";
-import { AdminClient } from "../../operator/facts/admin-client.ts";
-import { OPERATOR_CRASH_POINTS } from "../../operator/reconcile/crash-points.ts";
-import type { ClusterKey } from "../../operator/crd/names.ts";
-import { clusterFolder, runLock } from "../../operator/local/local-host.ts";
-import { LocalOperator } from "../../operator/local-operator.ts";
-import { createLogger } from "../../utils/logger.ts";
-import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
-import { CliError } from "./cli-error.ts";
-import { timeoutSeconds } from "./command-line.ts";
-import { hintLine } from "./context.ts";
-import type { CommandContext } from "./context.ts";
+import type { ClusterEvent } from "../../../operator/crd/api-types.ts";
+import { AdminClient } from "../../../operator/facts/admin-client.ts";
+import { OPERATOR_CRASH_POINTS } from "../../../operator/reconcile/crash-points.ts";
+import type { ClusterKey } from "../../../operator/crd/names.ts";
+import { clusterFolder, runLock } from "../../../operator/local-host/local-host.ts";
+import { LocalOperator } from "../../../operator/local-operator.ts";
+import { createLogger } from "../../../utils/logger.ts";
+import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { timeoutSeconds } from "../shell/command-line.ts";
+import { hintLine } from "../shell/context.ts";
+import type { CommandContext } from "../shell/context.ts";
 import {
   clientEndpoints,
   endpointsLine,
   isUp,
   listClusters,
   rootFolder,
-} from "./local-clusters.ts";
-import type { LocalCluster } from "./local-clusters.ts";
+} from "../clusters/local-clusters.ts";
+import type { LocalCluster } from "../clusters/local-clusters.ts";
 import { prepareCluster } from "./local-prepare.ts";
 import { isAsleep, untilReady } from "./local-ready.ts";
 import { startSupervisor } from "./local-supervisor.ts";
-import { troubleSentence, untilStuck } from "./local-trouble.ts";
+import { troubleSentence, untilStuck } from "../status/local-trouble.ts";
 import type { Supervisor } from "./local-supervisor.ts";
-import { nodeEnvironment } from "./node-command.ts";
-import type { Terminal } from "./terminal.ts";
+import { nodeEnvironment } from "../shell/node-command.ts";
+import type { Terminal } from "../shell/terminal.ts";
 import {
   type CrashPointHook,
   createCrashPointHook,
   parseCrashPoint,
-} from "../../utils/crash-point.ts";
+} from "../../../utils/crash-point.ts";
 
 const STOP_GRACE_MS = 15_000;
 const CLIENT_PORT_FIRST = 2379;

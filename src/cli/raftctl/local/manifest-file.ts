@@ -1,23 +1,23 @@
 import { createReadStream } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { KIND } from "../../operator/crd/api-types.ts";
-import { HostError } from "../../operator/crd/host-error.ts";
-import { isJsonObject } from "../../operator/crd/schema.ts";
-import type { JsonObject } from "../../operator/crd/schema.ts";
-import { parseManifest } from "../../operator/crd/spec.ts";
-import type { RaftClusterManifest } from "../../operator/crd/spec.ts";
-import { EXIT_CODE } from "../exit-codes.ts";
-import { readDocuments } from "../yaml/documents.ts";
-import { decodeText, YamlError } from "../yaml/source-text.ts";
-import { CliError } from "./cli-error.ts";
+import { KIND } from "../../../operator/crd/api-types.ts";
+import { HostError } from "../../../operator/crd/host-error.ts";
+import { isJsonObject } from "../../../operator/crd/schema.ts";
+import type { JsonObject } from "../../../operator/crd/schema.ts";
+import { parseManifest } from "../../../operator/crd/spec.ts";
+import type { RaftClusterManifest } from "../../../operator/crd/spec.ts";
+import { EXIT_CODE } from "../../exit-codes.ts";
+import { readDocuments } from "../../yaml/documents.ts";
+import { decodeText, YamlError } from "../../yaml/source-text.ts";
+import { CliError } from "../shell/cli-error.ts";
 import { localUsesOf, notesAbout } from "./local-fields.ts";
 import { findResources, sourceOf } from "./manifest-resources.ts";
 import type { Resource } from "./manifest-resources.ts";
 import { explainProblem } from "./manifest-problems.ts";
-import { readAll } from "./terminal.ts";
-import type { Terminal } from "./terminal.ts";
-import { errorCode, errorText } from "../../utils/thrown.ts";
+import { readAll } from "../shell/terminal.ts";
+import type { Terminal } from "../shell/terminal.ts";
+import { errorCode, errorText } from "../../../utils/thrown.ts";
 
 interface ManifestInput {
   readonly terminal: Pick<Terminal, "readInput" | "inputIsTerminal" | "note">;

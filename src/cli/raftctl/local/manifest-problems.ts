@@ -1,4 +1,4 @@
-import { meantField, NO_BREAK_SPACE } from "../yaml/syntax-error.ts";
+import { meantField, NO_BREAK_SPACE } from "../../yaml/syntax-error.ts";
 import { sourceOf } from "./manifest-resources.ts";
 import type { Resource } from "./manifest-resources.ts";
 

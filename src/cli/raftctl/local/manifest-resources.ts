@@ -1,8 +1,8 @@
-import { isJsonObject, within } from "../../operator/crd/schema.ts";
-import type { JsonObject } from "../../operator/crd/schema.ts";
-import type { SourceValue } from "../yaml/convert.ts";
-import type { YamlDocument } from "../yaml/documents.ts";
-import { YamlError } from "../yaml/source-text.ts";
+import { isJsonObject, within } from "../../../operator/crd/schema.ts";
+import type { JsonObject } from "../../../operator/crd/schema.ts";
+import type { SourceValue } from "../../yaml/convert.ts";
+import type { YamlDocument } from "../../yaml/documents.ts";
+import { YamlError } from "../../yaml/source-text.ts";
 
 /** One Kubernetes resource in a file. */
 export interface Resource {

@@ -1,8 +1,8 @@
-import { selectorText } from "../../operator/crd/names.ts";
-import type { KubeObject } from "../../operator/kube/kube-object.ts";
-import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
-import { CliError } from "./cli-error.ts";
-import { type CommandContext, kubectlLine } from "./context.ts";
+import { selectorText } from "../../../operator/crd/names.ts";
+import type { KubeObject } from "../../../operator/kube-runtime/kube-object.ts";
+import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { type CommandContext, kubectlLine } from "../shell/context.ts";
 
 /**
  * Finishes the deletion of RaftClusters for which no operator is left, and without a name that of
@@ -13,7 +13,7 @@ export async function forceDelete(context: CommandContext): Promise<ExitCode> {
   const { command, terminal, signal } = context;
   const [name = null] = command.arguments;
   // Takes half a second to load, which other commands should not pay for.
-  const { KubernetesClusters } = await import("./kubernetes-clusters.ts");
+  const { KubernetesClusters } = await import("../clusters/kubernetes-clusters.ts");
   const clusters = new KubernetesClusters(command, { clock: context.clock });
   const found = await clusters.find(name, signal);
   for (const user of name === null ? await clusters.releaseUsers(signal) : []) {

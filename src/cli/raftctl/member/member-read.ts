@@ -1,12 +1,12 @@
 import { Buffer } from "node:buffer";
-import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
-import { CliError } from "./cli-error.ts";
-import { timeoutSeconds, usage } from "./command-line.ts";
-import type { CommandContext } from "./context.ts";
-import { KvClient } from "./kv-client.ts";
-import { printRows, rowToJson } from "./kv.ts";
-import type { AdminEndpoint } from "./local-clusters.ts";
-import { askedOf, requirePods } from "./node-answers.ts";
+import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { timeoutSeconds, usage } from "../shell/command-line.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { KvClient } from "../connect/kv-client.ts";
+import { printRows, rowToJson } from "../kv/kv.ts";
+import type { AdminEndpoint } from "../clusters/local-clusters.ts";
+import { askedOf, requirePods } from "../status/node-answers.ts";
 
 /** Keys in one request; values may be large. */
 const PAGE_KEYS = 100;

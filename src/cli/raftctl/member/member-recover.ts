@@ -1,10 +1,10 @@
 import { randomUUID } from "node:crypto";
-import { recoverVolume } from "../../process/recovered-volume.ts";
-import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
-import { usage } from "./command-line.ts";
-import { confirm } from "./confirm.ts";
-import type { CommandContext } from "./context.ts";
-import { asCliError } from "./snapshot-status.ts";
+import { recoverVolume } from "../../../process/identity/recovered-volume.ts";
+import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import { usage } from "../shell/command-line.ts";
+import { confirm } from "../shell/confirm.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { asCliError } from "../snapshot/snapshot-status.ts";
 
 /** Begins a new cluster with the volume of a node that does not run. */
 export async function memberRecover(context: CommandContext): Promise<ExitCode> {

@@ -1,10 +1,10 @@
-import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
-import { CliError } from "./cli-error.ts";
-import { leaderOf } from "./cluster-view.ts";
-import { timeoutSeconds } from "./command-line.ts";
-import type { CommandContext } from "./context.ts";
-import { askNodes, askedOf, describeAll, requirePods } from "./node-answers.ts";
-import { table } from "./terminal.ts";
+import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { leaderOf } from "../status/cluster-view.ts";
+import { timeoutSeconds } from "../shell/command-line.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { askNodes, askedOf, describeAll, requirePods } from "../status/node-answers.ts";
+import { table } from "../shell/terminal.ts";
 
 export async function memberList(context: CommandContext): Promise<ExitCode> {
   const { command, terminal } = context;

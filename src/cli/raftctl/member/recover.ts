@@ -1,19 +1,19 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { AssignedNodeStatus } from "../../operator/facts/admin-client.ts";
-import { type RaftCluster, RECOVER_FROM } from "../../operator/crd/api-types.ts";
-import { LocalStore, nextVersion } from "../../operator/local/local-store.ts";
-import { majorityOf } from "../../operator/members/membership-view.ts";
-import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
-import { CliError } from "./cli-error.ts";
-import type { NodeAnswer } from "./cluster-view.ts";
-import { timeoutSeconds, usage } from "./command-line.ts";
-import { confirm } from "./confirm.ts";
-import type { CommandContext } from "./context.ts";
-import { isInKubernetes } from "./in-kubernetes.ts";
-import { adminEndpoints, chooseCluster } from "./local-clusters.ts";
-import type { AdminEndpoint } from "./local-clusters.ts";
-import { askNodes } from "./node-answers.ts";
-import { table } from "./terminal.ts";
+import type { AssignedNodeStatus } from "../../../operator/facts/admin-client.ts";
+import { type RaftCluster, RECOVER_FROM } from "../../../operator/crd/api-types.ts";
+import { LocalStore, nextVersion } from "../../../operator/local-host/local-store.ts";
+import { majorityOf } from "../../../operator/members/membership-view.ts";
+import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import { CliError } from "../shell/cli-error.ts";
+import type { NodeAnswer } from "../status/cluster-view.ts";
+import { timeoutSeconds, usage } from "../shell/command-line.ts";
+import { confirm } from "../shell/confirm.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { isInKubernetes } from "../shell/in-kubernetes.ts";
+import { adminEndpoints, chooseCluster } from "../clusters/local-clusters.ts";
+import type { AdminEndpoint } from "../clusters/local-clusters.ts";
+import { askNodes } from "../status/node-answers.ts";
+import { table } from "../shell/terminal.ts";
 
 const ASK_DEADLINE_MS = 5000;
 const LOOK_EVERY_MS = 1000;
@@ -67,7 +67,7 @@ export async function recover(context: CommandContext): Promise<ExitCode> {
 
 async function inKubernetes(context: CommandContext): Promise<FailedCluster> {
   // Takes half a second to load, which other commands should not pay for.
-  const { KubernetesNodes } = await import("./kubernetes-nodes.ts");
+  const { KubernetesNodes } = await import("../clusters/kubernetes-nodes.ts");
   const nodes = await KubernetesNodes.find(context, context.command.arguments[0]);
   const { clusters, resource } = nodes;
   return {

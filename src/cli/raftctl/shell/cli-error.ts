@@ -1,4 +1,4 @@
-import type { ExitCode } from "../exit-codes.ts";
+import type { ExitCode } from "../../exit-codes.ts";
 
 /** A command cannot be carried out. It has a message for the user and an exit code for programs. */
 export class CliError extends Error {

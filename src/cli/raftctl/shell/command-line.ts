@@ -1,6 +1,6 @@
 import { parseArgs } from "node:util";
-import { closestWord } from "../../utils/closest-word.ts";
-import { EXIT_CODE } from "../exit-codes.ts";
+import { closestWord } from "../../../utils/closest-word.ts";
+import { EXIT_CODE } from "../../exit-codes.ts";
 import { CliError } from "./cli-error.ts";
 import { commandHelp, helpText, isIn } from "./command-help.ts";
 import { unknownCommand } from "./unknown-command.ts";

@@ -1,4 +1,4 @@
-import type { Clock } from "../../utils/clock.ts";
+import type { Clock } from "../../../utils/clock.ts";
 import type { Command } from "./command-line.ts";
 import { KUBECTL_OPTIONS, type OptionName } from "./commands.ts";
 import { quoteWord } from "./invocation.ts";

@@ -1,5 +1,5 @@
-import { YOUNG_SPACE_FLAG } from "../../process/heap-restart.ts";
-import { programCommand } from "../program-command.ts";
+import { YOUNG_SPACE_FLAG } from "../../../process/memory/heap-restart.ts";
+import { programCommand } from "../../program-command.ts";
 
 /** The command that starts a node, relative to this program, with the flags of its first line. */
 export function nodeCommand(): readonly [string, ...string[]] {

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { ADMIN_PORT, CLIENT_PORT, TOKEN_KEY, TOKEN_PATH } from "../../operator/crd/names.ts";
+import { ADMIN_PORT, CLIENT_PORT, TOKEN_KEY, TOKEN_PATH } from "../../../operator/crd/names.ts";
 import type { CommandContext } from "./context.ts";
 
 /** The member in whose pod this program runs; commands are for its cluster by default. */

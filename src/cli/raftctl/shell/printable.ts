@@ -1,4 +1,4 @@
-import { CONTROL } from "../../utils/printable.ts";
+import { CONTROL } from "../../../utils/printable.ts";
 
 /** Null for bytes that are not UTF-8. */
 export function decodeUtf8(bytes: Uint8Array): string | null {

@@ -1,4 +1,4 @@
-import { EXIT_CODE } from "../exit-codes.ts";
+import { EXIT_CODE } from "../../exit-codes.ts";
 import { CliError } from "./cli-error.ts";
 import { usage } from "./command-line.ts";
 import type { CommandContext } from "./context.ts";

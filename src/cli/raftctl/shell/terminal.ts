@@ -1,10 +1,10 @@
 import { fstatSync } from "node:fs";
 import { createInterface } from "node:readline/promises";
 import type { Readable, Writable } from "node:stream";
-import { EXIT_CODE } from "../exit-codes.ts";
+import { EXIT_CODE } from "../../exit-codes.ts";
 import { CliError } from "./cli-error.ts";
-import { onAbort } from "../../utils/on-abort.ts";
-import { escapeControls } from "../../utils/printable.ts";
+import { onAbort } from "../../../utils/on-abort.ts";
+import { escapeControls } from "../../../utils/printable.ts";
 
 const HIDE_CURSOR = "\u001B[?25l";
 const SHOW_CURSOR = "\u001B[?25h";

@@ -1,4 +1,4 @@
-import { closestWord } from "../../utils/closest-word.ts";
+import { closestWord } from "../../../utils/closest-word.ts";
 import type { CliError } from "./cli-error.ts";
 import { isIn } from "./command-help.ts";
 import { ALIASES, COMMAND_NAMES } from "./commands.ts";

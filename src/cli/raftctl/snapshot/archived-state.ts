@@ -2,27 +2,27 @@ import {
   type ArchiveFolder,
   listArchive,
   type SnapshotEntry,
-} from "../../backup/archive/archive-index.ts";
-import { historiesFor, historiesNamed } from "../../backup/archive/choose-history.ts";
-import { historiesOf, type History } from "../../backup/archive/histories.ts";
-import { plannedLeases } from "../../backup/archive/planned-leases.ts";
-import { readChangeFiles } from "../../backup/archive/read-files.ts";
+} from "../../../backup/archive/archive-index.ts";
+import { historiesFor, historiesNamed } from "../../../backup/archive/choose-history.ts";
+import { historiesOf, type History } from "../../../backup/archive/histories.ts";
+import { plannedLeases } from "../../../backup/archive/planned-leases.ts";
+import { readChangeFiles } from "../../../backup/archive/read-files.ts";
 import {
   planRestore,
   type RestorePlan,
   type RestoreTarget,
   snapshotsBefore,
   targetText,
-} from "../../backup/archive/restore-plan.ts";
-import { timeText } from "../../backup/archive/timeline.ts";
-import { BackupError } from "../../backup/backup-error.ts";
-import { ConfigurationError } from "../../process/process-outcome.ts";
-import { earlierSnapshot } from "../../process/snapshots/earlier-snapshot.ts";
-import type { OwnSnapshot } from "../../process/snapshots/own-snapshot.ts";
-import { type ChangeGroup, replayedSnapshot } from "../../process/snapshots/replayed-snapshot.ts";
-import { haveSameKeys } from "../../process/snapshots/same-keys.ts";
-import type { Snapshot } from "../../process/snapshots/snapshot.ts";
-import { FORMAT_VERSIONS } from "../../utils/format-versions.ts";
+} from "../../../backup/archive/restore-plan.ts";
+import { timeText } from "../../../backup/archive/timeline.ts";
+import { BackupError } from "../../../backup/backup-error.ts";
+import { ConfigurationError } from "../../../process/process-outcome.ts";
+import { earlierSnapshot } from "../../../snapshot-files/earlier-snapshot.ts";
+import type { OwnSnapshot } from "../../../snapshot-files/own-snapshot.ts";
+import { type ChangeGroup, replayedSnapshot } from "../../../snapshot-files/replayed-snapshot.ts";
+import { haveSameKeys } from "../../../snapshot-files/same-keys.ts";
+import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
+import { FORMAT_VERSIONS } from "../../../model/format-versions.ts";
 import { whyNoSnapshot } from "./saved-folder.ts";
 import { clusterOfSnapshot } from "./snapshot-cluster.ts";
 import type { SnapshotObject } from "./snapshot-destination.ts";

@@ -1,6 +1,6 @@
 import { realpath, stat } from "node:fs/promises";
-import { errorCode } from "../../utils/thrown.ts";
-import { usage } from "./command-line.ts";
+import { errorCode } from "../../../utils/thrown.ts";
+import { usage } from "../shell/command-line.ts";
 
 /** What the user's spelling of a path means. */
 export type BackupPath =

@@ -1,6 +1,6 @@
-import { BackupEncryption } from "../../backup/encryption/backup-encryption.ts";
-import { type Command, usage } from "./command-line.ts";
-import type { CommandContext } from "./context.ts";
+import { BackupEncryption } from "../../../backup/encryption/backup-encryption.ts";
+import { type Command, usage } from "../shell/command-line.ts";
+import type { CommandContext } from "../shell/context.ts";
 
 const KEY_VARIABLE = "RAFT_ENCRYPTION_KEY";
 

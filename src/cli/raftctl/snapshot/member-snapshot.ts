@@ -1,11 +1,11 @@
-import { etcdserverpb } from "../../gen/proto.js";
-import { clientMethod } from "../../grpc/unary-client.ts";
-import { ConfigurationError } from "../../process/process-outcome.ts";
-import { EXIT_CODE } from "../exit-codes.ts";
-import { type LongRead, readFromAnyMember, UnusableDataError } from "./any-member.ts";
-import { isOtherMachine } from "./call-failure.ts";
-import { CliError } from "./cli-error.ts";
-import type { MemberConnection } from "./member-connection.ts";
+import { etcdserverpb } from "../../../gen/proto.js";
+import { clientMethod } from "../../../grpc/unary-client.ts";
+import { ConfigurationError } from "../../../process/process-outcome.ts";
+import { EXIT_CODE } from "../../exit-codes.ts";
+import { type LongRead, readFromAnyMember, UnusableDataError } from "../connect/any-member.ts";
+import { isOtherMachine } from "../connect/call-failure.ts";
+import { CliError } from "../shell/cli-error.ts";
+import type { MemberConnection } from "../connect/pinned-connection.ts";
 
 const RANGE = clientMethod<etcdserverpb.IRangeRequest, etcdserverpb.RangeResponse>(
   "etcdserverpb.KV",

@@ -1,18 +1,18 @@
-import { archiveIndexOf } from "../../backup/archive/archive-index.ts";
-import { onePiece } from "../../backup/backup-destination.ts";
-import { BackupError } from "../../backup/backup-error.ts";
-import { writeHash } from "../../backup/snapshot-hash.ts";
-import { REWOUND_SUFFIX, snapshotName, storedNames } from "../../backup/snapshot-names.ts";
-import { etcdserverpb } from "../../gen/proto.js";
-import { clientMethod } from "../../grpc/unary-client.ts";
-import type { Snapshot } from "../../process/snapshots/snapshot.ts";
+import { archiveIndexOf } from "../../../backup/archive/archive-index.ts";
+import { onePiece } from "../../../backup/backup-destination.ts";
+import { BackupError } from "../../../backup/backup-error.ts";
+import { writeHash } from "../../../backup/snapshot-hash.ts";
+import { REWOUND_SUFFIX, snapshotName, storedNames } from "../../../backup/snapshot-names.ts";
+import { etcdserverpb } from "../../../gen/proto.js";
+import { clientMethod } from "../../../grpc/unary-client.ts";
+import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
 import {
   readSnapshotStream,
   type SnapshotStream,
-} from "../../process/snapshots/snapshot-stream.ts";
-import { errorText } from "../../utils/thrown.ts";
-import { CliError } from "./cli-error.ts";
-import type { MemberConnection } from "./member-connection.ts";
+} from "../../../snapshot-files/snapshot-stream.ts";
+import { errorText } from "../../../utils/thrown.ts";
+import { CliError } from "../shell/cli-error.ts";
+import type { MemberConnection } from "../connect/pinned-connection.ts";
 import { currentRevision, saveFromAnyMember, type SnapshotRequest } from "./member-snapshot.ts";
 import { type SnapshotObject, writeChecked } from "./snapshot-destination.ts";
 import { readObject } from "./snapshot-status.ts";

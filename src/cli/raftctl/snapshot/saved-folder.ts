@@ -1,7 +1,7 @@
-import { type ArchiveFolder, archiveIndexOf } from "../../backup/archive/archive-index.ts";
-import { exists } from "../../backup/folder-destination.ts";
-import { parseSnapshotName } from "../../backup/snapshot-names.ts";
-import type { CommandContext } from "./context.ts";
+import { type ArchiveFolder, archiveIndexOf } from "../../../backup/archive/archive-index.ts";
+import { exists } from "../../../backup/folder-destination.ts";
+import { parseSnapshotName } from "../../../backup/snapshot-names.ts";
+import type { CommandContext } from "../shell/context.ts";
 import { encryptionOf } from "./encryption-options.ts";
 import { findFolder } from "./snapshot-destination.ts";
 import { scratchFolderOf } from "./snapshot-input.ts";

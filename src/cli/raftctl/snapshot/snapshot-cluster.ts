@@ -1,6 +1,6 @@
-import { BackupError } from "../../backup/backup-error.ts";
-import { ConfigurationError } from "../../process/process-outcome.ts";
-import { readSnapshotStream } from "../../process/snapshots/snapshot-stream.ts";
+import { BackupError } from "../../../backup/backup-error.ts";
+import { ConfigurationError } from "../../../process/process-outcome.ts";
+import { readSnapshotStream } from "../../../snapshot-files/snapshot-stream.ts";
 import type { SnapshotObject } from "./snapshot-destination.ts";
 
 /**

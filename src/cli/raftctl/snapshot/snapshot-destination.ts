@@ -1,15 +1,15 @@
 import { stat } from "node:fs/promises";
-import { BackupError, type BackupErrorCode } from "../../backup/backup-error.ts";
-import type { BackupDestination } from "../../backup/backup-destination.ts";
-import type { BackupEncryption } from "../../backup/encryption/backup-encryption.ts";
-import { EncryptedDestination } from "../../backup/encryption/encrypted-destination.ts";
-import { FolderDestination } from "../../backup/folder-destination.ts";
-import { readSetting } from "../../backup/s3-settings.ts";
-import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
+import { BackupError, type BackupErrorCode } from "../../../backup/backup-error.ts";
+import type { BackupDestination } from "../../../backup/backup-destination.ts";
+import type { BackupEncryption } from "../../../backup/encryption/backup-encryption.ts";
+import { EncryptedDestination } from "../../../backup/encryption/encrypted-destination.ts";
+import { FolderDestination } from "../../../backup/folder-destination.ts";
+import { readSetting } from "../../../backup/s3/s3-settings.ts";
+import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { type BackupPath, parseBackupPath } from "./backup-path.ts";
-import { CliError } from "./cli-error.ts";
-import { usage } from "./command-line.ts";
-import type { CommandContext } from "./context.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { usage } from "../shell/command-line.ts";
+import type { CommandContext } from "../shell/context.ts";
 import { encryptionOf } from "./encryption-options.ts";
 import { serverSideEncryptionOf } from "./server-side-encryption.ts";
 
@@ -143,7 +143,7 @@ async function openBucket(
   const region =
     readSetting(environment, "AWS_REGION") ?? readSetting(environment, "AWS_DEFAULT_REGION");
   // Loaded only here: the S3 client is larger than this program.
-  const { S3Destination } = await import("../../backup/s3-destination.ts");
+  const { S3Destination } = await import("../../../backup/s3/s3-destination.ts");
   return new S3Destination({
     bucket,
     endpoint,

@@ -1,6 +1,6 @@
-import { BackupEncryption } from "../../backup/encryption/backup-encryption.ts";
-import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
-import type { CommandContext } from "./context.ts";
+import { BackupEncryption } from "../../../backup/encryption/backup-encryption.ts";
+import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import type { CommandContext } from "../shell/context.ts";
 import { encryptionOf } from "./encryption-options.ts";
 import { SnapshotOutput } from "./snapshot-output.ts";
 import { readState } from "./snapshot-source.ts";

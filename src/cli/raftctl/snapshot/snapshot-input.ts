@@ -1,13 +1,13 @@
 import { access, constants, mkdir } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, resolve } from "node:path";
-import { isEncrypted } from "../../backup/encryption/age-format.ts";
-import type { DigestRule } from "../../process/snapshots/etcd-snapshot.ts";
-import { openSnapshot, type SnapshotInput } from "../../process/snapshots/open-snapshot.ts";
-import type { Snapshot } from "../../process/snapshots/snapshot.ts";
-import type { CommandContext } from "./context.ts";
+import { isEncrypted } from "../../../backup/encryption/age-format.ts";
+import type { DigestRule } from "../../../snapshot-files/etcd/etcd-snapshot.ts";
+import { openSnapshot, type SnapshotInput } from "../../../snapshot-files/open-snapshot.ts";
+import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
+import type { CommandContext } from "../shell/context.ts";
 import { encryptionOf } from "./encryption-options.ts";
-import { progressNotes } from "./progress-notes.ts";
+import { progressNotes } from "../shell/progress-notes.ts";
 import type { SnapshotObject } from "./snapshot-destination.ts";
 import { openInputPipe } from "./snapshot-pipes.ts";
 

@@ -4,12 +4,12 @@ import { stat } from "node:fs/promises";
 import { Socket } from "node:net";
 import { addAbortSignal, type Readable, type Writable } from "node:stream";
 import { promisify } from "node:util";
-import { errorCode, errorText } from "../../utils/thrown.ts";
-import { EXIT_CODE } from "../exit-codes.ts";
-import { CliError } from "./cli-error.ts";
-import { usage } from "./command-line.ts";
-import type { CommandContext } from "./context.ts";
-import { pause } from "./pause.ts";
+import { errorCode, errorText } from "../../../utils/thrown.ts";
+import { EXIT_CODE } from "../../exit-codes.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { usage } from "../shell/command-line.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { pause } from "../shell/pause.ts";
 
 const STANDARD_INPUT = /^(-|\/dev\/stdin|\/(dev|proc\/self)\/fd\/0)$/;
 const STANDARD_OUTPUT = /^(-|\/dev\/stdout|\/(dev|proc\/self)\/fd\/1)$/;

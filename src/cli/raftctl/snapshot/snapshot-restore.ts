@@ -1,23 +1,23 @@
 import { resolve } from "node:path";
-import type { ClusterKey } from "../../operator/crd/names.ts";
-import { mergeFile } from "../../operator/local/apply-file.ts";
+import type { ClusterKey } from "../../../operator/crd/names.ts";
+import { mergeFile } from "../../../operator/local-host/apply-file.ts";
 import {
   clusterFolder,
   hasVolumes,
   localVolumes,
   runLock,
-} from "../../operator/local/local-host.ts";
-import { LocalStore } from "../../operator/local/local-store.ts";
-import { laterSnapshot } from "../../process/snapshots/later-snapshot.ts";
-import { namingManagedUsers } from "../../process/snapshots/restored-users.ts";
-import { restoreVolume } from "../../process/snapshots/restored-volume.ts";
-import type { Snapshot } from "../../process/snapshots/snapshot.ts";
-import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
-import { CliError } from "./cli-error.ts";
-import { integerOption, usage } from "./command-line.ts";
-import { type CommandContext, hintLine } from "./context.ts";
-import { namespaceOf, requireName, rootFolder } from "./local-clusters.ts";
-import { plainDocument } from "./local-prepare.ts";
+} from "../../../operator/local-host/local-host.ts";
+import { LocalStore } from "../../../operator/local-host/local-store.ts";
+import { laterSnapshot } from "../../../snapshot-files/later-snapshot.ts";
+import { namingManagedUsers } from "../../../snapshot-files/restored-users.ts";
+import { restoreVolume } from "../../../snapshot-files/restored-volume.ts";
+import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
+import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { integerOption, usage } from "../shell/command-line.ts";
+import { type CommandContext, hintLine } from "../shell/context.ts";
+import { namespaceOf, requireName, rootFolder } from "../clusters/local-clusters.ts";
+import { plainDocument } from "../local/local-prepare.ts";
 import { readState } from "./snapshot-source.ts";
 import { asCliError } from "./snapshot-status.ts";
 

@@ -1,10 +1,10 @@
-import { BackupError } from "../../backup/backup-error.ts";
-import type { BackupDestination } from "../../backup/backup-destination.ts";
-import { pruneFolder } from "../../backup/retention.ts";
-import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
-import { clientTarget } from "./client-target.ts";
-import { integerOption, usage } from "./command-line.ts";
-import type { CommandContext } from "./context.ts";
+import { BackupError } from "../../../backup/backup-error.ts";
+import type { BackupDestination } from "../../../backup/backup-destination.ts";
+import { pruneFolder } from "../../../backup/retention.ts";
+import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import { clientTarget } from "../connect/client-target.ts";
+import { integerOption, usage } from "../shell/command-line.ts";
+import type { CommandContext } from "../shell/context.ts";
 import { saveFromAnyMember, type SnapshotRequest } from "./member-snapshot.ts";
 import { saveBackup } from "./save-backup.ts";
 import {

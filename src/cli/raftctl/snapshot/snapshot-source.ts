@@ -1,15 +1,15 @@
-import type { ArchiveFolder } from "../../backup/archive/archive-index.ts";
-import type { RestoreTarget } from "../../backup/archive/restore-plan.ts";
-import { timeText } from "../../backup/archive/timeline.ts";
-import { BackupError } from "../../backup/backup-error.ts";
-import { parseTime, TIME_FORMS } from "../../operator/crd/rfc3339.ts";
-import { earlierSnapshot } from "../../process/snapshots/earlier-snapshot.ts";
-import type { Snapshot } from "../../process/snapshots/snapshot.ts";
+import type { ArchiveFolder } from "../../../backup/archive/archive-index.ts";
+import type { RestoreTarget } from "../../../backup/archive/restore-plan.ts";
+import { timeText } from "../../../backup/archive/timeline.ts";
+import { BackupError } from "../../../backup/backup-error.ts";
+import { parseTime, TIME_FORMS } from "../../../operator/crd/rfc3339.ts";
+import { earlierSnapshot } from "../../../snapshot-files/earlier-snapshot.ts";
+import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
 import { openArchivedState } from "./archived-state.ts";
-import { CliError } from "./cli-error.ts";
-import { type Command, integerOption, usage } from "./command-line.ts";
-import type { CommandContext } from "./context.ts";
-import { progressNotes } from "./progress-notes.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { type Command, integerOption, usage } from "../shell/command-line.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { progressNotes } from "../shell/progress-notes.ts";
 import { findSavedFolder } from "./saved-folder.ts";
 import {
   findDestination,

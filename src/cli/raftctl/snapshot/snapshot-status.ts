@@ -1,11 +1,11 @@
-import { BackupError } from "../../backup/backup-error.ts";
-import { ConfigurationError, failureReason } from "../../process/process-outcome.ts";
-import { openOwnSnapshot, type OwnSnapshot } from "../../process/snapshots/own-snapshot.ts";
-import type { SavedFacts, Snapshot } from "../../process/snapshots/snapshot.ts";
-import { errorCode, isDiskFull } from "../../utils/thrown.ts";
-import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
-import { CliError } from "./cli-error.ts";
-import type { CommandContext } from "./context.ts";
+import { BackupError } from "../../../backup/backup-error.ts";
+import { ConfigurationError, failureReason } from "../../../process/process-outcome.ts";
+import { openOwnSnapshot, type OwnSnapshot } from "../../../snapshot-files/own-snapshot.ts";
+import type { SavedFacts, Snapshot } from "../../../snapshot-files/snapshot.ts";
+import { errorCode, isDiskFull } from "../../../utils/thrown.ts";
+import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import { CliError } from "../shell/cli-error.ts";
+import type { CommandContext } from "../shell/context.ts";
 import { hasUsedEncryption } from "./encryption-options.ts";
 import {
   findDestination,

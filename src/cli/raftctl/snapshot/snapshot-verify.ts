@@ -3,21 +3,21 @@ import {
   type ArchiveFolder,
   listArchive,
   type SnapshotEntry,
-} from "../../backup/archive/archive-index.ts";
-import { historiesOf, type History, reachesOf } from "../../backup/archive/histories.ts";
-import { readHash } from "../../backup/snapshot-hash.ts";
-import { restoredHash } from "../../process/snapshots/scratch-store.ts";
-import type { Snapshot } from "../../process/snapshots/snapshot.ts";
-import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
+} from "../../../backup/archive/archive-index.ts";
+import { historiesOf, type History, reachesOf } from "../../../backup/archive/histories.ts";
+import { readHash } from "../../../backup/snapshot-hash.ts";
+import { restoredHash } from "../../../snapshot-files/scratch-store.ts";
+import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
+import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import {
   newestFirst,
   openArchivedState,
   openHistory,
   withoutRemovedArchive,
 } from "./archived-state.ts";
-import { CliError } from "./cli-error.ts";
-import type { CommandContext } from "./context.ts";
-import { progressNotes } from "./progress-notes.ts";
+import { CliError } from "../shell/cli-error.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { progressNotes } from "../shell/progress-notes.ts";
 import { findSavedFolder, whyNoSnapshot } from "./saved-folder.ts";
 import { asCliError, readObject } from "./snapshot-status.ts";
 

@@ -1,19 +1,19 @@
-import type { BackupDestination } from "../../backup/backup-destination.ts";
-import { BackupError } from "../../backup/backup-error.ts";
-import { isEncrypted } from "../../backup/encryption/age-format.ts";
-import type { BackupEncryption } from "../../backup/encryption/backup-encryption.ts";
-import { storedNames } from "../../backup/snapshot-names.ts";
-import { ConfigurationError } from "../../process/process-outcome.ts";
+import type { BackupDestination } from "../../../backup/backup-destination.ts";
+import { BackupError } from "../../../backup/backup-error.ts";
+import { isEncrypted } from "../../../backup/encryption/age-format.ts";
+import type { BackupEncryption } from "../../../backup/encryption/backup-encryption.ts";
+import { storedNames } from "../../../backup/snapshot-names.ts";
+import { ConfigurationError } from "../../../process/process-outcome.ts";
 import {
   inflated,
   isDeflated,
   isZip,
   unzipped,
-} from "../../process/snapshots/compressed-snapshot.ts";
-import type { SnapshotSource } from "../../process/snapshots/own-snapshot.ts";
-import { copyToScratch, type ScratchFile } from "../../process/snapshots/scratch-file.ts";
-import { fileAt, readPieces } from "../../process/snapshots/seekable-file.ts";
-import { readStart } from "../../utils/peek.ts";
+} from "../../../snapshot-files/compressed-snapshot.ts";
+import type { SnapshotSource } from "../../../snapshot-files/own-snapshot.ts";
+import { copyToScratch, type ScratchFile } from "../../../snapshot-files/scratch-file.ts";
+import { fileAt, readPieces } from "../../../snapshot-files/seekable-file.ts";
+import { readStart } from "../../../utils/peek.ts";
 
 const GIB = 1024 ** 3;
 /** A snapshot is streamed, but the other files are read into memory. */

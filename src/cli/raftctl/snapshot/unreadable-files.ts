@@ -1,5 +1,5 @@
-import { archiveIndexOf, begunMs } from "../../backup/archive/archive-index.ts";
-import { timeText } from "../../backup/archive/timeline.ts";
+import { archiveIndexOf, begunMs } from "../../../backup/archive/archive-index.ts";
+import { timeText } from "../../../backup/archive/timeline.ts";
 import type { SavedFolder } from "./saved-folder.ts";
 
 /** Snapshots and change files that a restore cannot read until the user has done something. */

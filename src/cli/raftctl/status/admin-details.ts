@@ -1,9 +1,9 @@
 import { HostError } from "../../../operator/crd/host-error.ts";
-import { CliError } from "../cli-error.ts";
-import type { ClusterView } from "../cluster-view.ts";
-import type { CommandContext } from "../context.ts";
-import { askedOf, askNodes } from "../node-answers.ts";
-import { integrityView } from "../integrity-view.ts";
+import { CliError } from "../shell/cli-error.ts";
+import type { ClusterView } from "./cluster-view.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { askedOf, askNodes } from "./node-answers.ts";
+import { integrityView } from "./integrity-view.ts";
 
 /**
  * Adds the damaged keys and the members' hashes to a view that was made from metrics. The admin

@@ -1,8 +1,8 @@
-import type { AssignedNodeStatus, NodeStatus } from "../../operator/facts/admin-client.ts";
-import type { RaftCluster } from "../../operator/crd/api-types.ts";
-import { isGone } from "../../operator/reconcile/other-operator.ts";
+import type { AssignedNodeStatus, NodeStatus } from "../../../operator/facts/admin-client.ts";
+import type { RaftCluster } from "../../../operator/crd/api-types.ts";
+import { isGone } from "../../../operator/reconcile/other-operator.ts";
 import { damageSummary, integrityView, type IntegrityView } from "./integrity-view.ts";
-import type { AdminEndpoint } from "./local-clusters.ts";
+import type { AdminEndpoint } from "../clusters/local-clusters.ts";
 
 /** The response of one endpoint. */
 export interface NodeAnswer {

@@ -1,5 +1,5 @@
-import type { ClusterView, MemberView } from "../cluster-view.ts";
-import type { ComparisonView } from "../integrity-view.ts";
+import type { ClusterView, MemberView } from "./cluster-view.ts";
+import type { ComparisonView } from "./integrity-view.ts";
 
 type Members = readonly Pick<MemberView, "pod" | "nodeId" | "role">[];
 

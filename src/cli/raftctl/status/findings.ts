@@ -1,11 +1,11 @@
 import { assertNever } from "../../../utils/assert.ts";
-import type { ClusterView } from "../cluster-view.ts";
-import { type CommandContext, givenOptions } from "../context.ts";
-import { KUBECTL_OPTIONS } from "../commands.ts";
-import { isInKubernetes } from "../in-kubernetes.ts";
-import { quotedBytes } from "../printable.ts";
+import type { ClusterView } from "./cluster-view.ts";
+import { type CommandContext, givenOptions } from "../shell/context.ts";
+import { KUBECTL_OPTIONS } from "../shell/commands.ts";
+import { isInKubernetes } from "../shell/in-kubernetes.ts";
+import { quotedBytes } from "../shell/printable.ts";
 import { differenceSentence, newestComparison, stillDiffers } from "./differences.ts";
-import { type ComparisonView, damageSummary, type DamageView } from "../integrity-view.ts";
+import { type ComparisonView, damageSummary, type DamageView } from "./integrity-view.ts";
 
 type Asking = Pick<CommandContext, "command" | "invocation">;
 

@@ -1,6 +1,6 @@
 import { assertNever } from "../../../utils/assert.ts";
-import type { ClusterView, MemberView } from "../cluster-view.ts";
-import { damageSummary, integrityOfGauges } from "../integrity-view.ts";
+import type { ClusterView, MemberView } from "./cluster-view.ts";
+import { damageSummary, integrityOfGauges } from "./integrity-view.ts";
 import { type Gauges, NOSPACE_ALARM, volumeUseOf } from "./node-gauges.ts";
 
 /** What a pod has answered to a request for its metrics. */

@@ -1,6 +1,6 @@
-import type { ClusterView, MemberView } from "../cluster-view.ts";
+import type { ClusterView, MemberView } from "./cluster-view.ts";
 import { newestComparison, stillDiffers } from "./differences.ts";
-import { type ComparisonView, countOf, type IntegrityView } from "../integrity-view.ts";
+import { type ComparisonView, countOf, type IntegrityView } from "./integrity-view.ts";
 
 /**
  * The lines about the last scrubs and the last comparison, which `status` prints below its table.

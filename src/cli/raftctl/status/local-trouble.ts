@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { RaftCluster } from "../../operator/crd/api-types.ts";
-import type { ClusterKey } from "../../operator/crd/names.ts";
-import { diskProblem } from "../../operator/local/disk-space.ts";
-import type { PodFailure } from "../../operator/local/local-store.ts";
-import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
+import type { RaftCluster } from "../../../operator/crd/api-types.ts";
+import type { ClusterKey } from "../../../operator/crd/names.ts";
+import { diskProblem } from "../../../operator/local-host/disk-space.ts";
+import type { PodFailure } from "../../../operator/local-host/local-store.ts";
+import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { shortageOf } from "./cluster-view.ts";
-import { adminEndpoints, isUp, readCluster } from "./local-clusters.ts";
-import type { LocalCluster } from "./local-clusters.ts";
+import { adminEndpoints, isUp, readCluster } from "../clusters/local-clusters.ts";
+import type { LocalCluster } from "../clusters/local-clusters.ts";
 import { askNodes } from "./node-answers.ts";
 
 /** Something that keeps a local cluster from accepting writes, and may need human action. */

@@ -1,4 +1,4 @@
-import { assertNever } from "../../utils/assert.ts";
+import { assertNever } from "../../../utils/assert.ts";
 import { behind, isHealthy } from "./cluster-view.ts";
 import type { ClusterView, MemberView } from "./cluster-view.ts";
 

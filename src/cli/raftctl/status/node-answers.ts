@@ -1,25 +1,31 @@
 import { readFile } from "node:fs/promises";
-import { AdminClient, AdminError } from "../../operator/facts/admin-client.ts";
-import type { RaftCluster } from "../../operator/crd/api-types.ts";
-import { NOT_DONE_TRAILER } from "../../api/status.ts";
-import { RPC_CODE } from "../../grpc/rpc-error.ts";
-import { isCallError } from "../../grpc/unary-client.ts";
-import { EXIT_CODE } from "../exit-codes.ts";
-import { CliError } from "./cli-error.ts";
+import { AdminClient, AdminError } from "../../../operator/facts/admin-client.ts";
+import type { RaftCluster } from "../../../operator/crd/api-types.ts";
+import { NOT_DONE_TRAILER } from "../../../api/status.ts";
+import { RPC_CODE } from "../../../grpc/rpc-error.ts";
+import { isCallError } from "../../../grpc/unary-client.ts";
+import { EXIT_CODE } from "../../exit-codes.ts";
+import { CliError } from "../shell/cli-error.ts";
 import type { ClientAccess, NodeAnswer } from "./cluster-view.ts";
-import { timeoutSeconds, usage } from "./command-line.ts";
-import { connectionProblem } from "./connection-problem.ts";
-import { hintLine } from "./context.ts";
-import type { CommandContext } from "./context.ts";
-import { isInKubernetes } from "./in-kubernetes.ts";
-import { adminsOfCluster } from "./own-cluster.ts";
-import { type OwnNode, ownNodeFor } from "./own-node.ts";
-import { parseEndpoints } from "./parse-endpoints.ts";
-import { adminSecurity, localSecurity } from "./tls-options.ts";
-import { logFolder } from "../../operator/local/local-host.ts";
-import { adminEndpoints, clientUrls, endpointsLine, findCluster, isUp } from "./local-clusters.ts";
-import type { AdminEndpoint, LocalCluster } from "./local-clusters.ts";
-import { errorCode, errorText } from "../../utils/thrown.ts";
+import { timeoutSeconds, usage } from "../shell/command-line.ts";
+import { connectionProblem } from "../connect/connection-problem.ts";
+import { hintLine } from "../shell/context.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { isInKubernetes } from "../shell/in-kubernetes.ts";
+import { adminsOfCluster } from "../clusters/own-cluster.ts";
+import { type OwnNode, ownNodeFor } from "../shell/own-node.ts";
+import { parseEndpoints } from "../connect/parse-endpoints.ts";
+import { adminSecurity, localSecurity } from "../connect/tls-options.ts";
+import { logFolder } from "../../../operator/local-host/local-host.ts";
+import {
+  adminEndpoints,
+  clientUrls,
+  endpointsLine,
+  findCluster,
+  isUp,
+} from "../clusters/local-clusters.ts";
+import type { AdminEndpoint, LocalCluster } from "../clusters/local-clusters.ts";
+import { errorCode, errorText } from "../../../utils/thrown.ts";
 
 /** Asks all nodes concurrently. One that does not answer is part of the result. */
 export async function askNodes(
@@ -158,7 +164,7 @@ async function askedFromPod(context: CommandContext, ownNode: OwnNode): Promise<
 
 async function askedInKubernetes(context: CommandContext): Promise<Asked> {
   // Takes half a second to load, which other commands should not pay for.
-  const { KubernetesNodes } = await import("./kubernetes-nodes.ts");
+  const { KubernetesNodes } = await import("../clusters/kubernetes-nodes.ts");
   const nodes = await KubernetesNodes.find(context);
   const { resource } = nodes;
   const endpoints = await nodes.admins();

@@ -1,4 +1,4 @@
-import type { VolumeUse } from "../cluster-view.ts";
+import type { VolumeUse } from "./cluster-view.ts";
 
 /** Its only label is a part of its name here. */
 export const NOSPACE_ALARM = 'raft_alarm{alarm="NOSPACE"}';

@@ -1,6 +1,6 @@
-import type { ClusterView, VolumeUse } from "../cluster-view.ts";
+import type { ClusterView, VolumeUse } from "./cluster-view.ts";
 import { parseGauges, volumeUseOf } from "./node-gauges.ts";
-import type { AdminEndpoint } from "../local-clusters.ts";
+import type { AdminEndpoint } from "../clusters/local-clusters.ts";
 
 /** How full the volumes of a local cluster are, by pod. Nodes that do not answer are left out. */
 export async function askVolumes(

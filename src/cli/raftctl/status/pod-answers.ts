@@ -3,7 +3,7 @@ import { HostError } from "../../../operator/crd/host-error.ts";
 import { HTTP_PORT } from "../../../operator/crd/names.ts";
 import type { PodAnswer } from "./kubernetes-members.ts";
 import { parseGauges } from "./node-gauges.ts";
-import type { PodProxy } from "./pod-proxy.ts";
+import type { PodProxy } from "../clusters/pod-proxy.ts";
 
 /** For a pod that works. The next reading must not wait for one that is gone. */
 const ANSWER_MAX_MS = 2000;

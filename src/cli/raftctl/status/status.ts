@@ -1,7 +1,7 @@
-import { HostError } from "../../operator/crd/host-error.ts";
-import { diskProblem } from "../../operator/local/disk-space.ts";
-import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
-import { CliError } from "./cli-error.ts";
+import { HostError } from "../../../operator/crd/host-error.ts";
+import { diskProblem } from "../../../operator/local-host/disk-space.ts";
+import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import { CliError } from "../shell/cli-error.ts";
 import {
   type ClusterView,
   headline,
@@ -10,22 +10,22 @@ import {
   viewToJson,
   type VolumeUse,
 } from "./cluster-view.ts";
-import { integerOption, timeoutSeconds, withCluster, withValue } from "./command-line.ts";
-import type { CommandContext } from "./context.ts";
-import { isInKubernetes } from "./in-kubernetes.ts";
-import { withAdminDetails } from "./integrity/admin-details.ts";
-import { hasIntegrityProblem } from "./integrity/differences.ts";
-import { findings } from "./integrity/findings.ts";
-import { lastCheckLines } from "./integrity/last-checks.ts";
-import { LiveScreen } from "./live-screen.ts";
-import { withAnswers } from "./live/kubernetes-members.ts";
-import { askPods } from "./live/pod-answers.ts";
+import { integerOption, timeoutSeconds, withCluster, withValue } from "../shell/command-line.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { isInKubernetes } from "../shell/in-kubernetes.ts";
+import { withAdminDetails } from "./admin-details.ts";
+import { hasIntegrityProblem } from "./differences.ts";
+import { findings } from "./findings.ts";
+import { lastCheckLines } from "./last-checks.ts";
+import { LiveScreen } from "../shell/live-screen.ts";
+import { withAnswers } from "./kubernetes-members.ts";
+import { askPods } from "./pod-answers.ts";
 import { MemberChanges } from "./member-changes.ts";
 import { drawMembers, fit } from "./member-table.ts";
 import { askNodes, askedOf, describeAll, requirePods } from "./node-answers.ts";
-import { askVolumes, withVolumes } from "./live/node-volumes.ts";
-import { pause } from "./pause.ts";
-import type { Screen } from "./terminal.ts";
+import { askVolumes, withVolumes } from "./node-volumes.ts";
+import { pause } from "../shell/pause.ts";
+import type { Screen } from "../shell/terminal.ts";
 
 interface ClusterReading {
   readonly view: ClusterView;
@@ -151,8 +151,8 @@ async function kubernetesReader(
   given: string | null,
 ): Promise<ClusterReader> {
   // Takes half a second to load, which other commands should not pay for.
-  const { KubernetesClusters } = await import("./kubernetes-clusters.ts");
-  const { PodProxy } = await import("./live/pod-proxy.ts");
+  const { KubernetesClusters } = await import("../clusters/kubernetes-clusters.ts");
+  const { PodProxy } = await import("../clusters/pod-proxy.ts");
   const { command, clock, signal } = context;
   const clusters = new KubernetesClusters(command, { clock });
   const { namespace, config } = clusters;

@@ -1,22 +1,22 @@
-import { TENANT_HEADER } from "../../api/auth/named-tenant.ts";
+import { TENANT_HEADER } from "../../../api/auth/named-tenant.ts";
 import {
   parseRestoreFacts,
   RESTORE_FACTS_TRAILER,
   type RestoreFacts,
-} from "../../api/tenants/restore-facts.ts";
-import { etcdserverpb as pb, mvccpb } from "../../gen/proto.js";
-import { RPC_CODE } from "../../grpc/rpc-error.ts";
-import { clientMethod, isCallError } from "../../grpc/unary-client.ts";
-import type { TenantState } from "../../process/snapshots/tenant-snapshot.ts";
-import type { Int64 } from "../../utils/bytes.ts";
-import { EXIT_CODE } from "../exit-codes.ts";
-import { readFromAnyMember } from "./any-member.ts";
-import { CliError } from "./cli-error.ts";
-import { clientTarget } from "./client-target.ts";
-import { usage } from "./command-line.ts";
-import type { CommandContext } from "./context.ts";
-import { KvClient } from "./kv-client.ts";
-import type { MemberConnection } from "./member-connection.ts";
+} from "../../../api/tenants/restore-facts.ts";
+import { etcdserverpb as pb, mvccpb } from "../../../gen/proto.js";
+import { RPC_CODE } from "../../../grpc/rpc-error.ts";
+import { clientMethod, isCallError } from "../../../grpc/unary-client.ts";
+import type { TenantState } from "../../../snapshot-files/tenant-snapshot.ts";
+import type { Int64 } from "../../../utils/bytes.ts";
+import { EXIT_CODE } from "../../exit-codes.ts";
+import { readFromAnyMember } from "../connect/any-member.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { clientTarget } from "../connect/client-target.ts";
+import { usage } from "../shell/command-line.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { KvClient } from "../connect/kv-client.ts";
+import type { MemberConnection } from "../connect/pinned-connection.ts";
 import type { TenantChange } from "./tenant-difference.ts";
 
 const [KV, LEASE] = ["etcdserverpb.KV", "etcdserverpb.Lease"];

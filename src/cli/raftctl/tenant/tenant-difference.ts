@@ -1,15 +1,15 @@
 import { Buffer } from "node:buffer";
-import type { mvccpb } from "../../gen/proto.js";
+import type { mvccpb } from "../../../gen/proto.js";
 import {
   pagesOf,
   SortedRows,
   type SortedRowsOptions,
-} from "../../process/snapshots/sorted-rows.ts";
-import type { TenantKey, TenantKeys } from "../../process/snapshots/tenant-keys.ts";
-import type { TenantState } from "../../process/snapshots/tenant-snapshot.ts";
-import { putStoredBytes } from "../../process/snapshots/put-sizes.ts";
-import type { Int64 } from "../../utils/bytes.ts";
-import { LARGE_VALUE_BYTES } from "../../utils/key-value.ts";
+} from "../../../snapshot-files/sorted-rows.ts";
+import type { TenantKey, TenantKeys } from "../../../snapshot-files/tenant-keys.ts";
+import type { TenantState } from "../../../snapshot-files/tenant-snapshot.ts";
+import { putStoredBytes } from "../../../snapshot-files/put-sizes.ts";
+import type { Int64 } from "../../../utils/bytes.ts";
+import { LARGE_VALUE_BYTES } from "../../../model/key-value.ts";
 
 const NOTHING = new Uint8Array(0);
 

@@ -1,15 +1,15 @@
 import { tmpdir } from "node:os";
-import type { Snapshot } from "../../process/snapshots/snapshot.ts";
-import { type TenantKeys, withTenantKeys } from "../../process/snapshots/tenant-keys.ts";
-import { escapeControls } from "../../utils/printable.ts";
-import { errorText } from "../../utils/thrown.ts";
-import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
-import { CliError } from "./cli-error.ts";
-import { confirm } from "./confirm.ts";
-import type { CommandContext } from "./context.ts";
-import { progressNotes } from "./progress-notes.ts";
-import { readState } from "./snapshot-source.ts";
-import { asCliError } from "./snapshot-status.ts";
+import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
+import { type TenantKeys, withTenantKeys } from "../../../snapshot-files/tenant-keys.ts";
+import { escapeControls } from "../../../utils/printable.ts";
+import { errorText } from "../../../utils/thrown.ts";
+import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { confirm } from "../shell/confirm.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { progressNotes } from "../shell/progress-notes.ts";
+import { readState } from "../snapshot/snapshot-source.ts";
+import { asCliError } from "../snapshot/snapshot-status.ts";
 import { TenantCapacity } from "./tenant-capacity.ts";
 import { TenantClient } from "./tenant-client.ts";
 import {

@@ -1,10 +1,10 @@
-import type { Snapshot } from "../../process/snapshots/snapshot.ts";
-import { saveTenantFile, tenantSnapshot } from "../../process/snapshots/tenant-snapshot.ts";
-import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
-import type { CommandContext } from "./context.ts";
-import { progressNotes } from "./progress-notes.ts";
-import { SnapshotOutput } from "./snapshot-output.ts";
-import { asCliError, describeSnapshot } from "./snapshot-status.ts";
+import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
+import { saveTenantFile, tenantSnapshot } from "../../../snapshot-files/tenant-snapshot.ts";
+import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { progressNotes } from "../shell/progress-notes.ts";
+import { SnapshotOutput } from "../snapshot/snapshot-output.ts";
+import { asCliError, describeSnapshot } from "../snapshot/snapshot-status.ts";
 import { TenantClient } from "./tenant-client.ts";
 
 /** The file is an ordinary snapshot, so the tenant can also get a cluster of its own from it. */

@@ -1,16 +1,16 @@
-import { keyText } from "../../operator/crd/names.ts";
-import { AdminError } from "../../operator/facts/admin-client.ts";
-import { type ManagedUser, UserAdminClient } from "../../operator/facts/user-admin.ts";
-import { declaringResource } from "../../operator/users/managed-user.ts";
-import { clusterKeyOf, toRaftUser } from "../../operator/users/raft-user.ts";
-import { someNames } from "../../utils/some-names.ts";
-import { EXIT_CODE, type ExitCode } from "../exit-codes.ts";
-import { CliError } from "./cli-error.ts";
-import { leaderOf } from "./cluster-view.ts";
-import { timeoutSeconds } from "./command-line.ts";
-import type { CommandContext } from "./context.ts";
-import { isInKubernetes } from "./in-kubernetes.ts";
-import { type Asked, askedOf, askNodes, describeAll, requirePods } from "./node-answers.ts";
+import { keyText } from "../../../operator/crd/names.ts";
+import { AdminError } from "../../../operator/facts/admin-client.ts";
+import { type ManagedUser, UserAdminClient } from "../../../operator/facts/user-admin.ts";
+import { declaringResource } from "../../../operator/users/managed-user.ts";
+import { clusterKeyOf, toRaftUser } from "../../../operator/users/raft-user.ts";
+import { someNames } from "../../../utils/some-names.ts";
+import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
+import { CliError } from "../shell/cli-error.ts";
+import { leaderOf } from "../status/cluster-view.ts";
+import { timeoutSeconds } from "../shell/command-line.ts";
+import type { CommandContext } from "../shell/context.ts";
+import { isInKubernetes } from "../shell/in-kubernetes.ts";
+import { type Asked, askedOf, askNodes, describeAll, requirePods } from "../status/node-answers.ts";
 
 /** Removes a managed user that has no RaftUser. The keys and leases of a tenant are kept. */
 export async function userRemove(context: CommandContext): Promise<ExitCode> {
@@ -80,7 +80,7 @@ async function requireNoRaftUser(
     return;
   }
   // This takes half a second to load, which a local cluster should not pay for.
-  const { KubernetesClusters } = await import("./kubernetes-clusters.ts");
+  const { KubernetesClusters } = await import("../clusters/kubernetes-clusters.ts");
   const found = await new KubernetesClusters(command, { clock }).findUser(key, signal);
   if (found !== null && keyText(clusterKeyOf(toRaftUser(found))) === keyText(resource.metadata)) {
     throw new CliError(

@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import { ByteWriter } from "../../../utils/bytes.ts";
-import type { Tenant } from "../../../utils/caller.ts";
-import type { KeyValue, KeyValueView, KeyValueWrite } from "../../../utils/key-value.ts";
+import type { Tenant } from "../../../model/caller.ts";
+import type { KeyValue, KeyValueView, KeyValueWrite } from "../../../model/key-value.ts";
 import { corruptRow, KV_ROW_FORMAT_FIRST, rowReader, TABLE_AUTH } from "../rows/layout.ts";
 import { scanPages } from "../rows/pages.ts";
 import {

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import { assertNever } from "../../../utils/assert.ts";
-import type { Caller, Tenant } from "../../../utils/caller.ts";
+import type { Caller, Tenant } from "../../../model/caller.ts";
 import { firstIndex } from "../../../utils/first-index.ts";
 import type { ProposalRefusal } from "../../types.ts";
 import type { AuthChange, AuthMode, Permission } from "../commands/auth-change.ts";

@@ -1,5 +1,5 @@
-import type { Caller } from "../../../utils/caller.ts";
-import type { KeyValueView } from "../../../utils/key-value.ts";
+import type { Caller } from "../../../model/caller.ts";
+import type { KeyValueView } from "../../../model/key-value.ts";
 import type { ProposalRefusal } from "../../types.ts";
 import type { KvCommand, LeaseId } from "../commands/operations.ts";
 import type { LeaseTable } from "../rows/leases.ts";

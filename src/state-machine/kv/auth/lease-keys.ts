@@ -1,4 +1,4 @@
-import type { KeyValueView } from "../../../utils/key-value.ts";
+import type { KeyValueView } from "../../../model/key-value.ts";
 import { fromByteString, toByteString } from "../../bytes.ts";
 import { keyOfLeaseKey, leaseKeyBounds, leaseKeyKey } from "../rows/lease-rows.ts";
 import type { KeyRanges } from "./key-ranges.ts";

@@ -1,5 +1,5 @@
 import { toInt64 } from "../../../utils/bytes.ts";
-import type { Tenant } from "../../../utils/caller.ts";
+import type { Tenant } from "../../../model/caller.ts";
 import type { LeaseId } from "../commands/operations.ts";
 
 /**

@@ -7,7 +7,7 @@ import {
   FORMAT_VERSION_LEASES,
   FORMAT_VERSION_TENANTS,
   FORMAT_VERSION_USERS,
-} from "../../../utils/format-versions.ts";
+} from "../../../model/format-versions.ts";
 import { undecodable } from "../../bytes.ts";
 import { StateMachineError } from "../../errors.ts";
 

@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import { assertNever } from "../../../utils/assert.ts";
 import { undecodable } from "../../bytes.ts";
-import { ANONYMOUS, type Caller, CLUSTER } from "../../../utils/caller.ts";
+import { ANONYMOUS, type Caller, CLUSTER } from "../../../model/caller.ts";
 import {
   ByteReader,
   ByteWriter,

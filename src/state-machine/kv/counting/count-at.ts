@@ -1,4 +1,4 @@
-import type { KeyValueView } from "../../../utils/key-value.ts";
+import type { KeyValueView } from "../../../model/key-value.ts";
 import { fromByteString, toByteString } from "../../bytes.ts";
 import { changeKey, decodeChange } from "../rows/change-rows.ts";
 import { isEmpty, type KeyBounds, toStringBounds } from "../rows/key-bounds.ts";

@@ -1,6 +1,6 @@
-import type { Tenant } from "../../../utils/caller.ts";
+import type { Tenant } from "../../../model/caller.ts";
 import { firstIndex } from "../../../utils/first-index.ts";
-import type { KeyValueView } from "../../../utils/key-value.ts";
+import type { KeyValueView } from "../../../model/key-value.ts";
 import { toByteString } from "../../bytes.ts";
 import { changeKey, type ChangePosition, decodeChange, isAfter } from "../rows/change-rows.ts";
 import { prefixBounds, toKeyBounds } from "../rows/key-bounds.ts";

@@ -1,4 +1,4 @@
-import type { KeyValue, KeyValueView } from "../../../utils/key-value.ts";
+import type { KeyValue, KeyValueView } from "../../../model/key-value.ts";
 import { fromByteString, toByteString } from "../../bytes.ts";
 import {
   type Change,

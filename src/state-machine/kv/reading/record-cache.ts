@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import { LARGE_VALUE_BYTES } from "../../../utils/key-value.ts";
+import { LARGE_VALUE_BYTES } from "../../../model/key-value.ts";
 import { PAGE_BYTES_MAX } from "../rows/pages.ts";
 import type { LocatedRecord } from "../rows/records-at.ts";
 import { isReference, referenceTo } from "../rows/stored-record.ts";

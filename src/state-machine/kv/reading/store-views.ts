@@ -1,9 +1,9 @@
 import type { LogIndex } from "../../../raft/types.ts";
-import { type KeyValueView, postponeTails } from "../../../utils/key-value.ts";
+import { type KeyValueView, postponeTails } from "../../../model/key-value.ts";
 import { NumberMap } from "../../../utils/number-map.ts";
 import { StateMachineError } from "../../errors.ts";
 import type { StateStore } from "../../types.ts";
-import { type ReadSteps, ReadTurns } from "./read-turns.ts";
+import { type ReadSteps, ReadTurns } from "./read-pacer.ts";
 
 export type StoreView = KeyValueView & { readonly appliedIndex: LogIndex };
 

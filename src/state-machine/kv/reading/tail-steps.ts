@@ -1,7 +1,7 @@
-import { type KeyValueView, postponeTails } from "../../../utils/key-value.ts";
+import { type KeyValueView, postponeTails } from "../../../model/key-value.ts";
 import type { KvRangeRequest } from "../commands/query.ts";
 import { hasBounds, isInKeyOrder } from "./range.ts";
-import type { ReadSteps } from "./read-turns.ts";
+import type { ReadSteps } from "./read-pacer.ts";
 
 /** The steps of a range, with pauses for values that are not in memory. */
 export function* withTailsLater<Answer>(

@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import { readUint64, varintBytes, writeUint64, writeVarint } from "../../../utils/bytes.ts";
-import type { KeyValue } from "../../../utils/key-value.ts";
+import type { KeyValue } from "../../../model/key-value.ts";
 import { asBuffer } from "../../bytes.ts";
 import {
   corruptRow,

@@ -1,5 +1,5 @@
 import { ByteReader, ByteWriter } from "../../../utils/bytes.ts";
-import type { KeyValue, KeyValueView } from "../../../utils/key-value.ts";
+import type { KeyValue, KeyValueView } from "../../../model/key-value.ts";
 import { fromByteString, toByteString } from "../../bytes.ts";
 import { changeKey, changeRowValue, decodeChange } from "./change-rows.ts";
 import type { Compaction } from "./compaction.ts";

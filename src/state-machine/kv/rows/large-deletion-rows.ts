@@ -1,7 +1,7 @@
 import { Buffer } from "node:buffer";
 import { assertNever } from "../../../utils/assert.ts";
 import { ByteWriter, readUint64, writeUint64 } from "../../../utils/bytes.ts";
-import type { KeyValue } from "../../../utils/key-value.ts";
+import type { KeyValue } from "../../../model/key-value.ts";
 import type { LeaseId } from "../commands/operations.ts";
 import {
   corruptRow,

@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import { ByteWriter, toInt64, writeUint64 } from "../../../utils/bytes.ts";
-import type { KeyValue } from "../../../utils/key-value.ts";
+import type { KeyValue } from "../../../model/key-value.ts";
 import { asBuffer } from "../../bytes.ts";
 import type { LeaseId } from "../commands/operations.ts";
 import {

@@ -1,4 +1,4 @@
-import type { KeyValueView } from "../../../utils/key-value.ts";
+import type { KeyValueView } from "../../../model/key-value.ts";
 import type { LeaseId } from "../commands/operations.ts";
 import { LEASE_NUMBER_KEY, TABLE_LEASES } from "./layout.ts";
 import {

@@ -1,4 +1,4 @@
-import type { KeyValue, KeyValueView, ScanRange } from "../../../utils/key-value.ts";
+import type { KeyValue, KeyValueView, ScanRange } from "../../../model/key-value.ts";
 
 /**
  * Rows in a page: few enough to limit memory if the store ignores the limit of bytes, and enough to

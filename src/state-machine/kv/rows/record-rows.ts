@@ -1,4 +1,4 @@
-import type { KeyValueView } from "../../../utils/key-value.ts";
+import type { KeyValueView } from "../../../model/key-value.ts";
 import {
   type ChangeHead,
   changeKey,

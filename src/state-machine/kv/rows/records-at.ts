@@ -1,4 +1,4 @@
-import type { KeyValueView } from "../../../utils/key-value.ts";
+import type { KeyValueView } from "../../../model/key-value.ts";
 import { compareBytes } from "../../bytes.ts";
 import { isEmpty, type KeyBounds } from "./key-bounds.ts";
 import type { LargeDeletions } from "./large-deletions.ts";

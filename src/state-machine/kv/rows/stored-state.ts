@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import { varintBytes, writeVarint } from "../../../utils/bytes.ts";
-import type { KeyValueView } from "../../../utils/key-value.ts";
+import type { KeyValueView } from "../../../model/key-value.ts";
 import { type Compaction, decodeCompaction, NO_COMPACTION } from "./compaction.ts";
 import {
   COMPACTION_KEY,

@@ -1,4 +1,4 @@
-import type { KeyValueWrite } from "../../../utils/key-value.ts";
+import type { KeyValueWrite } from "../../../model/key-value.ts";
 import { toByteString } from "../../bytes.ts";
 import type { LeaseId } from "../commands/operations.ts";
 import { changeKey, changeValue } from "../rows/change-rows.ts";

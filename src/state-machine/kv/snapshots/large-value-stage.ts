@@ -3,7 +3,7 @@ import {
   type KeyValueWrite,
   LARGE_VALUE_BYTES,
   splitPut,
-} from "../../../utils/key-value.ts";
+} from "../../../model/key-value.ts";
 import { compareBytes } from "../../bytes.ts";
 import type { StateStage } from "../../types.ts";
 import { changeKey, changeRowValue, decodeChange } from "../rows/change-rows.ts";

@@ -1,4 +1,4 @@
-import type { KeyValueWrite } from "../../../utils/key-value.ts";
+import type { KeyValueWrite } from "../../../model/key-value.ts";
 import { compareBytes } from "../../bytes.ts";
 import type { StateStage } from "../../types.ts";
 import {

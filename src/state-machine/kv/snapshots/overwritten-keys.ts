@@ -1,4 +1,4 @@
-import type { KeyValueView } from "../../../utils/key-value.ts";
+import type { KeyValueView } from "../../../model/key-value.ts";
 import { fromByteString, toByteString } from "../../bytes.ts";
 import { type ChangePosition, isAfter } from "../rows/change-rows.ts";
 import { PAGE_ROWS_MAX } from "../rows/pages.ts";

@@ -1,4 +1,4 @@
-import { type KeyValue, type KeyValueView, postponeTails } from "../../../utils/key-value.ts";
+import { type KeyValue, type KeyValueView, postponeTails } from "../../../model/key-value.ts";
 import { compareBytes } from "../../bytes.ts";
 import {
   type ChangeHead,

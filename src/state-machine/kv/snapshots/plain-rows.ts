@@ -1,5 +1,5 @@
 import { assert } from "../../../utils/assert.ts";
-import type { KeyValue, KeyValueView } from "../../../utils/key-value.ts";
+import type { KeyValue, KeyValueView } from "../../../model/key-value.ts";
 import { compareBytes } from "../../bytes.ts";
 import { changeKey, type ChangePosition, changeValue, decodeChange } from "../rows/change-rows.ts";
 import { ALL_KEYS } from "../rows/key-bounds.ts";

@@ -3,8 +3,8 @@ import { ByteReader } from "../../../utils/bytes.ts";
 import {
   FORMAT_VERSION_FIRST,
   FORMAT_VERSION_VALUE_FILES,
-} from "../../../utils/format-versions.ts";
-import type { KeyValueWrite } from "../../../utils/key-value.ts";
+} from "../../../model/format-versions.ts";
+import type { KeyValueWrite } from "../../../model/key-value.ts";
 import { compareBytes } from "../../bytes.ts";
 import { corruptSnapshot, type StateMachineError } from "../../errors.ts";
 import type { StateStage } from "../../types.ts";

@@ -1,8 +1,8 @@
 import { Buffer } from "node:buffer";
 import type { LogIndex } from "../../../raft/types.ts";
 import { varintBytes, writeVarint } from "../../../utils/bytes.ts";
-import { FORMAT_VERSION_VALUE_FILES } from "../../../utils/format-versions.ts";
-import type { KeyValue, KeyValueView } from "../../../utils/key-value.ts";
+import { FORMAT_VERSION_VALUE_FILES } from "../../../model/format-versions.ts";
+import type { KeyValue, KeyValueView } from "../../../model/key-value.ts";
 import type { SnapshotOptions } from "../../types.ts";
 import { plainRowSteps } from "./plain-rows.ts";
 import { type RowSteps, storedRowSteps } from "./row-steps.ts";

@@ -1,9 +1,9 @@
 import { assert, assertNever } from "../../../utils/assert.ts";
-import { FORMAT_VERSION_COUNTED_KEYS } from "../../../utils/format-versions.ts";
+import { FORMAT_VERSION_COUNTED_KEYS } from "../../../model/format-versions.ts";
 import { StateMachineError } from "../../errors.ts";
 import type { Command, CommandResult, ProposalRefusal } from "../../types.ts";
 import { callerOf, decodeKvCommand, formatVersionOfCommand } from "../commands/command.ts";
-import type { Caller } from "../../../utils/caller.ts";
+import type { Caller } from "../../../model/caller.ts";
 import type { KvBatch } from "./kv-batch.ts";
 import { keyBounds, type KeyBounds } from "../rows/key-bounds.ts";
 import type { KvCommand, KvTxnOperation } from "../commands/operations.ts";

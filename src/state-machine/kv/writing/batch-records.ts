@@ -1,4 +1,4 @@
-import type { KeyValueView } from "../../../utils/key-value.ts";
+import type { KeyValueView } from "../../../model/key-value.ts";
 import { toByteString } from "../../bytes.ts";
 import type { StateStore } from "../../types.ts";
 import type { KvDeleteRangeCommand } from "../commands/operations.ts";

@@ -4,7 +4,7 @@ import {
   type KeyValueWrite,
   LARGE_VALUE_BYTES,
   splitPut,
-} from "../../../utils/key-value.ts";
+} from "../../../model/key-value.ts";
 import type { StateBatch } from "../../types.ts";
 import type { KvChange } from "../reading/changes.ts";
 import {

@@ -7,7 +7,7 @@ import type {
   StateBatch,
   StateStore,
 } from "../../types.ts";
-import type { Caller } from "../../../utils/caller.ts";
+import type { Caller } from "../../../model/caller.ts";
 import { authWrites } from "../auth/auth-rows.ts";
 import { AuthState } from "../auth/auth-state.ts";
 import { PERMISSION_DENIED } from "../auth/auth-texts.ts";

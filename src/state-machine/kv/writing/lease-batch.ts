@@ -1,5 +1,5 @@
 import type { Term } from "../../../raft/types.ts";
-import type { KeyValue, KeyValueView, KeyValueWrite } from "../../../utils/key-value.ts";
+import type { KeyValue, KeyValueView, KeyValueWrite } from "../../../model/key-value.ts";
 import { toByteString } from "../../bytes.ts";
 import type { ProposalRefusal } from "../../types.ts";
 import { LEASE_EXISTS, LEASE_NOT_FOUND } from "../commands/etcd-errors.ts";

@@ -1,5 +1,5 @@
 import { Buffer } from "node:buffer";
-import type { KeyValueView } from "../../../utils/key-value.ts";
+import type { KeyValueView } from "../../../model/key-value.ts";
 import { compareBytes } from "../../bytes.ts";
 import type { ProposalRefusal } from "../../types.ts";
 import type { KvCommand, KvTxnOperation } from "../commands/operations.ts";

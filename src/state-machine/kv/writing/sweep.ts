@@ -1,4 +1,4 @@
-import type { KeyValueView } from "../../../utils/key-value.ts";
+import type { KeyValueView } from "../../../model/key-value.ts";
 import { changeKey, decodeChange } from "../rows/change-rows.ts";
 import type { Compaction } from "../rows/compaction.ts";
 import { deletedPrefix, type DeletedPrefixes } from "../rows/forgotten-deletions.ts";

@@ -1,8 +1,8 @@
 import { randomUUID } from "node:crypto";
 import { open, readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { raft } from "../../../src/gen/proto.js";
-import { errorCode } from "../../../src/utils/thrown.ts";
+import { raft } from "../../../../src/gen/proto.js";
+import { errorCode } from "../../../../src/utils/thrown.ts";
 import type { NodeStatus } from "../members.ts";
 import type { Stage } from "./stage.ts";
 

@@ -1,6 +1,6 @@
-import { etcdserverpb } from "../../../src/gen/proto.js";
-import type { GrpcAnswer } from "../../support/grpc-channel.ts";
-import type { Random } from "../../support/random.ts";
+import { etcdserverpb } from "../../../../src/gen/proto.js";
+import type { GrpcAnswer } from "../../../support/grpc-channel.ts";
+import type { Random } from "../../../support/random.ts";
 import { RoamingClient } from "../roaming-client.ts";
 import type { Stage } from "./stage.ts";
 import { LABELLED_VALUES } from "./values.ts";

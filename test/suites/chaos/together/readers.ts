@@ -1,5 +1,5 @@
-import { etcdserverpb, mvccpb } from "../../../src/gen/proto.js";
-import { readSnapshotStream } from "../../../src/process/snapshots/snapshot-stream.ts";
+import { etcdserverpb, mvccpb } from "../../../../src/gen/proto.js";
+import { readSnapshotStream } from "../../../../src/snapshot-files/snapshot-stream.ts";
 import { pause } from "../faults.ts";
 import { ChaosViolation } from "../violation.ts";
 import type { AcknowledgedWrite, Change } from "../write-log.ts";

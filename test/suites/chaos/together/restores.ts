@@ -1,7 +1,7 @@
 import { createReadStream } from "node:fs";
-import { AGE_START_BYTES, isEncrypted } from "../../../src/backup/encryption/age-format.ts";
-import { readStart } from "../../../src/utils/peek.ts";
-import { type Restore, withRestoredNode } from "../../support/restored-node.ts";
+import { AGE_START_BYTES, isEncrypted } from "../../../../src/backup/encryption/age-format.ts";
+import { readStart } from "../../../../src/utils/peek.ts";
+import { type Restore, withRestoredNode } from "../../../support/restored-node.ts";
 import { ChaosViolation } from "../violation.ts";
 import { readState } from "./readers.ts";
 import type { Stage } from "./stage.ts";

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Random } from "../../support/random.ts";
-import type { RaftctlOptions } from "../../support/raftctl-child.ts";
+import type { Random } from "../../../support/random.ts";
+import type { RaftctlOptions } from "../../../support/raftctl-child.ts";
 import { describeMembers, WHOLE_WITHIN_MS } from "../checks.ts";
 import type { ChaosCluster } from "../members.ts";
 import { MembershipKeeper } from "../membership.ts";

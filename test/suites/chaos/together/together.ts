@@ -2,7 +2,7 @@ import { cp, mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { generateIdentity } from "age-encryption";
-import { Random } from "../../support/random.ts";
+import { Random } from "../../../support/random.ts";
 import { pause } from "../faults.ts";
 import { ChaosCluster } from "../members.ts";
 import { mountSmallDisk, type SmallDisk } from "../small-disk.ts";

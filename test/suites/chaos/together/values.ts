@@ -1,5 +1,5 @@
 import { createCipheriv, createHash } from "node:crypto";
-import type { Random } from "../../support/random.ts";
+import type { Random } from "../../../support/random.ts";
 import type { ValueCodec } from "../workload.ts";
 
 /**

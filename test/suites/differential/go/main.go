@@ -1,4 +1,4 @@
-// Plays data-driven scripts against etcd's own Raft and prints what it prints: the reference of test/differential.
+// Plays data-driven scripts against etcd's own Raft and prints what it prints: the reference of test/suites/differential.
 package main
 
 import (

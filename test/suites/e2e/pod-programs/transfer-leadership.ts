@@ -7,7 +7,7 @@ import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import type * as Grpc from "@grpc/grpc-js";
 import type { ChannelCredentials } from "@grpc/grpc-js";
-import type { raft } from "../../../src/gen/proto.js";
+import type { raft } from "../../../../src/gen/proto.js";
 
 const APP = "/app";
 const TOKEN_FILE = "/etc/raft/admin-token/token";

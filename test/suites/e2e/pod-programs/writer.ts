@@ -10,7 +10,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import type * as Grpc from "@grpc/grpc-js";
 import type { ChannelCredentials, Client, Metadata } from "@grpc/grpc-js";
-import type { etcdserverpb, mvccpb, raft } from "../../../src/gen/proto.js";
+import type { etcdserverpb, mvccpb, raft } from "../../../../src/gen/proto.js";
 import type { SeenConfiguration, WriterResult } from "../writer.ts";
 
 const APP = "/app";

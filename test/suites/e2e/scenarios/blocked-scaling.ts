@@ -1,4 +1,4 @@
-import { podName, selectorText } from "../../../src/operator/crd/names.ts";
+import { podName, selectorText } from "../../../../src/operator/crd/names.ts";
 import { raftCluster, patchSpec, scale, waitReady, type ClusterRef } from "../clients.ts";
 import { conditionOf, waitFor } from "../kubernetes.ts";
 import { checkConfigurations, podsOf } from "../membership-watch.ts";

@@ -1,4 +1,4 @@
-import { podHost } from "../../../src/operator/crd/names.ts";
+import { podHost } from "../../../../src/operator/crd/names.ts";
 import { raftCluster, runInPod, waitReady } from "../clients.ts";
 import { rollAllPods } from "../roll.ts";
 import { check, type Scenario } from "../scenario.ts";

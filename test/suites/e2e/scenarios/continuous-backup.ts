@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { ArchiveStatus } from "../../../src/operator/crd/api-types.ts";
-import { ARCHIVE_LABEL } from "../../../src/operator/crd/names.ts";
-import { rfc3339 } from "../../../src/operator/crd/rfc3339.ts";
-import type { S3Server } from "../../support/s3-server.ts";
-import { TcpProxy } from "../../support/tcp-proxy.ts";
+import type { ArchiveStatus } from "../../../../src/operator/crd/api-types.ts";
+import { ARCHIVE_LABEL } from "../../../../src/operator/crd/names.ts";
+import { rfc3339 } from "../../../../src/operator/crd/rfc3339.ts";
+import type { S3Server } from "../../../support/s3-server.ts";
+import { TcpProxy } from "../../../support/tcp-proxy.ts";
 import { addressOf, untilArchive } from "../archives.ts";
 import { BUCKET, createKeys, unableToReachS3, withS3Server } from "../backups.ts";
 import { type ClusterRef, patchSpec, put, raftCluster, waitReady } from "../clients.ts";

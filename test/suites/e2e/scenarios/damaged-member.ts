@@ -1,5 +1,5 @@
-import { claimName, podName } from "../../../src/operator/crd/names.ts";
-import { DATA_PATH } from "../../../src/operator/kubernetes/manifests/pod-template.ts";
+import { claimName, podName } from "../../../../src/operator/crd/names.ts";
+import { DATA_PATH } from "../../../../src/operator/kubernetes-host/manifests/pod-template.ts";
 import { type ClusterRef, expectValue, raftCluster, replacePod, waitReady } from "../clients.ts";
 import { conditionOf, waitFor } from "../kubernetes.ts";
 import { connectToLeader, manyKey, writeManyKeys } from "../many-keys.ts";

@@ -1,4 +1,4 @@
-import { claimName, podName } from "../../../src/operator/crd/names.ts";
+import { claimName, podName } from "../../../../src/operator/crd/names.ts";
 import { raftCluster, scale, waitReady } from "../clients.ts";
 import { conditionOf, waitFor } from "../kubernetes.ts";
 import { checkConfigurations, podsOf } from "../membership-watch.ts";

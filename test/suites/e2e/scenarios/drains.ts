@@ -1,4 +1,4 @@
-import { podDisruptionBudgetName } from "../../../src/operator/crd/names.ts";
+import { podDisruptionBudgetName } from "../../../../src/operator/crd/names.ts";
 import { raftCluster, waitReady, type ClusterRef } from "../clients.ts";
 import { waitFor } from "../kubernetes.ts";
 import { podsOf } from "../membership-watch.ts";

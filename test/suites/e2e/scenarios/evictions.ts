@@ -1,4 +1,4 @@
-import { selectorText } from "../../../src/operator/crd/names.ts";
+import { selectorText } from "../../../../src/operator/crd/names.ts";
 import { type ClusterRef, patchSpec, raftCluster, waitReady } from "../clients.ts";
 import { waitFor } from "../kubernetes.ts";
 import { podsOf } from "../membership-watch.ts";

@@ -1,7 +1,7 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { claimName, podOrdinal, selectorText } from "../../../src/operator/crd/names.ts";
+import { claimName, podOrdinal, selectorText } from "../../../../src/operator/crd/names.ts";
 import { type ClusterRef, patchSpec, raftCluster, waitReady } from "../clients.ts";
 import { ConditionWatch } from "../condition-watch.ts";
 import { type PodObject, waitFor } from "../kubernetes.ts";

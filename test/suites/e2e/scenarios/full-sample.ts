@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { podName } from "../../../src/operator/crd/names.ts";
+import { podName } from "../../../../src/operator/crd/names.ts";
 import { expectValue, put, raftCluster, waitReady } from "../clients.ts";
 import type { PodObject } from "../kubernetes.ts";
 import { check, type Scenario } from "../scenario.ts";

@@ -1,4 +1,4 @@
-import { clientServiceName } from "../../../src/operator/crd/names.ts";
+import { clientServiceName } from "../../../../src/operator/crd/names.ts";
 import { type ClusterRef, replacePod, runInPod } from "../clients.ts";
 import { waitFor } from "../kubernetes.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { GetObjectCommand, ListObjectsV2Command } from "@aws-sdk/client-s3";
 import { Decrypter, generateIdentity } from "age-encryption";
-import { ARCHIVE_LABEL, HTTP_PORT } from "../../../src/operator/crd/names.ts";
-import { rfc3339 } from "../../../src/operator/crd/rfc3339.ts";
-import { integerAt, listAt, textAt } from "../../../src/utils/json.ts";
-import type { AccessKeys, S3Server } from "../../support/s3-server.ts";
+import { ARCHIVE_LABEL, HTTP_PORT } from "../../../../src/operator/crd/names.ts";
+import { rfc3339 } from "../../../../src/operator/crd/rfc3339.ts";
+import { integerAt, listAt, textAt } from "../../../../src/utils/json.ts";
+import type { AccessKeys, S3Server } from "../../../support/s3-server.ts";
 import { addressOf, untilArchive } from "../archives.ts";
 import { BUCKET, unableToReachS3, withS3Server } from "../backups.ts";
 import { type ClusterRef, patchSpec, raftCluster, waitReady } from "../clients.ts";

@@ -1,8 +1,8 @@
-import type { KeyList, KeyView } from "../../../src/cli/raftctl/live/key-views.ts";
-import type { LiveMessage, LiveState } from "../../../src/cli/raftctl/live/live-state.ts";
+import type { KeyList, KeyView } from "../../../../src/cli/raftctl/live/key-views.ts";
+import type { LiveMessage, LiveState } from "../../../../src/cli/raftctl/live/live-state.ts";
 import { LivePage } from "../../page/live-page.ts";
-import { commandOf } from "../../support/programs.ts";
-import { TestCa } from "../../support/test-certificates.ts";
+import { commandOf } from "../../../support/programs.ts";
+import { TestCa } from "../../../support/test-certificates.ts";
 import { raftCluster, waitReady } from "../clients.ts";
 import { mustRun } from "../command.ts";
 import { check, type Scenario } from "../scenario.ts";

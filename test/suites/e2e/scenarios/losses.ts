@@ -1,4 +1,4 @@
-import { claimName, podName, selectorText } from "../../../src/operator/crd/names.ts";
+import { claimName, podName, selectorText } from "../../../../src/operator/crd/names.ts";
 import { raftCluster, waitReady, type ClusterRef } from "../clients.ts";
 import { waitFor } from "../kubernetes.ts";
 import { checkConfigurations, podsOf } from "../membership-watch.ts";

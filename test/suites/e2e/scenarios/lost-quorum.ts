@@ -1,4 +1,4 @@
-import { claimName, podName } from "../../../src/operator/crd/names.ts";
+import { claimName, podName } from "../../../../src/operator/crd/names.ts";
 import { expectValue, put, raftCluster, waitReady } from "../clients.ts";
 import { inManualFolder, runManual } from "../manual-shell.ts";
 import { check, type Scenario } from "../scenario.ts";

@@ -1,4 +1,4 @@
-import { claimName } from "../../../src/operator/crd/names.ts";
+import { claimName } from "../../../../src/operator/crd/names.ts";
 import { raftCluster, waitReady } from "../clients.ts";
 import { waitFor } from "../kubernetes.ts";
 import { podsOf } from "../membership-watch.ts";

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { CliError } from "../../../src/cli/raftctl/cli-error.ts";
-import { readManifest } from "../../../src/cli/raftctl/manifest-file.ts";
+import { CliError } from "../../../../src/cli/raftctl/shell/cli-error.ts";
+import { readManifest } from "../../../../src/cli/raftctl/local/manifest-file.ts";
 import type { Kubernetes } from "../kubernetes.ts";
 import { MANIFEST_TEXTS } from "../manifest-files.ts";
 import { check, type Scenario } from "../scenario.ts";

@@ -1,5 +1,5 @@
-import { userSecretName } from "../../../src/operator/crd/names.ts";
-import { freePort } from "../../support/free-port.ts";
+import { userSecretName } from "../../../../src/operator/crd/names.ts";
+import { freePort } from "../../../support/free-port.ts";
 import { runInPod, waitReady } from "../clients.ts";
 import { followLosses } from "../manual-losses.ts";
 import { PAGES } from "../manual-pages.ts";

@@ -1,4 +1,4 @@
-import { CONTAINER_NAME, podName } from "../../../src/operator/crd/names.ts";
+import { CONTAINER_NAME, podName } from "../../../../src/operator/crd/names.ts";
 import { type ClusterRef, raftCluster, waitReady } from "../clients.ts";
 import { type PodObject, waitFor } from "../kubernetes.ts";
 import { podsOf } from "../membership-watch.ts";

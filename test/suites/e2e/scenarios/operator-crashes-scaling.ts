@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { adminAddress, podName } from "../../../src/operator/crd/names.ts";
+import { adminAddress, podName } from "../../../../src/operator/crd/names.ts";
 import { raftCluster, scale, waitReady, type ClusterRef } from "../clients.ts";
 import { checkConfigurations, podsOf } from "../membership-watch.ts";
 import { waitFor } from "../kubernetes.ts";
@@ -103,7 +103,7 @@ async function makeLeader(
   const member = members.find((each) => each.ordinal === ordinal);
   check(member !== undefined, `no member at ordinal ${ordinal}`);
   const program = await readFile(
-    join(root, "test/e2e/pod-programs/transfer-leadership.ts"),
+    join(root, "test/suites/e2e/pod-programs/transfer-leadership.ts"),
     "utf8",
   );
   await kubernetes.kubectl(

@@ -1,4 +1,4 @@
-import { podName } from "../../../src/operator/crd/names.ts";
+import { podName } from "../../../../src/operator/crd/names.ts";
 import { expectValue, put, raftCluster, patchSpec, waitReady } from "../clients.ts";
 import { conditionOf, type PodObject, waitFor } from "../kubernetes.ts";
 import { check, type Scenario } from "../scenario.ts";

@@ -1,5 +1,5 @@
-import type { RaftCluster } from "../../../src/operator/crd/api-types.ts";
-import { claimName } from "../../../src/operator/crd/names.ts";
+import type { RaftCluster } from "../../../../src/operator/crd/api-types.ts";
+import { claimName } from "../../../../src/operator/crd/names.ts";
 import { type ClusterRef, expectValue, put, raftCluster, waitReady } from "../clients.ts";
 import { waitFor } from "../kubernetes.ts";
 import { podsOf } from "../membership-watch.ts";

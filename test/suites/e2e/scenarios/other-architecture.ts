@@ -1,4 +1,4 @@
-import { podName } from "../../../src/operator/crd/names.ts";
+import { podName } from "../../../../src/operator/crd/names.ts";
 import { raftCluster, waitReady } from "../clients.ts";
 import { type PodObject, waitFor } from "../kubernetes.ts";
 import { podsOf } from "../membership-watch.ts";

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { missingLines, readCommands } from "../../support/manual.ts";
+import { missingLines, readCommands } from "../../../support/manual.ts";
 import { type ClusterRef, waitReady } from "../clients.ts";
 import { commandsOf, inManualFolder, runManual } from "../manual-shell.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";

@@ -1,8 +1,8 @@
-import { RESOURCE_SCHEMA } from "../../../src/gen/raftcluster.js";
-import type { RaftCluster } from "../../../src/operator/crd/api-types.ts";
-import { buildStatefulSet } from "../../../src/operator/kubernetes/manifests/stateful-set.ts";
-import { withDefaults } from "../../../src/operator/crd/schema.ts";
-import { parseManifest } from "../../../src/operator/crd/spec.ts";
+import { RESOURCE_SCHEMA } from "../../../../src/gen/raftcluster.js";
+import type { RaftCluster } from "../../../../src/operator/crd/api-types.ts";
+import { buildStatefulSet } from "../../../../src/operator/kubernetes-host/manifests/stateful-set.ts";
+import { withDefaults } from "../../../../src/operator/crd/schema.ts";
+import { parseManifest } from "../../../../src/operator/crd/spec.ts";
 import { raftCluster } from "../clients.ts";
 import { type Kubernetes, waitFor } from "../kubernetes.ts";
 import { POD_FIELD_FORMS } from "../pod-fields.ts";

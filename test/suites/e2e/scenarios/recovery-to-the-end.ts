@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
-import { ABANDONED_KEY, podOrdinal, tokenSecretName } from "../../../src/operator/crd/names.ts";
-import { readBlocks } from "../../support/manual.ts";
+import { ABANDONED_KEY, podOrdinal, tokenSecretName } from "../../../../src/operator/crd/names.ts";
+import { readBlocks } from "../../../support/manual.ts";
 import {
   type ClusterRef,
   expectValue,

@@ -1,4 +1,4 @@
-import { claimName, podName, statefulSetName } from "../../../src/operator/crd/names.ts";
+import { claimName, podName, statefulSetName } from "../../../../src/operator/crd/names.ts";
 import { type ClusterRef, messageWith, raftCluster, scale, waitReady } from "../clients.ts";
 import { waitFor } from "../kubernetes.ts";
 import { podsOf } from "../membership-watch.ts";

@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { podDisruptionBudgetName, podName } from "../../../src/operator/crd/names.ts";
+import { podDisruptionBudgetName, podName } from "../../../../src/operator/crd/names.ts";
 import {
   checkReleasedHistory,
   NoReleasedBuildError,

@@ -1,4 +1,4 @@
-import { claimName } from "../../../src/operator/crd/names.ts";
+import { claimName } from "../../../../src/operator/crd/names.ts";
 import { deleteCluster, expectValue, put, raftCluster, waitReady } from "../clients.ts";
 import { check, type Scenario } from "../scenario.ts";
 

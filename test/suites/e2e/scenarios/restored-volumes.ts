@@ -1,5 +1,5 @@
-import type { RaftCluster } from "../../../src/operator/crd/api-types.ts";
-import { claimName, peerServiceName, podName } from "../../../src/operator/crd/names.ts";
+import type { RaftCluster } from "../../../../src/operator/crd/api-types.ts";
+import { claimName, peerServiceName, podName } from "../../../../src/operator/crd/names.ts";
 import {
   type ClusterRef,
   etcdctl,

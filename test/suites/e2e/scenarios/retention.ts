@@ -1,4 +1,4 @@
-import { claimName } from "../../../src/operator/crd/names.ts";
+import { claimName } from "../../../../src/operator/crd/names.ts";
 import { deleteCluster, expectValue, put, raftCluster, waitReady } from "../clients.ts";
 import { waitFor } from "../kubernetes.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";

@@ -1,6 +1,6 @@
-import { clientServiceName, podName } from "../../../src/operator/crd/names.ts";
-import { H2Connection } from "../../support/h2-client.ts";
-import { putKey } from "../../support/raft-node-process.ts";
+import { clientServiceName, podName } from "../../../../src/operator/crd/names.ts";
+import { H2Connection } from "../../../support/h2-client.ts";
+import { putKey } from "../../../support/raft-node-process.ts";
 import { type ClusterRef, etcdctl, raftCluster, waitReady } from "../clients.ts";
 import { waitFor } from "../kubernetes.ts";
 import { moveOperatorOff } from "../machines.ts";

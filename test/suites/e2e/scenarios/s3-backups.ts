@@ -1,7 +1,7 @@
 import { ListObjectsV2Command } from "@aws-sdk/client-s3";
-import type { Destination } from "../../../src/operator/backup/raft-backup.ts";
-import { SCHEDULED_LABEL } from "../../../src/operator/crd/names.ts";
-import type { S3Server } from "../../support/s3-server.ts";
+import type { Destination } from "../../../../src/operator/backup/raft-backup.ts";
+import { SCHEDULED_LABEL } from "../../../../src/operator/crd/names.ts";
+import type { S3Server } from "../../../support/s3-server.ts";
 import {
   type Backup,
   backUp,

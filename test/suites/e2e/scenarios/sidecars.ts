@@ -1,8 +1,8 @@
-import type { Destination } from "../../../src/operator/backup/raft-backup.ts";
-import { CONTAINER_NAME, podName } from "../../../src/operator/crd/names.ts";
-import { listAt, textAt } from "../../../src/utils/json.ts";
-import { freePort } from "../../support/free-port.ts";
-import type { S3Server } from "../../support/s3-server.ts";
+import type { Destination } from "../../../../src/operator/backup/raft-backup.ts";
+import { CONTAINER_NAME, podName } from "../../../../src/operator/crd/names.ts";
+import { listAt, textAt } from "../../../../src/utils/json.ts";
+import { freePort } from "../../../support/free-port.ts";
+import type { S3Server } from "../../../support/s3-server.ts";
 import {
   backUp,
   type Backup,

@@ -1,4 +1,4 @@
-import { podName, statefulSetName } from "../../../src/operator/crd/names.ts";
+import { podName, statefulSetName } from "../../../../src/operator/crd/names.ts";
 import { raftCluster, waitReady } from "../clients.ts";
 import { check, type Scenario } from "../scenario.ts";
 import { unableToCertify, Webhooks } from "../webhooks.ts";

@@ -1,10 +1,10 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { CLIENT_PORT, podName } from "../../../src/operator/crd/names.ts";
-import { textAt } from "../../../src/utils/json.ts";
-import { readCommands } from "../../support/manual.ts";
-import { decodeSecret, SecretClient } from "../../support/secret-client.ts";
-import { TcpProxy } from "../../support/tcp-proxy.ts";
+import { CLIENT_PORT, podName } from "../../../../src/operator/crd/names.ts";
+import { textAt } from "../../../../src/utils/json.ts";
+import { readCommands } from "../../../support/manual.ts";
+import { decodeSecret, SecretClient } from "../../../support/secret-client.ts";
+import { TcpProxy } from "../../../support/tcp-proxy.ts";
 import { backUpToVolume } from "../backups.ts";
 import { type ClusterRef, raftCluster, waitReady } from "../clients.ts";
 import { mustRun } from "../command.ts";

@@ -4,7 +4,7 @@ import {
   podHost,
   selectorText,
   tlsSecretName,
-} from "../../../src/operator/crd/names.ts";
+} from "../../../../src/operator/crd/names.ts";
 import { type ClusterRef, patchSpec, raftCluster, runInPod, waitReady } from "../clients.ts";
 import { conditionOf, type KubernetesObject, waitFor } from "../kubernetes.ts";
 import { podsOf } from "../membership-watch.ts";

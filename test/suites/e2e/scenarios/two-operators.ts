@@ -1,5 +1,5 @@
 import { raftCluster, scale, waitReady, type ClusterRef } from "../clients.ts";
-import type { RaftClusterStatus } from "../../../src/operator/crd/api-types.ts";
+import type { RaftClusterStatus } from "../../../../src/operator/crd/api-types.ts";
 import { isPodReady, waitFor } from "../kubernetes.ts";
 import { checkConfigurations, MembershipWatch, podsOf } from "../membership-watch.ts";
 import type { Operator, OperatorLeader } from "../operator.ts";

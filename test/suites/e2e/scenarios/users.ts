@@ -2,8 +2,8 @@ import {
   clientServiceName,
   selectorText,
   userSecretName,
-} from "../../../src/operator/crd/names.ts";
-import type { AuthMode, RaftCluster } from "../../../src/operator/crd/api-types.ts";
+} from "../../../../src/operator/crd/names.ts";
+import type { AuthMode, RaftCluster } from "../../../../src/operator/crd/api-types.ts";
 import { backUpToVolume } from "../backups.ts";
 import { type ClusterRef, patchSpec, raftCluster, runInPod, scale, waitReady } from "../clients.ts";
 import { conditionOf, type KubernetesObject, waitFor } from "../kubernetes.ts";

@@ -1,4 +1,4 @@
-import { claimName, podName } from "../../../src/operator/crd/names.ts";
+import { claimName, podName } from "../../../../src/operator/crd/names.ts";
 import { patchSpec, raftCluster, waitReady } from "../clients.ts";
 import { type KubernetesObject, waitFor } from "../kubernetes.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";

@@ -1,4 +1,4 @@
-import { claimName } from "../../../src/operator/crd/names.ts";
+import { claimName } from "../../../../src/operator/crd/names.ts";
 import { backUpToVolume } from "../backups.ts";
 import { type ClusterRef, patchSpec, raftCluster, scale, waitReady } from "../clients.ts";
 import { waitFor } from "../kubernetes.ts";

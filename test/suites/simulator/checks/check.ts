@@ -1,5 +1,5 @@
-import type { Message } from "../../../src/raft/index.ts";
-import type { ApplyOperations, PersistOperations } from "../../../src/storage/types.ts";
+import type { Message } from "../../../../src/raft/index.ts";
+import type { ApplyOperations, PersistOperations } from "../../../../src/storage/types.ts";
 import type { Life } from "../node.ts";
 
 /** A client was told that its command is applied. */

@@ -1,5 +1,16 @@
-import type { ConfState, Entry, LogIndex, Message, NodeId, Term } from "../../../src/raft/index.ts";
-import type { ApplyOperations, MemberBook, PersistOperations } from "../../../src/storage/types.ts";
+import type {
+  ConfState,
+  Entry,
+  LogIndex,
+  Message,
+  NodeId,
+  Term,
+} from "../../../../src/raft/index.ts";
+import type {
+  ApplyOperations,
+  MemberBook,
+  PersistOperations,
+} from "../../../../src/storage/types.ts";
 import type { Coverage } from "../coverage.ts";
 import type { Life } from "../node.ts";
 import type { World } from "../world.ts";

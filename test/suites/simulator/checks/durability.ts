@@ -1,4 +1,4 @@
-import type { Message } from "../../../src/raft/index.ts";
+import type { Message } from "../../../../src/raft/index.ts";
 import type { Life } from "../node.ts";
 import type { World } from "../world.ts";
 import type { Check } from "./check.ts";

@@ -1,4 +1,4 @@
-import type { ConfState, Entry, Message, NodeId } from "../../../src/raft/index.ts";
+import type { ConfState, Entry, Message, NodeId } from "../../../../src/raft/index.ts";
 import type { Coverage } from "../coverage.ts";
 import type { Life } from "../node.ts";
 import type { World } from "../world.ts";

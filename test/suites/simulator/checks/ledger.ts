@@ -1,7 +1,14 @@
 import { Buffer } from "node:buffer";
-import type { ConfState, Entry, LogIndex, Message, NodeId, Term } from "../../../src/raft/index.ts";
-import type { MemoryImage } from "../../../src/storage/memory-disk.ts";
-import type { ApplyOperations, PersistOperations } from "../../../src/storage/types.ts";
+import type {
+  ConfState,
+  Entry,
+  LogIndex,
+  Message,
+  NodeId,
+  Term,
+} from "../../../../src/raft/index.ts";
+import type { MemoryImage } from "../../../../src/storage/memory/memory-disk.ts";
+import type { ApplyOperations, PersistOperations } from "../../../../src/storage/types.ts";
 import type { SimVolume } from "../disk.ts";
 import type { Life } from "../node.ts";
 import type { World } from "../world.ts";

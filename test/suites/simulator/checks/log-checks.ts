@@ -1,5 +1,5 @@
-import type { ConfState, LogIndex, Term } from "../../../src/raft/index.ts";
-import type { MemberBook } from "../../../src/storage/types.ts";
+import type { ConfState, LogIndex, Term } from "../../../../src/raft/index.ts";
+import type { MemberBook } from "../../../../src/storage/types.ts";
 import type { Coverage } from "../coverage.ts";
 import type { World } from "../world.ts";
 import type { Check } from "./check.ts";

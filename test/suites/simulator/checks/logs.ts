@@ -1,5 +1,5 @@
-import type { Entry, LogIndex, Term } from "../../../src/raft/index.ts";
-import type { ApplyOperations, PersistOperations } from "../../../src/storage/types.ts";
+import type { Entry, LogIndex, Term } from "../../../../src/raft/index.ts";
+import type { ApplyOperations, PersistOperations } from "../../../../src/storage/types.ts";
 import type { Life } from "../node.ts";
 import type { World } from "../world.ts";
 import type { Check } from "./check.ts";

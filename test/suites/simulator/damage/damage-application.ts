@@ -1,4 +1,4 @@
-import { KvStateMachine } from "../../../src/state-machine/kv/kv-state-machine.ts";
+import { KvStateMachine } from "../../../../src/state-machine/kv/kv-state-machine.ts";
 import { type Application, createKvApplication } from "../application.ts";
 import type { SimOptions } from "../options.ts";
 

@@ -1,6 +1,6 @@
-import { asBuffer } from "../../../src/state-machine/bytes.ts";
-import type { MemoryImage } from "../../../src/storage/memory-disk.ts";
-import type { Random } from "../../support/random.ts";
+import { asBuffer } from "../../../../src/state-machine/bytes.ts";
+import type { MemoryImage } from "../../../../src/storage/memory/memory-disk.ts";
+import type { Random } from "../../../support/random.ts";
 import type { MembershipDriver } from "../membership.ts";
 import type { SimProcess } from "../node.ts";
 import type { Simulation } from "../simulation.ts";

@@ -1,6 +1,6 @@
-import type { ComparisonReport } from "../../../src/api/integrity/integrity-port.ts";
-import type { LogIndex, NodeId } from "../../../src/raft/types.ts";
-import type { DamagedValue } from "../../../src/storage/store-checks.ts";
+import type { ComparisonReport } from "../../../../src/api/integrity/integrity-port.ts";
+import type { LogIndex, NodeId } from "../../../../src/raft/types.ts";
+import type { DamagedValue } from "../../../../src/storage/store-checks.ts";
 import type { Life } from "../life.ts";
 import type { Simulation } from "../simulation.ts";
 import { holdsEntry, holdsValue } from "./volume-damage.ts";

@@ -5,17 +5,17 @@ import type {
   Scrub,
   ValueCopy,
   WantedValue,
-} from "../../../src/api/integrity/integrity-port.ts";
-import type { RaftNode } from "../../../src/node.ts";
-import { Comparer } from "../../../src/process/integrity/comparer.ts";
-import { Scrubber } from "../../../src/process/integrity/scrubber.ts";
-import { type HashCall, StateHasher } from "../../../src/process/integrity/state-hasher.ts";
-import { readCopies } from "../../../src/process/integrity/value-copies.ts";
-import { ValueRepair } from "../../../src/process/integrity/value-repair.ts";
-import type { LogIndex, NodeId } from "../../../src/raft/types.ts";
-import type { KvStateMachine } from "../../../src/state-machine/kv/kv-state-machine.ts";
-import { assert } from "../../../src/utils/assert.ts";
-import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
+} from "../../../../src/api/integrity/integrity-port.ts";
+import type { RaftNode } from "../../../../src/node.ts";
+import { Comparer } from "../../../../src/process/integrity/comparer.ts";
+import { Scrubber } from "../../../../src/process/integrity/scrubber.ts";
+import { type HashCall, StateHasher } from "../../../../src/process/integrity/state-hasher.ts";
+import { readCopies } from "../../../../src/process/integrity/value-copies.ts";
+import { ValueRepair } from "../../../../src/process/integrity/value-repair.ts";
+import type { LogIndex, NodeId } from "../../../../src/raft/types.ts";
+import type { KvStateMachine } from "../../../../src/state-machine/kv/kv-state-machine.ts";
+import { assert } from "../../../../src/utils/assert.ts";
+import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 import type { Life } from "../life.ts";
 import type { Simulation } from "../simulation.ts";
 import { createTraceLogger } from "../trace-logger.ts";

@@ -1,10 +1,10 @@
-import type { MemberChecks } from "../../../src/api/integrity/integrity-port.ts";
-import { RPC_CODE, RpcError } from "../../../src/grpc/rpc-error.ts";
-import type { NodeId } from "../../../src/raft/types.ts";
-import { createDeferred } from "../../../src/utils/deferred.ts";
-import { onAbort } from "../../../src/utils/on-abort.ts";
-import { toError } from "../../../src/utils/thrown.ts";
-import type { Random } from "../../support/random.ts";
+import type { MemberChecks } from "../../../../src/api/integrity/integrity-port.ts";
+import { RPC_CODE, RpcError } from "../../../../src/grpc/rpc-error.ts";
+import type { NodeId } from "../../../../src/raft/types.ts";
+import { createDeferred } from "../../../../src/utils/deferred.ts";
+import { onAbort } from "../../../../src/utils/on-abort.ts";
+import { toError } from "../../../../src/utils/thrown.ts";
+import type { Random } from "../../../support/random.ts";
 import type { Life } from "../life.ts";
 import type { Simulation } from "../simulation.ts";
 

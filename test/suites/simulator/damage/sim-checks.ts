@@ -1,15 +1,15 @@
 import { crc32 } from "node:zlib";
-import type { EntriesResult } from "../../../src/raft/storage.ts";
-import type { MemoryImage } from "../../../src/storage/memory-disk.ts";
+import type { EntriesResult } from "../../../../src/raft/storage.ts";
+import type { MemoryImage } from "../../../../src/storage/memory/memory-disk.ts";
 import type {
   CheckSteps,
   DamagedValue,
   RepairOutcome,
   StoreChecks,
-} from "../../../src/storage/store-checks.ts";
-import { StorageError } from "../../../src/storage/types.ts";
-import { assert } from "../../../src/utils/assert.ts";
-import type { KeyValue, KeyValueView, KeyValueWrite } from "../../../src/utils/key-value.ts";
+} from "../../../../src/storage/store-checks.ts";
+import { StorageError } from "../../../../src/storage/types.ts";
+import { assert } from "../../../../src/utils/assert.ts";
+import type { KeyValue, KeyValueView, KeyValueWrite } from "../../../../src/model/key-value.ts";
 import { type Flip, hasEntry, hasRow, isSame, type VolumeDamage } from "./volume-damage.ts";
 
 const FILES = 3;

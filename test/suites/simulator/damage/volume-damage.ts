@@ -1,8 +1,8 @@
 import { Buffer } from "node:buffer";
-import type { Entry } from "../../../src/raft/types.ts";
-import type { MemoryImage } from "../../../src/storage/memory-disk.ts";
-import { type KeyValueWrite, LARGE_VALUE_BYTES } from "../../../src/utils/key-value.ts";
-import { asBuffer } from "../../../src/state-machine/bytes.ts";
+import type { Entry } from "../../../../src/raft/types.ts";
+import type { MemoryImage } from "../../../../src/storage/memory/memory-disk.ts";
+import { type KeyValueWrite, LARGE_VALUE_BYTES } from "../../../../src/model/key-value.ts";
+import { asBuffer } from "../../../../src/state-machine/bytes.ts";
 
 /** A row whose last bytes a real store would keep in a value file. */
 export interface LargeRow {

@@ -51,7 +51,7 @@ export class Examiner {
   async #simulate(copy: PrivateCopy, budget: SeedBudget): Promise<Verdict> {
     const args = [
       "--import=tsx",
-      join("test", "sim", "mutants", "judge.ts"),
+      join("test", "suites", "simulator", "mutants", "judge.ts"),
       `--seeds=${budget.first}..${budget.last}`,
       `--steps=${budget.steps}`,
       ...(budget.profile === null ? [] : [`--profile=${budget.profile}`]),

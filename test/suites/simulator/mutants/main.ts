@@ -60,7 +60,9 @@ function readOptions(args: readonly string[]): MutantsOptions {
   const { only, group } = values;
   const unknown = only.find((name) => !all.some((mutant) => mutant.name === name));
   if (unknown !== undefined) {
-    throw new MutantError(`no mutant is named ${unknown}; see the YAML files in test/sim/mutants`);
+    throw new MutantError(
+      `no mutant is named ${unknown}; see the YAML files in test/suites/simulator/mutants`,
+    );
   }
   const seeds = checkCount("seeds", values.seeds ?? String(SEEDS_DEFAULT));
   const isNamed = only.length > 0 || group.length > 0;

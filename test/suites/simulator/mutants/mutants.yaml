@@ -1,8 +1,8 @@
-# One-line breakages that the checks must notice; `npm run mutants` applies one at a time to a private copy (test/sim/mutants/README.md).
+# One-line breakages that the checks must notice; `npm run mutants` applies one at a time to a private copy (test/suites/simulator/mutants/README.md).
 #
 # name      what the broken program does, for tables and for --only
 # killedBy  sim: a check of the simulator; compliance, integration: a vitest suite, for what the simulator replaces by its own (RocksDB, gRPC)
-# profile   of the simulated runs (test/sim/profiles.ts); without it as each seed draws it
+# profile   of the simulated runs (test/suites/simulator/profiles.ts); without it as each seed draws it
 # edits     `before` occurs exactly once in `file`, whatever its white space; further edits take out what would hide the first one's harm
 # quick     of the set that every build runs
 mutants:
@@ -370,7 +370,7 @@ mutants:
     source: "a known bug of other implementations"
     killedBy: sim
     edits:
-      - file: src/core/membership.ts
+      - file: src/core/members/membership.ts
         before: |-
           if (!isPresent && member.nodeId <= highestNodeId) {
         after: |-
@@ -381,7 +381,7 @@ mutants:
     source: "a rule of this project"
     killedBy: sim
     edits:
-      - file: src/core/member-book.ts
+      - file: src/core/members/member-book.ts
         before: |-
           book.highestNodeId,
               ...ids,
@@ -393,7 +393,7 @@ mutants:
     source: "a rule of this project"
     killedBy: sim
     edits:
-      - file: src/core/membership.ts
+      - file: src/core/members/membership.ts
         before: |-
           if (facts.configurationIndex !== memberBook.configurationIndex) {
         after: |-
@@ -405,17 +405,17 @@ mutants:
     killedBy: sim
     profile: administrator
     edits:
-      - file: src/core/membership.ts
+      - file: src/core/members/membership.ts
         before: |-
           if (progress.match === 0) {
         after: |-
           if (progress.match < 0) {
-      - file: src/core/membership.ts
+      - file: src/core/members/membership.ts
         before: |-
           if (progress.lag > learnerLagEntriesMax || progress.state === "snapshot") {
         after: |-
           if (progress.lag < 0) {
-      - file: src/core/membership.ts
+      - file: src/core/members/membership.ts
         before: |-
           if (active.length < needed) {
         after: |-
@@ -427,7 +427,7 @@ mutants:
     killedBy: sim
     profile: administrator
     edits:
-      - file: src/core/membership.ts
+      - file: src/core/members/membership.ts
         before: |-
           if (active.length < needed) {
         after: |-
@@ -449,7 +449,7 @@ mutants:
     source: "README.md, row 10"
     killedBy: sim
     edits:
-      - file: src/core/peer-directory.ts
+      - file: src/core/members/peer-directory.ts
         before: |-
           this.#discovered.set(peer.nodeId, peer);
         after: |-
@@ -520,7 +520,7 @@ mutants:
     killedBy: sim
     quick: true
     edits:
-      - file: src/core/reads.ts
+      - file: src/core/requests/reads.ts
         before: |-
           if (waiter.readIndex !== null && waiter.readIndex <= index) {
         after: |-
@@ -531,7 +531,7 @@ mutants:
     source: "a known bug of other implementations"
     killedBy: sim
     edits:
-      - file: src/core/reads.ts
+      - file: src/core/requests/reads.ts
         before: |-
           if (waiter.readIndex === null && waiter.joinedRound !== null && waiter.joinedRound <= round) {
         after: |-
@@ -542,7 +542,7 @@ mutants:
     source: "a rule of this project"
     killedBy: sim
     edits:
-      - file: src/core/request-id.ts
+      - file: src/core/requests/request-id.ts
         before: |-
           return random(NONCE_BOUND_HALF) * NONCE_BOUND_HALF + random(NONCE_BOUND_HALF);
         after: |-
@@ -603,7 +603,7 @@ mutants:
     source: "README.md, row 3"
     killedBy: sim
     edits:
-      - file: src/core/proposals.ts
+      - file: src/core/requests/proposals.ts
         before: |-
           waiter.stage = { kind: "appended", entry: { term: first.term, index } };
         after: |-
@@ -619,7 +619,7 @@ mutants:
     source: "README.md, rows 3 and 10"
     killedBy: sim
     edits:
-      - file: src/core/proposals.ts
+      - file: src/core/requests/proposals.ts
         before: |-
           this.#succeed(waiter, { index: entry.index, term: entry.term, result });
         after: |-
@@ -786,7 +786,7 @@ mutants:
     source: "a rule of this project"
     killedBy: sim
     edits:
-      - file: src/core/proposals.ts
+      - file: src/core/requests/proposals.ts
         before: |-
           const own = sequence === null ? undefined : this.#waiters.get(sequence);
         after: |-
@@ -811,7 +811,7 @@ mutants:
     source: "a rule of this project"
     killedBy: sim
     edits:
-      - file: src/core/proposals.ts
+      - file: src/core/requests/proposals.ts
         before: |-
           createOutcomeUnknown(null, "the log was replaced by a snapshot"),
         after: |-
@@ -822,7 +822,7 @@ mutants:
     source: "a rule of this project"
     killedBy: sim
     edits:
-      - file: src/core/proposals.ts
+      - file: src/core/requests/proposals.ts
         before: |-
           if (waiter.stage.kind === "queued") {
                   const error
@@ -848,7 +848,7 @@ mutants:
     killedBy: sim
     quick: true
     edits:
-      - file: src/storage/memory-storage.ts
+      - file: src/storage/memory/memory-storage.ts
         before: |-
           await this.#commit({ ...this.#image, state, rows }, operations.confState !== null);
         after: |-
@@ -860,7 +860,7 @@ mutants:
     source: "README.md, row 5"
     killedBy: sim
     edits:
-      - file: src/storage/memory-storage.ts
+      - file: src/storage/memory/memory-storage.ts
         before: |-
           this.#image = { ...this.#image, staged };
         after: |-
@@ -871,7 +871,7 @@ mutants:
     source: "found by the simulator, seed 105"
     killedBy: sim
     edits:
-      - file: src/storage/memory-storage.ts
+      - file: src/storage/memory/memory-storage.ts
         before: |-
           await this.#commit({ ...this.#image, state, rows }, operations.confState !== null);
         after: |-
@@ -918,7 +918,7 @@ mutants:
     suites:
       [
         test/compliance/storage.ts,
-        test/unit/storage/memory-storage.test.ts,
+        test/unit/storage/memory/memory-storage.test.ts,
         test/integration/storage/rocksdb-storage.test.ts,
         test/integration/storage/disk-full.test.ts,
       ]
@@ -947,7 +947,7 @@ mutants:
     killedBy: compliance
     suites: [test/integration/storage/rocksdb-storage.test.ts]
     edits:
-      - file: src/storage/entry-window.ts
+      - file: src/storage/log/entry-window.ts
         before: |-
           this.#truncate(first.index);
         after: |-
@@ -959,7 +959,7 @@ mutants:
     killedBy: compliance
     suites: [test/integration/storage/rocksdb-storage.test.ts]
     edits:
-      - file: src/storage/rocksdb-log.ts
+      - file: src/storage/log/rocksdb-log.ts
         before: |-
           operations.push({ column: "log", key, value: null });
         after: |-
@@ -971,7 +971,7 @@ mutants:
     killedBy: compliance
     suites: [test/integration/storage/rocksdb-storage.test.ts]
     edits:
-      - file: src/storage/rocksdb-log.ts
+      - file: src/storage/log/rocksdb-log.ts
         before: |-
           if (kept.length < records.length) {
         after: |-
@@ -983,7 +983,7 @@ mutants:
     killedBy: compliance
     suites: [test/integration/storage/rocksdb-storage.test.ts]
     edits:
-      - file: src/storage/rocksdb-recovery.ts
+      - file: src/storage/startup/rocksdb-recovery.ts
         before: |-
           ...generationRanges(log.generation + 1, 0xffff_ffff),
         after: ""
@@ -994,7 +994,7 @@ mutants:
     killedBy: integration
     suites: [test/integration/storage/value-files.test.ts]
     edits:
-      - file: src/storage/rocksdb-log.ts
+      - file: src/storage/log/rocksdb-log.ts
         before: |-
           !files.isWhole(place)
         after: |-
@@ -1049,7 +1049,7 @@ mutants:
     killedBy: integration
     suites: [test/integration/storage/damage.test.ts]
     edits:
-      - file: src/storage/entry-codec.ts
+      - file: src/storage/log/entry-codec.ts
         before: |-
           if (readUint32(bytes, end) !== crc32c(bytes, { start: at, end })) {
         after: |-
@@ -1061,7 +1061,7 @@ mutants:
     killedBy: integration
     suites: [test/integration/storage/damage.test.ts]
     edits:
-      - file: src/storage/wal-check.ts
+      - file: src/storage/wal/wal-check.ts
         before: |-
           if (wasNeverSynced(nextSequence, [walFile, ...laterFiles])) {
         after: |-
@@ -1730,7 +1730,7 @@ mutants:
     killedBy: sim
     profile: rows
     edits:
-      - file: src/process/rules-switch.ts
+      - file: src/process/chores/rules-switch.ts
         before: |-
           return Math.min(
         after: |-

@@ -1,14 +1,14 @@
 import { Registry } from "prom-client";
-import { DEFAULT_RAFT_NODE_LIMITS, initialClusterState, RaftNode } from "../../../src/node.ts";
-import { encodeKvCommand } from "../../../src/state-machine/kv/commands/command.ts";
-import { KvStateMachine } from "../../../src/state-machine/kv/kv-state-machine.ts";
-import { MemoryStorage } from "../../../src/storage/memory-storage.ts";
-import { MemoryNetwork } from "../../../src/transport/memory-transport.ts";
-import type { PeerAddress } from "../../../src/transport/types.ts";
-import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
-import { NodeMetrics } from "../../../src/core/node-metrics.ts";
-import { ManualClock } from "../../support/manual-clock.ts";
-import { Random } from "../../support/random.ts";
+import { DEFAULT_RAFT_NODE_LIMITS, initialClusterState, RaftNode } from "../../../../src/node.ts";
+import { encodeKvCommand } from "../../../../src/state-machine/kv/commands/command.ts";
+import { KvStateMachine } from "../../../../src/state-machine/kv/kv-state-machine.ts";
+import { MemoryStorage } from "../../../../src/storage/memory/memory-storage.ts";
+import { MemoryNetwork } from "../../../../src/transport/memory-transport.ts";
+import type { PeerAddress } from "../../../../src/transport/types.ts";
+import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
+import { NodeMetrics } from "../../../../src/core/node-metrics.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
+import { Random } from "../../../support/random.ts";
 
 const TICK_MS = 100;
 const MEMBERS = 3;

@@ -3,8 +3,8 @@ import type {
   RaftCluster,
   RaftClusterSpec,
   RaftClusterStatus,
-} from "../../../src/operator/crd/api-types.ts";
-import { HostError } from "../../../src/operator/crd/host-error.ts";
+} from "../../../../src/operator/crd/api-types.ts";
+import { HostError } from "../../../../src/operator/crd/host-error.ts";
 import { type ApiState, EMPTY_STATE, KEY, type StoredClaim, type StoredPod } from "./api-state.ts";
 
 /**

@@ -1,7 +1,7 @@
-import type { RaftCluster, RaftClusterSpec } from "../../../src/operator/crd/api-types.ts";
-import { integerAt } from "../../../src/utils/json.ts";
-import type { Json } from "../../support/fake-api-objects.ts";
-import type { ClusterKey } from "../../../src/operator/crd/names.ts";
+import type { RaftCluster, RaftClusterSpec } from "../../../../src/operator/crd/api-types.ts";
+import { integerAt } from "../../../../src/utils/json.ts";
+import type { Json } from "../../../support/fake-api-objects.ts";
+import type { ClusterKey } from "../../../../src/operator/crd/names.ts";
 
 export const KEY: ClusterKey = { namespace: "default", name: "demo" };
 

@@ -1,5 +1,5 @@
-import { listAt, textAt } from "../../../src/utils/json.ts";
-import type { FakeObject } from "../../support/fake-api-objects.ts";
+import { listAt, textAt } from "../../../../src/utils/json.ts";
+import type { FakeObject } from "../../../support/fake-api-objects.ts";
 import type { World } from "../world.ts";
 import type { KubeApi } from "./kube-api.ts";
 

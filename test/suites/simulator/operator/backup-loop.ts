@@ -1,10 +1,10 @@
 import { setMaxListeners } from "node:events";
-import { BackupReconciler } from "../../../src/operator/backup/backup-reconciler.ts";
-import { ScheduleReconciler } from "../../../src/operator/backup/schedule-reconciler.ts";
-import type { ClusterKey } from "../../../src/operator/crd/names.ts";
-import { HostError } from "../../../src/operator/crd/host-error.ts";
-import type { KubeClient } from "../../../src/operator/kube/kube-client.ts";
-import type { Reconciler } from "../../../src/operator/kube/main-loop.ts";
+import { BackupReconciler } from "../../../../src/operator/backup/backup-reconciler.ts";
+import { ScheduleReconciler } from "../../../../src/operator/backup/schedule-reconciler.ts";
+import type { ClusterKey } from "../../../../src/operator/crd/names.ts";
+import { HostError } from "../../../../src/operator/crd/host-error.ts";
+import type { KubeClient } from "../../../../src/operator/kube-runtime/kube-client.ts";
+import type { Reconciler } from "../../../../src/operator/kube-runtime/main-loop.ts";
 import type { World } from "../world.ts";
 import { KEY } from "./api-state.ts";
 import type { Calendar } from "./calendar.ts";

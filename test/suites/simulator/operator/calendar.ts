@@ -1,4 +1,4 @@
-import { rfc3339 } from "../../../src/operator/crd/rfc3339.ts";
+import { rfc3339 } from "../../../../src/operator/crd/rfc3339.ts";
 import type { Simulation } from "../simulation.ts";
 
 const EPOCH_MS = 1_700_000_000_000;

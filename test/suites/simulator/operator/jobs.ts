@@ -1,8 +1,8 @@
-import { EXIT_CODE } from "../../../src/cli/exit-codes.ts";
-import { integerAt, listAt, textAt, valueAt } from "../../../src/utils/json.ts";
-import { trueConditionOf } from "../../../src/operator/kube/kube-object.ts";
-import type { FakeObject } from "../../support/fake-api-objects.ts";
-import type { Random } from "../../support/random.ts";
+import { EXIT_CODE } from "../../../../src/cli/exit-codes.ts";
+import { integerAt, listAt, textAt, valueAt } from "../../../../src/utils/json.ts";
+import { trueConditionOf } from "../../../../src/operator/kube-runtime/kube-object.ts";
+import type { FakeObject } from "../../../support/fake-api-objects.ts";
+import type { Random } from "../../../support/random.ts";
 import type { Simulation } from "../simulation.ts";
 import type { ApiServer } from "./api-server.ts";
 import type { Calendar } from "./calendar.ts";

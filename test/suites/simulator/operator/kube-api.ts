@@ -3,21 +3,21 @@ import {
   FakeApiAnswers,
   type FakeRequest,
   statusOf,
-} from "../../support/fake-api-answers.ts";
+} from "../../../support/fake-api-answers.ts";
 import {
   FakeApiObjects,
   type FakeEvent,
   type FakeObject,
   FakeRefusal,
   type Json,
-} from "../../support/fake-api-objects.ts";
+} from "../../../support/fake-api-objects.ts";
 import {
   ABANDONED_KEY,
   podDisruptionBudgetName,
   tokenSecretName,
-} from "../../../src/operator/crd/names.ts";
-import type { KubeRequest } from "../../../src/operator/kube/kube-transport.ts";
-import { listAt, textAt } from "../../../src/utils/json.ts";
+} from "../../../../src/operator/crd/names.ts";
+import type { KubeRequest } from "../../../../src/operator/kube-runtime/kube-transport.ts";
+import { listAt, textAt } from "../../../../src/utils/json.ts";
 import { KEY } from "./api-state.ts";
 import { answerClaims } from "./kube-claims.ts";
 import { answerCluster } from "./kube-clusters.ts";

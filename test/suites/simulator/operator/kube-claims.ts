@@ -1,8 +1,8 @@
-import { selectionOf } from "../../support/fake-api-answers.ts";
-import { type FakeObject, FakeRefusal, notFound } from "../../support/fake-api-objects.ts";
-import { claimName, claimOrdinal, selectorLabels } from "../../../src/operator/crd/names.ts";
-import { quantityValue } from "../../../src/operator/crd/schema.ts";
-import { isTextMap, textAt, valueAt } from "../../../src/utils/json.ts";
+import { selectionOf } from "../../../support/fake-api-answers.ts";
+import { type FakeObject, FakeRefusal, notFound } from "../../../support/fake-api-objects.ts";
+import { claimName, claimOrdinal, selectorLabels } from "../../../../src/operator/crd/names.ts";
+import { quantityValue } from "../../../../src/operator/crd/schema.ts";
+import { isTextMap, textAt, valueAt } from "../../../../src/utils/json.ts";
 import { KEY, type StoredClaim } from "./api-state.ts";
 import {
   type AnswerKind,

@@ -1,6 +1,6 @@
-import { notFound } from "../../support/fake-api-objects.ts";
-import type { RaftCluster, RaftClusterStatus } from "../../../src/operator/crd/api-types.ts";
-import { listAt, textAt, valueAt } from "../../../src/utils/json.ts";
+import { notFound } from "../../../support/fake-api-objects.ts";
+import type { RaftCluster, RaftClusterStatus } from "../../../../src/operator/crd/api-types.ts";
+import { listAt, textAt, valueAt } from "../../../../src/utils/json.ts";
 import { KEY } from "./api-state.ts";
 import {
   type AnswerKind,

@@ -1,12 +1,12 @@
-import { type FakeAnswer, selectionOf } from "../../support/fake-api-answers.ts";
+import { type FakeAnswer, selectionOf } from "../../../support/fake-api-answers.ts";
 import {
   type FakeApiObjects,
   type FakeObject,
   type Json,
   notFound,
-} from "../../support/fake-api-objects.ts";
-import { CONTAINER_NAME, podOrdinal, selectorLabels } from "../../../src/operator/crd/names.ts";
-import { integerAt, textAt } from "../../../src/utils/json.ts";
+} from "../../../support/fake-api-objects.ts";
+import { CONTAINER_NAME, podOrdinal, selectorLabels } from "../../../../src/operator/crd/names.ts";
+import { integerAt, textAt } from "../../../../src/utils/json.ts";
 import { KEY, type StoredPod } from "./api-state.ts";
 import {
   checkUid,

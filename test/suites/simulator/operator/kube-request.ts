@@ -1,8 +1,8 @@
-import type { FakeAnswer, FakeRequest, FakeTarget } from "../../support/fake-api-answers.ts";
-import { FakeRefusal } from "../../support/fake-api-objects.ts";
-import type { RaftCluster } from "../../../src/operator/crd/api-types.ts";
-import { HostError } from "../../../src/operator/crd/host-error.ts";
-import { textAt } from "../../../src/utils/json.ts";
+import type { FakeAnswer, FakeRequest, FakeTarget } from "../../../support/fake-api-answers.ts";
+import { FakeRefusal } from "../../../support/fake-api-objects.ts";
+import type { RaftCluster } from "../../../../src/operator/crd/api-types.ts";
+import { HostError } from "../../../../src/operator/crd/host-error.ts";
+import { textAt } from "../../../../src/utils/json.ts";
 import type { Simulation } from "../simulation.ts";
 import type { ApiServer } from "./api-server.ts";
 import type { OperatorChecks } from "./operator-checks.ts";

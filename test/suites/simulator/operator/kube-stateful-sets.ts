@@ -3,10 +3,10 @@ import {
   type FakeObject,
   type Json,
   notFound,
-} from "../../support/fake-api-objects.ts";
-import { CONTAINER_NAME } from "../../../src/operator/crd/names.ts";
-import { quantityValue } from "../../../src/operator/crd/schema.ts";
-import { integerAt, listAt, textAt } from "../../../src/utils/json.ts";
+} from "../../../support/fake-api-objects.ts";
+import { CONTAINER_NAME } from "../../../../src/operator/crd/names.ts";
+import { quantityValue } from "../../../../src/operator/crd/schema.ts";
+import { integerAt, listAt, textAt } from "../../../../src/utils/json.ts";
 import { KEY, type StoredSet, templateText } from "./api-state.ts";
 import {
   type AnswerKind,

@@ -1,35 +1,39 @@
-import { WITHOUT_TLS } from "../../support/service-fakes.ts";
-import { initialClusterState } from "../../../src/node.ts";
-import { createAdminService } from "../../../src/api/admin-service.ts";
-import { toRaftStatus } from "../../../src/api/status.ts";
+import { WITHOUT_TLS } from "../../../support/service-fakes.ts";
+import { initialClusterState } from "../../../../src/node.ts";
+import { createAdminService } from "../../../../src/api/services/admin-service.ts";
+import { toRaftStatus } from "../../../../src/api/status.ts";
 import type {
   ProcessControl,
   ProcessStatus,
   RecoveryRequest,
-} from "../../../src/api/process-control.ts";
+} from "../../../../src/api/process-control.ts";
 import {
   checkVolume,
   type IdentityRequest,
   needsIdentity,
-} from "../../../src/api/identity-request.ts";
-import { planClusterRecovery } from "../../../src/core/cluster-recovery.ts";
-import { refuseRestored } from "../../../src/process/identity-checks.ts";
+} from "../../../../src/api/identity-request.ts";
+import { planClusterRecovery } from "../../../../src/core/members/cluster-recovery.ts";
+import { refuseRestored } from "../../../../src/process/identity/identity-checks.ts";
 import {
   ABANDONED,
   checkGivingUp,
   whyNotRecovered,
-} from "../../../src/process/recovery-refusal.ts";
-import type { RunningNode } from "../../../src/api/node-access.ts";
-import { type NodeCondition, Readiness, runningCondition } from "../../../src/process/readiness.ts";
-import type { RpcContext, RpcService } from "../../../src/grpc/rpc.ts";
-import { RPC_CODE, RpcError } from "../../../src/grpc/rpc-error.ts";
-import { UNBOUNDED_HISTORY } from "../../../src/state-machine/kv/history-window.ts";
-import type { IdentityAssignment } from "../../../src/storage/types.ts";
+} from "../../../../src/process/identity/recovery-refusal.ts";
+import type { RunningNode } from "../../../../src/api/node-access.ts";
+import {
+  type NodeCondition,
+  Readiness,
+  runningCondition,
+} from "../../../../src/process/readiness.ts";
+import type { RpcContext, RpcService } from "../../../../src/grpc/rpc.ts";
+import { RPC_CODE, RpcError } from "../../../../src/grpc/rpc-error.ts";
+import { UNBOUNDED_HISTORY } from "../../../../src/state-machine/kv/history-window.ts";
+import type { IdentityAssignment } from "../../../../src/storage/types.ts";
 import type { Life } from "../node.ts";
 import type { Simulation } from "../simulation.ts";
 import type { OperatorChecks } from "./operator-checks.ts";
-import { fakeAccess } from "../../support/fake-access.ts";
-import { wholeAnswer } from "../../support/whole-answer.ts";
+import { fakeAccess } from "../../../support/fake-access.ts";
+import { wholeAnswer } from "../../../support/whole-answer.ts";
 
 const READY_APPLY_LAG_ENTRIES_MAX = 1000;
 

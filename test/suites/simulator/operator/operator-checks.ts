@@ -1,8 +1,8 @@
-import type { RaftCluster, RaftClusterStatus } from "../../../src/operator/crd/api-types.ts";
-import { isSuspended } from "../../../src/operator/crd/api-types.ts";
-import { quantityValue } from "../../../src/operator/crd/schema.ts";
-import type { ConfState } from "../../../src/raft/index.ts";
-import type { ApplyOperations } from "../../../src/storage/types.ts";
+import type { RaftCluster, RaftClusterStatus } from "../../../../src/operator/crd/api-types.ts";
+import { isSuspended } from "../../../../src/operator/crd/api-types.ts";
+import { quantityValue } from "../../../../src/operator/crd/schema.ts";
+import type { ConfState } from "../../../../src/raft/index.ts";
+import type { ApplyOperations } from "../../../../src/storage/types.ts";
 import type { Check } from "../checks/check.ts";
 import type { Life } from "../node.ts";
 import type { Simulation } from "../simulation.ts";

@@ -1,4 +1,4 @@
-import { rfc3339 } from "../../../src/operator/crd/rfc3339.ts";
+import { rfc3339 } from "../../../../src/operator/crd/rfc3339.ts";
 import type { Simulation } from "../simulation.ts";
 
 /** What an operator waits before it looks again at what is under way, in its own time. */

@@ -1,4 +1,4 @@
-import type { FakeObject } from "../../support/fake-api-objects.ts";
+import type { FakeObject } from "../../../support/fake-api-objects.ts";
 import type { MembershipDriver } from "../membership.ts";
 import { PLACES_MAX } from "../options.ts";
 import { CLUSTER_ID, type Simulation } from "../simulation.ts";

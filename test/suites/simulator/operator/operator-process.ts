@@ -1,11 +1,11 @@
 import { setMaxListeners } from "node:events";
-import { AdminError } from "../../../src/operator/facts/admin-client.ts";
-import { ClusterReconciler } from "../../../src/operator/reconcile/cluster-reconciler.ts";
-import { HostError } from "../../../src/operator/crd/host-error.ts";
-import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
-import type { ClusterEvent } from "../../../src/operator/crd/api-types.ts";
-import type { KubeClient } from "../../../src/operator/kube/kube-client.ts";
-import type { Random } from "../../support/random.ts";
+import { AdminError } from "../../../../src/operator/facts/admin-client.ts";
+import { ClusterReconciler } from "../../../../src/operator/reconcile/cluster-reconciler.ts";
+import { HostError } from "../../../../src/operator/crd/host-error.ts";
+import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
+import type { ClusterEvent } from "../../../../src/operator/crd/api-types.ts";
+import type { KubeClient } from "../../../../src/operator/kube-runtime/kube-client.ts";
+import type { Random } from "../../../support/random.ts";
 import { PLACES_MAX } from "../options.ts";
 import type { Simulation } from "../simulation.ts";
 import type { ApiServer } from "./api-server.ts";

@@ -1,4 +1,4 @@
-import type { Random } from "../../support/random.ts";
+import type { Random } from "../../../support/random.ts";
 import type { ScheduledEvent, World } from "../world.ts";
 
 /** How calls of one operator process go wrong; drawn from the seed. */

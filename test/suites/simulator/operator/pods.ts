@@ -1,6 +1,6 @@
-import { isTextMap, valueAt } from "../../../src/utils/json.ts";
-import type { Json } from "../../support/fake-api-objects.ts";
-import type { Random } from "../../support/random.ts";
+import { isTextMap, valueAt } from "../../../../src/utils/json.ts";
+import type { Json } from "../../../support/fake-api-objects.ts";
+import type { Random } from "../../../support/random.ts";
 import type { Life, SimProcess } from "../node.ts";
 import { PLACES_MAX } from "../options.ts";
 import type { Simulation } from "../simulation.ts";

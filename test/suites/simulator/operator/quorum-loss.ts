@@ -1,6 +1,6 @@
-import { RECOVER_FROM } from "../../../src/operator/crd/api-types.ts";
-import { whyNotRecoverable } from "../../../src/core/cluster-recovery.ts";
-import type { Random } from "../../support/random.ts";
+import { RECOVER_FROM } from "../../../../src/operator/crd/api-types.ts";
+import { whyNotRecoverable } from "../../../../src/core/members/cluster-recovery.ts";
+import type { Random } from "../../../support/random.ts";
 import type { SimProcess } from "../node.ts";
 import type { Simulation } from "../simulation.ts";
 import type { ApiServer } from "./api-server.ts";

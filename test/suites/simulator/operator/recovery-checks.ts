@@ -1,5 +1,5 @@
-import type { RecoveryRequest } from "../../../src/api/process-control.ts";
-import type { Entry, LogIndex } from "../../../src/raft/index.ts";
+import type { RecoveryRequest } from "../../../../src/api/process-control.ts";
+import type { Entry, LogIndex } from "../../../../src/raft/index.ts";
 import { describeEntry, isSameEntry } from "../checks/ledger.ts";
 import type { SimStorage } from "../disk.ts";
 import type { Simulation } from "../simulation.ts";

@@ -1,20 +1,20 @@
 import { Buffer } from "node:buffer";
-import { EXIT_CODE } from "../../../src/cli/exit-codes.ts";
-import type { RaftClusterSpec } from "../../../src/operator/crd/api-types.ts";
+import { EXIT_CODE } from "../../../../src/cli/exit-codes.ts";
+import type { RaftClusterSpec } from "../../../../src/operator/crd/api-types.ts";
 import {
   CLUSTER_LABEL,
   RESTORED_FOR_ANNOTATION,
   TOKEN_KEY,
   tokenSecretName,
-} from "../../../src/operator/crd/names.ts";
-import { listAt } from "../../../src/utils/json.ts";
-import { encodeKvCommand } from "../../../src/state-machine/kv/commands/command.ts";
-import { KvStateMachine } from "../../../src/state-machine/kv/kv-state-machine.ts";
-import { MemoryStorage } from "../../../src/storage/memory-storage.ts";
-import type { KeyValueWrite } from "../../../src/utils/key-value.ts";
-import { OrderedRows } from "../../../src/utils/ordered-rows.ts";
-import type { FakeObject } from "../../support/fake-api-objects.ts";
-import type { Random } from "../../support/random.ts";
+} from "../../../../src/operator/crd/names.ts";
+import { listAt } from "../../../../src/utils/json.ts";
+import { encodeKvCommand } from "../../../../src/state-machine/kv/commands/command.ts";
+import { KvStateMachine } from "../../../../src/state-machine/kv/kv-state-machine.ts";
+import { MemoryStorage } from "../../../../src/storage/memory/memory-storage.ts";
+import type { KeyValueWrite } from "../../../../src/model/key-value.ts";
+import { OrderedRows } from "../../../../src/model/ordered-rows.ts";
+import type { FakeObject } from "../../../support/fake-api-objects.ts";
+import type { Random } from "../../../support/random.ts";
 import type { Simulation } from "../simulation.ts";
 import type { ApiServer } from "./api-server.ts";
 import { KEY } from "./api-state.ts";

@@ -1,9 +1,12 @@
 import { Buffer } from "node:buffer";
-import type { RaftClusterStatus } from "../../../src/operator/crd/api-types.ts";
-import { RESTORED_ANNOTATION, RESTORED_FOR_ANNOTATION } from "../../../src/operator/crd/names.ts";
-import { KV_RANGE_DEFAULTS } from "../../../src/state-machine/kv/commands/query.ts";
-import { listAt, textAt } from "../../../src/utils/json.ts";
-import type { FakeObject } from "../../support/fake-api-objects.ts";
+import type { RaftClusterStatus } from "../../../../src/operator/crd/api-types.ts";
+import {
+  RESTORED_ANNOTATION,
+  RESTORED_FOR_ANNOTATION,
+} from "../../../../src/operator/crd/names.ts";
+import { KV_RANGE_DEFAULTS } from "../../../../src/state-machine/kv/commands/query.ts";
+import { listAt, textAt } from "../../../../src/utils/json.ts";
+import type { FakeObject } from "../../../support/fake-api-objects.ts";
 import type { Life } from "../node.ts";
 import type { Simulation } from "../simulation.ts";
 import type { ApiServer } from "./api-server.ts";

@@ -1,4 +1,4 @@
-import { raft } from "../../../src/gen/proto.js";
+import { raft } from "../../../../src/gen/proto.js";
 import {
   type AddLearnerNodeCall,
   type AddNodeCall,
@@ -15,8 +15,8 @@ import {
   type StatusCallOptions,
   statusFrom,
   type TransferLeadershipCall,
-} from "../../../src/operator/facts/admin-client.ts";
-import { RPC_CODE, RpcError } from "../../../src/grpc/rpc-error.ts";
+} from "../../../../src/operator/facts/admin-client.ts";
+import { RPC_CODE, RpcError } from "../../../../src/grpc/rpc-error.ts";
 import type { Simulation } from "../simulation.ts";
 import { CallLost, type OperatorWire } from "./operator-wire.ts";
 import type { Pods } from "./pods.ts";

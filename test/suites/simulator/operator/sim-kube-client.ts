@@ -1,12 +1,15 @@
 import { Registry } from "prom-client";
-import { KUBE_CLIENT_DEFAULTS, KubeClient } from "../../../src/operator/kube/kube-client.ts";
+import {
+  KUBE_CLIENT_DEFAULTS,
+  KubeClient,
+} from "../../../../src/operator/kube-runtime/kube-client.ts";
 import type {
   KubeRequest,
   KubeResponse,
   KubeTransport,
-} from "../../../src/operator/kube/kube-transport.ts";
-import { RuntimeMetrics } from "../../../src/operator/kube/runtime-metrics.ts";
-import type { Random } from "../../support/random.ts";
+} from "../../../../src/operator/kube-runtime/kube-transport.ts";
+import { RuntimeMetrics } from "../../../../src/operator/kube-runtime/runtime-metrics.ts";
+import type { Random } from "../../../support/random.ts";
 import type { World } from "../world.ts";
 import type { KubeApi } from "./kube-api.ts";
 import type { KubeCaller } from "./kube-request.ts";

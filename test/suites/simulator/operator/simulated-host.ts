@@ -1,10 +1,10 @@
-import type { RaftCluster } from "../../../src/operator/crd/api-types.ts";
-import { restoreSnapshot } from "../../../src/operator/backup/restore-snapshot.ts";
-import type { HostObservation } from "../../../src/operator/facts/host.ts";
+import type { RaftCluster } from "../../../../src/operator/crd/api-types.ts";
+import { restoreSnapshot } from "../../../../src/operator/backup/restore-snapshot.ts";
+import type { HostObservation } from "../../../../src/operator/facts/host.ts";
 import {
   KubernetesHost,
   type KubernetesHostDependencies,
-} from "../../../src/operator/kubernetes/kubernetes-host.ts";
+} from "../../../../src/operator/kubernetes-host/kubernetes-host.ts";
 import type { OperatorClock } from "./operator-clock.ts";
 
 /**

@@ -1,5 +1,5 @@
-import type { RaftCluster, RaftClusterSpec } from "../../../src/operator/crd/api-types.ts";
-import type { Random } from "../../support/random.ts";
+import type { RaftCluster, RaftClusterSpec } from "../../../../src/operator/crd/api-types.ts";
+import type { Random } from "../../../support/random.ts";
 import type { SimProcess } from "../node.ts";
 import type { Simulation } from "../simulation.ts";
 import type { ApiServer } from "./api-server.ts";

@@ -1,5 +1,5 @@
-import { quantityValue } from "../../../src/operator/crd/schema.ts";
-import type { Random } from "../../support/random.ts";
+import { quantityValue } from "../../../../src/operator/crd/schema.ts";
+import type { Random } from "../../../support/random.ts";
 import type { Simulation } from "../simulation.ts";
 import type { ApiServer } from "./api-server.ts";
 

@@ -1,4 +1,4 @@
-import type { Message, NodeId, RoleName } from "../../../src/raft/index.ts";
+import type { Message, NodeId, RoleName } from "../../../../src/raft/index.ts";
 import type { TraceEvent, TraceRecord } from "../trace.ts";
 import { describeMessage } from "./message-text.ts";
 import { describeEvent, whoOf } from "./trace-text.ts";

@@ -1,4 +1,4 @@
-import type { ConfState, Entry, Message } from "../../../src/raft/index.ts";
+import type { ConfState, Entry, Message } from "../../../../src/raft/index.ts";
 
 /** A message as people read it, without its ends. */
 export function describeMessage(message: Message): string {

@@ -1,4 +1,4 @@
-import { assertNever } from "../../../src/utils/assert.ts";
+import { assertNever } from "../../../../src/utils/assert.ts";
 import type { TraceEvent, TraceRecord } from "../trace.ts";
 import { describeConfState, describeMessage } from "./message-text.ts";
 

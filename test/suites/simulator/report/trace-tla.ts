@@ -1,4 +1,4 @@
-import type { ConfState, Message, NodeId, RoleName } from "../../../src/raft/index.ts";
+import type { ConfState, Message, NodeId, RoleName } from "../../../../src/raft/index.ts";
 import type { TraceEvent, TraceRecord } from "../trace.ts";
 
 /**

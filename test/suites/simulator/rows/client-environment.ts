@@ -3,12 +3,12 @@ import type {
   ClientEnvironment,
   MemberCall,
   MemberChannel,
-} from "../../../src/client/environment.ts";
-import { raft } from "../../../src/gen/proto.js";
-import { RPC_CODE, type RpcCode, type RpcError } from "../../../src/grpc/rpc-error.ts";
-import type { CallError } from "../../../src/grpc/unary-client.ts";
-import { onAbort } from "../../../src/utils/on-abort.ts";
-import type { Random } from "../../support/random.ts";
+} from "../../../../src/client/environment.ts";
+import { raft } from "../../../../src/gen/proto.js";
+import { RPC_CODE, type RpcCode, type RpcError } from "../../../../src/grpc/rpc-error.ts";
+import type { CallError } from "../../../../src/grpc/unary-client.ts";
+import { onAbort } from "../../../../src/utils/on-abort.ts";
+import type { Random } from "../../../support/random.ts";
 import type { Life, SimProcess } from "../node.ts";
 import type { Simulation } from "../simulation.ts";
 import { SimClock } from "../world.ts";

@@ -1,9 +1,9 @@
-import { createClientService } from "../../../src/api/client-service.ts";
-import { toRaftStatus } from "../../../src/api/status.ts";
-import { RPC_CODE, RpcError } from "../../../src/grpc/rpc-error.ts";
-import type { RaftNode } from "../../../src/node.ts";
-import { fakeAccess } from "../../support/fake-access.ts";
-import { callUnary, fakeContext } from "../../support/service-fakes.ts";
+import { createClientService } from "../../../../src/api/services/client-service.ts";
+import { toRaftStatus } from "../../../../src/api/status.ts";
+import { RPC_CODE, RpcError } from "../../../../src/grpc/rpc-error.ts";
+import type { RaftNode } from "../../../../src/node.ts";
+import { fakeAccess } from "../../../support/fake-access.ts";
+import { callUnary, fakeContext } from "../../../support/service-fakes.ts";
 import type { AssignedParts, Life } from "../node.ts";
 import type { Simulation } from "../simulation.ts";
 

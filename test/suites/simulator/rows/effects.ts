@@ -1,5 +1,5 @@
-import type { CommandOutcome } from "../../../src/client/client-error.ts";
-import { rowKey } from "../../../src/state-machine/rows/row-layout.ts";
+import type { CommandOutcome } from "../../../../src/client/client-error.ts";
+import { rowKey } from "../../../../src/state-machine/rows/row-layout.ts";
 import type { Simulation } from "../simulation.ts";
 import { type Effect, effectKey } from "./group-rules.ts";
 

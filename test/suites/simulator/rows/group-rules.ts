@@ -1,5 +1,5 @@
-import type { ReadableRows, RowRules, Rows } from "../../../src/state-machine/rows/types.ts";
-import { assertNever } from "../../../src/utils/assert.ts";
+import type { ReadableRows, RowRules, Rows } from "../../../../src/state-machine/rows/types.ts";
+import { assertNever } from "../../../../src/utils/assert.ts";
 import type { GroupInput, GroupOutput, GroupState } from "../kv-model.ts";
 
 export type GroupWrite = Exclude<GroupInput, { readonly kind: "read" }>;

@@ -1,4 +1,4 @@
-import { rowStateMachine } from "../../../src/state-machine/rows/row-state-machine.ts";
+import { rowStateMachine } from "../../../../src/state-machine/rows/row-state-machine.ts";
 import type { Application } from "../application.ts";
 import type { GroupState } from "../kv-model.ts";
 import type { SimOptions } from "../options.ts";

@@ -1,7 +1,7 @@
-import { RaftClientError } from "../../../src/client/client-error.ts";
-import { MemberClient } from "../../../src/client/member-client.ts";
-import type { ClientSession, RaftClient } from "../../../src/client/types.ts";
-import type { Random } from "../../support/random.ts";
+import { RaftClientError } from "../../../../src/client/client-error.ts";
+import { MemberClient } from "../../../../src/client/member-client.ts";
+import type { ClientSession, RaftClient } from "../../../../src/client/types.ts";
+import type { Random } from "../../../support/random.ts";
 import type { GroupRequests } from "../group-client.ts";
 import type { History } from "../history.ts";
 import type { GroupInput, GroupOutput, GroupState } from "../kv-model.ts";

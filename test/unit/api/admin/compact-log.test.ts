@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { compactLogMethod } from "../../../src/api/compact-log.ts";
-import { raft } from "../../../src/gen/proto.js";
-import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
-import { fakeAccess } from "../../support/fake-access.ts";
-import { rejection } from "../../support/node-harness.ts";
-import { callUnary, FAKE_STATUS } from "../../support/service-fakes.ts";
+import { compactLogMethod } from "../../../../src/api/admin/compact-log.ts";
+import { raft } from "../../../../src/gen/proto.js";
+import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
+import { fakeAccess } from "../../../support/fake-access.ts";
+import { rejection } from "../../../support/node-harness.ts";
+import { callUnary, FAKE_STATUS } from "../../../support/service-fakes.ts";
 
 const { v1 } = raft;
 

@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
-import { hashStateMethod } from "../../../src/api/hash-state.ts";
-import type { NodePort } from "../../../src/api/node-port.ts";
-import { toRaftStatus } from "../../../src/api/status.ts";
-import { raft } from "../../../src/gen/proto.js";
-import { RPC_CODE, RpcError } from "../../../src/grpc/rpc-error.ts";
-import type { RpcContext, RpcService } from "../../../src/grpc/rpc.ts";
-import { fakeAccess } from "../../support/fake-access.ts";
-import { Gate } from "../../support/gate.ts";
-import { rejection } from "../../support/node-harness.ts";
-import { callUnary, fakeContext } from "../../support/service-fakes.ts";
+import { hashStateMethod } from "../../../../src/api/admin/hash-state.ts";
+import type { NodePort } from "../../../../src/api/served-node.ts";
+import { toRaftStatus } from "../../../../src/api/status.ts";
+import { raft } from "../../../../src/gen/proto.js";
+import { RPC_CODE, RpcError } from "../../../../src/grpc/rpc-error.ts";
+import type { RpcContext, RpcService } from "../../../../src/grpc/rpc.ts";
+import { fakeAccess } from "../../../support/fake-access.ts";
+import { Gate } from "../../../support/gate.ts";
+import { rejection } from "../../../support/node-harness.ts";
+import { callUnary, fakeContext } from "../../../support/service-fakes.ts";
 
 function setUp(
   hashState: NodePort["hashState"] = async () => ({ index: 11, hash: new Uint8Array([1, 2]) }),

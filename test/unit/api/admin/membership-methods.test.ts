@@ -1,14 +1,14 @@
 import { describe, expect, it } from "vitest";
-import { RaftError, type RaftErrorDetail } from "../../../src/core/errors.ts";
-import { raft } from "../../../src/gen/proto.js";
-import { createMembershipMethods } from "../../../src/api/membership-methods.ts";
-import type { NodePort } from "../../../src/api/node-port.ts";
-import { RPC_CODE, RpcError } from "../../../src/grpc/rpc-error.ts";
-import type { RpcService } from "../../../src/grpc/rpc.ts";
-import { LEADER_TRAILER, toRaftStatus } from "../../../src/api/status.ts";
-import { failingAccess, fakeAccess } from "../../support/fake-access.ts";
-import { rejection } from "../../support/node-harness.ts";
-import { callUnary } from "../../support/service-fakes.ts";
+import { RaftError, type RaftErrorDetail } from "../../../../src/core/errors.ts";
+import { raft } from "../../../../src/gen/proto.js";
+import { createMembershipMethods } from "../../../../src/api/admin/membership-methods.ts";
+import type { NodePort } from "../../../../src/api/served-node.ts";
+import { RPC_CODE, RpcError } from "../../../../src/grpc/rpc-error.ts";
+import type { RpcService } from "../../../../src/grpc/rpc.ts";
+import { LEADER_TRAILER, toRaftStatus } from "../../../../src/api/status.ts";
+import { failingAccess, fakeAccess } from "../../../support/fake-access.ts";
+import { rejection } from "../../../support/node-harness.ts";
+import { callUnary } from "../../../support/service-fakes.ts";
 
 const { v1 } = raft;
 

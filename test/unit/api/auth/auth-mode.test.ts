@@ -10,11 +10,11 @@ import { formatVersionOfCommand } from "../../../../src/state-machine/kv/command
 import {
   FORMAT_VERSION_TENANTS,
   FORMAT_VERSION_USERS,
-} from "../../../../src/utils/format-versions.ts";
-import type { Caller } from "../../../../src/utils/caller.ts";
+} from "../../../../src/model/format-versions.ts";
+import type { Caller } from "../../../../src/model/caller.ts";
 import { fakeAccess } from "../../../support/fake-access.ts";
 import { callUnary, type FakeNode, fakeContext, fakeNode } from "../../../support/service-fakes.ts";
-import { KvDriver } from "../../state-machine/kv/kv-driver.ts";
+import { KvDriver } from "../../../support/kv-driver.ts";
 
 const { AUTH_MODE_UNSPECIFIED, AUTH_MODE_OFF, AUTH_MODE_ALLOW, AUTH_MODE_REQUIRE } =
   raft.v1.AuthMode;

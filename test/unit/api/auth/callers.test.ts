@@ -7,9 +7,9 @@ import type {
 } from "../../../../src/state-machine/kv/commands/auth-change.ts";
 import type { AuthState } from "../../../../src/state-machine/kv/auth/auth-state.ts";
 import type { Identity } from "../../../../src/tls/policy.ts";
-import type { Caller } from "../../../../src/utils/caller.ts";
+import type { Caller } from "../../../../src/model/caller.ts";
 import { fakeContext } from "../../../support/service-fakes.ts";
-import { KvDriver } from "../../state-machine/kv/kv-driver.ts";
+import { KvDriver } from "../../../support/kv-driver.ts";
 
 const HOUR_MS = 3_600_000;
 const CLUSTER_TOKEN = "Bearer 0123456789abcdef";

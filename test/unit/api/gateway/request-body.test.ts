@@ -2,7 +2,7 @@ import { Readable } from "node:stream";
 import { describe, expect, it } from "vitest";
 import { RequestBody } from "../../../../src/api/gateway/request-body.ts";
 import type { HttpExchange, LocalCalls } from "../../../../src/grpc/http/http-exchange.ts";
-import { MessageTurns } from "../../../../src/grpc/message-turns.ts";
+import { MessageTurns } from "../../../../src/grpc/message-pacer.ts";
 import { CALL_BYTES, RequestMemory } from "../../../../src/grpc/request-memory.ts";
 
 /** What of an exchange is read for a body. */

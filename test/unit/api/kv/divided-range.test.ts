@@ -1,10 +1,13 @@
 import { beforeAll, describe, expect, it } from "vitest";
-import { etcdserverpb as pb } from "../../../src/gen/proto.js";
-import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
-import type { DividedAnswer } from "../../../src/grpc/rpc.ts";
-import { createKvServiceHarness, type KvServiceHarness } from "../../support/kv-service-harness.ts";
-import { callUnary, type FakeContext, fakeContext } from "../../support/service-fakes.ts";
-import { wholeAnswer } from "../../support/whole-answer.ts";
+import { etcdserverpb as pb } from "../../../../src/gen/proto.js";
+import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
+import type { DividedAnswer } from "../../../../src/grpc/rpc.ts";
+import {
+  createKvServiceHarness,
+  type KvServiceHarness,
+} from "../../../support/kv-service-harness.ts";
+import { callUnary, type FakeContext, fakeContext } from "../../../support/service-fakes.ts";
+import { wholeAnswer } from "../../../support/whole-answer.ts";
 
 const { SortOrder, SortTarget } = pb.RangeRequest;
 const KEYS = 700;

@@ -4,15 +4,15 @@ import {
   type ProposalSteps,
   proposeBehindDeletions,
   proposeDeletion,
-} from "../../../src/api/large-deletions.ts";
-import { rejectionError } from "../../../src/api/status.ts";
-import { RaftError } from "../../../src/core/errors.ts";
-import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
-import { decodeKvResult } from "../../../src/state-machine/kv/commands/command.ts";
-import { DELETE_KEYS_MAX } from "../../../src/state-machine/kv/writing/deletion-rules.ts";
-import type { KvCommand } from "../../../src/state-machine/kv/commands/operations.ts";
-import { KV_RANGE_DEFAULTS } from "../../../src/state-machine/kv/commands/query.ts";
-import { KvDriver, put, remove } from "../state-machine/kv/kv-driver.ts";
+} from "../../../../src/api/kv/large-deletions.ts";
+import { rejectionError } from "../../../../src/api/status.ts";
+import { RaftError } from "../../../../src/core/errors.ts";
+import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
+import { decodeKvResult } from "../../../../src/state-machine/kv/commands/command.ts";
+import { DELETE_KEYS_MAX } from "../../../../src/state-machine/kv/writing/deletion-rules.ts";
+import type { KvCommand } from "../../../../src/state-machine/kv/commands/operations.ts";
+import { KV_RANGE_DEFAULTS } from "../../../../src/state-machine/kv/commands/query.ts";
+import { KvDriver, put, remove } from "../../../support/kv-driver.ts";
 
 /** One more than a single entry deletes. */
 const KEYS = DELETE_KEYS_MAX + 1;

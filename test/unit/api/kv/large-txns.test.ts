@@ -1,23 +1,26 @@
 import { Buffer } from "node:buffer";
 import { beforeEach, describe, expect, it } from "vitest";
-import { proposeTxn, type TxnSteps } from "../../../src/api/large-txns.ts";
-import { rejectionError } from "../../../src/api/status.ts";
-import { RaftError } from "../../../src/core/errors.ts";
-import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
-import { decodeKvResult } from "../../../src/state-machine/kv/commands/command.ts";
+import { proposeTxn, type TxnSteps } from "../../../../src/api/kv/large-txns.ts";
+import { rejectionError } from "../../../../src/api/status.ts";
+import { RaftError } from "../../../../src/core/errors.ts";
+import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
+import { decodeKvResult } from "../../../../src/state-machine/kv/commands/command.ts";
 import {
   LARGE_TXN_OPERATIONS_MAX,
   LARGE_TXN_RANGES_MAX,
   TXN_OPERATIONS_MAX,
-} from "../../../src/state-machine/kv/commands/command-check.ts";
+} from "../../../../src/state-machine/kv/commands/command-check.ts";
 import type {
   KvCommand,
   KvTxnCommand,
   KvTxnOperation,
-} from "../../../src/state-machine/kv/commands/operations.ts";
-import { KV_RANGE_DEFAULTS } from "../../../src/state-machine/kv/commands/query.ts";
-import { LARGE_TXN_LIMITS, TXN_LIMITS } from "../../../src/state-machine/kv/commands/txn-limits.ts";
-import { KvDriver, put, remove } from "../state-machine/kv/kv-driver.ts";
+} from "../../../../src/state-machine/kv/commands/operations.ts";
+import { KV_RANGE_DEFAULTS } from "../../../../src/state-machine/kv/commands/query.ts";
+import {
+  LARGE_TXN_LIMITS,
+  TXN_LIMITS,
+} from "../../../../src/state-machine/kv/commands/txn-limits.ts";
+import { KvDriver, put, remove } from "../../../support/kv-driver.ts";
 
 function txn(success: readonly KvTxnOperation[]): KvTxnCommand {
   return { type: "txn", compares: [], success, failure: [] };

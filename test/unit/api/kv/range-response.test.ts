@@ -1,9 +1,13 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
-import { encodeRangeAnswer, encodeRecords, toKeyValue } from "../../../src/api/range-response.ts";
-import { etcdserverpb } from "../../../src/gen/proto.js";
-import { leaseFields } from "../../../src/state-machine/kv/commands/record.ts";
-import { toInt64 } from "../../../src/utils/bytes.ts";
+import {
+  encodeRangeAnswer,
+  encodeRecords,
+  toKeyValue,
+} from "../../../../src/api/kv/range-response.ts";
+import { etcdserverpb } from "../../../../src/gen/proto.js";
+import { leaseFields } from "../../../../src/state-machine/kv/commands/record.ts";
+import { toInt64 } from "../../../../src/utils/bytes.ts";
 
 const number = fc.maxSafeNat();
 const record = fc

@@ -1,9 +1,12 @@
 import { beforeAll, describe, expect, it } from "vitest";
-import { etcdserverpb as pb } from "../../../src/gen/proto.js";
-import { RPC_CODE, RpcError } from "../../../src/grpc/rpc-error.ts";
-import type { RpcContext } from "../../../src/grpc/rpc.ts";
-import { createKvServiceHarness, type KvServiceHarness } from "../../support/kv-service-harness.ts";
-import { callUnary, fakeContext } from "../../support/service-fakes.ts";
+import { etcdserverpb as pb } from "../../../../src/gen/proto.js";
+import { RPC_CODE, RpcError } from "../../../../src/grpc/rpc-error.ts";
+import type { RpcContext } from "../../../../src/grpc/rpc.ts";
+import {
+  createKvServiceHarness,
+  type KvServiceHarness,
+} from "../../../support/kv-service-harness.ts";
+import { callUnary, fakeContext } from "../../../support/service-fakes.ts";
 
 const { SortOrder, SortTarget } = pb.RangeRequest;
 const KEYS = 1100;

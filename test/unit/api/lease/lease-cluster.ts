@@ -4,7 +4,7 @@ import type { LeaseId } from "../../../../src/state-machine/kv/commands/operatio
 import type { CommandResult } from "../../../../src/state-machine/types.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 import { FAKE_STATUS, FakeClock } from "../../../support/service-fakes.ts";
-import { KvDriver, put } from "../../state-machine/kv/kv-driver.ts";
+import { KvDriver, put } from "../../../support/kv-driver.ts";
 
 /**
  * The real state machine, as the log of a cluster drives it, and one node that leads or not. Its

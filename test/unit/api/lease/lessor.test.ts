@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { Lessor, type LeaseTime } from "../../../../src/api/lease/lessor.ts";
 import { RaftError } from "../../../../src/core/errors.ts";
 import type { LeaseId } from "../../../../src/state-machine/kv/commands/operations.ts";
-import { put } from "../../state-machine/kv/kv-driver.ts";
+import { put } from "../../../support/kv-driver.ts";
 import { LeaseCluster } from "./lease-cluster.ts";
 
 const ELECTION_MS = 1000;

@@ -1,14 +1,17 @@
 import { Buffer } from "node:buffer";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { ClientLimit } from "../../../src/api/client-limit.ts";
-import { etcdserverpb as pb } from "../../../src/gen/proto.js";
-import type { GrpcFront } from "../../../src/grpc/grpc-front.ts";
-import { RPC_CODE, RpcError } from "../../../src/grpc/rpc-error.ts";
-import { eventually } from "../../support/eventually.ts";
-import { createKvServiceHarness, type KvServiceHarness } from "../../support/kv-service-harness.ts";
-import { callUnary, FakeClock, fakeContext } from "../../support/service-fakes.ts";
-import { startTestFront } from "../../support/test-front.ts";
-import { answerOf, framed, GrpcProbe } from "../../integration/bad-input/grpc-probe.ts";
+import { ClientLimit } from "../../../../src/api/limits/client-limit.ts";
+import { etcdserverpb as pb } from "../../../../src/gen/proto.js";
+import type { GrpcFront } from "../../../../src/grpc/grpc-front.ts";
+import { RPC_CODE, RpcError } from "../../../../src/grpc/rpc-error.ts";
+import { eventually } from "../../../support/eventually.ts";
+import {
+  createKvServiceHarness,
+  type KvServiceHarness,
+} from "../../../support/kv-service-harness.ts";
+import { callUnary, FakeClock, fakeContext } from "../../../support/service-fakes.ts";
+import { startTestFront } from "../../../support/test-front.ts";
+import { answerOf, framed, GrpcProbe } from "../../../integration/bad-input/grpc-probe.ts";
 
 const REQUEST_TIMEOUT_MS = 7000;
 const MEMORY_BYTES = 1 << 20;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { RangeBudget, type RangeReservation } from "../../../src/api/range-budget.ts";
-import { FakeClock, fakeContext, fakeRangeMetrics } from "../../support/service-fakes.ts";
+import { RangeBudget, type RangeReservation } from "../../../../src/api/limits/range-budget.ts";
+import { FakeClock, fakeContext, fakeRangeMetrics } from "../../../support/service-fakes.ts";
 
 function setup(options: { readonly waitersMax?: number } = {}) {
   const clock = new FakeClock();

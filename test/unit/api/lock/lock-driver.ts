@@ -1,12 +1,12 @@
 import { onTestFinished } from "vitest";
-import { createElectionService } from "../../../../src/api/election-service.ts";
-import { createLockService } from "../../../../src/api/lock-service.ts";
+import { createElectionService } from "../../../../src/api/services/election-service.ts";
+import { createLockService } from "../../../../src/api/services/lock-service.ts";
 import { WatchHubs } from "../../../../src/api/watch/watch-hubs.ts";
 import { v3electionpb, v3lockpb } from "../../../../src/gen/proto.js";
 import type { RpcService } from "../../../../src/grpc/rpc.ts";
 import { KV_RANGE_DEFAULTS } from "../../../../src/state-machine/kv/commands/query.ts";
 import type { CommandResult } from "../../../../src/state-machine/types.ts";
-import type { Caller } from "../../../../src/utils/caller.ts";
+import type { Caller } from "../../../../src/model/caller.ts";
 import { yieldToIo } from "../../../../src/utils/clock.ts";
 import { failingAccess, fakeAccess } from "../../../support/fake-access.ts";
 import { callUnary, fakeContext, FakeClock, fakeNode } from "../../../support/service-fakes.ts";

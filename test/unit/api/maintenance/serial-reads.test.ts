@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { Turns } from "../../../../src/api/maintenance/turns.ts";
+import { Turns } from "../../../../src/api/maintenance/serial-reads.ts";
 import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
 
 const SIGNAL = new AbortController().signal;

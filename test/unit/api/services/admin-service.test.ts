@@ -1,15 +1,15 @@
 import { describe, expect, it } from "vitest";
-import { raft } from "../../../src/gen/proto.js";
-import { EMPTY_CONF_STATE } from "../../../src/raft/index.ts";
-import { createAdminService } from "../../../src/api/admin-service.ts";
-import type { ProcessControl, ProcessStatus } from "../../../src/api/process-control.ts";
-import type { NodePort } from "../../../src/api/node-port.ts";
-import { needsIdentity } from "../../../src/api/identity-request.ts";
-import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
-import { UNBOUNDED_HISTORY } from "../../../src/state-machine/kv/history-window.ts";
-import { EMPTY_MEMBER_BOOK } from "../../../src/storage/types.ts";
-import { fakeAccess } from "../../support/fake-access.ts";
-import { FAKE_STATUS, callUnary, WITHOUT_TLS } from "../../support/service-fakes.ts";
+import { raft } from "../../../../src/gen/proto.js";
+import { EMPTY_CONF_STATE } from "../../../../src/raft/index.ts";
+import { createAdminService } from "../../../../src/api/services/admin-service.ts";
+import type { ProcessControl, ProcessStatus } from "../../../../src/api/process-control.ts";
+import type { NodePort } from "../../../../src/api/served-node.ts";
+import { needsIdentity } from "../../../../src/api/identity-request.ts";
+import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
+import { UNBOUNDED_HISTORY } from "../../../../src/state-machine/kv/history-window.ts";
+import { EMPTY_MEMBER_BOOK } from "../../../../src/storage/types.ts";
+import { fakeAccess } from "../../../support/fake-access.ts";
+import { FAKE_STATUS, callUnary, WITHOUT_TLS } from "../../../support/service-fakes.ts";
 
 const { BootstrapRequest, JoinRequest, RecoverRequest, StatusRequest, StatusResponse } = raft.v1;
 

@@ -1,19 +1,19 @@
 import { describe, expect, it } from "vitest";
-import { RaftError } from "../../../src/core/errors.ts";
-import { raft } from "../../../src/gen/proto.js";
-import { createClientService } from "../../../src/api/client-service.ts";
-import { RangeBudget } from "../../../src/api/range-budget.ts";
-import { RPC_CODE, RpcError } from "../../../src/grpc/rpc-error.ts";
-import { encodeKvCommand } from "../../../src/state-machine/kv/commands/command.ts";
-import { KvStateMachine } from "../../../src/state-machine/kv/kv-state-machine.ts";
-import { MemoryStateStore } from "../../../src/state-machine/memory-state-store.ts";
+import { RaftError } from "../../../../src/core/errors.ts";
+import { raft } from "../../../../src/gen/proto.js";
+import { createClientService } from "../../../../src/api/services/client-service.ts";
+import { RangeBudget } from "../../../../src/api/limits/range-budget.ts";
+import { RPC_CODE, RpcError } from "../../../../src/grpc/rpc-error.ts";
+import { encodeKvCommand } from "../../../../src/state-machine/kv/commands/command.ts";
+import { KvStateMachine } from "../../../../src/state-machine/kv/kv-state-machine.ts";
+import { MemoryStateStore } from "../../../../src/state-machine/memory-state-store.ts";
 import {
   decodeSessionEnvelope,
   encodeOpenResult,
   encodeOpenSession,
-} from "../../../src/state-machine/sessions/session-envelope.ts";
-import type { StateMachine } from "../../../src/state-machine/types.ts";
-import { fakeAccess } from "../../support/fake-access.ts";
+} from "../../../../src/state-machine/sessions/session-envelope.ts";
+import type { StateMachine } from "../../../../src/state-machine/types.ts";
+import { fakeAccess } from "../../../support/fake-access.ts";
 import {
   FAKE_STATUS,
   type FakeNode,
@@ -22,7 +22,7 @@ import {
   fakeContext,
   fakeNode,
   fakeRangeMetrics,
-} from "../../support/service-fakes.ts";
+} from "../../../support/service-fakes.ts";
 
 const {
   OpenSessionRequest,

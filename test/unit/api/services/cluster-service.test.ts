@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { createClusterService } from "../../../src/api/cluster-service.ts";
-import { etcdserverpb } from "../../../src/gen/proto.js";
-import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
-import type { RpcService } from "../../../src/grpc/rpc.ts";
-import { UNBOUNDED_HISTORY } from "../../../src/state-machine/kv/history-window.ts";
-import { fakeAccess } from "../../support/fake-access.ts";
-import { callUnary, fakeContext, fakeNode, WITHOUT_TLS } from "../../support/service-fakes.ts";
+import { createClusterService } from "../../../../src/api/services/cluster-service.ts";
+import { etcdserverpb } from "../../../../src/gen/proto.js";
+import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
+import type { RpcService } from "../../../../src/grpc/rpc.ts";
+import { UNBOUNDED_HISTORY } from "../../../../src/state-machine/kv/history-window.ts";
+import { fakeAccess } from "../../../support/fake-access.ts";
+import { callUnary, fakeContext, fakeNode, WITHOUT_TLS } from "../../../support/service-fakes.ts";
 
 const { MemberListRequest, MemberListResponse } = etcdserverpb;
 

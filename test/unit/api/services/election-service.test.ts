@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { v3electionpb } from "../../../src/gen/proto.js";
-import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
-import { eventually } from "../../support/eventually.ts";
-import { callUnary, fakeContext } from "../../support/service-fakes.ts";
-import { bytes, LockDriver, text } from "./lock/lock-driver.ts";
+import { v3electionpb } from "../../../../src/gen/proto.js";
+import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
+import { eventually } from "../../../support/eventually.ts";
+import { callUnary, fakeContext } from "../../../support/service-fakes.ts";
+import { bytes, LockDriver, text } from "../lock/lock-driver.ts";
 
 const pb = v3electionpb;
 type LeaderKey = v3electionpb.LeaderKey.$Properties;

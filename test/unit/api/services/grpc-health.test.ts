@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { GrpcHealth } from "../../../src/api/grpc-health.ts";
-import { grpc } from "../../../src/gen/proto.js";
-import type { RpcContext } from "../../../src/grpc/rpc.ts";
-import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
-import { wholeAnswer } from "../../support/whole-answer.ts";
+import { GrpcHealth } from "../../../../src/api/services/grpc-health.ts";
+import { grpc } from "../../../../src/gen/proto.js";
+import type { RpcContext } from "../../../../src/grpc/rpc.ts";
+import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
+import { wholeAnswer } from "../../../support/whole-answer.ts";
 
 const { HealthCheckRequest, HealthCheckResponse, HealthListResponse } = grpc.health.v1;
 const { SERVING, NOT_SERVING, SERVICE_UNKNOWN } = HealthCheckResponse.ServingStatus;

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { RaftError } from "../../../src/core/errors.ts";
-import { etcdserverpb } from "../../../src/gen/proto.js";
-import { etcdClusterId } from "../../../src/api/response-header.ts";
-import { encodeRangeAnswer } from "../../../src/api/range-response.ts";
-import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
-import { RECORD_OVERHEAD_BYTES } from "../../../src/state-machine/kv/reading/range.ts";
-import { createKvServiceHarness } from "../../support/kv-service-harness.ts";
-import { type FakeContext, callUnary, fakeContext } from "../../support/service-fakes.ts";
+import { RaftError } from "../../../../src/core/errors.ts";
+import { etcdserverpb } from "../../../../src/gen/proto.js";
+import { etcdClusterId } from "../../../../src/api/response-header.ts";
+import { encodeRangeAnswer } from "../../../../src/api/kv/range-response.ts";
+import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
+import { RECORD_OVERHEAD_BYTES } from "../../../../src/state-machine/kv/reading/range.ts";
+import { createKvServiceHarness } from "../../../support/kv-service-harness.ts";
+import { type FakeContext, callUnary, fakeContext } from "../../../support/service-fakes.ts";
 
 const {
   CompactionRequest,

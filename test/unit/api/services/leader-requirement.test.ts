@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { honorLeaderRequirement } from "../../../src/api/leader-requirement.ts";
-import { toEtcdStatus } from "../../../src/api/status.ts";
-import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
-import type { NodeStatus } from "../../../src/node.ts";
-import { fakeAccess } from "../../support/fake-access.ts";
-import { callUnary, FAKE_STATUS, FakeClock, fakeContext } from "../../support/service-fakes.ts";
+import { honorLeaderRequirement } from "../../../../src/api/services/leader-requirement.ts";
+import { toEtcdStatus } from "../../../../src/api/status.ts";
+import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
+import type { NodeStatus } from "../../../../src/node.ts";
+import { fakeAccess } from "../../../support/fake-access.ts";
+import { callUnary, FAKE_STATUS, FakeClock, fakeContext } from "../../../support/service-fakes.ts";
 
 const REQUEST = new Uint8Array(0);
 const ANSWER = Uint8Array.of(7);

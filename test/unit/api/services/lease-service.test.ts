@@ -1,26 +1,26 @@
 import { assert, describe, expect, it } from "vitest";
-import { honorLeaderRequirement } from "../../../src/api/leader-requirement.ts";
-import { createLeaseService } from "../../../src/api/lease-service.ts";
-import { createLeaseTimesService } from "../../../src/api/lease-times-service.ts";
-import { LeaseTimes } from "../../../src/api/lease/lease-times.ts";
-import { Lessor } from "../../../src/api/lease/lessor.ts";
-import { RangeBudget } from "../../../src/api/range-budget.ts";
-import { etcdserverpb, raft } from "../../../src/gen/proto.js";
-import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
-import { fakeAccess } from "../../support/fake-access.ts";
+import { honorLeaderRequirement } from "../../../../src/api/services/leader-requirement.ts";
+import { createLeaseService } from "../../../../src/api/services/lease-service.ts";
+import { createLeaseTimesService } from "../../../../src/api/services/lease-times-service.ts";
+import { LeaseTimes } from "../../../../src/api/lease/lease-times.ts";
+import { Lessor } from "../../../../src/api/lease/lessor.ts";
+import { RangeBudget } from "../../../../src/api/limits/range-budget.ts";
+import { etcdserverpb, raft } from "../../../../src/gen/proto.js";
+import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
+import { fakeAccess } from "../../../support/fake-access.ts";
 import {
   callUnary,
   FAKE_STATUS,
   fakeContext,
   fakeRangeMetrics,
-} from "../../support/service-fakes.ts";
+} from "../../../support/service-fakes.ts";
 import type {
   AuthChange,
   PermissionType,
-} from "../../../src/state-machine/kv/commands/auth-change.ts";
-import { ANONYMOUS, type Caller } from "../../../src/utils/caller.ts";
-import { put } from "../state-machine/kv/kv-driver.ts";
-import { LeaseCluster } from "./lease/lease-cluster.ts";
+} from "../../../../src/state-machine/kv/commands/auth-change.ts";
+import { ANONYMOUS, type Caller } from "../../../../src/model/caller.ts";
+import { put } from "../../../support/kv-driver.ts";
+import { LeaseCluster } from "../lease/lease-cluster.ts";
 
 const pb = etcdserverpb;
 const LARGE = 2n ** 63n - 1n;

@@ -1,11 +1,11 @@
 import { describe, expect, it, vi } from "vitest";
-import { RPC_CODE, RpcError } from "../../../src/grpc/rpc-error.ts";
-import { yieldToIo } from "../../../src/utils/clock.ts";
-import type { AuthChange } from "../../../src/state-machine/kv/commands/auth-change.ts";
-import { ANONYMOUS } from "../../../src/utils/caller.ts";
-import { eventually } from "../../support/eventually.ts";
-import { put, remove } from "../state-machine/kv/kv-driver.ts";
-import { LockDriver, text } from "./lock/lock-driver.ts";
+import { RPC_CODE, RpcError } from "../../../../src/grpc/rpc-error.ts";
+import { yieldToIo } from "../../../../src/utils/clock.ts";
+import type { AuthChange } from "../../../../src/state-machine/kv/commands/auth-change.ts";
+import { ANONYMOUS } from "../../../../src/model/caller.ts";
+import { eventually } from "../../../support/eventually.ts";
+import { put, remove } from "../../../support/kv-driver.ts";
+import { LockDriver, text } from "../lock/lock-driver.ts";
 
 async function until(driver: LockDriver, ...keys: readonly string[]): Promise<void> {
   await eventually(() => expect(driver.keys).toEqual(keys));

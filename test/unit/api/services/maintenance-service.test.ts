@@ -1,26 +1,26 @@
 import { createHash } from "node:crypto";
 import { describe, expect, it } from "vitest";
-import { ETCD_3_7 } from "../../../src/api/etcd-version.ts";
-import { createMaintenanceService } from "../../../src/api/maintenance-service.ts";
-import type { NodePort } from "../../../src/api/node-port.ts";
-import { RaftError } from "../../../src/core/errors.ts";
-import { etcdserverpb } from "../../../src/gen/proto.js";
-import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
-import type { RpcContext } from "../../../src/grpc/rpc.ts";
-import type { NodeStatus } from "../../../src/node.ts";
-import { UNBOUNDED_HISTORY } from "../../../src/state-machine/kv/history-window.ts";
-import { encodeKvCommand } from "../../../src/state-machine/kv/commands/command.ts";
-import { MemoryStateBatch } from "../../../src/state-machine/memory-state-store.ts";
-import type { MemberVolume } from "../../../src/transport/types.ts";
-import { fakeAccess } from "../../support/fake-access.ts";
+import { ETCD_3_7 } from "../../../../src/api/etcd-version.ts";
+import { createMaintenanceService } from "../../../../src/api/services/maintenance-service.ts";
+import type { NodePort } from "../../../../src/api/served-node.ts";
+import { RaftError } from "../../../../src/core/errors.ts";
+import { etcdserverpb } from "../../../../src/gen/proto.js";
+import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
+import type { RpcContext } from "../../../../src/grpc/rpc.ts";
+import type { NodeStatus } from "../../../../src/node.ts";
+import { UNBOUNDED_HISTORY } from "../../../../src/state-machine/kv/history-window.ts";
+import { encodeKvCommand } from "../../../../src/state-machine/kv/commands/command.ts";
+import { MemoryStateBatch } from "../../../../src/state-machine/memory-state-store.ts";
+import type { MemberVolume } from "../../../../src/transport/types.ts";
+import { fakeAccess } from "../../../support/fake-access.ts";
 import {
   FAKE_STATUS,
   callUnary,
   fakeContext,
   FakeClock,
   WITHOUT_TLS,
-} from "../../support/service-fakes.ts";
-import { KvDriver, put } from "../state-machine/kv/kv-driver.ts";
+} from "../../../support/service-fakes.ts";
+import { KvDriver, put } from "../../../support/kv-driver.ts";
 
 const pb = etcdserverpb;
 const { AlarmAction } = pb.AlarmRequest;

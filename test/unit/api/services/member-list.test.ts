@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { listMembers } from "../../../../src/api/cluster/member-list.ts";
+import { listMembers } from "../../../../src/api/services/member-list.ts";
 import type { Introduction } from "../../../../src/transport/types.ts";
 import { FAKE_STATUS } from "../../../support/service-fakes.ts";
 

@@ -1,29 +1,29 @@
 import protobuf from "protobufjs";
 import { describe, expect, it } from "vitest";
-import { AnonymousCalls } from "../../../src/api/auth/auth-status.ts";
-import { guardService } from "../../../src/api/auth/guarded-service.ts";
-import { ETCD_3_7 } from "../../../src/api/etcd-version.ts";
-import { GrpcHealth } from "../../../src/api/grpc-health.ts";
-import { createPortServices } from "../../../src/api/port-services.ts";
-import { RangeBudget } from "../../../src/api/range-budget.ts";
-import { reflectionServices } from "../../../src/api/reflection.ts";
-import type { ServiceHost } from "../../../src/api/service-host.ts";
-import { WatchHubs } from "../../../src/api/watch/watch-hubs.ts";
-import descriptor from "../../../src/gen/descriptor.json" with { type: "json" };
-import { RPC_CODE, RpcError } from "../../../src/grpc/rpc-error.ts";
-import type { RpcMethod, RpcService } from "../../../src/grpc/rpc.ts";
-import type { AuthChange } from "../../../src/state-machine/kv/commands/auth-change.ts";
-import type { Caller } from "../../../src/utils/caller.ts";
-import { yieldToIo } from "../../../src/utils/clock.ts";
+import { AnonymousCalls } from "../../../../src/api/auth/auth-status.ts";
+import { guardService } from "../../../../src/api/auth/guarded-service.ts";
+import { ETCD_3_7 } from "../../../../src/api/etcd-version.ts";
+import { GrpcHealth } from "../../../../src/api/services/grpc-health.ts";
+import { createPortServices } from "../../../../src/api/services/port-services.ts";
+import { RangeBudget } from "../../../../src/api/limits/range-budget.ts";
+import { reflectionServices } from "../../../../src/api/services/reflection.ts";
+import type { ServiceHost } from "../../../../src/api/service-environment.ts";
+import { WatchHubs } from "../../../../src/api/watch/watch-hubs.ts";
+import descriptor from "../../../../src/gen/descriptor.json" with { type: "json" };
+import { RPC_CODE, RpcError } from "../../../../src/grpc/rpc-error.ts";
+import type { RpcMethod, RpcService } from "../../../../src/grpc/rpc.ts";
+import type { AuthChange } from "../../../../src/state-machine/kv/commands/auth-change.ts";
+import type { Caller } from "../../../../src/model/caller.ts";
+import { yieldToIo } from "../../../../src/utils/clock.ts";
 import {
   FakeClock,
   callUnary,
   fakeContext,
   fakeNode,
   fakeRangeMetrics,
-} from "../../support/service-fakes.ts";
-import { fakeAccess } from "../../support/fake-access.ts";
-import { KvDriver } from "../state-machine/kv/kv-driver.ts";
+} from "../../../support/service-fakes.ts";
+import { fakeAccess } from "../../../support/fake-access.ts";
+import { KvDriver } from "../../../support/kv-driver.ts";
 
 const TOKEN = "Bearer 0123456789abcdef";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { ProposalStream } from "../../../src/api/proposal-stream.ts";
-import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
+import { ProposalStream } from "../../../../src/api/services/proposal-stream.ts";
+import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
 
 /** Promise.withResolvers, which Node.js 20 has not. */
 function withResolvers<T>(): {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { checkRawCommand } from "../../../src/api/raw-command.ts";
-import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
-import { encodeKvCommand } from "../../../src/state-machine/kv/commands/command.ts";
-import { LeaseTable } from "../../../src/state-machine/kv/rows/leases.ts";
-import type { KvCommand } from "../../../src/state-machine/kv/commands/operations.ts";
+import { checkRawCommand } from "../../../../src/api/services/raw-command.ts";
+import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
+import { encodeKvCommand } from "../../../../src/state-machine/kv/commands/command.ts";
+import { LeaseTable } from "../../../../src/state-machine/kv/rows/leases.ts";
+import type { KvCommand } from "../../../../src/state-machine/kv/commands/operations.ts";
 
 const KEY = Buffer.from("k");
 const PUT: KvCommand = {

@@ -1,10 +1,10 @@
 import protobuf from "protobufjs";
 import { FileDescriptorProto } from "protobufjs/ext/descriptor.js";
 import { describe, expect, it } from "vitest";
-import { reflectionServices } from "../../../src/api/reflection.ts";
-import { grpc } from "../../../src/gen/proto.js";
-import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
-import type { RpcContext } from "../../../src/grpc/rpc.ts";
+import { reflectionServices } from "../../../../src/api/services/reflection.ts";
+import { grpc } from "../../../../src/gen/proto.js";
+import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
+import type { RpcContext } from "../../../../src/grpc/rpc.ts";
 
 const { ServerReflectionRequest, ServerReflectionResponse } = grpc.reflection.v1;
 /** Of the only field of a FileDescriptorSet. */

@@ -4,7 +4,7 @@ import { UserMeters } from "../../../../src/api/tenants/user-meters.ts";
 import type { RpcMethod } from "../../../../src/grpc/rpc.ts";
 import { ManualClock } from "../../../support/manual-clock.ts";
 import { fakeContext } from "../../../support/service-fakes.ts";
-import { KvDriver } from "../../state-machine/kv/kv-driver.ts";
+import { KvDriver } from "../../../support/kv-driver.ts";
 
 async function* endless(): AsyncIterable<Uint8Array> {
   for (;;) {

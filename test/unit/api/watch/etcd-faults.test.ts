@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished } from "vitest";
 import { yieldToIo } from "../../../../src/utils/clock.ts";
 import { StoredKv } from "../../../support/stored-kv.ts";
-import { put, remove } from "../../state-machine/kv/kv-driver.ts";
+import { put, remove } from "../../../support/kv-driver.ts";
 import { txn, WatchDriver } from "./watch-driver.ts";
 
 /** What watches of etcd have got wrong in some release, one test each. */

@@ -2,7 +2,7 @@ import { Buffer } from "node:buffer";
 import { expect, it } from "vitest";
 import { REVISION_CHANGES_MAX } from "../../../../src/state-machine/kv/reading/changes.ts";
 import type { WatchClient } from "../../../support/watch-client.ts";
-import { put } from "../../state-machine/kv/kv-driver.ts";
+import { put } from "../../../support/kv-driver.ts";
 import { WatchDriver } from "./watch-driver.ts";
 
 /** The events of their deletion are read in two parts. */

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { untilChanged } from "../../../../src/api/watch/until-changed.ts";
 import { keyOnly } from "../../../../src/api/watch/watch-index.ts";
 import { yieldToIo } from "../../../../src/utils/clock.ts";
-import { put } from "../../state-machine/kv/kv-driver.ts";
+import { put } from "../../../support/kv-driver.ts";
 import { WatchDriver } from "./watch-driver.ts";
 
 const WRITES = 10_000;

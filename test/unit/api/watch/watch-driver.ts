@@ -1,5 +1,5 @@
 import { onTestFinished } from "vitest";
-import { createWatchService } from "../../../../src/api/watch-service.ts";
+import { createWatchService } from "../../../../src/api/services/watch-service.ts";
 import type { WatchHubOptions } from "../../../../src/api/watch/watch-hub.ts";
 import { WatchHubs } from "../../../../src/api/watch/watch-hubs.ts";
 import type { RpcService } from "../../../../src/grpc/rpc.ts";

@@ -11,7 +11,7 @@ import { Random } from "../../../support/random.ts";
 import { fakeContext } from "../../../support/service-fakes.ts";
 import { StoredKv } from "../../../support/stored-kv.ts";
 import { showEvent, showResponse, type WatchClient } from "../../../support/watch-client.ts";
-import { put, remove } from "../../state-machine/kv/kv-driver.ts";
+import { put, remove } from "../../../support/kv-driver.ts";
 import { txn, WatchDriver } from "./watch-driver.ts";
 
 const SEEDS = (process.env["WATCH_SEEDS"] ?? "1,2,3,4").split(",").map(Number);

@@ -4,7 +4,7 @@ import { RPC_CODE, RpcError } from "../../../../src/grpc/rpc-error.ts";
 import { yieldToIo } from "../../../../src/utils/clock.ts";
 import { StoredKv } from "../../../support/stored-kv.ts";
 import { fakeContext } from "../../../support/service-fakes.ts";
-import { put, remove } from "../../state-machine/kv/kv-driver.ts";
+import { put, remove } from "../../../support/kv-driver.ts";
 import { txn, WatchDriver } from "./watch-driver.ts";
 
 const { NOPUT, NODELETE } = etcdserverpb.WatchCreateRequest.FilterType;

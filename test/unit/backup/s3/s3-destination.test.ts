@@ -6,10 +6,10 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { asBackupError } from "../../../src/backup/s3-errors.ts";
-import { S3Destination, type S3Settings } from "../../../src/backup/s3-destination.ts";
-import { FakeS3, type S3Refusal } from "../../support/fake-s3.ts";
-import { TestCa } from "../../support/test-certificates.ts";
+import { asBackupError } from "../../../../src/backup/s3/s3-errors.ts";
+import { S3Destination, type S3Settings } from "../../../../src/backup/s3/s3-destination.ts";
+import { FakeS3, type S3Refusal } from "../../../support/fake-s3.ts";
+import { TestCa } from "../../../support/test-certificates.ts";
 
 const MEBIBYTE = 1024 * 1024;
 /** Three parts of an upload. */

@@ -1,4 +1,4 @@
-import type { Screen } from "../../../../src/cli/raftctl/terminal.ts";
+import type { Screen } from "../../../../src/cli/raftctl/shell/terminal.ts";
 
 /** Keeps what is written; the size may change. */
 export class FakeScreen implements Screen {

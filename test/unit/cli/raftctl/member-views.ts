@@ -1,4 +1,4 @@
-import type { ClusterView, MemberView } from "../../../../src/cli/raftctl/cluster-view.ts";
+import type { ClusterView, MemberView } from "../../../../src/cli/raftctl/status/cluster-view.ts";
 
 /** A healthy follower, but for what is given. */
 export function member(given: Partial<MemberView> = {}): MemberView {

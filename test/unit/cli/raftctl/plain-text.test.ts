@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { type Terminal, withPlainText } from "../../../../src/cli/raftctl/terminal.ts";
+import { type Terminal, withPlainText } from "../../../../src/cli/raftctl/shell/terminal.ts";
 
 it("prints names, keys and errors of servers as text, also in a question", async () => {
   const printed: string[] = [];

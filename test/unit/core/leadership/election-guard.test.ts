@@ -1,9 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { Absence, type AbsenceDependencies } from "../../../src/core/absence.ts";
-import type { ConfState, Message, NodeId } from "../../../src/raft/index.ts";
-import type { PeerContact } from "../../../src/transport/types.ts";
-import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
-import { FakeTransport } from "../../support/fake-transport.ts";
+import {
+  Absence,
+  type AbsenceDependencies,
+} from "../../../../src/core/leadership/election-guard.ts";
+import type { ConfState, Message, NodeId } from "../../../../src/raft/index.ts";
+import type { PeerContact } from "../../../../src/transport/types.ts";
+import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
+import { FakeTransport } from "../../../support/fake-transport.ts";
 
 const TICK_MS = 100;
 const ELECTION_TICKS = 10;

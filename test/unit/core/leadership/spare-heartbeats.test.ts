@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from "vitest";
-import { SpareHeartbeats } from "../../../src/core/spare-heartbeats.ts";
-import type { Message, MessageOf, NodeId } from "../../../src/raft/index.ts";
-import { ManualClock } from "../../support/manual-clock.ts";
+import { SpareHeartbeats } from "../../../../src/core/leadership/spare-heartbeats.ts";
+import type { Message, MessageOf, NodeId } from "../../../../src/raft/index.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
 
 function heartbeat(to: NodeId, read: number, isSpare = true): MessageOf<"heartbeat"> {
   const message = { type: "heartbeat", from: 1, to, term: 1, commit: 0 } as const;

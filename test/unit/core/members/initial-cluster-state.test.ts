@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { initialClusterState } from "../../../src/core/initial-cluster-state.ts";
+import { initialClusterState } from "../../../../src/core/members/initial-cluster-state.ts";
 
 const member = (nodeId: number) => ({
   nodeId,

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { JointExits } from "../../../src/core/joint-exits.ts";
-import { DeadlineTimers } from "../../../src/utils/deadline.ts";
-import { ManualClock } from "../../support/manual-clock.ts";
-import { NEVER_MS, rejection } from "../../support/node-harness.ts";
+import { JointExits } from "../../../../src/core/members/joint-exits.ts";
+import { DeadlineTimers } from "../../../../src/utils/deadline.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
+import { NEVER_MS, rejection } from "../../../support/node-harness.ts";
 
 function setUp(): { readonly exits: JointExits; readonly clock: ManualClock } {
   const clock = new ManualClock();

@@ -1,13 +1,16 @@
 import { describe, expect, it } from "vitest";
-import { updateMemberBook } from "../../../src/core/member-book.ts";
-import { decodeMemberContext, encodeMemberContext } from "../../../src/core/member-context.ts";
+import { updateMemberBook } from "../../../../src/core/members/member-book.ts";
+import {
+  decodeMemberContext,
+  encodeMemberContext,
+} from "../../../../src/core/members/member-context.ts";
 import {
   type MembershipFacts,
   type MembershipRequest,
   planMembershipChange,
-} from "../../../src/core/membership.ts";
-import type { ProgressStatus, RaftStatus } from "../../../src/raft/index.ts";
-import { EMPTY_BYTES, EMPTY_CONF_STATE } from "../../../src/raft/types.ts";
+} from "../../../../src/core/members/membership.ts";
+import type { ProgressStatus, RaftStatus } from "../../../../src/raft/index.ts";
+import { EMPTY_BYTES, EMPTY_CONF_STATE } from "../../../../src/raft/types.ts";
 
 const member = (nodeId: number) => ({
   nodeId,

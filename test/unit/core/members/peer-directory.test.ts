@@ -1,10 +1,10 @@
 import { Registry } from "prom-client";
 import { describe, expect, it } from "vitest";
-import { PeerDirectory } from "../../../src/core/peer-directory.ts";
-import type { MemberBook } from "../../../src/storage/types.ts";
-import { type Logger, SILENT_LOGGER } from "../../../src/utils/logger.ts";
-import { NodeMetrics } from "../../../src/core/node-metrics.ts";
-import { FakeTransport } from "../../support/fake-transport.ts";
+import { PeerDirectory } from "../../../../src/core/members/peer-directory.ts";
+import type { MemberBook } from "../../../../src/storage/types.ts";
+import { type Logger, SILENT_LOGGER } from "../../../../src/utils/logger.ts";
+import { NodeMetrics } from "../../../../src/core/node-metrics.ts";
+import { FakeTransport } from "../../../support/fake-transport.ts";
 
 function setUp(): {
   readonly directory: PeerDirectory;

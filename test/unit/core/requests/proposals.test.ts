@@ -1,12 +1,12 @@
 import { Registry } from "prom-client";
 import { describe, expect, it } from "vitest";
-import { Proposals } from "../../../src/core/proposals.ts";
-import { EMPTY_BYTES, type Entry } from "../../../src/raft/types.ts";
-import { DeadlineTimers } from "../../../src/utils/deadline.ts";
-import { NodeMetrics } from "../../../src/core/node-metrics.ts";
-import { ManualClock } from "../../support/manual-clock.ts";
-import { observe } from "../../support/gate.ts";
-import { bytes, NEVER_MS, rejection, settle } from "../../support/node-harness.ts";
+import { Proposals } from "../../../../src/core/requests/proposals.ts";
+import { EMPTY_BYTES, type Entry } from "../../../../src/raft/types.ts";
+import { DeadlineTimers } from "../../../../src/utils/deadline.ts";
+import { NodeMetrics } from "../../../../src/core/node-metrics.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
+import { observe } from "../../../support/gate.ts";
+import { bytes, NEVER_MS, rejection, settle } from "../../../support/node-harness.ts";
 
 const RESULT = { kind: "applied", result: EMPTY_BYTES } as const;
 

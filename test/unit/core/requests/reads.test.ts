@@ -1,11 +1,11 @@
 import { Registry } from "prom-client";
 import { describe, expect, it } from "vitest";
-import { Reads } from "../../../src/core/reads.ts";
-import { DeadlineTimers } from "../../../src/utils/deadline.ts";
-import { NodeMetrics } from "../../../src/core/node-metrics.ts";
-import { ManualClock } from "../../support/manual-clock.ts";
-import { observe } from "../../support/gate.ts";
-import { NEVER_MS, rejection, settle } from "../../support/node-harness.ts";
+import { Reads } from "../../../../src/core/requests/reads.ts";
+import { DeadlineTimers } from "../../../../src/utils/deadline.ts";
+import { NodeMetrics } from "../../../../src/core/node-metrics.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
+import { observe } from "../../../support/gate.ts";
+import { NEVER_MS, rejection, settle } from "../../../support/node-harness.ts";
 
 function create(startNonce = 7): { readonly reads: Reads; readonly clock: ManualClock } {
   const clock = new ManualClock();

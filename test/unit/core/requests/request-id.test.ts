@@ -1,5 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { decodeRequestId, drawStartNonce, RequestIds } from "../../../src/core/request-id.ts";
+import {
+  decodeRequestId,
+  drawStartNonce,
+  RequestIds,
+} from "../../../../src/core/requests/request-id.ts";
 
 describe("a request id", () => {
   it.each([

@@ -1,22 +1,22 @@
 import { Registry } from "prom-client";
 import { describe, expect, it } from "vitest";
-import { IncomingSnapshots } from "../../../src/core/incoming-snapshots.ts";
+import { IncomingSnapshots } from "../../../../src/core/snapshots/incoming-snapshots.ts";
 import {
   encodeSnapshotDescription,
   SnapshotDescriptionError,
-} from "../../../src/core/snapshot-description.ts";
-import { EMPTY_CONF_STATE, type MessageOf } from "../../../src/raft/index.ts";
-import type { StateStage } from "../../../src/state-machine/types.ts";
-import { MemoryDisk } from "../../../src/storage/memory-disk.ts";
-import { MemoryStorage } from "../../../src/storage/memory-storage.ts";
-import { EMPTY_MEMBER_BOOK, StorageError } from "../../../src/storage/types.ts";
-import { InvariantError } from "../../../src/utils/assert.ts";
-import { createDeferred } from "../../../src/utils/deferred.ts";
-import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
-import { NodeMetrics } from "../../../src/core/node-metrics.ts";
-import { EchoStateMachine } from "../../support/echo-state-machine.ts";
-import { ManualClock } from "../../support/manual-clock.ts";
-import { bytes, rejection, settle } from "../../support/node-harness.ts";
+} from "../../../../src/core/snapshots/snapshot-description.ts";
+import { EMPTY_CONF_STATE, type MessageOf } from "../../../../src/raft/index.ts";
+import type { StateStage } from "../../../../src/state-machine/types.ts";
+import { MemoryDisk } from "../../../../src/storage/memory/memory-disk.ts";
+import { MemoryStorage } from "../../../../src/storage/memory/memory-storage.ts";
+import { EMPTY_MEMBER_BOOK, StorageError } from "../../../../src/storage/types.ts";
+import { InvariantError } from "../../../../src/utils/assert.ts";
+import { createDeferred } from "../../../../src/utils/deferred.ts";
+import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
+import { NodeMetrics } from "../../../../src/core/node-metrics.ts";
+import { EchoStateMachine } from "../../../support/echo-state-machine.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
+import { bytes, rejection, settle } from "../../../support/node-harness.ts";
 
 /** Chunks that a test gives one by one, or never. */
 class Source implements AsyncIterableIterator<Uint8Array> {

@@ -1,14 +1,14 @@
 import { Registry } from "prom-client";
 import { expect, it } from "vitest";
-import { OutgoingSnapshots } from "../../../src/core/outgoing-snapshots.ts";
-import { decodeSnapshotDescription } from "../../../src/core/snapshot-description.ts";
-import { EMPTY_BYTES, EMPTY_CONF_STATE, type MessageOf } from "../../../src/raft/index.ts";
-import { HeldChunks } from "../../../src/state-machine/held-chunks.ts";
-import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
-import { NodeMetrics } from "../../../src/core/node-metrics.ts";
-import { FakeTransport } from "../../support/fake-transport.ts";
-import { ManualClock } from "../../support/manual-clock.ts";
-import { bytes, rejection, text } from "../../support/node-harness.ts";
+import { OutgoingSnapshots } from "../../../../src/core/snapshots/outgoing-snapshots.ts";
+import { decodeSnapshotDescription } from "../../../../src/core/snapshots/snapshot-description.ts";
+import { EMPTY_BYTES, EMPTY_CONF_STATE, type MessageOf } from "../../../../src/raft/index.ts";
+import { HeldChunks } from "../../../../src/state-machine/held-chunks.ts";
+import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
+import { NodeMetrics } from "../../../../src/core/node-metrics.ts";
+import { FakeTransport } from "../../../support/fake-transport.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
+import { bytes, rejection, text } from "../../../support/node-harness.ts";
 
 const MEMBER_BOOK = { members: [], highestNodeId: 3, configurationIndex: 7 };
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import {
   decodeSnapshotDescription,
   encodeSnapshotDescription,
-} from "../../../src/core/snapshot-description.ts";
+} from "../../../../src/core/snapshots/snapshot-description.ts";
 
 const BOOK = {
   members: [

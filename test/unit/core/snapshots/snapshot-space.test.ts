@@ -1,9 +1,9 @@
 import { beforeEach, describe, expect, it } from "vitest";
-import { SnapshotSpace } from "../../../src/core/snapshot-space.ts";
-import type { StateStage } from "../../../src/state-machine/types.ts";
-import { MemoryStorage } from "../../../src/storage/memory-storage.ts";
-import type { StorageSpace } from "../../../src/storage/types.ts";
-import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
+import { SnapshotSpace } from "../../../../src/core/snapshots/snapshot-space.ts";
+import type { StateStage } from "../../../../src/state-machine/types.ts";
+import { MemoryStorage } from "../../../../src/storage/memory/memory-storage.ts";
+import type { StorageSpace } from "../../../../src/storage/types.ts";
+import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 
 const MIB = 1024 * 1024;
 

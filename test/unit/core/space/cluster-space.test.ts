@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { ClusterSpace } from "../../../src/core/cluster-space.ts";
-import { LogSizes } from "../../../src/storage/log-sizes.ts";
-import type { StorageSpace } from "../../../src/storage/types.ts";
-import type { MemberVolume, VolumeReport } from "../../../src/transport/types.ts";
+import { ClusterSpace } from "../../../../src/core/space/cluster-space.ts";
+import { LogSizes } from "../../../../src/storage/log/log-sizes.ts";
+import type { StorageSpace } from "../../../../src/storage/types.ts";
+import type { MemberVolume, VolumeReport } from "../../../../src/transport/types.ts";
 
 const MIB = 1024 * 1024;
 const PUT = { bytes: 100, waitingBytes: 0, use: "grow" } as const;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type SmallWrite, SmallWrites } from "../../../src/core/small-writes.ts";
+import { type SmallWrite, SmallWrites } from "../../../../src/core/space/small-writes.ts";
 
 const KIB = 1024;
 const MIB = 1024 * KIB;

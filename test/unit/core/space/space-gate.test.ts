@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import type { SpaceRefusal, TightestVolume } from "../../../src/core/cluster-space.ts";
-import { SMALL_BYTES_MAX } from "../../../src/core/small-writes.ts";
-import { SpaceGate } from "../../../src/core/space-gate.ts";
-import type { SpaceRequest, SpaceUse } from "../../../src/core/volume-space.ts";
-import { ManualClock } from "../../support/manual-clock.ts";
+import type { SpaceRefusal, TightestVolume } from "../../../../src/core/space/cluster-space.ts";
+import { SMALL_BYTES_MAX } from "../../../../src/core/space/small-writes.ts";
+import { SpaceGate } from "../../../../src/core/space/space-gate.ts";
+import type { SpaceRequest, SpaceUse } from "../../../../src/core/space/volume-space.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
 
 const MIB = 1024 * 1024;
 const REFUSAL: SpaceRefusal = { reason: "full", isSettling: false, isCrowded: false };

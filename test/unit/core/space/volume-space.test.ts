@@ -1,6 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { describeShortage, refuseForSpace, type SpaceUse } from "../../../src/core/volume-space.ts";
-import type { StorageSpace } from "../../../src/storage/types.ts";
+import {
+  describeShortage,
+  refuseForSpace,
+  type SpaceUse,
+} from "../../../../src/core/space/volume-space.ts";
+import type { StorageSpace } from "../../../../src/storage/types.ts";
 
 const MIB = 1024 * 1024;
 const SPACE: StorageSpace = {

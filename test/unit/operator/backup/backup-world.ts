@@ -2,9 +2,9 @@ import type { ClusterEvent } from "../../../../src/operator/crd/api-types.ts";
 import { onTestFinished } from "vitest";
 import { BackupReconciler } from "../../../../src/operator/backup/backup-reconciler.ts";
 import { ScheduleReconciler } from "../../../../src/operator/backup/schedule-reconciler.ts";
-import type { KubeClient } from "../../../../src/operator/kube/kube-client.ts";
+import type { KubeClient } from "../../../../src/operator/kube-runtime/kube-client.ts";
 import type { FakeApiServer, FakeObject } from "../../../support/fake-api-server.ts";
-import { raftCluster, startApi } from "../kube/api-harness.ts";
+import { raftCluster, startApi } from "../kube-runtime/api-harness.ts";
 
 const SIGNAL = new AbortController().signal;
 export const S3 = { bucket: "b", credentialsSecretName: "keys" } as const;

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { EXIT_CODE } from "../../../../src/cli/exit-codes.ts";
 import { restoreSnapshot } from "../../../../src/operator/backup/restore-snapshot.ts";
-import { OwnedObjects } from "../../../../src/operator/kubernetes/owned-objects.ts";
+import { OwnedObjects } from "../../../../src/operator/kubernetes-host/owned-objects.ts";
 import type { FakeObject } from "../../../support/fake-api-objects.ts";
 import {
   errorOf,
@@ -11,7 +11,7 @@ import {
   startWorld,
   type World,
   workload,
-} from "../kubernetes/kubernetes-world.ts";
+} from "../kubernetes-host/kubernetes-world.ts";
 import { createKeySecret, ENCRYPTION } from "./backup-world.ts";
 
 const RESTORE = {

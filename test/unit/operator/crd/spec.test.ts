@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { RaftClusterSpec } from "../../../../src/operator/crd/api-types.ts";
 import { quantityValue } from "../../../../src/operator/crd/schema.ts";
-import { POD_FIELD_FORMS } from "../../../e2e/pod-fields.ts";
+import { POD_FIELD_FORMS } from "../../../suites/e2e/pod-fields.ts";
 import { checkSpecChange, parseManifest } from "../../../../src/operator/crd/spec.ts";
 
 function manifest(spec: unknown = {}, metadata: unknown = { name: "demo" }): unknown {

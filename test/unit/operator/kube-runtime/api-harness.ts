@@ -1,12 +1,15 @@
 import { Registry } from "prom-client";
-import { KubeClient, type KubeClientOptions } from "../../../../src/operator/kube/kube-client.ts";
+import {
+  KubeClient,
+  type KubeClientOptions,
+} from "../../../../src/operator/kube-runtime/kube-client.ts";
 import {
   ClientNodeTransport,
   type KubeRequest,
   type KubeResponse,
   type KubeTransport,
-} from "../../../../src/operator/kube/kube-transport.ts";
-import { RuntimeMetrics } from "../../../../src/operator/kube/runtime-metrics.ts";
+} from "../../../../src/operator/kube-runtime/kube-transport.ts";
+import { RuntimeMetrics } from "../../../../src/operator/kube-runtime/runtime-metrics.ts";
 import { type Clock, SystemClock } from "../../../../src/utils/clock.ts";
 import { FakeApiServer, type FakeInput } from "../../../support/fake-api-server.ts";
 

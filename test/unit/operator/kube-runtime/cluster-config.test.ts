@@ -10,8 +10,8 @@ import {
   type ClusterConfig,
   loadClusterConfig,
   podNamespaceOf,
-} from "../../../../src/operator/kube/cluster-config.ts";
-import { ClientNodeTransport } from "../../../../src/operator/kube/kube-transport.ts";
+} from "../../../../src/operator/kube-runtime/cluster-config.ts";
+import { ClientNodeTransport } from "../../../../src/operator/kube-runtime/kube-transport.ts";
 import { SystemClock } from "../../../../src/utils/clock.ts";
 import { TestCa } from "../../../support/test-certificates.ts";
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import {
   EventRecorder,
   type EventRecorderOptions,
-} from "../../../../src/operator/kube/event-recorder.ts";
+} from "../../../../src/operator/kube-runtime/event-recorder.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 import type { FakeObject } from "../../../support/fake-api-server.ts";
 import { ManualClock } from "../../../support/manual-clock.ts";

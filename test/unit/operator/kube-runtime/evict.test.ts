@@ -1,7 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { KUBE_CLIENT_DEFAULTS, KubeClient } from "../../../../src/operator/kube/kube-client.ts";
-import { PODS } from "../../../../src/operator/kube/kube-kinds.ts";
-import { ClientNodeTransport } from "../../../../src/operator/kube/kube-transport.ts";
+import {
+  KUBE_CLIENT_DEFAULTS,
+  KubeClient,
+} from "../../../../src/operator/kube-runtime/kube-client.ts";
+import { PODS } from "../../../../src/operator/kube-runtime/kube-kinds.ts";
+import { ClientNodeTransport } from "../../../../src/operator/kube-runtime/kube-transport.ts";
 import { SystemClock } from "../../../../src/utils/clock.ts";
 import { FakeEvictions } from "../../../support/fake-evictions.ts";
 import { type ApiHarness, startApi } from "./api-harness.ts";

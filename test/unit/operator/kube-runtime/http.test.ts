@@ -1,8 +1,8 @@
 import { Server } from "node:net";
 import { Registry } from "prom-client";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { HealthServer } from "../../../../src/operator/kube/http.ts";
-import { RuntimeMetrics } from "../../../../src/operator/kube/runtime-metrics.ts";
+import { HealthServer } from "../../../../src/operator/kube-runtime/http.ts";
+import { RuntimeMetrics } from "../../../../src/operator/kube-runtime/runtime-metrics.ts";
 import { ListenError } from "../../../../src/utils/listen.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { Informer, type InformerOptions } from "../../../../src/operator/kube/informer.ts";
-import { PODS, RAFT_CLUSTERS } from "../../../../src/operator/kube/kube-kinds.ts";
-import type { KubeObject } from "../../../../src/operator/kube/kube-object.ts";
+import { Informer, type InformerOptions } from "../../../../src/operator/kube-runtime/informer.ts";
+import { PODS, RAFT_CLUSTERS } from "../../../../src/operator/kube-runtime/kube-kinds.ts";
+import type { KubeObject } from "../../../../src/operator/kube-runtime/kube-object.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 import type { FakeRequest } from "../../../support/fake-api-server.ts";
 import { eventually } from "../../../support/eventually.ts";

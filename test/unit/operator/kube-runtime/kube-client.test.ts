@@ -1,13 +1,13 @@
-import { KUBE_CLIENT_DEFAULTS } from "../../../../src/operator/kube/kube-client.ts";
+import { KUBE_CLIENT_DEFAULTS } from "../../../../src/operator/kube-runtime/kube-client.ts";
 import { describe, expect, it } from "vitest";
 import { HostError } from "../../../../src/operator/crd/host-error.ts";
-import type { WatchEvent } from "../../../../src/operator/kube/kube-answer.ts";
+import type { WatchEvent } from "../../../../src/operator/kube-runtime/kube-answer.ts";
 import {
   PODS,
   RAFT_CLUSTERS,
   SERVICES,
   STATEFUL_SETS,
-} from "../../../../src/operator/kube/kube-kinds.ts";
+} from "../../../../src/operator/kube-runtime/kube-kinds.ts";
 import { metricValue, raftCluster, startApi } from "./api-harness.ts";
 
 const SIGNAL = new AbortController().signal;

@@ -1,5 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { LeaseElection, LeaseLostError } from "../../../../src/operator/kube/lease-election.ts";
+import {
+  LeaseElection,
+  LeaseLostError,
+} from "../../../../src/operator/kube-runtime/lease-election.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 import { ManualClock } from "../../../support/manual-clock.ts";
 import { eventually } from "../../../support/eventually.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { isLeaseHeld } from "../../../../src/operator/kube/lease-holder.ts";
+import { isLeaseHeld } from "../../../../src/operator/kube-runtime/lease-holder.ts";
 import { startApi } from "./api-harness.ts";
 
 const RENEWED = "2026-01-01T00:00:00.000000Z";

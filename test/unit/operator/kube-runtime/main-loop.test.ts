@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { ClusterKey } from "../../../../src/operator/crd/names.ts";
 import { HostError } from "../../../../src/operator/crd/host-error.ts";
-import { WATCHED_KINDS } from "../../../../src/operator/kubernetes/watched-kinds.ts";
-import { MainLoop, type MainLoopOptions } from "../../../../src/operator/kube/main-loop.ts";
+import { WATCHED_KINDS } from "../../../../src/operator/kubernetes-host/watched-kinds.ts";
+import { MainLoop, type MainLoopOptions } from "../../../../src/operator/kube-runtime/main-loop.ts";
 import { InvariantError } from "../../../../src/utils/assert.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 import { eventually } from "../../../support/eventually.ts";

@@ -1,12 +1,12 @@
 import { request } from "node:http";
 import { Registry } from "prom-client";
 import { beforeEach, describe, expect, it } from "vitest";
-import { HealthServer } from "../../../../src/operator/kube/http.ts";
+import { HealthServer } from "../../../../src/operator/kube-runtime/http.ts";
 import { textAt } from "../../../../src/utils/json.ts";
 import {
   METRICS_ACCESS_DEFAULTS,
   MetricsAccess,
-} from "../../../../src/operator/kube/metrics-access.ts";
+} from "../../../../src/operator/kube-runtime/metrics-access.ts";
 import { type Logger, SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 import { ManualClock } from "../../../support/manual-clock.ts";
 import { type ApiHarness, startApi } from "./api-harness.ts";

@@ -2,11 +2,11 @@ import { describe, expect, it } from "vitest";
 import { Backoff, exponentialMs } from "../../../../src/utils/backoff.ts";
 import { CallDeadline, pause } from "../../../../src/utils/call-deadline.ts";
 import { integerAt, listAt, textAt, valueAt } from "../../../../src/utils/json.ts";
-import { collectionPath, isKubeObject } from "../../../../src/operator/kube/kube-object.ts";
-import { LEASES, PODS } from "../../../../src/operator/kube/kube-kinds.ts";
-import { splitLines } from "../../../../src/operator/kube/line-splitter.ts";
-import { microTime } from "../../../../src/operator/kube/micro-time.ts";
-import { StopSignal } from "../../../../src/operator/kube/stop-signal.ts";
+import { collectionPath, isKubeObject } from "../../../../src/operator/kube-runtime/kube-object.ts";
+import { LEASES, PODS } from "../../../../src/operator/kube-runtime/kube-kinds.ts";
+import { splitLines } from "../../../../src/operator/kube-runtime/line-splitter.ts";
+import { microTime } from "../../../../src/operator/kube-runtime/micro-time.ts";
+import { StopSignal } from "../../../../src/operator/kube-runtime/stop-signal.ts";
 import { ManualClock } from "../../../support/manual-clock.ts";
 
 describe("backoff", () => {

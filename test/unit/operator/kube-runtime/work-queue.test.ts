@@ -1,7 +1,7 @@
 import { Registry } from "prom-client";
 import { describe, expect, it } from "vitest";
-import { RuntimeMetrics } from "../../../../src/operator/kube/runtime-metrics.ts";
-import { WorkQueue } from "../../../../src/operator/kube/work-queue.ts";
+import { RuntimeMetrics } from "../../../../src/operator/kube-runtime/runtime-metrics.ts";
+import { WorkQueue } from "../../../../src/operator/kube-runtime/work-queue.ts";
 import { ManualClock } from "../../../support/manual-clock.ts";
 import { metricValue } from "./api-harness.ts";
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { buildCertificate } from "../../../../src/operator/kubernetes/manifests/cert-manager.ts";
+import { buildCertificate } from "../../../../src/operator/kubernetes-host/manifests/cert-manager.ts";
 import { sampleCluster } from "../crd/sample-cluster.ts";
 import { namesOf } from "../cluster-certificates/pairs.ts";
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { podsToRemount } from "../../../../src/operator/kubernetes/claim-size.ts";
+import { podsToRemount } from "../../../../src/operator/kubernetes-host/claim-size.ts";
 import type { VolumeObservation } from "../../../../src/operator/facts/host.ts";
 import { LABELS, startWorld } from "./kubernetes-world.ts";
 

@@ -1,16 +1,19 @@
 import { Registry } from "prom-client";
 import { describe, expect, it } from "vitest";
-import { EndingNamespaces } from "../../../../src/operator/kubernetes/ending-namespaces.ts";
+import { EndingNamespaces } from "../../../../src/operator/kubernetes-host/ending-namespaces.ts";
 import { OperatorProcess } from "../../../../src/operator/operator-process.ts";
-import { KUBE_CLIENT_DEFAULTS, KubeClient } from "../../../../src/operator/kube/kube-client.ts";
-import { ClientNodeTransport } from "../../../../src/operator/kube/kube-transport.ts";
-import { RuntimeMetrics } from "../../../../src/operator/kube/runtime-metrics.ts";
+import {
+  KUBE_CLIENT_DEFAULTS,
+  KubeClient,
+} from "../../../../src/operator/kube-runtime/kube-client.ts";
+import { ClientNodeTransport } from "../../../../src/operator/kube-runtime/kube-transport.ts";
+import { RuntimeMetrics } from "../../../../src/operator/kube-runtime/runtime-metrics.ts";
 import { SystemClock } from "../../../../src/utils/clock.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 import { AuthorizedTransport } from "../../../support/authorized-transport.ts";
 import { eventually } from "../../../support/eventually.ts";
 import { FakeApiServer } from "../../../support/fake-api-server.ts";
-import { raftCluster } from "../kube/api-harness.ts";
+import { raftCluster } from "../kube-runtime/api-harness.ts";
 
 const ALL = [
   {

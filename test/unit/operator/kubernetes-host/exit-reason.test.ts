@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { exitReason } from "../../../../src/operator/kubernetes/exit-reason.ts";
+import { exitReason } from "../../../../src/operator/kubernetes-host/exit-reason.ts";
 
 describe("how a container ended", () => {
   it.each([

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from "vitest";
 import { ClusterReconciler } from "../../../../src/operator/reconcile/cluster-reconciler.ts";
-import { WATCHED_KINDS } from "../../../../src/operator/kubernetes/watched-kinds.ts";
+import { WATCHED_KINDS } from "../../../../src/operator/kubernetes-host/watched-kinds.ts";
 import { integerAt } from "../../../../src/utils/json.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 import { FakeStatefulSets } from "../../../support/fake-stateful-sets.ts";

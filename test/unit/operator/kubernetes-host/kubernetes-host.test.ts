@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { valueAt, textAt } from "../../../../src/utils/json.ts";
 import { RECOVER_FROM } from "../../../../src/operator/crd/api-types.ts";
-import { RAFT_CLUSTERS } from "../../../../src/operator/kube/kube-kinds.ts";
-import { POD_FIELD_FORMS } from "../../../e2e/pod-fields.ts";
+import { RAFT_CLUSTERS } from "../../../../src/operator/kube-runtime/kube-kinds.ts";
+import { POD_FIELD_FORMS } from "../../../suites/e2e/pod-fields.ts";
 import { eventually } from "../../../support/eventually.ts";
 import {
   errorOf,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { KubernetesNodes } from "../../../../src/operator/kubernetes/kubernetes-nodes.ts";
+import { KubernetesNodes } from "../../../../src/operator/kubernetes-host/kubernetes-nodes.ts";
 import type { FakeInput } from "../../../support/fake-api-server.ts";
 import { LABELS, SIGNAL, startWorld, type World } from "./kubernetes-world.ts";
 

@@ -1,15 +1,18 @@
 import { restoreSnapshot } from "../../../../src/operator/backup/restore-snapshot.ts";
 import { HostError } from "../../../../src/operator/crd/host-error.ts";
 import type { HostObservation, WorkloadRequest } from "../../../../src/operator/facts/host.ts";
-import { KubernetesHost } from "../../../../src/operator/kubernetes/kubernetes-host.ts";
+import { KubernetesHost } from "../../../../src/operator/kubernetes-host/kubernetes-host.ts";
 import {
   EventRecorder,
   EVENT_RECORDER_DEFAULTS,
-} from "../../../../src/operator/kube/event-recorder.ts";
-import { KUBE_CLIENT_DEFAULTS, KubeClient } from "../../../../src/operator/kube/kube-client.ts";
+} from "../../../../src/operator/kube-runtime/event-recorder.ts";
+import {
+  KUBE_CLIENT_DEFAULTS,
+  KubeClient,
+} from "../../../../src/operator/kube-runtime/kube-client.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 import { FakeEvictions } from "../../../support/fake-evictions.ts";
-import { type ApiHarness, raftCluster, startApi } from "../kube/api-harness.ts";
+import { type ApiHarness, raftCluster, startApi } from "../kube-runtime/api-harness.ts";
 
 export const SIGNAL: AbortSignal = new AbortController().signal;
 export const KEY = { namespace: "default", name: "demo" } as const;

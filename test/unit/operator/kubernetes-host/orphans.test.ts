@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { HostError } from "../../../../src/operator/crd/host-error.ts";
 import { authoritySecretName, tlsSecretName } from "../../../../src/operator/crd/names.ts";
 import { listAt } from "../../../../src/utils/json.ts";
-import { raftCluster } from "../kube/api-harness.ts";
+import { raftCluster } from "../kube-runtime/api-harness.ts";
 import { errorOf, makePod, SIGNAL, startWorld, workload, type World } from "./kubernetes-world.ts";
 
 const OWNED = [

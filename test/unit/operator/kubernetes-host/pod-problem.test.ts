@@ -5,8 +5,8 @@ import {
   podProblem,
   restartsOf,
   runsSince,
-} from "../../../../src/operator/kubernetes/pod-problem.ts";
-import type { KubeObject } from "../../../../src/operator/kube/kube-object.ts";
+} from "../../../../src/operator/kubernetes-host/pod-problem.ts";
+import type { KubeObject } from "../../../../src/operator/kube-runtime/kube-object.ts";
 
 function pod(status: unknown, metadata: Partial<KubeObject["metadata"]> = {}): KubeObject {
   return {

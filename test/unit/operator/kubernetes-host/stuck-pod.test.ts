@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import {
   type KubernetesNodeState,
   whatKeeps,
-} from "../../../../src/operator/kubernetes/stuck-pod.ts";
-import type { KubeObject } from "../../../../src/operator/kube/kube-object.ts";
+} from "../../../../src/operator/kubernetes-host/stuck-pod.ts";
+import type { KubeObject } from "../../../../src/operator/kube-runtime/kube-object.ts";
 import { LABELS, startWorld, type World } from "./kubernetes-world.ts";
 
 const HOLD = "example.com/hold";

@@ -3,16 +3,16 @@ import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import type { RaftClusterSpec } from "../../../../src/operator/crd/api-types.ts";
 import type { HostObservation } from "../../../../src/operator/facts/host.ts";
-import { KubernetesHost } from "../../../../src/operator/kubernetes/kubernetes-host.ts";
-import type { StatefulSetManifest } from "../../../../src/operator/kubernetes/manifests/stateful-set.ts";
+import { KubernetesHost } from "../../../../src/operator/kubernetes-host/kubernetes-host.ts";
+import type { StatefulSetManifest } from "../../../../src/operator/kubernetes-host/manifests/stateful-set.ts";
 import {
   EventRecorder,
   EVENT_RECORDER_DEFAULTS,
-} from "../../../../src/operator/kube/event-recorder.ts";
+} from "../../../../src/operator/kube-runtime/event-recorder.ts";
 import { valueAt } from "../../../../src/utils/json.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 import type { FakeInput } from "../../../support/fake-api-server.ts";
-import { type ApiHarness, startApi } from "../kube/api-harness.ts";
+import { type ApiHarness, startApi } from "../kube-runtime/api-harness.ts";
 
 const SIGNAL = new AbortController().signal;
 

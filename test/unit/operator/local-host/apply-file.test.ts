@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { RaftCluster } from "../../../../src/operator/crd/api-types.ts";
-import { LAST_APPLIED, mergeFile } from "../../../../src/operator/local/apply-file.ts";
-import { LocalStore } from "../../../../src/operator/local/local-store.ts";
+import { LAST_APPLIED, mergeFile } from "../../../../src/operator/local-host/apply-file.ts";
+import { LocalStore } from "../../../../src/operator/local-host/local-store.ts";
 import type { JsonObject } from "../../../../src/operator/crd/schema.ts";
 import { KEY, SIGNAL, makeFolder, makeManifest } from "./support.ts";
 

@@ -2,8 +2,8 @@ import { spawn } from "node:child_process";
 import { readdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { FileLock } from "../../../../src/operator/local/file-lock.ts";
-import { identify } from "../../../../src/operator/local/process-identity.ts";
+import { FileLock } from "../../../../src/operator/local-host/file-lock.ts";
+import { identify } from "../../../../src/operator/local-host/process-identity.ts";
 import { SIGNAL, makeFolder } from "./support.ts";
 
 const AT_ONCE = { waitMs: 0, signal: SIGNAL };

@@ -1,7 +1,7 @@
 import { appendFile, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { lastWords, logEnd } from "../../../../src/operator/local/last-words.ts";
+import { lastWords, logEnd } from "../../../../src/operator/local-host/last-words.ts";
 import { makeFolder } from "./support.ts";
 
 describe("the last words of a process", () => {

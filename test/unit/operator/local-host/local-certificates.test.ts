@@ -2,7 +2,7 @@ import { cp, mkdir, readdir, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { beforeEach, describe, expect, it } from "vitest";
 import type { StoredCertificates } from "../../../../src/operator/cluster-certificates/certificate-store.ts";
-import { LocalCertificates } from "../../../../src/operator/local/local-certificates.ts";
+import { LocalCertificates } from "../../../../src/operator/local-host/local-certificates.ts";
 import { TestCa } from "../../../support/test-certificates.ts";
 import { sampleCluster } from "../crd/sample-cluster.ts";
 import { makeFolder } from "./support.ts";

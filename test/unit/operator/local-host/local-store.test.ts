@@ -1,7 +1,7 @@
 import { readFile, readdir, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { LocalStore } from "../../../../src/operator/local/local-store.ts";
+import { LocalStore } from "../../../../src/operator/local-host/local-store.ts";
 import { SIGNAL, makeFolder, makeManifest } from "./support.ts";
 
 async function makeStore(): Promise<{ store: LocalStore; folder: string; path: string }> {

@@ -1,5 +1,8 @@
 import { expect, it } from "vitest";
-import { buildTemplate, unhashedArguments } from "../../../../src/operator/local/local-template.ts";
+import {
+  buildTemplate,
+  unhashedArguments,
+} from "../../../../src/operator/local-host/local-template.ts";
 import { MINIMAL_SPEC } from "../crd/sample-cluster.ts";
 
 it("restarts no node of the first release, and each node for a limit of connections", () => {

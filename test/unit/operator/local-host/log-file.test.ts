@@ -2,7 +2,7 @@ import { appendFile, readFile, writeFile } from "node:fs/promises";
 import { closeSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { openLog, trimLogs } from "../../../../src/operator/local/log-file.ts";
+import { openLog, trimLogs } from "../../../../src/operator/local-host/log-file.ts";
 import { makeFolder } from "./support.ts";
 
 it("a log that grew too large is emptied under the process that writes it, and kept once", async () => {

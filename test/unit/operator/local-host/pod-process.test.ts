@@ -1,8 +1,8 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import type { PodFailure } from "../../../../src/operator/local/local-store.ts";
-import { PodProcess } from "../../../../src/operator/local/pod-process.ts";
+import type { PodFailure } from "../../../../src/operator/local-host/local-store.ts";
+import { PodProcess } from "../../../../src/operator/local-host/pod-process.ts";
 import { eventually } from "../../../support/eventually.ts";
 import { ManualClock } from "../../../support/manual-clock.ts";
 import { makeFolder } from "./support.ts";

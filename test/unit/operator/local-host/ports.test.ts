@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer } from "node:net";
 import type { AddressInfo } from "node:net";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { choosePorts, freePorts, isFree } from "../../../../src/operator/local/ports.ts";
+import { choosePorts, freePorts, isFree } from "../../../../src/operator/local-host/ports.ts";
 
 const NOBODY: ReadonlySet<number> = new Set();
 
@@ -24,7 +24,7 @@ async function holdPort(port = 0): Promise<{ port: number; release: () => Promis
 
 /** A port that another process has chosen for a member, and keeps until the test ends. */
 async function keptElsewhere(): Promise<number> {
-  const module = new URL("../../../../src/operator/local/ports.ts", import.meta.url);
+  const module = new URL("../../../../src/operator/local-host/ports.ts", import.meta.url);
   const child = spawn(
     process.execPath,
     [

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { majorityOf } from "../../../../src/operator/members/membership-view.ts";
-import { buildPodDisruptionBudget } from "../../../../src/operator/kubernetes/manifests/pod-disruption-budget.ts";
+import { buildPodDisruptionBudget } from "../../../../src/operator/kubernetes-host/manifests/pod-disruption-budget.ts";
 import type { FakeWorld } from "./fake-world.ts";
 import { scale, settle, startCluster } from "./scaling-world.ts";
 

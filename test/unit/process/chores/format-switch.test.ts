@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, it } from "vitest";
-import { RaftError } from "../../../src/core/errors.ts";
-import type { NodeStatus } from "../../../src/core/node-status.ts";
-import { FormatSwitch } from "../../../src/process/format-switch.ts";
-import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
-import { FakeClock } from "../../support/service-fakes.ts";
+import { RaftError } from "../../../../src/core/errors.ts";
+import type { NodeStatus } from "../../../../src/core/node-status.ts";
+import { FormatSwitch } from "../../../../src/process/chores/format-switch.ts";
+import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
+import { FakeClock } from "../../../support/service-fakes.ts";
 
 const HOUR_MS = 3_600_000;
 

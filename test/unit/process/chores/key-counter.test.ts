@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { KeyCounter } from "../../../src/process/key-counter.ts";
-import { ManualClock } from "../../support/manual-clock.ts";
+import { KeyCounter } from "../../../../src/process/chores/key-counter.ts";
+import { ManualClock } from "../../../support/manual-clock.ts";
 
 it("counts step by step, looks again later, and reports a store that cannot be read", () => {
   const clock = new ManualClock();

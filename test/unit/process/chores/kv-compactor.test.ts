@@ -1,15 +1,15 @@
 import { afterEach, describe, expect, it } from "vitest";
-import { RaftError } from "../../../src/core/errors.ts";
-import { KvDriver } from "../state-machine/kv/kv-driver.ts";
-import { KvCompactor } from "../../../src/process/kv-compactor.ts";
-import { decodeKvCommand } from "../../../src/state-machine/kv/commands/command.ts";
+import { RaftError } from "../../../../src/core/errors.ts";
+import { KvDriver } from "../../../support/kv-driver.ts";
+import { KvCompactor } from "../../../../src/process/chores/kv-compactor.ts";
+import { decodeKvCommand } from "../../../../src/state-machine/kv/commands/command.ts";
 import {
   type HistoryBounds,
   UNBOUNDED_HISTORY,
-} from "../../../src/state-machine/kv/history-window.ts";
-import type { Logger } from "../../../src/utils/logger.ts";
-import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
-import { FakeClock } from "../../support/service-fakes.ts";
+} from "../../../../src/state-machine/kv/history-window.ts";
+import type { Logger } from "../../../../src/utils/logger.ts";
+import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
+import { FakeClock } from "../../../support/service-fakes.ts";
 
 const MINUTE: HistoryBounds = { maxAgeSeconds: 60, maxRevisions: 0 };
 const THOUSAND: HistoryBounds = { maxAgeSeconds: 0, maxRevisions: 1000 };

@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, it } from "vitest";
-import { RaftError } from "../../../src/core/errors.ts";
-import { KvSweeper } from "../../../src/process/kv-sweeper.ts";
-import { decodeKvCommand } from "../../../src/state-machine/kv/commands/command.ts";
-import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
-import { FakeClock } from "../../support/service-fakes.ts";
+import { RaftError } from "../../../../src/core/errors.ts";
+import { KvSweeper } from "../../../../src/process/chores/kv-sweeper.ts";
+import { decodeKvCommand } from "../../../../src/state-machine/kv/commands/command.ts";
+import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
+import { FakeClock } from "../../../support/service-fakes.ts";
 
 /** Longer than the sweeper waits between two looks. */
 const A_WHILE_MS = 1000;

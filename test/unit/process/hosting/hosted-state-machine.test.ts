@@ -3,13 +3,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Registry } from "prom-client";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { createHostedStateMachine } from "../../../src/process/hosted-state-machine.ts";
-import { ConfigurationError } from "../../../src/process/process-outcome.ts";
-import { KvStateMachine } from "../../../src/state-machine/kv/kv-state-machine.ts";
-import { MemoryStateStore } from "../../../src/state-machine/memory-state-store.ts";
-import { encodeOpenSession } from "../../../src/state-machine/sessions/session-envelope.ts";
-import { SessionMetrics } from "../../../src/state-machine/sessions/session-metrics.ts";
-import { SessionStateMachine } from "../../../src/state-machine/sessions/session-state-machine.ts";
+import { createHostedStateMachine } from "../../../../src/process/hosting/hosted-state-machine.ts";
+import { ConfigurationError } from "../../../../src/process/process-outcome.ts";
+import { KvStateMachine } from "../../../../src/state-machine/kv/kv-state-machine.ts";
+import { MemoryStateStore } from "../../../../src/state-machine/memory-state-store.ts";
+import { encodeOpenSession } from "../../../../src/state-machine/sessions/session-envelope.ts";
+import { SessionMetrics } from "../../../../src/state-machine/sessions/session-metrics.ts";
+import { SessionStateMachine } from "../../../../src/state-machine/sessions/session-state-machine.ts";
 
 const LIMITS = { requestBytesMax: 1 << 20 };
 

@@ -3,11 +3,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { loadStateMachine } from "../../../src/process/state-machine-module.ts";
-import { MemoryStateStore } from "../../../src/state-machine/memory-state-store.ts";
+import { loadStateMachine } from "../../../../src/process/hosting/state-machine-module.ts";
+import { MemoryStateStore } from "../../../../src/state-machine/memory-state-store.ts";
 
 const COUNTER = fileURLToPath(
-  new URL("../../package/programs/released/counter.js", import.meta.url),
+  new URL("../../../suites/package/programs/released/counter.js", import.meta.url),
 );
 
 describe("a state machine's module", () => {

@@ -2,9 +2,9 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { AbandonedClusters } from "../../../src/process/abandoned-clusters.ts";
-import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
-import { FakeClock } from "../../support/service-fakes.ts";
+import { AbandonedClusters } from "../../../../src/process/identity/abandoned-clusters.ts";
+import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
+import { FakeClock } from "../../../support/service-fakes.ts";
 
 let folder = "";
 beforeEach(async () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { whyCopied } from "../../../src/process/copied-volume.ts";
+import { whyCopied } from "../../../../src/process/identity/copied-volume.ts";
 
 function ask(
   from: string,

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { growthPercent } from "../../../src/process/heap-growth.ts";
+import { growthPercent } from "../../../../src/process/memory/heap-growth.ts";
 
 const MIB = 1024 * 1024;
 

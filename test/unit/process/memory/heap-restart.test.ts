@@ -5,7 +5,7 @@ import {
   heapFlags,
   restartWithHeap,
   startAgain,
-} from "../../../src/process/heap-restart.ts";
+} from "../../../../src/process/memory/heap-restart.ts";
 
 function restart(host: Partial<RestartHost>): unknown[] {
   const calls: unknown[] = [];
@@ -93,7 +93,10 @@ describe("restart with a smaller heap", () => {
   });
 
   it("keeps the young space that the program is started with", () => {
-    const program = readFileSync(new URL("../../../src/cli/raft-node.ts", import.meta.url), "utf8");
+    const program = readFileSync(
+      new URL("../../../../src/cli/raft-node.ts", import.meta.url),
+      "utf8",
+    );
 
     expect(program.split("\n", 1)[0]?.split(" ").at(-1)).toBe(heapFlags(1).at(-1));
   });

@@ -4,7 +4,7 @@ import {
   planMemory,
   shareRangeBytes,
   whyPlanAgain,
-} from "../../../src/process/memory-plan.ts";
+} from "../../../../src/process/memory/memory-plan.ts";
 
 const MIB = 1024 * 1024;
 

@@ -1,13 +1,13 @@
 import { type Socket, connect } from "node:net";
 import { Gauge, Registry } from "prom-client";
 import { afterEach, describe, expect, it } from "vitest";
-import { HttpServer } from "../../../src/process/http-server.ts";
-import { type HealthAccess, probeChecks } from "../../../src/api/gateway/health.ts";
-import type { ReadinessResult } from "../../../src/api/process-control.ts";
-import { RPC_CODE, RpcError } from "../../../src/grpc/rpc-error.ts";
-import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
-import { failingAccess, fakeAccess } from "../../support/fake-access.ts";
-import { FakeClock } from "../../support/service-fakes.ts";
+import { HttpServer } from "../../../../src/process/ports/http-server.ts";
+import { type HealthAccess, probeChecks } from "../../../../src/api/gateway/health.ts";
+import type { ReadinessResult } from "../../../../src/api/process-control.ts";
+import { RPC_CODE, RpcError } from "../../../../src/grpc/rpc-error.ts";
+import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
+import { failingAccess, fakeAccess } from "../../../support/fake-access.ts";
+import { FakeClock } from "../../../support/service-fakes.ts";
 
 let server: HttpServer | null = null;
 afterEach(async () => {

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { ownNames } from "../../../src/process/own-names.ts";
-import { INITIAL_POLICY } from "../../../src/tls/policy.ts";
+import { ownNames } from "../../../../src/process/ports/own-names.ts";
+import { INITIAL_POLICY } from "../../../../src/tls/policy.ts";
 
 const POD = "demo-0.demo-peers.dev.svc";
 const TLS = { status: () => ({ policy: INITIAL_POLICY, credentials: null, problem: null }) };

@@ -1,6 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { runChild } from "../../../sim/mutants/child.ts";
-import { explainMissingReport, readVitestResult } from "../../../sim/mutants/examine.ts";
+import { runChild } from "../../../suites/simulator/mutants/child.ts";
+import {
+  explainMissingReport,
+  readVitestResult,
+} from "../../../suites/simulator/mutants/examine.ts";
 import { WAIT_MAX_MS } from "../../../support/patience.ts";
 
 function report(

@@ -3,7 +3,12 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { applyEdit, MutantError, mutate, readMutants } from "../../../sim/mutants/mutant.ts";
+import {
+  applyEdit,
+  MutantError,
+  mutate,
+  readMutants,
+} from "../../../suites/simulator/mutants/mutant.ts";
 
 const mutants = readMutants();
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { HostError } from "../../../../src/operator/crd/host-error.ts";
-import { ApiServer } from "../../../sim/operator/api-server.ts";
-import { makeSpec } from "../../../sim/operator/api-state.ts";
-import { CallLost, OperatorWire } from "../../../sim/operator/operator-wire.ts";
-import { runOutsidePromises, World } from "../../../sim/world.ts";
+import { ApiServer } from "../../../suites/simulator/operator/api-server.ts";
+import { makeSpec } from "../../../suites/simulator/operator/api-state.ts";
+import { CallLost, OperatorWire } from "../../../suites/simulator/operator/operator-wire.ts";
+import { runOutsidePromises, World } from "../../../suites/simulator/world.ts";
 
 const SIGNAL = new AbortController().signal;
 

@@ -1,11 +1,15 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import { initialClusterState } from "../../../../src/node.ts";
-import { drawOptions } from "../../../sim/options.ts";
-import { ApiServer } from "../../../sim/operator/api-server.ts";
-import { makeSpec, type StoredPod, templateOf } from "../../../sim/operator/api-state.ts";
-import { OperatorChecks } from "../../../sim/operator/operator-checks.ts";
-import { Simulation } from "../../../sim/simulation.ts";
-import { runOutsidePromises, World } from "../../../sim/world.ts";
+import { drawOptions } from "../../../suites/simulator/options.ts";
+import { ApiServer } from "../../../suites/simulator/operator/api-server.ts";
+import {
+  makeSpec,
+  type StoredPod,
+  templateOf,
+} from "../../../suites/simulator/operator/api-state.ts";
+import { OperatorChecks } from "../../../suites/simulator/operator/operator-checks.ts";
+import { Simulation } from "../../../suites/simulator/simulation.ts";
+import { runOutsidePromises, World } from "../../../suites/simulator/world.ts";
 
 const IMAGE = "raftcluster:1";
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { renderPage } from "../../../sim/report/html-page.ts";
-import { type Picture, PictureBuilder } from "../../../sim/report/lanes.ts";
-import type { TraceEvent } from "../../../sim/trace.ts";
+import { renderPage } from "../../../suites/simulator/report/html-page.ts";
+import { type Picture, PictureBuilder } from "../../../suites/simulator/report/lanes.ts";
+import type { TraceEvent } from "../../../suites/simulator/trace.ts";
 import { APPEND, HEARTBEAT, recordsOf } from "./records.ts";
 
 function pictureOf(events: readonly TraceEvent[]): Picture {

@@ -1,5 +1,5 @@
 import { EMPTY_BYTES, type Message } from "../../../../src/raft/index.ts";
-import type { TraceEvent, TraceRecord } from "../../../sim/trace.ts";
+import type { TraceEvent, TraceRecord } from "../../../suites/simulator/trace.ts";
 
 export const APPEND: Message = {
   type: "append",

@@ -1,5 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { shrink, type Shrinkable, type ShrinkOutcome } from "../../../sim/report/shrink.ts";
+import {
+  shrink,
+  type Shrinkable,
+  type ShrinkOutcome,
+} from "../../../suites/simulator/report/shrink.ts";
 
 const FAULTS = Array.from({ length: 40 }, (_, at) => at + 1);
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { renderRecord } from "../../../sim/report/trace-text.ts";
-import type { TraceEvent } from "../../../sim/trace.ts";
+import { renderRecord } from "../../../suites/simulator/report/trace-text.ts";
+import type { TraceEvent } from "../../../suites/simulator/trace.ts";
 import { APPEND } from "./records.ts";
 
 function lineOf(event: TraceEvent): string {

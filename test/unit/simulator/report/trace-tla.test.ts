@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { TlaTrace } from "../../../sim/report/trace-tla.ts";
-import type { TraceEvent } from "../../../sim/trace.ts";
+import { TlaTrace } from "../../../suites/simulator/report/trace-tla.ts";
+import type { TraceEvent } from "../../../suites/simulator/trace.ts";
 import { APPEND, recordsOf } from "./records.ts";
 
 interface Line {

@@ -19,15 +19,15 @@ import {
   BRANCH_PAGE,
   ELEMENT_BYTES,
   PAGE_HEADER_BYTES,
-} from "../../../../src/process/snapshots/bbolt-format.ts";
-import { BboltWriter, emptyBucket } from "../../../../src/process/snapshots/bbolt-writer.ts";
-import { eventKey } from "../../../../src/process/snapshots/etcd-keys.ts";
-import { openSnapshot } from "../../../../src/process/snapshots/open-snapshot.ts";
+} from "../../../../src/snapshot-files/etcd/bbolt-format.ts";
+import { BboltWriter, emptyBucket } from "../../../../src/snapshot-files/etcd/bbolt-writer.ts";
+import { eventKey } from "../../../../src/snapshot-files/etcd/etcd-keys.ts";
+import { openSnapshot } from "../../../../src/snapshot-files/open-snapshot.ts";
 import { MemoryStateStage } from "../../../../src/state-machine/memory-state-store.ts";
 import {
   FORMAT_VERSION_FIRST,
   FORMAT_VERSION_LEASES,
-} from "../../../../src/utils/format-versions.ts";
+} from "../../../../src/model/format-versions.ts";
 
 const KEY = Buffer.from("k");
 const PAGE_BYTES = 4096;

@@ -14,7 +14,7 @@ import type {
   KvTxnOperation,
 } from "../../../../src/state-machine/kv/commands/operations.ts";
 import { MemoryStateStage } from "../../../../src/state-machine/memory-state-store.ts";
-import { KvDriver, put, remove } from "./kv-driver.ts";
+import { KvDriver, put, remove } from "../../../support/kv-driver.ts";
 
 /** So few that the end of a lease with five keys takes three steps. */
 vi.mock("../../../../src/state-machine/kv/rows/large-deletions.ts", async (importOriginal) => ({

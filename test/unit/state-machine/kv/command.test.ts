@@ -14,7 +14,7 @@ import type {
 } from "../../../../src/state-machine/kv/commands/operations.ts";
 import { KV_RANGE_DEFAULTS } from "../../../../src/state-machine/kv/commands/query.ts";
 import { hex } from "../../../property/state-machine/kv-model.ts";
-import { put, remove } from "./kv-driver.ts";
+import { put, remove } from "../../../support/kv-driver.ts";
 
 const RECORD = {
   key: Buffer.from("k"),

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { SWEEP_CHANGES_MAX } from "../../../../src/state-machine/kv/writing/sweep.ts";
-import { KvDriver, put, remove } from "./kv-driver.ts";
+import { KvDriver, put, remove } from "../../../support/kv-driver.ts";
 
 const COMPACTED = "etcdserver: mvcc: required revision has been compacted";
 

@@ -23,7 +23,7 @@ import {
   MemoryStateStage,
   MemoryStateStore,
 } from "../../../../src/state-machine/memory-state-store.ts";
-import { ALL, KvDriver, put, remove, show } from "./kv-driver.ts";
+import { ALL, KvDriver, put, remove, show } from "../../../support/kv-driver.ts";
 
 const SIGNAL = new AbortController().signal;
 

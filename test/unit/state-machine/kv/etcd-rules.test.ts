@@ -2,7 +2,7 @@ import { Buffer } from "node:buffer";
 import { beforeEach, describe, expect, it } from "vitest";
 import type { KvCommand } from "../../../../src/state-machine/kv/commands/operations.ts";
 import type { KvRangeRequest } from "../../../../src/state-machine/kv/commands/query.ts";
-import { KvDriver, put, remove, show } from "./kv-driver.ts";
+import { KvDriver, put, remove, show } from "../../../support/kv-driver.ts";
 
 describe("revision", () => {
   it("is 1 for an empty store and one more for each command that changes something", async () => {

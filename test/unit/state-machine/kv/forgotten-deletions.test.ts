@@ -8,7 +8,7 @@ import {
 import { NO_COMPACTION } from "../../../../src/state-machine/kv/rows/compaction.ts";
 import { MemoryStateStore } from "../../../../src/state-machine/memory-state-store.ts";
 import { keyBounds } from "../../../../src/state-machine/kv/rows/key-bounds.ts";
-import { KvDriver, put, remove } from "./kv-driver.ts";
+import { KvDriver, put, remove } from "../../../support/kv-driver.ts";
 
 const ONCE = { mayStoreOnce: () => true };
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { KvHash } from "../../../../src/state-machine/kv/reading/hash.ts";
-import { KvDriver, put, remove } from "./kv-driver.ts";
+import { KvDriver, put, remove } from "../../../support/kv-driver.ts";
 
 const SIGNAL = new AbortController().signal;
 

@@ -9,9 +9,9 @@ import {
 import type { KvTxnCommand } from "../../../../src/state-machine/kv/commands/operations.ts";
 import { KV_RANGE_DEFAULTS } from "../../../../src/state-machine/kv/commands/query.ts";
 import { latestKey } from "../../../../src/state-machine/kv/rows/layout.ts";
-import type { ScanRange } from "../../../../src/utils/key-value.ts";
+import type { ScanRange } from "../../../../src/model/key-value.ts";
 import { StoredKv } from "../../../support/stored-kv.ts";
-import { ALL, KvDriver, put, remove } from "./kv-driver.ts";
+import { ALL, KvDriver, put, remove } from "../../../support/kv-driver.ts";
 
 const KEYS = 20 * BLOCK_KEYS;
 /** What is read at the two ends of a range. */

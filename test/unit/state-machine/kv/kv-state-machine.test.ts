@@ -26,7 +26,7 @@ import {
   MemoryStateStore,
 } from "../../../../src/state-machine/memory-state-store.ts";
 import type { CommandResult } from "../../../../src/state-machine/types.ts";
-import { ALL, hex, KvDriver, put, remove } from "./kv-driver.ts";
+import { ALL, hex, KvDriver, put, remove } from "../../../support/kv-driver.ts";
 
 const NEVER = new AbortController().signal;
 const newerFormat = (): Uint8Array => encodeKvCommand(put("k")).with(2, 10);

@@ -3,7 +3,7 @@ import { beforeEach, describe, expect, it, vi } from "vitest";
 import { COUNTED_TOO_LONG_AGO } from "../../../../src/state-machine/kv/writing/deletion-rules.ts";
 import { TABLE_CHANGES } from "../../../../src/state-machine/kv/rows/layout.ts";
 import type { KvCommand } from "../../../../src/state-machine/kv/commands/operations.ts";
-import { KvDriver, put, remove } from "./kv-driver.ts";
+import { KvDriver, put, remove } from "../../../support/kv-driver.ts";
 import { decodeChange } from "../../../../src/state-machine/kv/rows/change-rows.ts";
 
 /** So few that the removal of five keys takes three steps. */

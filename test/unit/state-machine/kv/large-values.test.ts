@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { KvCompare } from "../../../../src/state-machine/kv/commands/operations.ts";
 import { KV_RANGE_DEFAULTS } from "../../../../src/state-machine/kv/commands/query.ts";
-import { ALL, KvDriver, put } from "./kv-driver.ts";
+import { ALL, KvDriver, put } from "../../../support/kv-driver.ts";
 
 const LARGE = "v".repeat(16_000);
 const ONLY_A = { key: Buffer.from("a"), rangeEnd: Buffer.alloc(0) };

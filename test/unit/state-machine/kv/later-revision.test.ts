@@ -7,7 +7,7 @@ import {
   MemoryStateStage,
   MemoryStateStore,
 } from "../../../../src/state-machine/memory-state-store.ts";
-import { ALL, KvDriver, put, show } from "./kv-driver.ts";
+import { ALL, KvDriver, put, show } from "../../../support/kv-driver.ts";
 
 const SIGNAL = new AbortController().signal;
 

@@ -6,7 +6,7 @@ import type {
   LeaseId,
 } from "../../../../src/state-machine/kv/commands/operations.ts";
 import { historyKey, TABLE_CHANGES } from "../../../../src/state-machine/kv/rows/layout.ts";
-import { KvDriver, put, remove } from "./kv-driver.ts";
+import { KvDriver, put, remove } from "../../../support/kv-driver.ts";
 import { decodeChange } from "../../../../src/state-machine/kv/rows/change-rows.ts";
 
 /** So few that the end of a lease with five keys takes three steps. */

@@ -2,7 +2,7 @@ import { Buffer } from "node:buffer";
 import { describe, expect, it } from "vitest";
 import { encodeKvCommand } from "../../../../src/state-machine/kv/commands/command.ts";
 import { MemoryStateBatch } from "../../../../src/state-machine/memory-state-store.ts";
-import { KvDriver, put, remove } from "./kv-driver.ts";
+import { KvDriver, put, remove } from "../../../support/kv-driver.ts";
 
 const only = (key: string): { readonly key: Uint8Array; readonly rangeEnd: Uint8Array } => ({
   key: Buffer.from(key),

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { ReadTurns } from "../../../../src/state-machine/kv/reading/read-turns.ts";
+import { ReadTurns } from "../../../../src/state-machine/kv/reading/read-pacer.ts";
 import { createDeferred, type Deferred } from "../../../../src/utils/deferred.ts";
 
 /** A read that notes each of its steps. */

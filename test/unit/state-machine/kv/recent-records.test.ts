@@ -8,7 +8,7 @@ import {
   type KvRangeRequest,
   type KvRangeResult,
 } from "../../../../src/state-machine/kv/commands/query.ts";
-import { ALL, KvDriver, put, remove } from "./kv-driver.ts";
+import { ALL, KvDriver, put, remove } from "../../../support/kv-driver.ts";
 
 const KEYS = 4 * BLOCK_KEYS;
 const { signal } = new AbortController();

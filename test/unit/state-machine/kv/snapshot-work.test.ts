@@ -3,8 +3,8 @@ import { hashState, openState } from "../../../../src/core/state-hash.ts";
 import type { KvCommand } from "../../../../src/state-machine/kv/commands/operations.ts";
 import { stageSnapshot } from "../../../../src/state-machine/kv/snapshots/snapshot-reader.ts";
 import type { SnapshotOptions } from "../../../../src/state-machine/types.ts";
-import { FORMAT_VERSIONS } from "../../../../src/utils/format-versions.ts";
-import { KvDriver, put, remove } from "./kv-driver.ts";
+import { FORMAT_VERSIONS } from "../../../../src/model/format-versions.ts";
+import { KvDriver, put, remove } from "../../../support/kv-driver.ts";
 
 const signal = new AbortController().signal;
 /** So large that no chunk becomes full: each one is sent only to keep the reader waiting. */

@@ -10,8 +10,8 @@ import {
   SNAPSHOT_ROW_BYTES_MAX,
 } from "../../../../src/state-machine/kv/snapshots/snapshot-format.ts";
 import { crc32c } from "../../../../src/utils/crc32c.ts";
-import type { KeyValueWrite } from "../../../../src/utils/key-value.ts";
-import { KvDriver, put } from "./kv-driver.ts";
+import type { KeyValueWrite } from "../../../../src/model/key-value.ts";
+import { KvDriver, put } from "../../../support/kv-driver.ts";
 import { encodeRevision } from "../../../../src/state-machine/kv/rows/stored-state.ts";
 
 const NEVER = new AbortController().signal;

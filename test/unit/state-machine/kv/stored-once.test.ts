@@ -10,7 +10,7 @@ import type {
   KvCompareOperand,
   KvTxnCommand,
 } from "../../../../src/state-machine/kv/commands/operations.ts";
-import { KvDriver, put, remove } from "./kv-driver.ts";
+import { KvDriver, put, remove } from "../../../support/kv-driver.ts";
 import { changeKey } from "../../../../src/state-machine/kv/rows/change-rows.ts";
 
 const LONG = "v".repeat(1000);

@@ -2,7 +2,7 @@ import { Buffer } from "node:buffer";
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { writesTwice } from "../../../../src/state-machine/kv/commands/txn-writes.ts";
-import { put, remove } from "./kv-driver.ts";
+import { put, remove } from "../../../support/kv-driver.ts";
 
 const keys = fc.constantFrom("a", "ab", "b", "c", "d", "e", "f");
 

@@ -17,7 +17,7 @@ import {
   type KvRangeRequest,
 } from "../../../../src/state-machine/kv/commands/query.ts";
 import { TXN_LIMITS } from "../../../../src/state-machine/kv/commands/txn-limits.ts";
-import { hex, KvDriver, put, remove, show } from "./kv-driver.ts";
+import { hex, KvDriver, put, remove, show } from "../../../support/kv-driver.ts";
 
 function txn(
   success: readonly KvTxnOperation[],

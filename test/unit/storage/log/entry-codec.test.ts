@@ -1,15 +1,15 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { Entry } from "../../../src/raft/types.ts";
+import type { Entry } from "../../../../src/raft/types.ts";
 import {
   decodeRecord,
   ENTRY_VERSION,
   encodeRun,
   recordsOf,
-} from "../../../src/storage/entry-codec.ts";
-import { StorageError } from "../../../src/storage/types.ts";
-import { crc32c } from "../../../src/utils/crc32c.ts";
-import { entriesOf, entry } from "../../compliance/storage.ts";
+} from "../../../../src/storage/log/entry-codec.ts";
+import { StorageError } from "../../../../src/storage/types.ts";
+import { crc32c } from "../../../../src/utils/crc32c.ts";
+import { entriesOf, entry } from "../../../compliance/storage.ts";
 
 const bytesArbitrary = fc.uint8Array({ maxLength: 50 });
 const entryArbitrary = fc.record({

@@ -1,9 +1,9 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { Entry } from "../../../src/raft/types.ts";
-import { EntryWindow } from "../../../src/storage/entry-window.ts";
-import { TermRuns } from "../../../src/storage/term-runs.ts";
-import { entriesOf, entry } from "../../compliance/storage.ts";
+import type { Entry } from "../../../../src/raft/types.ts";
+import { EntryWindow } from "../../../../src/storage/log/entry-window.ts";
+import { TermRuns } from "../../../../src/storage/log/term-runs.ts";
+import { entriesOf, entry } from "../../../compliance/storage.ts";
 
 const COST = 200 + 6 + 9;
 

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { Entry } from "../../../src/raft/types.ts";
-import { ENTRY_SIZE_OVERHEAD_BYTES, LogSizes } from "../../../src/storage/log-sizes.ts";
+import type { Entry } from "../../../../src/raft/types.ts";
+import { ENTRY_SIZE_OVERHEAD_BYTES, LogSizes } from "../../../../src/storage/log/log-sizes.ts";
 
 const SEGMENT_BYTES = 64 * 1024;
 const SEGMENT_ENTRIES = 256;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { MemoryDisk } from "../../../src/storage/memory-disk.ts";
-import { MemoryStorage } from "../../../src/storage/memory-storage.ts";
-import { StorageError } from "../../../src/storage/types.ts";
+import { MemoryDisk } from "../../../../src/storage/memory/memory-disk.ts";
+import { MemoryStorage } from "../../../../src/storage/memory/memory-storage.ts";
+import { StorageError } from "../../../../src/storage/types.ts";
 import {
   append,
   apply,
@@ -12,7 +12,7 @@ import {
   MEMBER_BOOK,
   readAll,
   readState,
-} from "../../compliance/storage.ts";
+} from "../../../compliance/storage.ts";
 
 describeStorage("MemoryStorage", async () => {
   const disk = new MemoryDisk();

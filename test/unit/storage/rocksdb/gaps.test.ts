@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { type Gap, Gaps, LatestGaps } from "../../../src/storage/gaps.ts";
-import { WriteJournal } from "../../../src/storage/write-journal.ts";
+import { type Gap, Gaps, LatestGaps } from "../../../../src/storage/rocksdb/gaps.ts";
+import { WriteJournal } from "../../../../src/storage/rocksdb/write-journal.ts";
 
 function gap(start: string, end: string, crossingMs = 1000): Gap {
   return {

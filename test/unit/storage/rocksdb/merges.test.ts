@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { shareMemory } from "../../../src/storage/memory-budget.ts";
-import { findParallelism } from "../../../src/storage/merges.ts";
+import { shareMemory } from "../../../../src/storage/rocksdb/memory-budget.ts";
+import { findParallelism } from "../../../../src/storage/rocksdb/merges.ts";
 
 const MIB = 1024 * 1024;
 

@@ -2,8 +2,8 @@ import { chmod, mkdir, mkdtemp, rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeEach, expect, it, onTestFinished } from "vitest";
-import { prepareFolder } from "../../../src/storage/store-folder.ts";
-import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
+import { prepareFolder } from "../../../../src/storage/startup/store-folder.ts";
+import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 
 let folder = "";
 

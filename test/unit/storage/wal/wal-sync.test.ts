@@ -2,7 +2,7 @@ import { appendFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { WalSync } from "../../../src/storage/wal-sync.ts";
+import { WalSync } from "../../../../src/storage/wal/wal-sync.ts";
 
 describe("sync of a write-ahead log from outside", () => {
   let folder: string;

@@ -1,7 +1,7 @@
 import { mkdir, readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { startRaftctl } from "../../../support/raftctl-child.ts";
-import { restorablePeriods } from "../../../support/restored-node.ts";
+import { startRaftctl } from "../../../../support/raftctl-child.ts";
+import { restorablePeriods } from "../../../../support/restored-node.ts";
 import { pause } from "../../faults.ts";
 import { ChaosViolation } from "../../violation.ts";
 import type { Feature } from "../feature.ts";

@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { raft } from "../../../../src/gen/proto.js";
+import { raft } from "../../../../../src/gen/proto.js";
 import { pause } from "../../faults.ts";
 import { ChaosViolation } from "../../violation.ts";
 import type { Feature } from "../feature.ts";

@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { readFile } from "node:fs/promises";
-import { LARGE_VALUE_BYTES } from "../../../../src/utils/key-value.ts";
+import { LARGE_VALUE_BYTES } from "../../../../../src/model/key-value.ts";
 import { pause } from "../../faults.ts";
 import type { Feature } from "../feature.ts";
 import { dataFiles, flipBit, startCheck, unlessDeleted, untilScrubPasses } from "../integrity.ts";

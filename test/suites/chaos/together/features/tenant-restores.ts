@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { startRaftctl } from "../../../support/raftctl-child.ts";
+import { startRaftctl } from "../../../../support/raftctl-child.ts";
 import { pause } from "../../faults.ts";
 import { ChaosViolation } from "../../violation.ts";
 import type { Feature } from "../feature.ts";

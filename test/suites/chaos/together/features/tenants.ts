@@ -1,4 +1,4 @@
-import { etcdserverpb, raft } from "../../../../src/gen/proto.js";
+import { etcdserverpb, raft } from "../../../../../src/gen/proto.js";
 import { pause } from "../../faults.ts";
 import type { AdminPortService } from "../../members.ts";
 import { RoamingClient } from "../../roaming-client.ts";

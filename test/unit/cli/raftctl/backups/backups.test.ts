@@ -3,10 +3,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { parse } from "yaml";
-import { snapshotName } from "../../../../src/backup/snapshot-names.ts";
-import type { FakeApiServer } from "../../../support/fake-api-server.ts";
-import { raftCluster } from "../../operator/kube/api-harness.ts";
-import { runRaftctl, startServer } from "./in-fake-kubernetes.ts";
+import { snapshotName } from "../../../../../src/backup/snapshot-names.ts";
+import type { FakeApiServer } from "../../../../support/fake-api-server.ts";
+import { raftCluster } from "../../../operator/kube-runtime/api-harness.ts";
+import { runRaftctl, startServer } from "../in-fake-kubernetes.ts";
 
 const at = (time: string): number => Date.parse(`2026-03-10T${time}Z`);
 /** The name that release 0.3.0 gives to a change file. */

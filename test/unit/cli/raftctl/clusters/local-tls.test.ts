@@ -2,13 +2,13 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeEach, expect, it, onTestFinished } from "vitest";
-import { servingSentence } from "../../../../src/cli/raftctl/local-ready.ts";
-import { readLocalTls } from "../../../../src/cli/raftctl/local-tls.ts";
-import { LocalCertificates } from "../../../../src/operator/local/local-certificates.ts";
-import type { PodRecord } from "../../../../src/operator/local/local-store.ts";
-import type { TlsPolicy } from "../../../../src/tls/policy.ts";
-import { TestCa } from "../../../support/test-certificates.ts";
-import { sampleCluster } from "../../operator/crd/sample-cluster.ts";
+import { servingSentence } from "../../../../../src/cli/raftctl/local/local-ready.ts";
+import { readLocalTls } from "../../../../../src/cli/raftctl/clusters/local-tls.ts";
+import { LocalCertificates } from "../../../../../src/operator/local-host/local-certificates.ts";
+import type { PodRecord } from "../../../../../src/operator/local-host/local-store.ts";
+import type { TlsPolicy } from "../../../../../src/tls/policy.ts";
+import { TestCa } from "../../../../support/test-certificates.ts";
+import { sampleCluster } from "../../../operator/crd/sample-cluster.ts";
 
 const POLICY: TlsPolicy = { client: "Allow", clientCertificates: "None", peers: "Require" };
 const [OLD, NEW] = [false, true].map(

@@ -4,12 +4,12 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { status as CODE } from "@grpc/grpc-js";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { snapshotFile } from "../../../../src/api/maintenance/snapshot-file.ts";
-import { joinPieces } from "../../../../src/backup/backup-destination.ts";
-import { saveFromAnyMember } from "../../../../src/cli/raftctl/member-snapshot.ts";
-import { TcpProxy } from "../../../support/tcp-proxy.ts";
-import { serveSnapshotCalls } from "./fake-kv-server.ts";
-import { runRaftctl } from "./in-fake-kubernetes.ts";
+import { snapshotFile } from "../../../../../src/api/maintenance/snapshot-file.ts";
+import { joinPieces } from "../../../../../src/backup/backup-destination.ts";
+import { saveFromAnyMember } from "../../../../../src/cli/raftctl/snapshot/member-snapshot.ts";
+import { TcpProxy } from "../../../../support/tcp-proxy.ts";
+import { serveSnapshotCalls } from "../fake-kv-server.ts";
+import { runRaftctl } from "../in-fake-kubernetes.ts";
 
 const REPAIRING = { code: CODE.UNAVAILABLE, details: "a damaged value is being repaired" };
 const SIGNAL = new AbortController().signal;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { parseCommandLine } from "../../../../src/cli/raftctl/command-line.ts";
-import { givenLogin, type Login } from "../../../../src/cli/raftctl/login.ts";
+import { parseCommandLine } from "../../../../../src/cli/raftctl/shell/command-line.ts";
+import { givenLogin, type Login } from "../../../../../src/cli/raftctl/connect/login.ts";
 
 function login(
   options: readonly string[],

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { status as CODE, type sendUnaryData, type ServiceDefinition } from "@grpc/grpc-js";
 import { onTestFinished } from "vitest";
 import { run } from "../../../../../src/cli/raftctl/main.ts";
-import type { Screen } from "../../../../../src/cli/raftctl/terminal.ts";
+import type { Screen } from "../../../../../src/cli/raftctl/shell/terminal.ts";
 import { raft } from "../../../../../src/gen/proto.js";
 import { SystemClock } from "../../../../../src/utils/clock.ts";
 import { listen } from "../fake-kv-server.ts";

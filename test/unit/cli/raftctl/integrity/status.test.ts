@@ -3,7 +3,7 @@ import { raft } from "../../../../../src/gen/proto.js";
 import { ADMIN_PORT } from "../../../../../src/operator/crd/names.ts";
 import type { FakeApiServer } from "../../../../support/fake-api-server.ts";
 import { forwardPorts } from "../../../../support/fake-port-forward.ts";
-import { raftCluster } from "../../../operator/kube/api-harness.ts";
+import { raftCluster } from "../../../operator/kube-runtime/api-harness.ts";
 import { runRaftctl, startServer } from "../in-fake-kubernetes.ts";
 import { comparisonOf, runOn, ScriptedMember, threeMembers } from "./scripted-member.ts";
 

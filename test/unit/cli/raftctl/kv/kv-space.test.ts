@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
-import { CliError } from "../../../../src/cli/raftctl/cli-error.ts";
-import { parseCommandLine } from "../../../../src/cli/raftctl/command-line.ts";
-import type { CommandContext } from "../../../../src/cli/raftctl/context.ts";
-import type { KvClient } from "../../../../src/cli/raftctl/kv-client.ts";
-import { explainingSpace } from "../../../../src/cli/raftctl/kv-space.ts";
+import { CliError } from "../../../../../src/cli/raftctl/shell/cli-error.ts";
+import { parseCommandLine } from "../../../../../src/cli/raftctl/shell/command-line.ts";
+import type { CommandContext } from "../../../../../src/cli/raftctl/shell/context.ts";
+import type { KvClient } from "../../../../../src/cli/raftctl/connect/kv-client.ts";
+import { explainingSpace } from "../../../../../src/cli/raftctl/kv/kv-space.ts";
 
 /** What a put with these options prints if the volume of member 3 is full. */
 async function refusalOf(options: string): Promise<string> {

@@ -2,10 +2,10 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { run } from "../../../../src/cli/raftctl/main.ts";
-import type { OwnNode } from "../../../../src/cli/raftctl/own-node.ts";
-import { SystemClock } from "../../../../src/utils/clock.ts";
-import { serve } from "./fake-kv-server.ts";
+import { run } from "../../../../../src/cli/raftctl/main.ts";
+import type { OwnNode } from "../../../../../src/cli/raftctl/shell/own-node.ts";
+import { SystemClock } from "../../../../../src/utils/clock.ts";
+import { serve } from "../fake-kv-server.ts";
 
 const BINARY = Buffer.from([0, 0xff, 0x1b]);
 

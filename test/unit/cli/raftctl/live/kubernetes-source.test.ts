@@ -3,15 +3,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ServerCredentials, status } from "@grpc/grpc-js";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { parseCommandLine } from "../../../../../src/cli/raftctl/command-line.ts";
-import type { CommandContext } from "../../../../../src/cli/raftctl/context.ts";
+import { parseCommandLine } from "../../../../../src/cli/raftctl/shell/command-line.ts";
+import type { CommandContext } from "../../../../../src/cli/raftctl/shell/context.ts";
 import { kubernetesSource } from "../../../../../src/cli/raftctl/live/kubernetes-source.ts";
 import type { LiveSource } from "../../../../../src/cli/raftctl/live/live-state.ts";
 import { SystemClock } from "../../../../../src/utils/clock.ts";
 import { FakeApiServer } from "../../../../support/fake-api-server.ts";
 import { forwardPorts } from "../../../../support/fake-port-forward.ts";
 import { TestCa } from "../../../../support/test-certificates.ts";
-import { raftCluster } from "../../../operator/kube/api-harness.ts";
+import { raftCluster } from "../../../operator/kube-runtime/api-harness.ts";
 import { serve } from "../fake-kv-server.ts";
 
 const SIGNAL = new AbortController().signal;

@@ -1,10 +1,10 @@
 import { expect, it, onTestFinished } from "vitest";
-import { CliError } from "../../../../../src/cli/raftctl/cli-error.ts";
+import { CliError } from "../../../../../src/cli/raftctl/shell/cli-error.ts";
 import { LiveFeed } from "../../../../../src/cli/raftctl/live/live-feed.ts";
 import { LiveServer } from "../../../../../src/cli/raftctl/live/live-server.ts";
 import type { KeyQueries } from "../../../../../src/cli/raftctl/live/live-server.ts";
 import type { LiveMessage, LiveReading } from "../../../../../src/cli/raftctl/live/live-state.ts";
-import { REFUSALS, send } from "../../../../page/refusals.ts";
+import { REFUSALS, send } from "../../../../suites/page/refusals.ts";
 import { member, view } from "../member-views.ts";
 
 const READING: LiveReading = {

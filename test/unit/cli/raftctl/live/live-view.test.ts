@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { ChangeLog } from "../../../../../src/cli/raftctl/live/change-log.ts";
 import type { Change, WriteState } from "../../../../../src/cli/raftctl/live/live-state.ts";
-import { parseGauges, volumeUseOf } from "../../../../../src/cli/raftctl/live/node-gauges.ts";
+import { parseGauges, volumeUseOf } from "../../../../../src/cli/raftctl/status/node-gauges.ts";
 import { openerOf } from "../../../../../src/cli/raftctl/live/open-browser.ts";
 import { writeStateOf } from "../../../../../src/cli/raftctl/live/write-state.ts";
-import type { MemberView } from "../../../../../src/cli/raftctl/cluster-view.ts";
+import type { MemberView } from "../../../../../src/cli/raftctl/status/cluster-view.ts";
 import { member, silent, view } from "../member-views.ts";
 
 const LEADER = member({ role: "Leader" });

@@ -2,10 +2,14 @@ import { mkdir, mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { EXIT_CODE } from "../../../../src/cli/exit-codes.ts";
-import { LOCAL_USES, localUsesOf, notesAbout } from "../../../../src/cli/raftctl/local-fields.ts";
-import { RESOURCE_SCHEMA, type Schema } from "../../../../src/gen/raftcluster.js";
-import { runRaftctl } from "./in-fake-kubernetes.ts";
+import { EXIT_CODE } from "../../../../../src/cli/exit-codes.ts";
+import {
+  LOCAL_USES,
+  localUsesOf,
+  notesAbout,
+} from "../../../../../src/cli/raftctl/local/local-fields.ts";
+import { RESOURCE_SCHEMA, type Schema } from "../../../../../src/gen/raftcluster.js";
+import { runRaftctl } from "../in-fake-kubernetes.ts";
 
 /** The paths of all fields that have no named fields of their own. */
 function leavesOf(schema: Schema, path: string): readonly string[] {

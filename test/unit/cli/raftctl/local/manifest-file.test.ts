@@ -2,11 +2,11 @@ import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { CliError } from "../../../../src/cli/raftctl/cli-error.ts";
-import { readManifest } from "../../../../src/cli/raftctl/manifest-file.ts";
-import type { ManifestFile } from "../../../../src/cli/raftctl/manifest-file.ts";
-import { MANIFEST_TEXTS } from "../../../e2e/manifest-files.ts";
-import { HostError } from "../../../../src/operator/crd/host-error.ts";
+import { CliError } from "../../../../../src/cli/raftctl/shell/cli-error.ts";
+import { readManifest } from "../../../../../src/cli/raftctl/local/manifest-file.ts";
+import type { ManifestFile } from "../../../../../src/cli/raftctl/local/manifest-file.ts";
+import { MANIFEST_TEXTS } from "../../../../suites/e2e/manifest-files.ts";
+import { HostError } from "../../../../../src/operator/crd/host-error.ts";
 
 const HEAD = "apiVersion: raft.crabmq.io/v1alpha1\nkind: RaftCluster\n";
 const CLUSTER = `${HEAD}metadata: {name: demo}\n`;

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import { FINALIZER } from "../../../../src/operator/crd/api-types.ts";
-import type { FakeApiServer } from "../../../support/fake-api-server.ts";
-import { raftCluster } from "../../operator/kube/api-harness.ts";
-import { runRaftctl, startServer } from "./in-fake-kubernetes.ts";
+import { FINALIZER } from "../../../../../src/operator/crd/api-types.ts";
+import type { FakeApiServer } from "../../../../support/fake-api-server.ts";
+import { raftCluster } from "../../../operator/kube-runtime/api-harness.ts";
+import { runRaftctl, startServer } from "../in-fake-kubernetes.ts";
 
 function create(server: FakeApiServer, name: string, ...others: readonly string[]): void {
   const { metadata, ...rest } = raftCluster(name);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { CliError } from "../../../../src/cli/raftctl/cli-error.ts";
-import { parseCommandLine } from "../../../../src/cli/raftctl/command-line.ts";
-import type { Command } from "../../../../src/cli/raftctl/command-line.ts";
+import { CliError } from "../../../../../src/cli/raftctl/shell/cli-error.ts";
+import { parseCommandLine } from "../../../../../src/cli/raftctl/shell/command-line.ts";
+import type { Command } from "../../../../../src/cli/raftctl/shell/command-line.ts";
 
 function parse(line: string): Command | string {
   try {

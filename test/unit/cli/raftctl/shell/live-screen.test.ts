@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { LiveScreen } from "../../../../src/cli/raftctl/live-screen.ts";
-import { FakeScreen } from "./fake-screen.ts";
+import { LiveScreen } from "../../../../../src/cli/raftctl/shell/live-screen.ts";
+import { FakeScreen } from "../fake-screen.ts";
 
 const BEGIN = "\u001B[?2026h";
 const END = "\u001B[J\u001B[?2026l";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { escapeUnprintable } from "../../../../src/cli/raftctl/printable.ts";
+import { escapeUnprintable } from "../../../../../src/cli/raftctl/shell/printable.ts";
 
 it.each([
   [Buffer.from("plain\ttext\nZürich 漢字 \\ 😀"), null],

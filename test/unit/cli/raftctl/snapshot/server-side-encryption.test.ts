@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { serverSideEncryptionOf } from "../../../../src/cli/raftctl/server-side-encryption.ts";
+import { serverSideEncryptionOf } from "../../../../../src/cli/raftctl/snapshot/server-side-encryption.ts";
 
 function read(options: Partial<Record<"s3-sse" | "s3-kms-key-id", string>>): unknown {
   const names = ["s3-sse", "s3-kms-key-id"] as const;

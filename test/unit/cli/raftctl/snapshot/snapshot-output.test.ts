@@ -3,11 +3,11 @@ import { mkdtemp, readdir, readFile, rm, utimes, writeFile } from "node:fs/promi
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { joinPieces, onePiece } from "../../../../src/backup/backup-destination.ts";
-import { FolderDestination } from "../../../../src/backup/folder-destination.ts";
-import { SnapshotOutput } from "../../../../src/cli/raftctl/snapshot-output.ts";
-import { processTerminal } from "../../../../src/cli/raftctl/terminal.ts";
-import { largeSnapshot } from "../../../support/large-snapshot.ts";
+import { joinPieces, onePiece } from "../../../../../src/backup/backup-destination.ts";
+import { FolderDestination } from "../../../../../src/backup/folder-destination.ts";
+import { SnapshotOutput } from "../../../../../src/cli/raftctl/snapshot/snapshot-output.ts";
+import { processTerminal } from "../../../../../src/cli/raftctl/shell/terminal.ts";
+import { largeSnapshot } from "../../../../support/large-snapshot.ts";
 
 let root: string;
 

@@ -4,13 +4,13 @@ import {
   viewOfAnswers,
   viewOfResource,
   viewToJson,
-} from "../../../../src/cli/raftctl/cluster-view.ts";
-import type { NodeAnswer } from "../../../../src/cli/raftctl/cluster-view.ts";
+} from "../../../../../src/cli/raftctl/status/cluster-view.ts";
+import type { NodeAnswer } from "../../../../../src/cli/raftctl/status/cluster-view.ts";
 import type {
   AssignedNodeStatus,
   NodeMember,
-} from "../../../../src/operator/facts/admin-client.ts";
-import type { RaftCluster } from "../../../../src/operator/crd/api-types.ts";
+} from "../../../../../src/operator/facts/admin-client.ts";
+import type { RaftCluster } from "../../../../../src/operator/crd/api-types.ts";
 
 function book(nodeId: number, given: Partial<NodeMember> = {}): NodeMember {
   return {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import type { MemberView } from "../../../../src/cli/raftctl/cluster-view.ts";
-import { MemberChanges } from "../../../../src/cli/raftctl/member-changes.ts";
-import { member, silent, view } from "./member-views.ts";
+import type { MemberView } from "../../../../../src/cli/raftctl/status/cluster-view.ts";
+import { MemberChanges } from "../../../../../src/cli/raftctl/status/member-changes.ts";
+import { member, silent, view } from "../member-views.ts";
 
 function textsOf(before: readonly MemberView[], now: readonly MemberView[]): readonly string[] {
   const changes = new MemberChanges();

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { drawMembers, fit } from "../../../../src/cli/raftctl/member-table.ts";
-import { member, silent } from "./member-views.ts";
+import { drawMembers, fit } from "../../../../../src/cli/raftctl/status/member-table.ts";
+import { member, silent } from "../member-views.ts";
 
 const NO_NOTES: ReadonlyMap<string, string> = new Map();
 const PLAIN = { columns: null, colour: false, notes: NO_NOTES };

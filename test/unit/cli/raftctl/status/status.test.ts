@@ -5,17 +5,17 @@ import { stripVTControlCharacters } from "node:util";
 import { Metadata, Server, ServerCredentials, status as grpcStatus } from "@grpc/grpc-js";
 import type { ServiceDefinition, sendUnaryData } from "@grpc/grpc-js";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { plainDocument } from "../../../../src/cli/raftctl/local-prepare.ts";
-import { run } from "../../../../src/cli/raftctl/main.ts";
-import { mergeFile } from "../../../../src/operator/local/apply-file.ts";
-import { LocalStore } from "../../../../src/operator/local/local-store.ts";
-import type { Screen } from "../../../../src/cli/raftctl/terminal.ts";
-import { raft } from "../../../../src/gen/proto.js";
-import { SystemClock } from "../../../../src/utils/clock.ts";
-import { FakeApiServer } from "../../../support/fake-api-server.ts";
-import { raftCluster } from "../../operator/kube/api-harness.ts";
-import type { OwnNode } from "../../../../src/cli/raftctl/own-node.ts";
-import { FakeScreen } from "./fake-screen.ts";
+import { plainDocument } from "../../../../../src/cli/raftctl/local/local-prepare.ts";
+import { run } from "../../../../../src/cli/raftctl/main.ts";
+import { mergeFile } from "../../../../../src/operator/local-host/apply-file.ts";
+import { LocalStore } from "../../../../../src/operator/local-host/local-store.ts";
+import type { Screen } from "../../../../../src/cli/raftctl/shell/terminal.ts";
+import { raft } from "../../../../../src/gen/proto.js";
+import { SystemClock } from "../../../../../src/utils/clock.ts";
+import { FakeApiServer } from "../../../../support/fake-api-server.ts";
+import { raftCluster } from "../../../operator/kube-runtime/api-harness.ts";
+import type { OwnNode } from "../../../../../src/cli/raftctl/shell/own-node.ts";
+import { FakeScreen } from "../fake-screen.ts";
 
 const { StatusResponse, StatusRequest } = raft.v1;
 

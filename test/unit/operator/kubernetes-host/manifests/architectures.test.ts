@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { buildDestinationPod } from "../../../../../src/operator/backup/destination-pod.ts";
-import { onlyWhereImageRuns } from "../../../../../src/operator/kubernetes/manifests/architectures.ts";
+import { onlyWhereImageRuns } from "../../../../../src/operator/kubernetes-host/manifests/architectures.ts";
 import { repositoryOf } from "../../../../../src/operator/crd/node-images.ts";
-import { buildPodTemplate } from "../../../../../src/operator/kubernetes/manifests/pod-template.ts";
+import { buildPodTemplate } from "../../../../../src/operator/kubernetes-host/manifests/pod-template.ts";
 import { sampleCluster } from "../../crd/sample-cluster.ts";
 
 const ARCH = "kubernetes.io/arch";

@@ -4,15 +4,15 @@ import { stringify } from "yaml";
 import { RESOURCE_SCHEMA } from "../../../../../src/gen/raftcluster.js";
 import type { Schema } from "../../../../../src/gen/raftcluster.js";
 import type { RaftClusterSpec } from "../../../../../src/operator/crd/api-types.ts";
-import { buildResources } from "../../../../../src/operator/kubernetes/manifests/index.ts";
+import { buildResources } from "../../../../../src/operator/kubernetes-host/manifests/index.ts";
 import {
   TEMPLATE_HASH_ANNOTATION,
   TEMPLATE_INPUT_HASH_ANNOTATION,
 } from "../../../../../src/operator/crd/names.ts";
-import { buildClientService } from "../../../../../src/operator/kubernetes/manifests/services.ts";
-import { buildPodTemplate } from "../../../../../src/operator/kubernetes/manifests/pod-template.ts";
-import { templateInput } from "../../../../../src/operator/kubernetes/manifests/template-input.ts";
-import { buildTokenSecret } from "../../../../../src/operator/kubernetes/manifests/token-secret.ts";
+import { buildClientService } from "../../../../../src/operator/kubernetes-host/manifests/services.ts";
+import { buildPodTemplate } from "../../../../../src/operator/kubernetes-host/manifests/pod-template.ts";
+import { templateInput } from "../../../../../src/operator/kubernetes-host/manifests/template-input.ts";
+import { buildTokenSecret } from "../../../../../src/operator/kubernetes-host/manifests/token-secret.ts";
 import { MINIMAL_SPEC, sampleCluster } from "../../crd/sample-cluster.ts";
 
 const IMAGE = "localhost/raftcluster:1";

@@ -9,7 +9,7 @@ import {
   ITEM_PARTS_MAX,
 } from "../../../../../src/state-machine/kv/auth/auth-state.ts";
 import type { Rights } from "../../../../../src/state-machine/kv/auth/rights.ts";
-import type { Caller } from "../../../../../src/utils/caller.ts";
+import type { Caller } from "../../../../../src/model/caller.ts";
 
 const ROOT: readonly AuthChange[] = [
   { type: "userAdd", name: "root", hash: "h" },

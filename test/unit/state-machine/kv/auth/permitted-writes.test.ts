@@ -14,8 +14,8 @@ import type {
 import { KV_RANGE_DEFAULTS } from "../../../../../src/state-machine/kv/commands/query.ts";
 import { MemoryStateStage } from "../../../../../src/state-machine/memory-state-store.ts";
 import type { CommandResult } from "../../../../../src/state-machine/types.ts";
-import { ANONYMOUS, type Caller, CLUSTER } from "../../../../../src/utils/caller.ts";
-import { ALL, KvDriver, put, remove } from "../kv-driver.ts";
+import { ANONYMOUS, type Caller, CLUSTER } from "../../../../../src/model/caller.ts";
+import { ALL, KvDriver, put, remove } from "../../../../support/kv-driver.ts";
 
 const DENIED = "etcdserver: permission denied";
 

@@ -13,10 +13,10 @@ import {
 } from "../../../../../src/state-machine/kv/commands/managed-change.ts";
 import type { KvCommand } from "../../../../../src/state-machine/kv/commands/operations.ts";
 import { STORED_OVERHEAD_BYTES } from "../../../../../src/state-machine/kv/counting/stored-bytes.ts";
-import { CLUSTER } from "../../../../../src/utils/caller.ts";
-import { FORMAT_VERSION_TENANTS } from "../../../../../src/utils/format-versions.ts";
+import { CLUSTER } from "../../../../../src/model/caller.ts";
+import { FORMAT_VERSION_TENANTS } from "../../../../../src/model/format-versions.ts";
 import { Random } from "../../../../support/random.ts";
-import { KvDriver, put, remove } from "../kv-driver.ts";
+import { KvDriver, put, remove } from "../../../../support/kv-driver.ts";
 
 type PutUser = Extract<ManagedChange, { type: "putUser" }>;
 
