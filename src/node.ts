@@ -239,7 +239,7 @@ export class RaftNode {
       stateMachine,
       appliedIndex: () => storage.appliedIndex(),
       marks: this.#parts.marks,
-      betweenTurns: (task) => this.#runBetweenTurns(task),
+      loopTasks: (task) => this.#runBetweenTurns(task),
     });
   }
 
@@ -358,7 +358,7 @@ export class RaftNode {
     this.#parts.reads.stop(cause);
     this.#parts.transfers.stop(cause);
     this.#parts.jointExits.stop(cause);
-    this.#parts.betweenTurns.stop(cause);
+    this.#parts.loopTasks.stop(cause);
     this.#parts.outgoing.close();
     this.#parts.deadlines.clear();
   }
@@ -397,7 +397,7 @@ export class RaftNode {
   }
 
   async #runBetweenTurns<T>(task: () => T | Promise<T>): Promise<T> {
-    const result = this.#parts.betweenTurns.add(task);
+    const result = this.#parts.loopTasks.add(task);
     this.#parts.router.wake();
     return await result;
   }

@@ -3,7 +3,7 @@ import type { KvStateMachine } from "../state-machine/kv/kv-state-machine.ts";
 import type { StateMachine } from "../state-machine/types.ts";
 import type { GrpcTransport } from "../transport/grpc-transport.ts";
 import type { NodeLeases } from "./lease/node-leases.ts";
-import type { NodePort } from "./served-node.ts";
+import type { ServedNode } from "./served-node.ts";
 
 /** The parts of the transport that services use. */
 export type TransportPort = Pick<
@@ -16,7 +16,7 @@ export type LeasesPort = Pick<NodeLeases, "times" | "lessor" | "ttlMin" | "lease
 
 /** A node that has an identity, with its state machine. */
 export interface RunningNode {
-  readonly node: NodePort;
+  readonly node: ServedNode;
   readonly stateMachine: StateMachine;
   /** The same state machine if it is the default one, else null. */
   readonly kv: KvStateMachine | null;
@@ -38,7 +38,7 @@ export interface NodeAccess {
 
 /** A running node with the default state machine. */
 export interface RunningKvNode {
-  readonly node: NodePort;
+  readonly node: ServedNode;
   readonly machine: KvStateMachine;
   readonly leases: LeasesPort;
 }

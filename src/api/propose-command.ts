@@ -1,13 +1,13 @@
 import { RaftError } from "../core/errors.ts";
 import type { etcdserverpb } from "../gen/proto.js";
-import { refuseProposal } from "../state-machine/kv/commands/admission.ts";
+import { whyNotPropose } from "../state-machine/kv/commands/admission.ts";
 import {
   decodeKvResult,
   encodeCalled,
   encodeKvCommand,
 } from "../state-machine/kv/commands/command.ts";
 import type { KvCommand, KvResult } from "../state-machine/kv/commands/operations.ts";
-import type { NodePort } from "./served-node.ts";
+import type { ServedNode } from "./served-node.ts";
 import { ANONYMOUS, type Caller } from "../model/caller.ts";
 import type { ResponseHeaders } from "./response-header.ts";
 import { rejectionError } from "./status.ts";
@@ -41,13 +41,13 @@ export async function proposeCommand(
   command: KvCommand,
   { deadlineMs, caller, peer }: ProposalCall,
   dependencies: {
-    readonly node: Pick<NodePort, "propose" | "position">;
+    readonly node: Pick<ServedNode, "propose" | "position">;
     readonly headers: ResponseHeaders;
   },
 ): Promise<ProposedCommand> {
   const { node, headers } = dependencies;
   const data = encodeCalled(caller ?? ANONYMOUS, encodeKvCommand(command));
-  let outcome: Awaited<ReturnType<NodePort["propose"]>> | null = null;
+  let outcome: Awaited<ReturnType<ServedNode["propose"]>> | null = null;
   for (let attempt = 1; outcome === null; attempt += 1) {
     try {
       // Cancelling the call does not withdraw the proposal: the client's signal is not passed on.
@@ -80,8 +80,8 @@ function hasLostItsPlace(error: unknown): boolean {
  *
  * @throws RpcError for errors in the command that do not depend on the store's contents.
  */
-export function refuseWrong(command: KvCommand): void {
-  const refusal = refuseProposal(command);
+export function checkProposable(command: KvCommand): void {
+  const refusal = whyNotPropose(command);
   if (refusal !== null) {
     throw rejectionError(refusal.code, refusal.message);
   }

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import type { etcdserverpb } from "../gen/proto.js";
-import type { NodePort } from "./served-node.ts";
+import type { ServedNode } from "./served-node.ts";
 
 /**
  * etcd's cluster ids are 64-bit numbers and ours are strings. So this returns the first 53 bits of
@@ -17,7 +17,7 @@ export class ResponseHeaders {
   readonly #clusterIds = new Map<string, number>();
 
   create(
-    node: Pick<NodePort, "position">,
+    node: Pick<ServedNode, "position">,
     /** `term`: null for the node's own. */
     position: { readonly revision: number; readonly term: number | null },
   ): etcdserverpb.ResponseHeader.$Shape {

@@ -1,7 +1,7 @@
 import type { RaftNode } from "../node.ts";
 
 /** The parts of RaftNode that services use. */
-export type NodePort = Pick<
+export type ServedNode = Pick<
   RaftNode,
   | "propose"
   | "read"

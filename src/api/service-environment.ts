@@ -11,7 +11,7 @@ import type { UserMeters } from "./tenants/user-meters.ts";
 import type { WatchHubs } from "./watch/watch-hubs.ts";
 
 /** What the process gives to every service. */
-export interface ServiceHost extends NodeAccess {
+export interface ServiceEnvironment extends NodeAccess {
   readonly control: ProcessControl;
   readonly integrity: IntegrityPort;
   readonly clock: Clock;
@@ -54,5 +54,5 @@ export interface ServiceRegistration {
   readonly isEtcd?: true;
   /** Also served by the admin port, for the state of a member that was withdrawn from service. */
   readonly readsWithdrawn?: true;
-  readonly create: (host: ServiceHost) => RpcService;
+  readonly create: (host: ServiceEnvironment) => RpcService;
 }

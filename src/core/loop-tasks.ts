@@ -13,7 +13,7 @@ interface Task {
  * Work for the run loop that is not part of a Ready. It runs between two turns, when nothing is
  * being written and everything applied is visible.
  */
-export class BetweenTurns {
+export class LoopTasks {
   #waiting: Task[] = [];
   #stopped: RaftError | null = null;
 

@@ -1,5 +1,5 @@
 import {
-  checkRaftConfig,
+  whyNotValidRaftConfig,
   type ConfChangeRequest,
   type ConfState,
   type Entry,
@@ -59,7 +59,10 @@ export class RaftCore {
 
   /** @throws RangeError with a sentence for each invalid option. */
   constructor(options: RaftCoreOptions, dependencies: RaftCoreDependencies) {
-    const problems = [...checkRaftConfig(options.config), ...findUnsafeOptions(options.config)];
+    const problems = [
+      ...whyNotValidRaftConfig(options.config),
+      ...findUnsafeOptions(options.config),
+    ];
     if (problems.length > 0) {
       throw new RangeError(`the raft options cannot be used: ${problems.join("; ")}`);
     }

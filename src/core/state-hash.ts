@@ -40,7 +40,7 @@ export interface OpenedState {
 /**
  * Opens the state as soon as exactly the entries up to `index` are applied.
  *
- * @throws the reason of the signal's abort, and the errors of `openState` and `betweenTurns`.
+ * @throws the reason of the signal's abort, and the errors of `openState` and `loopTasks`.
  */
 export async function openStateAt(
   index: LogIndex,
@@ -48,7 +48,7 @@ export async function openStateAt(
     readonly stateMachine: Pick<StateMachine, "createSnapshot">;
     readonly appliedIndex: () => LogIndex;
     readonly marks: StateMarks;
-    readonly betweenTurns: (task: () => void) => Promise<void>;
+    readonly loopTasks: (task: () => void) => Promise<void>;
   },
 ): Promise<OpenedState | PassedIndex> {
   const { signal, stateMachine, marks } = dependencies;
@@ -71,7 +71,7 @@ export async function openStateAt(
     reject(toError(signal.reason));
   });
   dependencies
-    .betweenTurns(() => {
+    .loopTasks(() => {
       if (signal.aborted) {
         return;
       }

@@ -9,8 +9,8 @@ import type { Http2StreamListener, ResponseStream } from "./http2/http2-stream.t
 import { ERROR_CODE } from "./http2/protocol.ts";
 import type { RequestHeaders } from "./http2/request-headers.ts";
 import { Http2Call, type Http2CallOptions } from "./http2-call.ts";
-import { InflateTurns } from "./inflate-queue.ts";
-import { MessageTurns } from "./message-pacer.ts";
+import { InflateQueue } from "./inflate-queue.ts";
+import { MessagePacer } from "./message-pacer.ts";
 import { RequestMemory } from "./request-memory.ts";
 import type { RpcMethod, RpcService } from "./rpc.ts";
 import { RPC_CODE, RpcError, toInternalError } from "./rpc-error.ts";
@@ -111,8 +111,8 @@ export class CallServer {
   readonly #requestMemory: RequestMemory;
   /** Apart from the others, because a stream may last for ever. */
   readonly #streamMemory: RequestMemory;
-  readonly #inflateTurns = new InflateTurns();
-  readonly #messageTurns = new MessageTurns();
+  readonly #inflateTurns = new InflateQueue();
+  readonly #messageTurns = new MessagePacer();
   readonly #traffic: MessageTraffic;
   #callsInFlight = 0;
 
@@ -139,7 +139,7 @@ export class CallServer {
     return this.#requestMemory;
   }
 
-  get messageTurns(): MessageTurns {
+  get messageTurns(): MessagePacer {
     return this.#messageTurns;
   }
 

@@ -14,7 +14,7 @@ import { HeaderBlock, type ResponseField } from "./http2/hpack-encoder.ts";
 import { ERROR_CODE } from "./http2/protocol.ts";
 import type { Http2StreamListener, ResponseStream } from "./http2/http2-stream.ts";
 import type { RequestHeaders } from "./http2/request-headers.ts";
-import type { InflateTurns } from "./inflate-queue.ts";
+import type { InflateQueue } from "./inflate-queue.ts";
 import { type Arriving, CALL_BYTES, type RequestMemory } from "./request-memory.ts";
 import type { RpcContext } from "./rpc.ts";
 import { RPC_CODE, RpcError } from "./rpc-error.ts";
@@ -44,7 +44,7 @@ export interface Http2CallDependencies {
   readonly traffic: MessageTraffic;
   /** Null for a call that is refused at once. */
   readonly memory: RequestMemory | null;
-  readonly inflateTurns: InflateTurns;
+  readonly inflateTurns: InflateQueue;
   readonly identity: Identity | null;
 }
 
@@ -63,7 +63,7 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
   readonly #headers: RequestHeaders;
   protected readonly timers: DeadlineTimers;
   protected readonly traffic: MessageTraffic;
-  readonly #inflateTurns: InflateTurns;
+  readonly #inflateTurns: InflateQueue;
   /** Null once nothing is counted any more. */
   #memory: RequestMemory | null;
   #heldBytes = 0;

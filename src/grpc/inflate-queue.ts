@@ -5,7 +5,7 @@
 const RUNNING_MAX = 2;
 
 /** Lets compressed messages wait for their turn, in the order of their arrival. */
-export class InflateTurns {
+export class InflateQueue {
   #running = 0;
   #waiting: (() => void)[] = [];
 

@@ -8,7 +8,7 @@ const UNIT_BYTES = 1024;
  * Divides the messages that arrive on streams among turns of the event loop. A client can send
  * 100,000 tiny ones at once; without pauses, nothing else would happen until all are processed.
  */
-export class MessageTurns {
+export class MessagePacer {
   readonly #yieldToIo: () => Promise<void>;
   #unitsLeft = MESSAGES_PER_TURN;
   #next: Promise<void> | null = null;

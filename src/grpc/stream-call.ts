@@ -3,7 +3,7 @@ import { onSharedAbort } from "../utils/on-abort.ts";
 import { WakeUp } from "../utils/wake-up.ts";
 import { MessageReader, ownedPart, type WireMessage } from "./grpc-wire.ts";
 import { Http2Call, type Http2CallDependencies, type Http2CallOptions } from "./http2-call.ts";
-import type { MessageTurns } from "./message-pacer.ts";
+import type { MessagePacer } from "./message-pacer.ts";
 import { RPC_CODE, RpcError, toInternalError } from "./rpc-error.ts";
 
 /**
@@ -17,12 +17,12 @@ const PIECE_BYTES = 256;
 const STOPPING_TAKE_MS = 1000;
 
 export interface StreamCallDependencies extends Http2CallDependencies {
-  readonly messageTurns: MessageTurns;
+  readonly messageTurns: MessagePacer;
 }
 
 /** A call with any number of requests and answers. */
 export class StreamCall extends Http2Call {
-  readonly #messageTurns: MessageTurns;
+  readonly #messageTurns: MessagePacer;
   readonly #reader: MessageReader;
   /** Received but not read yet; the client's window bounds it, and the memory of all requests. */
   #pieces: Buffer[] = [];

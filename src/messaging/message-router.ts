@@ -1,5 +1,5 @@
-import type { Absence } from "../core/leadership/election-guard.ts";
-import type { BetweenTurns } from "../core/loop-tasks.ts";
+import type { ElectionGuard } from "../core/leadership/election-guard.ts";
+import type { LoopTasks } from "../core/loop-tasks.ts";
 import type { NodeCrashPoint } from "../core/crash-points.ts";
 import type { FormatAgreement } from "../core/members/format-agreement.ts";
 import type { IncomingSnapshots } from "../core/snapshots/incoming-snapshots.ts";
@@ -41,7 +41,7 @@ export interface MessageRouterOptions {
 }
 
 export interface MessageRouterDependencies {
-  readonly absence: Absence;
+  readonly electionGuard: ElectionGuard;
   readonly core: RaftCore;
   readonly processor: OutputProcessor;
   readonly proposals: Proposals;
@@ -51,7 +51,7 @@ export interface MessageRouterDependencies {
   readonly formats: FormatAgreement;
   readonly snapshots: IncomingSnapshots;
   readonly compactor: LogCompactor;
-  readonly betweenTurns: BetweenTurns;
+  readonly loopTasks: LoopTasks;
   readonly storage: Storage;
   readonly clock: Clock;
   readonly yieldToIo: () => Promise<void>;
@@ -181,10 +181,10 @@ export class MessageRouter {
    * again after that.
    */
   async run(): Promise<void> {
-    const { absence, yieldToIo, processor, snapshots, compactor, betweenTurns } =
+    const { electionGuard, yieldToIo, processor, snapshots, compactor, loopTasks } =
       this.#dependencies;
     await processor.replay();
-    absence.start();
+    electionGuard.start();
     this.#ticks.start();
     try {
       while (!this.#isStopping) {
@@ -193,7 +193,7 @@ export class MessageRouter {
         await this.processRaftOutput();
         snapshots.settle();
         await compactor.compactIfDue();
-        await betweenTurns.run();
+        await loopTasks.run();
         this.#observeTransfers();
         if (this.#hasWork()) {
           this.#wakeUp.ring();
@@ -213,14 +213,14 @@ export class MessageRouter {
    * changing the algorithm's state.
    */
   routeWaiting(): void {
-    const { absence, core, reads, transfers, snapshots } = this.#dependencies;
-    absence.observe();
+    const { electionGuard, core, reads, transfers, snapshots } = this.#dependencies;
+    electionGuard.observe();
     // Rare, and even an empty map gets a new table when it is cleared.
     if (this.#discoveries.size + this.#unreachable.size + this.#snapshotReports.size > 0) {
       this.#routeReports();
     }
     if (this.#ticks.take()) {
-      if (absence.tick()) {
+      if (electionGuard.tick()) {
         core.tick();
       }
       if (snapshots.isIdle) {
@@ -254,7 +254,7 @@ export class MessageRouter {
    * state is refused here.
    */
   routeMessage(message: Message): void {
-    const { absence, core, formats, logger } = this.#dependencies;
+    const { electionGuard, core, formats, logger } = this.#dependencies;
     if (message.type === "snapshot") {
       logger.warn("a snapshot without its state is refused", {
         from: message.from,
@@ -270,7 +270,7 @@ export class MessageRouter {
       this.#forwarded.route(message);
       return;
     }
-    if (absence.admits(message)) {
+    if (electionGuard.admits(message)) {
       core.receiveRaftMessage(message);
     }
   }

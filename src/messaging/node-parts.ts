@@ -1,5 +1,5 @@
-import { Absence } from "../core/leadership/election-guard.ts";
-import { BetweenTurns } from "../core/loop-tasks.ts";
+import { ElectionGuard } from "../core/leadership/election-guard.ts";
+import { LoopTasks } from "../core/loop-tasks.ts";
 import { ClusterSpace } from "../core/space/cluster-space.ts";
 import { FormatAgreement } from "../core/members/format-agreement.ts";
 import { IncomingSnapshots } from "../core/snapshots/incoming-snapshots.ts";
@@ -53,7 +53,7 @@ export interface NodeParts {
   readonly incoming: IncomingSnapshots;
   readonly outgoing: OutgoingSnapshots;
   readonly compactor: LogCompactor;
-  readonly betweenTurns: BetweenTurns;
+  readonly loopTasks: LoopTasks;
   readonly marks: StateMarks;
   readonly router: MessageRouter;
 }
@@ -61,7 +61,7 @@ export interface NodeParts {
 /** Waiting callers, by what they wait for. */
 type Requests = Pick<
   NodeParts,
-  "deadlines" | "proposals" | "reads" | "transfers" | "jointExits" | "betweenTurns"
+  "deadlines" | "proposals" | "reads" | "transfers" | "jointExits" | "loopTasks"
 >;
 
 /** @throws RangeError if an option of the algorithm is invalid. */
@@ -104,8 +104,8 @@ export function createNodeParts(
       storage,
       core,
       formats,
-      betweenTurns: async (task) => {
-        const done = requests.betweenTurns.add(task);
+      loopTasks: async (task) => {
+        const done = requests.loopTasks.add(task);
         router.wake();
         await done;
       },
@@ -151,7 +151,7 @@ export function createNodeParts(
     metrics,
     crashPoint,
   });
-  const absence = new Absence(
+  const electionGuard = new ElectionGuard(
     { nodeId, electionTicks: config.electionTicks, tickMs: options.tickMs },
     { core, storage, transport, clock, logger },
   );
@@ -164,7 +164,7 @@ export function createNodeParts(
     },
     {
       ...requests,
-      absence,
+      electionGuard,
       core,
       processor,
       peers,
@@ -224,7 +224,7 @@ function createRequests(
     ),
     transfers: new LeadershipTransfers({ deadlines }),
     jointExits: new JointExits({ deadlines }),
-    betweenTurns: new BetweenTurns(),
+    loopTasks: new LoopTasks(),
   };
 }
 

@@ -27,7 +27,7 @@ import type {
   ProcessStatus,
   RecoveryRequest,
 } from "../api/process-control.ts";
-import type { ServiceHost } from "../api/service-environment.ts";
+import type { ServiceEnvironment } from "../api/service-environment.ts";
 import { CallMetrics } from "../grpc/call-metrics.ts";
 import type { AbandonedClusters } from "./identity/abandoned-clusters.ts";
 import { AssignedNode } from "./assigned-node.ts";
@@ -38,7 +38,7 @@ import {
   checkSameOrigin,
   type IdentityStep,
   lastTermOf,
-  refuseRestored,
+  whyNotStartRestored,
 } from "./identity/identity-checks.ts";
 import { corruptionIn, endedRepairWait, forOnlyVoter } from "./integrity/damage-report.ts";
 import { IntegrityNotes } from "./integrity/integrity-notes.ts";
@@ -480,7 +480,7 @@ export class NodeProcess implements ProcessControl {
       version,
     });
     const releases = new ReleaseOfAll(() => this.#assigned?.node.status().formats ?? null);
-    const host: ServiceHost = {
+    const host: ServiceEnvironment = {
       running: () => this.running(),
       transport: () => this.running().transport,
       control: this,
@@ -501,7 +501,7 @@ export class NodeProcess implements ProcessControl {
     };
     // The Raft node of a withdrawn member is stopped, so calls that need more than its state fail
     // by themselves.
-    const withdrawn: ServiceHost = { ...host, running: () => this.#withdrawnNode() };
+    const withdrawn: ServiceEnvironment = { ...host, running: () => this.#withdrawnNode() };
     const calls = new CallMetrics({ registry });
     const etcdRegistry = createEtcdRegistry(registry, calls);
     return new Ports(this.#options, {
@@ -600,7 +600,7 @@ export class NodeProcess implements ProcessControl {
       const { clusterId, nodeId } = request;
       const refusal =
         this.#storage.isFilled?.() === true
-          ? refuseRestored(step.name, { isKv: this.#options.stateMachine.kind === "kv" })
+          ? whyNotStartRestored(step.name, { isKv: this.#options.stateMachine.kind === "kv" })
           : null;
       if (refusal !== null) {
         throw new RpcError(RPC_CODE.FAILED_PRECONDITION, refusal);

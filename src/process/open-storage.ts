@@ -12,8 +12,8 @@ export async function openStorage(
     readonly crashPoint: (name: string) => void;
   },
 ): Promise<Storage> {
-  const { refuseUnfinishedRestore } = await import("./identity/unfinished-restore.ts");
-  await refuseUnfinishedRestore(options.dataDir);
+  const { checkNoUnfinishedRestore } = await import("./identity/unfinished-restore.ts");
+  await checkNoUnfinishedRestore(options.dataDir);
   const { RocksDbStorage } = await import("../storage/rocksdb-storage.ts");
   return await RocksDbStorage.open(
     {

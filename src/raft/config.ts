@@ -2,7 +2,7 @@ import type { LogIndex, NodeId } from "./types.ts";
 
 /**
  * All options of the algorithm; none is optional, and `DEFAULT_RAFT_CONFIG` has the defaults.
- * `checkRaftConfig` explains what is invalid, and `RawNode` refuses to start with an invalid
+ * `whyNotValidRaftConfig` explains what is invalid, and `RawNode` refuses to start with an invalid
  * config. Sizes are bytes of entries, including 24 bytes of overhead for each.
  * `Number.MAX_SAFE_INTEGER` means "no limit"; 0 never does.
  */
@@ -225,7 +225,7 @@ const RULES: { readonly [Option in keyof RaftConfig]: Rule } = {
 };
 
 /** One sentence for each problem of `config`; empty if it is valid. */
-export function checkRaftConfig(config: RaftConfig): readonly string[] {
+export function whyNotValidRaftConfig(config: RaftConfig): readonly string[] {
   const values = new Map<string, unknown>(Object.entries(config));
   const problems: string[] = [];
   for (const [option, { allowed, allows }] of Object.entries(RULES)) {

@@ -3,7 +3,7 @@ export {
   decodeConfChange,
   encodeConfChange,
 } from "./conf-change-codec.ts";
-export { checkRaftConfig, DEFAULT_RAFT_CONFIG, type RaftConfig } from "./config.ts";
+export { whyNotValidRaftConfig, DEFAULT_RAFT_CONFIG, type RaftConfig } from "./config.ts";
 export type { RaftDependencies, RaftLogger } from "./dependencies.ts";
 export { DivergedError, type Divergence } from "./divergence.ts";
 export type { Message, MessageOf, MessageType } from "./message.ts";

@@ -164,7 +164,7 @@ export function propose(
   for (const { type, data, context } of proposed) {
     const index = first + entries.length;
     const refused =
-      type === "normal" ? null : refuseConfChange(raft, { type, data, pendingConfIndex });
+      type === "normal" ? null : whyNotConfChange(raft, { type, data, pendingConfIndex });
     if (refused !== null) {
       refusal = refused;
       // An empty entry replaces the change, so that its proposer learns the outcome when it is
@@ -213,7 +213,7 @@ function whyDropped(raft: Raft, role: LeaderRole): DropReason | null {
  * Null if the change may be appended: it can then be applied to the configuration in force at that
  * time.
  */
-function refuseConfChange(
+function whyNotConfChange(
   raft: Raft,
   proposal: {
     readonly type: "confChange" | "confChangeV2";

@@ -1,6 +1,6 @@
 import { assert } from "../utils/assert.ts";
 import { encodeConfChange } from "./conf-change-codec.ts";
-import { checkRaftConfig, type RaftConfig } from "./config.ts";
+import { whyNotValidRaftConfig, type RaftConfig } from "./config.ts";
 import type { RaftDependencies } from "./dependencies.ts";
 import { requestSnapshot } from "./follower.ts";
 import { type ProposedEntry, propose, sendWaitingReads } from "./leader.ts";
@@ -97,11 +97,11 @@ export class RawNode {
   #durableTerm: Term;
 
   /**
-   * @throws InvariantError if `config` does not pass `checkRaftConfig`, or if the stored data
+   * @throws InvariantError if `config` does not pass `whyNotValidRaftConfig`, or if the stored data
    * contradict each other.
    */
   constructor(config: RaftConfig, dependencies: RaftDependencies) {
-    const problems = checkRaftConfig(config);
+    const problems = whyNotValidRaftConfig(config);
     assert(problems.length === 0, "raft configuration: {}", problems.join("; "));
     this.#lightReady = config.lightReady;
     this.#raft = new Raft(config, dependencies);

@@ -150,7 +150,7 @@ export interface Transport {
   setPeers(peers: readonly PeerAddress[]): void;
   /**
    * Whether a peer is reached. If a transport lacks this method, its node does not look for the
-   * other members before an election (`Absence`).
+   * other members before an election (`ElectionGuard`).
    */
   contactOf?(nodeId: NodeId): PeerContact;
   /** After this time, an attempt to reach a peer is given up. Default 0. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { checkRaftConfig, DEFAULT_RAFT_CONFIG, EMPTY_BYTES } from "../../src/raft/index.ts";
+import { whyNotValidRaftConfig, DEFAULT_RAFT_CONFIG, EMPTY_BYTES } from "../../src/raft/index.ts";
 import { append, entry, voteRequest } from "../unit/raft/support/messages.ts";
 import { TestCluster } from "../unit/raft/support/test-cluster.ts";
 import { bytes, TestNode, text } from "../unit/raft/support/test-node.ts";
@@ -108,7 +108,7 @@ describe("§5.6 Timing and availability", () => {
     expect(cluster.node(1).raw.status()).toMatchObject({ role: "leader", term: 2 });
     const config = { ...DEFAULT_RAFT_CONFIG, nodeId: 1, applied: 0 };
     expect(config.electionTicks).toBeGreaterThanOrEqual(10 * config.heartbeatTicks);
-    expect(checkRaftConfig({ ...config, heartbeatTicks: 10 })).toHaveLength(1);
+    expect(whyNotValidRaftConfig({ ...config, heartbeatTicks: 10 })).toHaveLength(1);
   });
 
   it("when the leader crashes the cluster is without one for an election timeout or two, and then goes on", () => {

@@ -6,11 +6,11 @@ import type {
 } from "../../src/api/node-access.ts";
 import type { KvStateMachine } from "../../src/state-machine/kv/kv-state-machine.ts";
 import type { StateMachine } from "../../src/state-machine/types.ts";
-import type { NodePort } from "../../src/api/served-node.ts";
+import type { ServedNode } from "../../src/api/served-node.ts";
 
 /** What a test gives to the services. A call of anything else fails as a TypeError. */
 export interface FakeAccessParts {
-  readonly node?: Partial<NodePort>;
+  readonly node?: Partial<ServedNode>;
   readonly stateMachine?: StateMachine;
   /** Takes the place of `stateMachine`. */
   readonly kv?: KvStateMachine;
@@ -25,7 +25,7 @@ export function fakeAccess(parts: FakeAccessParts): NodeAccess {
 }
 
 /** A real node is used as it is. */
-function withAppliedState(node: Partial<NodePort>): Partial<NodePort> {
+function withAppliedState(node: Partial<ServedNode>): Partial<ServedNode> {
   const { status } = node;
   return status === undefined || "appliedState" in node
     ? node

@@ -1,4 +1,4 @@
-import type { NodePort } from "../../src/api/served-node.ts";
+import type { ServedNode } from "../../src/api/served-node.ts";
 import { toInternalError } from "../../src/grpc/rpc-error.ts";
 import type { RpcContext, RpcService } from "../../src/grpc/rpc.ts";
 import type { NodeStatus, ProposalResult } from "../../src/node.ts";
@@ -218,7 +218,7 @@ export const FAKE_STATUS: NodeStatus = {
   missedTicks: 0,
 };
 
-export interface FakeNode extends Pick<NodePort, "propose" | "read" | "status" | "position"> {
+export interface FakeNode extends Pick<ServedNode, "propose" | "read" | "status" | "position"> {
   readonly proposed: { readonly data: Uint8Array; readonly deadlineMs: number }[];
   reads: number;
 }

@@ -10,7 +10,7 @@ import {
 import type { ManagedChange } from "../../state-machine/kv/commands/managed-change.ts";
 import { CLUSTER } from "../../model/caller.ts";
 import type { AuthStatus } from "./auth-status.ts";
-import { checkCommandLine } from "../limits/advised-command.ts";
+import { checkAdvisedCommand } from "../limits/advised-command.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
 import { proposeCommand } from "../propose-command.ts";
 import { ResponseHeaders } from "../response-header.ts";
@@ -93,5 +93,5 @@ function toChange(request: raft.v1.SetAuthModeRequest): AuthChange {
       "command is missing: clients that may not change the mode are told the command that does",
     );
   }
-  return { type: "setMode", mode, command: checkCommandLine("command", request.command) };
+  return { type: "setMode", mode, command: checkAdvisedCommand("command", request.command) };
 }

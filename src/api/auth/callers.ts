@@ -109,7 +109,7 @@ function withTenant(user: Extract<Caller, { kind: "user" }>, auth: AuthState): C
 }
 
 /** Why the caller may not call a method with this rule; null if it may. */
-export function refuseCall(rule: MethodRule, caller: Caller, auth: AuthState): RpcError | null {
+export function whyNotCall(rule: MethodRule, caller: Caller, auth: AuthState): RpcError | null {
   if (rule === "open" || rule === "watch") {
     return null;
   }

@@ -2,7 +2,7 @@ import { RpcError } from "../../grpc/rpc-error.ts";
 import type { RpcContext, RpcMethod, RpcService } from "../../grpc/rpc.ts";
 import type { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
 import { CLUSTER, tenantOfCaller } from "../../model/caller.ts";
-import { type Callers, refuseCall, type TokenHolder } from "./callers.ts";
+import { type Callers, whyNotCall, type TokenHolder } from "./callers.ts";
 import { type MethodRule, ruleOf } from "./method-rules.ts";
 import { asTenant, TENANT_HEADER, withoutTenants } from "./named-tenant.ts";
 
@@ -131,7 +131,7 @@ class MethodGuard {
       return caller;
     }
     context.caller = caller;
-    return refuseCall(this.#rule, caller, auth);
+    return whyNotCall(this.#rule, caller, auth);
   }
 
   #noteAdmitted(context: RpcContext): void {

@@ -1,14 +1,14 @@
 import type { AuthTable } from "../../state-machine/kv/auth/auth-table.ts";
 import type { RequestedKeys } from "../../state-machine/kv/auth/command-rights.ts";
-import { checkKey } from "../../state-machine/kv/commands/command-check.ts";
+import { whyNotValidKey } from "../../state-machine/kv/commands/command-check.ts";
 import type { KvCommand, LeaseId } from "../../state-machine/kv/commands/operations.ts";
 import type { ProposalRefusal } from "../../state-machine/types.ts";
 import { ANONYMOUS, type Caller } from "../../model/caller.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
-import type { NodePort } from "../served-node.ts";
+import type { ServedNode } from "../served-node.ts";
 import { rejectionError } from "../status.ts";
 import { checkStorage, type MeasuredMachine } from "../tenants/storage-limit.ts";
-import { refuseCall } from "./callers.ts";
+import { whyNotCall } from "./callers.ts";
 
 /** The part of a call that says on whose behalf it is made. */
 export interface CalledBy {
@@ -17,7 +17,7 @@ export interface CalledBy {
 
 /** A machine with users and roles. */
 interface Authorizing {
-  readonly auth: Pick<AuthTable, "state" | "refuseRead" | "refuseCommand" | "refuseLeases">;
+  readonly auth: Pick<AuthTable, "state" | "whyNotRead" | "whyNotCommand" | "whyNotUseLeases">;
 }
 
 /**
@@ -42,12 +42,12 @@ export function knownCaller({ caller }: CalledBy, { state }: Pick<AuthTable, "st
  * @throws RpcError
  */
 export function checkRead(keys: RequestedKeys, call: CalledBy, { auth }: Authorizing): void {
-  throwIf(checkKey(keys.key) ?? auth.refuseRead(keys, knownCaller(call, auth)));
+  throwIf(whyNotValidKey(keys.key) ?? auth.whyNotRead(keys, knownCaller(call, auth)));
 }
 
 /** The same for a transaction that only reads. */
 export function checkReadCommand(command: KvCommand, call: CalledBy, { auth }: Authorizing): void {
-  throwIf(auth.refuseCommand(command, knownCaller(call, auth)));
+  throwIf(auth.whyNotCommand(command, knownCaller(call, auth)));
 }
 
 /** The same for all keys of leases. */
@@ -56,7 +56,7 @@ export function checkLeases(
   call: CalledBy & { readonly use: "read" | "write" },
   { auth }: Authorizing,
 ): void {
-  throwIf(auth.refuseLeases(ids, knownCaller(call, auth), call.use));
+  throwIf(auth.whyNotUseLeases(ids, knownCaller(call, auth), call.use));
 }
 
 /** @throws RpcError unless the caller may do everything. */
@@ -64,7 +64,7 @@ export function checkRoot(
   call: CalledBy,
   { auth }: { readonly auth: Pick<AuthTable, "state"> },
 ): void {
-  const refusal = refuseCall("root", knownCaller(call, auth), auth.state);
+  const refusal = whyNotCall("root", knownCaller(call, auth), auth.state);
   if (refusal !== null) {
     throw refusal;
   }
@@ -80,13 +80,13 @@ export function checkRoot(
 export async function checkWrite(
   command: KvCommand,
   call: CalledBy & { readonly deadlineMs: number },
-  { machine, node }: { readonly machine: MeasuredMachine; readonly node: Pick<NodePort, "read"> },
+  { machine, node }: { readonly machine: MeasuredMachine; readonly node: Pick<ServedNode, "read"> },
 ): Promise<void> {
   const { auth } = machine;
   const by = knownCaller(call, auth);
-  if (auth.refuseCommand(command, by) !== null) {
+  if (auth.whyNotCommand(command, by) !== null) {
     await node.read({ deadlineMs: call.deadlineMs });
-    throwIf(auth.refuseCommand(command, by));
+    throwIf(auth.whyNotCommand(command, by));
   }
   checkStorage(command, by, machine);
 }

@@ -1,7 +1,7 @@
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
 import { type Caller, tenantOfCaller } from "../../model/caller.ts";
-import { refuseCall } from "./callers.ts";
+import { whyNotCall } from "./callers.ts";
 
 /**
  * Metadata by which root acts as a tenant: the name of its user, or its prefix. Older releases
@@ -15,7 +15,7 @@ export function asTenant(caller: Caller, name: string, auth: AuthState): Caller 
   if (tenant !== null && tenant === tenantOfCaller(caller)) {
     return caller;
   }
-  const refusal = refuseCall("root", caller, auth);
+  const refusal = whyNotCall("root", caller, auth);
   if (refusal !== null) {
     return refusal;
   }

@@ -1,13 +1,13 @@
 import type { Registry } from "prom-client";
 import type { HttpExchange, HttpService } from "../../grpc/http/http-exchange.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
-import { callersOf, refuseCall, type TokenHolder } from "../auth/callers.ts";
+import { callersOf, whyNotCall, type TokenHolder } from "../auth/callers.ts";
 import type { EtcdRelease } from "../etcd-version.ts";
 import { type HealthAccess, clientChecks } from "./health.ts";
 import { TEXT_FIELDS, findHealthPage, urlOf } from "./health-pages.ts";
 import { answerError } from "./json-errors.ts";
 import type { JsonCalls } from "./json-calls.ts";
-import { refuseForeignPage } from "./page-guard.ts";
+import { whyNotOwnPage } from "./page-guard.ts";
 import { METHOD_PATHS } from "./routes.ts";
 
 /** etcd serves its first version of the API under both. */
@@ -31,7 +31,7 @@ export function createGateway(dependencies: GatewayDependencies): HttpService {
   };
   return async (exchange, calls) => {
     const url = urlOf(exchange.target);
-    const refusal = refuseForeignPage(exchange, isOwnName);
+    const refusal = whyNotOwnPage(exchange, isOwnName);
     if (refusal !== null) {
       answerError(exchange, refusal);
       return;
@@ -79,7 +79,7 @@ async function answerPage(
       JSON.stringify({ etcdserver: server, etcdcluster: storage, storage }),
     );
   } else {
-    const refusal = refuseMetrics(exchange, host);
+    const refusal = whyNotServeMetrics(exchange, host);
     if (refusal !== null) {
       answerError(exchange, refusal);
       return;
@@ -90,7 +90,7 @@ async function answerPage(
 }
 
 /** Metrics tell what others do, so they need root. Without users, everybody has that. */
-function refuseMetrics(
+function whyNotServeMetrics(
   exchange: Pick<HttpExchange, "header" | "peerName">,
   holder: TokenHolder,
 ): RpcError | null {
@@ -103,5 +103,5 @@ function refuseMetrics(
   if (caller.kind === "anonymous") {
     holder.anonymousCalls.note("/metrics", exchange.peerName);
   }
-  return refuseCall("root", caller, auth);
+  return whyNotCall("root", caller, auth);
 }

@@ -10,7 +10,7 @@ import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
  *
  * @returns why the request is refused, or null.
  */
-export function refuseForeignPage(
+export function whyNotOwnPage(
   exchange: Pick<HttpExchange, "header">,
   isOwnName: (name: string) => boolean,
 ): RpcError | null {

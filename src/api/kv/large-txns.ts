@@ -1,12 +1,12 @@
 import { RaftError } from "../../core/errors.ts";
 import { RpcError } from "../../grpc/rpc-error.ts";
-import { refuseProposal } from "../../state-machine/kv/commands/admission.ts";
+import { whyNotPropose } from "../../state-machine/kv/commands/admission.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
 import { type KvTxnCommand, LARGE_TXN } from "../../state-machine/kv/commands/operations.ts";
 import { TXN_LIMITS } from "../../state-machine/kv/commands/txn-limits.ts";
 import { txnTooLarge } from "../../state-machine/kv/writing/txn-steps.ts";
 import { type ProposalSteps, proposeBehindDeletions } from "./large-deletions.ts";
-import { type ProposedCommand, refuseWrong } from "../propose-command.ts";
+import { type ProposedCommand, checkProposable } from "../propose-command.ts";
 import { rejectionError } from "../status.ts";
 
 export interface TxnSteps extends ProposalSteps {
@@ -19,10 +19,10 @@ export interface TxnSteps extends ProposalSteps {
  * is proposed only where it probably helps. A refused transaction has changed nothing.
  */
 export async function proposeTxn(command: KvTxnCommand, steps: TxnSteps): Promise<ProposedCommand> {
-  const refusal = refuseProposal(command);
+  const refusal = whyNotPropose(command);
   if (refusal !== null) {
     const large = { ...command, ...LARGE_TXN };
-    refuseWrong(large);
+    checkProposable(large);
     const error = rejectionError(refusal.code, refusal.message);
     return await proposeLarge(large, { ...steps, refusal: error });
   }

@@ -1,5 +1,5 @@
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
-import { checkKey } from "../../state-machine/kv/commands/command-check.ts";
+import { whyNotValidKey } from "../../state-machine/kv/commands/command-check.ts";
 import type { KvRange, KvRangeRequest } from "../../state-machine/kv/commands/query.ts";
 import { hasBounds, recordBytes } from "../../state-machine/kv/reading/range.ts";
 import type { KvRecord } from "../../state-machine/kv/commands/record.ts";
@@ -13,7 +13,7 @@ const MESSAGE_BYTES: number = 1024 * 1024;
 
 /** @throws RpcError for what etcd does not stream, in its words. */
 export function checkStreamed(query: KvRangeRequest): void {
-  const refusal = checkKey(query.key);
+  const refusal = whyNotValidKey(query.key);
   if (refusal !== null) {
     throw rejectionError(refusal.code, refusal.message);
   }

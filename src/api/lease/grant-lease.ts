@@ -3,10 +3,10 @@ import type { etcdserverpb } from "../../gen/proto.js";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
 import type { LeaseId } from "../../state-machine/kv/commands/operations.ts";
-import type { NodePort } from "../served-node.ts";
+import type { ServedNode } from "../served-node.ts";
 import { type ProposalCall, proposeCommand } from "../propose-command.ts";
 import type { ResponseHeaders } from "../response-header.ts";
-import { type KeySpace, spaceOf } from "../tenants/key-space.ts";
+import { type KeySpace, keySpaceOf } from "../tenants/key-space.ts";
 import type { NodeLeases } from "./node-leases.ts";
 
 /** As in etcd: about 285 years, in seconds. */
@@ -55,12 +55,12 @@ export async function grantLease(
   { id: wanted, ttl }: LeaseGrant,
   call: ProposalCall,
   dependencies: LeaseGrantDependencies & {
-    readonly node: Pick<NodePort, "propose" | "position">;
+    readonly node: Pick<ServedNode, "propose" | "position">;
     readonly headers: ResponseHeaders;
   },
 ): Promise<LeaseGrant & { readonly header: etcdserverpb.ResponseHeader.$Shape }> {
   const { machine, leases } = dependencies;
-  const space = spaceOf(call);
+  const space = keySpaceOf(call);
   checkLeaseGrant({ ttl }, dependencies);
   if (space !== null) {
     checkShare(space.tenant.secret, dependencies);

@@ -1,6 +1,6 @@
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
 import type { LeaseId } from "../../state-machine/kv/commands/operations.ts";
-import type { NodePort } from "../served-node.ts";
+import type { ServedNode } from "../served-node.ts";
 
 /**
  * False if there is certainly no such lease. Then nothing is proposed for it, and no leader is
@@ -9,9 +9,9 @@ import type { NodePort } from "../served-node.ts";
  */
 export async function isLeaseKnown(
   id: LeaseId,
-  limit: Parameters<NodePort["read"]>[0],
+  limit: Parameters<ServedNode["read"]>[0],
   running: {
-    readonly node: Pick<NodePort, "read">;
+    readonly node: Pick<ServedNode, "read">;
     readonly machine: Pick<KvStateMachine, "leases">;
   },
 ): Promise<boolean> {

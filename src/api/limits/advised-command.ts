@@ -7,7 +7,7 @@ const LENGTH_MAX = 1000;
  *
  * @throws RpcError INVALID_ARGUMENT that names the field.
  */
-export function checkCommandLine(field: string, command: string): string {
+export function checkAdvisedCommand(field: string, command: string): string {
   if (command.length > LENGTH_MAX || /\p{Cc}/u.test(command)) {
     throw new RpcError(
       RPC_CODE.INVALID_ARGUMENT,

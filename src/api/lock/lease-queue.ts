@@ -26,7 +26,7 @@ import { ResponseHeaders } from "../response-header.ts";
 import { checkServedState } from "../served-state.ts";
 import { rejectionError } from "../status.ts";
 import { stepDeadline } from "../limits/step-limit.ts";
-import { spaceOf } from "../tenants/key-space.ts";
+import { keySpaceOf } from "../tenants/key-space.ts";
 import type { InnerWatchesDependencies, Since } from "../watch/inner-watches.ts";
 import { nextEvent } from "../watch/next-event.ts";
 import { untilChanged } from "../watch/until-changed.ts";
@@ -89,7 +89,7 @@ export class LeaseQueue {
     const waitsFor = { type: "range", request: withPrefix(prefixOf(request.name)) } as const;
     await this.#check({ type: "txn", compares: [], success: [waitsFor], failure: [] }, call);
     const lease = await this.leaseFor(request.lease, call);
-    const shownLease = spaceOf(call)?.lease(lease) ?? lease;
+    const shownLease = keySpaceOf(call)?.lease(lease) ?? lease;
     const key = Buffer.concat([prefixOf(request.name), Buffer.from(shownLease.toString(16))]);
     const { header, results } = await this.#txn({
       created: { key, revision: 0 },
@@ -117,7 +117,7 @@ export class LeaseQueue {
       ...runningKv(this.#dependencies.access),
       headers: this.#headers,
     });
-    return spaceOf(call)?.lease(id) ?? id;
+    return keySpaceOf(call)?.lease(id) ?? id;
   }
 
   /**
@@ -329,7 +329,7 @@ export function storedRequest(
   { name, lease = 0 }: { readonly name: Uint8Array; readonly lease?: LeaseId },
   call: CalledBy,
 ): { readonly name: Uint8Array; readonly lease: LeaseId } {
-  const space = spaceOf(call);
+  const space = keySpaceOf(call);
   return { name: space?.storedName(name) ?? name, lease: space?.lease(lease) ?? lease };
 }
 

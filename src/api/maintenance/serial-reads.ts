@@ -4,7 +4,7 @@ import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
  * Long reads of the whole state, one after another, so that many callers cost no more memory and no
  * larger a share of the processor than one.
  */
-export class Turns {
+export class SerialReads {
   readonly #callersMax: number;
   #callers = 0;
   #last: Promise<unknown> = Promise.resolve();

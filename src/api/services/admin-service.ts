@@ -3,7 +3,7 @@ import { raft } from "../../gen/proto.js";
 import type { NodeStatus } from "../../node.ts";
 import { setAuthModeMethod, toAuthStatus } from "../auth/auth-mode.ts";
 import { checkBound } from "../limits/bounded-field.ts";
-import { checkCommandLine } from "../limits/advised-command.ts";
+import { checkAdvisedCommand } from "../limits/advised-command.ts";
 import { compactLogMethod } from "../admin/compact-log.ts";
 import { hashStateMethod } from "../admin/hash-state.ts";
 import {
@@ -110,7 +110,7 @@ export function createAdminService(
           const { claimBytes, peerPlaces, scaleCommand, historyBounds, tlsPolicy } = request;
           const abandoned = checkAbandoned(request.abandonedClusters);
           const places = checkPlaces(peerPlaces);
-          const command = checkCommandLine("scale_command", scaleCommand);
+          const command = checkAdvisedCommand("scale_command", scaleCommand);
           const bounds = checkHistoryBounds(historyBounds);
           const policy = checkTlsPolicy(tlsPolicy);
           const schedule = checkSchedule(request.checkSchedule);

@@ -12,7 +12,7 @@ import {
   USER_NOT_FOUND,
 } from "../../state-machine/kv/auth/auth-texts.ts";
 import type { ProposalRefusal } from "../../state-machine/types.ts";
-import { callersOf, type Callers, refuseCall, tokensOf } from "../auth/callers.ts";
+import { callersOf, type Callers, whyNotCall, tokensOf } from "../auth/callers.ts";
 import { checkRoot } from "../auth/key-rights.ts";
 import { Passwords } from "../auth/passwords.ts";
 import type { Tokens } from "../auth/tokens.ts";
@@ -186,7 +186,7 @@ class AuthService {
     // The revision would tell tenants when their neighbours come and go.
     const isHidden =
       auth.tenants.size > 0 &&
-      refuseCall("root", this.#dependencies.callers.identify(context, auth), auth) !== null;
+      whyNotCall("root", this.#dependencies.callers.identify(context, auth), auth) !== null;
     const authRevision = isHidden ? 0 : auth.settings.revision;
     return { header, enabled: auth.mode !== "Off", authRevision };
   }
@@ -229,7 +229,7 @@ class AuthService {
       return await this.change(change, context);
     }
     // Before the work for the hash.
-    await this.#refuseWrong(change, context);
+    await this.#checkChange(change, context);
     const hash = await this.#dependencies.passwords.hash(password, context);
     return await this.change({ ...change, hash }, context);
   }
@@ -239,7 +239,7 @@ class AuthService {
     context: RpcContext,
   ): Promise<{ readonly header: Header }> {
     const change = { type: "userChangePassword", name, hash: "" } as const;
-    await this.#refuseWrong(change, context);
+    await this.#checkChange(change, context);
     // As in etcd, nobody can log in with an empty password that was set later.
     const hash = password === "" ? "" : await this.#dependencies.passwords.hash(password, context);
     return await this.change({ ...change, hash }, context);
@@ -288,7 +288,7 @@ class AuthService {
   }
 
   async change(change: AuthChange, context: RpcContext): Promise<{ readonly header: Header }> {
-    const unchanged = await this.#refuseWrong(change, context);
+    const unchanged = await this.#checkChange(change, context);
     if (unchanged !== null) {
       return { header: unchanged };
     }
@@ -304,7 +304,7 @@ class AuthService {
    * The members would refuse the change, too. But the first entry about users makes a downgrade to
    * an older release impossible. Returns a header if the change would have no effect.
    */
-  async #refuseWrong(change: AuthChange, context: RpcContext): Promise<Header | null> {
+  async #checkChange(change: AuthChange, context: RpcContext): Promise<Header | null> {
     const { machine } = runningKv(this.#dependencies.access);
     const local = machine.auth.state.after(change);
     if (local instanceof AuthState && local !== machine.auth.state) {

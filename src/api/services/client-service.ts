@@ -27,7 +27,7 @@ import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
 import { LEADER_ADDRESS_TRAILER, refusalError, toRaftStatus } from "../status.ts";
 import { stepDeadline } from "../limits/step-limit.ts";
-import type { NodePort } from "../served-node.ts";
+import type { ServedNode } from "../served-node.ts";
 
 export interface ClientServiceOptions {
   readonly requestTimeoutMs: number;
@@ -214,7 +214,7 @@ function checkSessionsKept(stateMachine: StateMachine): void {
 /**
  * Leadership may still be lost right after this check; then the proposal is forwarded after all.
  */
-function checkLeader(node: NodePort): void {
+function checkLeader(node: ServedNode): void {
   const { leader, nodeId, memberBook } = node.status();
   if (leader === nodeId) {
     return;

@@ -22,7 +22,7 @@ import {
 import { toKeyValue } from "../kv/range-response.ts";
 import { resumable } from "./resumable-stream.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
-import { spaceOf } from "../tenants/key-space.ts";
+import { keySpaceOf } from "../tenants/key-space.ts";
 
 const { KeyValue } = mvccpb;
 
@@ -110,7 +110,7 @@ class ElectionService {
     await this.#queue.untilFirstOrLeave(entry, { call: context, gone: EXPIRED });
     const { key, revision: rev, header } = entry;
     const stored = { name, key, rev, lease: entry.lease };
-    return { header, leader: spaceOf(context)?.shownMessage(stored) ?? stored };
+    return { header, leader: keySpaceOf(context)?.shownMessage(stored) ?? stored };
   }
 
   async proclaim(
@@ -132,7 +132,7 @@ class ElectionService {
     if (record === null) {
       throw new RpcError(RPC_CODE.UNKNOWN, NO_LEADER);
     }
-    return { header, kv: toKeyValue(spaceOf(context)?.shownRecord(record) ?? record) };
+    return { header, kv: toKeyValue(keySpaceOf(context)?.shownRecord(record) ?? record) };
   }
 
   /** As in etcd, every value of the first leader that is seen, and of each one after it. */
@@ -160,7 +160,7 @@ class ElectionService {
           seen = kv;
           yield {
             header: this.#queue.headerAt(since.revision),
-            kv: spaceOf(context)?.shownMessage(kv) ?? kv,
+            kv: keySpaceOf(context)?.shownMessage(kv) ?? kv,
           };
         }
       }
@@ -199,7 +199,7 @@ function toQueueEntry(
     throw new RpcError(RPC_CODE.UNKNOWN, MISSING_LEADER);
   }
   const { key, rev, lease } = new v3electionpb.LeaderKey(leader);
-  const space = spaceOf(context);
+  const space = keySpaceOf(context);
   return {
     key: space?.storedKey(key) ?? key,
     revision: checkSignedInteger(rev, "leader.rev"),

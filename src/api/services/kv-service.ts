@@ -1,5 +1,5 @@
 import { etcdserverpb } from "../../gen/proto.js";
-import { checkReadTxn } from "../../state-machine/kv/commands/command-check.ts";
+import { whyNotValidReadTxn } from "../../state-machine/kv/commands/command-check.ts";
 import { FUTURE_REVISION, LEASE_NOT_FOUND } from "../../state-machine/kv/commands/etcd-errors.ts";
 import {
   type KvCommand,
@@ -34,7 +34,7 @@ import {
   type ProposalCall,
   type ProposedCommand,
   proposeCommand,
-  refuseWrong,
+  checkProposable,
 } from "../propose-command.ts";
 import {
   isList,
@@ -67,7 +67,7 @@ import type { ServiceRegistration } from "../service-environment.ts";
 import { checkServedState } from "../served-state.ts";
 import { rejectionError, toEtcdStatus } from "../status.ts";
 import { stepDeadline } from "../limits/step-limit.ts";
-import { type KeySpace, spaceOf } from "../tenants/key-space.ts";
+import { type KeySpace, keySpaceOf } from "../tenants/key-space.ts";
 
 export interface KvServiceOptions extends RangeReaderOptions {
   /** For each step of a compaction, which as a whole may take longer. */
@@ -162,14 +162,14 @@ class KvService {
     request: etcdserverpb.PutRequest,
     context: RpcContext,
   ): Promise<etcdserverpb.PutResponse.$Shape> {
-    const space = spaceOf(context);
+    const space = keySpaceOf(context);
     const asked = toPutCommand(request);
     const command = space?.storedPut(asked) ?? asked;
     if (context.caller !== null) {
       await this.#checkWrite(command, context);
     }
     if (command.lease !== 0) {
-      refuseWrong(command);
+      checkProposable(command);
       const limit = { deadlineMs: context.deadlineMs };
       if (!(await isLeaseKnown(command.lease, limit, runningKv(this.#dependencies.access)))) {
         throw rejectionError("NOT_FOUND", LEASE_NOT_FOUND);
@@ -184,7 +184,7 @@ class KvService {
     request: etcdserverpb.DeleteRangeRequest,
     context: RpcContext,
   ): Promise<etcdserverpb.DeleteRangeResponse.$Shape> {
-    const space = spaceOf(context);
+    const space = keySpaceOf(context);
     const asked = toDeleteRangeCommand(request);
     const command = space?.storedDeletion(asked) ?? asked;
     if (context.caller !== null) {
@@ -199,7 +199,7 @@ class KvService {
     request: etcdserverpb.RangeRequest,
     context: RpcContext,
   ): Promise<RangeAnswer | DividedAnswer> {
-    const space = spaceOf(context);
+    const space = keySpaceOf(context);
     const asked = toRangeRequest(request);
     const query = space?.storedRange(asked) ?? asked;
     await this.#catchUp([query], { isSerializable: request.serializable, context });
@@ -228,7 +228,7 @@ class KvService {
     context: RpcContext,
   ): AsyncGenerator<RangePart, void, void> {
     const request = await onlyRequest("RangeStream", requests);
-    const space = spaceOf(context);
+    const space = keySpaceOf(context);
     const asked = toRangeRequest(request);
     checkStreamed(asked);
     const query = space?.storedRange(asked) ?? asked;
@@ -250,14 +250,14 @@ class KvService {
     context: RpcContext,
   ): Promise<etcdserverpb.TxnResponse.$Properties> {
     const asked = toTxnCommand(request);
-    const command = spaceOf(context)?.storedTxn(asked) ?? asked;
+    const command = keySpaceOf(context)?.storedTxn(asked) ?? asked;
     if (!isReadOnlyTxn(command)) {
       if (context.caller !== null) {
         await this.#checkWrite(command, context);
       }
       return await this.#writeTxn(command, context);
     }
-    const refusal = checkReadTxn(command);
+    const refusal = whyNotValidReadTxn(command);
     if (refusal !== null) {
       throw rejectionError(refusal.code, refusal.message);
     }
@@ -273,10 +273,10 @@ class KvService {
     context: RpcContext,
   ): Promise<etcdserverpb.CompactionResponse.$Shape> {
     const revision = nearestInteger(request.revision);
-    if (spaceOf(context) !== null) {
+    if (keySpaceOf(context) !== null) {
       return { header: await this.#passCompaction(revision, context) };
     }
-    await this.#refuseWrongCompaction(revision, context);
+    await this.#checkCompaction(revision, context);
     const { header } = await this.#proposeStep({ type: "compact", revision }, context);
     if (request.physical) {
       const { node, machine } = runningKv(this.#dependencies.access);
@@ -306,7 +306,7 @@ class KvService {
    * The state machine would refuse it too. But a compaction is proposed only once all members know
    * compactions, which makes a downgrade to an older release impossible.
    */
-  async #refuseWrongCompaction(revision: number, context: RpcContext): Promise<void> {
+  async #checkCompaction(revision: number, context: RpcContext): Promise<void> {
     const { node, machine } = runningKv(this.#dependencies.access);
     if (machine.refuseCompaction(revision) === null) {
       return;
@@ -331,7 +331,7 @@ class KvService {
 
   /** As in etcd, a wrong request is refused as such before its permissions count. */
   async #checkWrite(command: KvCommand, context: RpcContext): Promise<void> {
-    refuseWrong(command.type === "txn" ? { ...command, ...LARGE_TXN } : command);
+    checkProposable(command.type === "txn" ? { ...command, ...LARGE_TXN } : command);
     await checkWrite(command, context, runningKv(this.#dependencies.access));
   }
 
@@ -379,7 +379,7 @@ class KvService {
     reservation?.resize(txnAnswerBytes(result));
     return toTxnResponse(
       this.#headers.create(node, { revision: result.revision, term: null }),
-      spaceOf(context)?.shownTxn(result) ?? result,
+      keySpaceOf(context)?.shownTxn(result) ?? result,
     );
   }
 
@@ -403,7 +403,7 @@ class KvService {
       const held = this.#dependencies.keyBudget.hold(bytes);
       context.onEnd(() => held.release());
     }
-    return toTxnResponse(header, spaceOf(context)?.shownTxn(result) ?? result);
+    return toTxnResponse(header, keySpaceOf(context)?.shownTxn(result) ?? result);
   }
 
   #headerOf({ revision }: Pick<KvRange, "revision">): etcdserverpb.ResponseHeader.$Shape {

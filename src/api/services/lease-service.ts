@@ -17,7 +17,7 @@ import { resumable } from "./resumable-stream.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
 import { rejectionError, toEtcdStatus } from "../status.ts";
 import { stepDeadline } from "../limits/step-limit.ts";
-import { spaceOf } from "../tenants/key-space.ts";
+import { keySpaceOf } from "../tenants/key-space.ts";
 
 /** Of the answer to LeaseLeases, with the objects that it is made from. */
 const LISTED_LEASE_BYTES = 200;
@@ -116,7 +116,7 @@ class LeaseService {
     { ID }: etcdserverpb.LeaseRevokeRequest,
     context: RpcContext,
   ): Promise<etcdserverpb.LeaseRevokeResponse.$Shape> {
-    const id = spaceOf(context)?.lease(ID) ?? ID;
+    const id = keySpaceOf(context)?.lease(ID) ?? ID;
     if (!(await isLeaseKnown(id, context, runningKv(this.#dependencies.access)))) {
       throw rejectionError("NOT_FOUND", LEASE_NOT_FOUND);
     }
@@ -145,7 +145,7 @@ class LeaseService {
         // Without a leader nothing is kept alive here: the client has to try another member soon.
         ...(context.serverLimit === undefined ? {} : { signal: context.serverLimit }),
         propose: async ({ ID }) => {
-          const id = spaceOf(context)?.lease(ID) ?? ID;
+          const id = keySpaceOf(context)?.lease(ID) ?? ID;
           const { leases } = runningKv(access);
           // Created before the renewal, so that no client sees a lease alive at a revision that has
           // ended it.
@@ -166,7 +166,7 @@ class LeaseService {
   ): Promise<Uint8Array> {
     const { node, machine, leases } = runningKv(this.#dependencies.access);
     const { LeaseTimeToLiveResponse } = etcdserverpb;
-    const id = spaceOf(context)?.lease(ID) ?? ID;
+    const id = keySpaceOf(context)?.lease(ID) ?? ID;
     // The keys are read here, and may have been put at another member.
     await node.read({ deadlineMs: context.deadlineMs });
     const lease = machine.leases().get(id);
@@ -193,7 +193,7 @@ class LeaseService {
     const { LeaseLeasesResponse } = etcdserverpb;
     await node.read({ deadlineMs: context.deadlineMs });
     const table = machine.leases();
-    const space = spaceOf(context);
+    const space = keySpaceOf(context);
     if (space !== null) {
       const ids = [...(table.owned.get(space.tenant.secret) ?? [])];
       await this.#reserve(ids.length * LISTED_LEASE_BYTES, context);
@@ -235,7 +235,7 @@ class LeaseService {
     const { rangeReadBytesMax } = this.#options;
     await this.#reserve(rangeReadBytesMax, context);
     checkLeases([id], { caller: context.caller, use: "read" }, machine);
-    const space = spaceOf(context);
+    const space = keySpaceOf(context);
     const chunks: Uint8Array[] = [];
     let bytes = 0;
     await machine.readLeaseKeys(id, {

@@ -8,7 +8,7 @@ import {
 } from "../lock/lease-queue.ts";
 import { toClientStatus } from "../lock/client-status.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
-import { spaceOf } from "../tenants/key-space.ts";
+import { keySpaceOf } from "../tenants/key-space.ts";
 
 const EMPTY = new Uint8Array(0);
 /** The text of etcd's client library, on which etcd's service is built. */
@@ -44,13 +44,13 @@ export function createLockService(
             context,
           );
           const header = await queue.untilFirstOrLeave(entry, { call: context, gone: EXPIRED });
-          return { header, key: spaceOf(context)?.shownKey(entry.key) ?? entry.key };
+          return { header, key: keySpaceOf(context)?.shownKey(entry.key) ?? entry.key };
         },
       ),
       unaryMethod(
         { name: "Unlock", request: UnlockRequest, response: UnlockResponse },
         async ({ key }, context) => ({
-          header: await queue.delete(spaceOf(context)?.storedKey(key) ?? key, context),
+          header: await queue.delete(keySpaceOf(context)?.storedKey(key) ?? key, context),
         }),
       ),
     ],

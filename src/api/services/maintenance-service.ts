@@ -18,7 +18,7 @@ import { alarmText, shortMembers, toAlarm } from "../maintenance/alarms.ts";
 import { answerDowngrade } from "../maintenance/downgrade.ts";
 import { SNAPSHOT_CHUNK_BYTES, snapshotFile } from "../maintenance/snapshot-file.ts";
 import { SnapshotReaders } from "../maintenance/snapshot-readers.ts";
-import { Turns } from "../maintenance/serial-reads.ts";
+import { SerialReads } from "../maintenance/serial-reads.ts";
 import { TENANT_HEADER } from "../auth/named-tenant.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
 import type { ProcessControl } from "../process-control.ts";
@@ -121,7 +121,7 @@ class MaintenanceService {
   readonly #version: string;
   readonly #dependencies: MaintenanceDependencies;
   readonly #headers = new ResponseHeaders();
-  readonly #hashes = new Turns({ callersMax: HASHES_MAX });
+  readonly #hashes = new SerialReads({ callersMax: HASHES_MAX });
   readonly #snapshots: SnapshotReaders;
 
   constructor(options: { readonly version: string }, dependencies: MaintenanceDependencies) {

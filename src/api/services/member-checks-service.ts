@@ -9,7 +9,7 @@ import {
 } from "../integrity/integrity-messages.ts";
 import { FETCHED_VALUES_MAX } from "../integrity/integrity-port.ts";
 import { checkMeant } from "./meant-member.ts";
-import type { ServiceHost, ServiceRegistration } from "../service-environment.ts";
+import type { ServiceEnvironment, ServiceRegistration } from "../service-environment.ts";
 import { toRaftStatus } from "../status.ts";
 
 const { v1 } = raft;
@@ -23,7 +23,7 @@ export const registration: ServiceRegistration = {
 function createMemberChecksService({
   control,
   integrity,
-}: Pick<ServiceHost, "control" | "integrity">): RpcService {
+}: Pick<ServiceEnvironment, "control" | "integrity">): RpcService {
   // A member that is withdrawn from service still answers: it may have the only good copy.
   const checkReceiver = (meant: Parameters<typeof checkMeant>[0]): void => {
     const { identity } = control.status();

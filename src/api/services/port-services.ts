@@ -3,7 +3,7 @@ import { type AdminToken, requireToken } from "../admin-token.ts";
 import { callersOf } from "../auth/callers.ts";
 import { actAsCluster, guardService } from "../auth/guarded-service.ts";
 import { honorLeaderRequirement } from "./leader-requirement.ts";
-import type { ServiceHost, ServiceRegistration } from "../service-environment.ts";
+import type { ServiceEnvironment, ServiceRegistration } from "../service-environment.ts";
 import { SERVICES } from "./services.ts";
 import { meterService } from "../tenants/metered-service.ts";
 
@@ -11,10 +11,10 @@ export type PortServices = Readonly<Record<ServiceRegistration["port"], readonly
 
 /** Creates every service of the program, for the port that serves it. */
 export function createPortServices(
-  host: ServiceHost,
+  host: ServiceEnvironment,
   dependencies: {
     /** Its `running` is the node that was withdrawn from service. */
-    readonly withdrawn: ServiceHost;
+    readonly withdrawn: ServiceEnvironment;
     readonly token: Pick<AdminToken, "accepts">;
   },
 ): PortServices {

@@ -9,7 +9,7 @@ import { resumable } from "./resumable-stream.ts";
 import { checkServedState } from "../served-state.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
 import { toEtcdStatus } from "../status.ts";
-import { spaceOf } from "../tenants/key-space.ts";
+import { keySpaceOf } from "../tenants/key-space.ts";
 import type { UserMeters } from "../tenants/user-meters.ts";
 import type { WatchHubs } from "../watch/watch-hubs.ts";
 import { WatchStream } from "../watch/watch-stream.ts";
@@ -91,7 +91,7 @@ export function createWatchService(dependencies: WatchServiceDependencies): RpcS
     const header = (revision: number): etcdserverpb.ResponseHeader.$Shape =>
       headers.create(node, { revision, term: null });
     const rights = new WatchRights(context, machine);
-    const user = { rights, space: spaceOf(context), meter: meters.of(context.caller) };
+    const user = { rights, space: keySpaceOf(context), meter: meters.of(context.caller) };
     return streams.run(new WatchStream({ hub, clock, requests, context, header, ...user }));
   };
   // Responses are encoded already, because watches share their events.

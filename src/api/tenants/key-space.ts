@@ -171,7 +171,7 @@ export class KeySpace {
 const SPACES = new WeakMap<Tenant, KeySpace>();
 
 /** Null if the call means the keys as they are stored. */
-export function spaceOf({ caller }: { readonly caller: Caller | null }): KeySpace | null {
+export function keySpaceOf({ caller }: { readonly caller: Caller | null }): KeySpace | null {
   const tenant = tenantOfCaller(caller);
   if (tenant === null) {
     return null;

@@ -10,7 +10,7 @@ import type {
   UserLimits,
 } from "../../state-machine/kv/commands/managed-change.ts";
 import { assertNever } from "../../utils/assert.ts";
-import { checkCommandLine } from "../limits/advised-command.ts";
+import { checkAdvisedCommand } from "../limits/advised-command.ts";
 
 const { ManagedUser, UserAccess, UserRange } = raft.v1;
 
@@ -46,8 +46,8 @@ export function checkManagedUser(message: raft.v1.ManagedUser.$Properties | null
       limits,
       acceptsCertificates: user.acceptsCertificates,
       notBeforeSeconds: checkInteger(notBefore, "user.certificates_not_before_seconds"),
-      revocation: checkCommandLine("user.revocation", user.revocation),
-      command: checkCommandLine("user.command", user.command),
+      revocation: checkAdvisedCommand("user.revocation", user.revocation),
+      command: checkAdvisedCommand("user.command", user.command),
     },
   };
 }

@@ -32,7 +32,7 @@ export class UserMeter {
   }
 
   /** Why the user may not open another watch, which is counted; null if it may. */
-  refuseWatch(): string | null {
+  whyNotWatch(): string | null {
     const max = this.#limits.watches;
     if (max === 0 || this.watches < max) {
       return null;

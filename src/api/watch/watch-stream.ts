@@ -45,7 +45,7 @@ export interface WatchStreamDependencies {
   /** Null unless the client is a tenant. */
   readonly space: KeySpace | null;
   /** Null unless it is a user. */
-  readonly meter: Pick<UserMeter, "watches" | "refuseWatch"> | null;
+  readonly meter: Pick<UserMeter, "watches" | "whyNotWatch"> | null;
 }
 
 interface StreamWatch extends Watch {
@@ -290,7 +290,7 @@ export class WatchStream {
     if (watchId !== 0 && this.#isTaken(watchId)) {
       return DUPLICATE_ID;
     }
-    const tooMany = this.#dependencies.meter?.refuseWatch() ?? null;
+    const tooMany = this.#dependencies.meter?.whyNotWatch() ?? null;
     return tooMany ?? (this.#hub.hasMemoryFor(wanted) ? null : TOO_MANY_WATCHES);
   }
 

@@ -5,7 +5,7 @@ import type { ArchiveFolder, ChangeFileEntry } from "./archive-index.ts";
 import { BaseSnapshots } from "./base-snapshots.ts";
 import { type ChangeSource, SourceError, type WallClock } from "./change-source.ts";
 import { type FileBuffer, writeOnce } from "./file-buffer.ts";
-import { Follower } from "./change-recorder.ts";
+import { ChangeRecorder } from "./change-recorder.ts";
 import { findStart } from "./recorder-start.ts";
 import { KnownIndex, type OwnHistory } from "./known-index.ts";
 import { outdatedNames } from "./outdated.ts";
@@ -83,7 +83,7 @@ export class Archiver {
   readonly #dependencies: ArchiverDependencies;
   readonly #known: KnownIndex;
   readonly #problems = new Map<Task, Problem>();
-  #follower: Follower | null = null;
+  #recorder: ChangeRecorder | null = null;
   /** False as long as this process continues the timeline of the folder's last file. */
   #hasBegunTimeline = false;
   #lastTimeline = 0;
@@ -166,12 +166,12 @@ export class Archiver {
   /** True if the changes that are being read cannot be restored until a snapshot is complete. */
   #awaitsSnapshot(): boolean {
     const own = this.#ownHistory();
-    const isConnected = (this.#follower?.proved ?? null) !== null;
+    const isConnected = (this.#recorder?.proved ?? null) !== null;
     return isConnected && (own?.lacksSnapshot ?? this.#hasBegunTimeline);
   }
 
   #shortfall(): string | null {
-    const first = this.#dependencies.buffer.oldest?.first ?? this.#follower?.firstUnstored ?? null;
+    const first = this.#dependencies.buffer.oldest?.first ?? this.#recorder?.firstUnstored ?? null;
     if (first !== null) {
       const { message } = this.#reason();
       return `the changes from revision ${first} on were not uploaded${message === "" ? "" : ` (${message})`}`;
@@ -183,22 +183,22 @@ export class Archiver {
   }
 
   #ownHistory(): OwnHistory | null {
-    const run = this.#follower?.run ?? null;
+    const run = this.#recorder?.run ?? null;
     return run === null ? null : this.#known.historyOf(run);
   }
 
   /** After `stop`, it makes at most one more attempt to connect. `signal` ends all attempts. */
   async #follow({ stop, signal }: Readonly<Record<"stop" | "signal", AbortSignal>>): Promise<void> {
     const { source, clock } = this.#dependencies;
-    const follower = await this.#retrying("follow", stop, () => this.#createFollower(signal));
-    if (follower === null) {
+    const recorder = await this.#retrying("follow", stop, () => this.#createRecorder(signal));
+    if (recorder === null) {
       return;
     }
     for (let failures = 0; !signal.aborted; failures += 1) {
       const isLastAttempt = stop.aborted;
       try {
         using connection = await source.connect(signal);
-        await follower.follow(connection, stop);
+        await recorder.follow(connection, stop);
         return;
       } catch (error) {
         if (!(error instanceof SourceError || signal.aborted)) {
@@ -214,7 +214,7 @@ export class Archiver {
     }
   }
 
-  async #createFollower(signal: AbortSignal): Promise<Follower> {
+  async #createRecorder(signal: AbortSignal): Promise<ChangeRecorder> {
     const { buffer, clock } = this.#dependencies;
     // A file that is uploaded during the listing may be missing from it.
     const buffered = buffer.entries;
@@ -222,7 +222,7 @@ export class Archiver {
     const index = this.#known.indexWith(buffered);
     this.#lastTimeline = lastTimelineOf(index.files);
     const start = await findStart(index, this.#dependencies);
-    this.#follower = new Follower(
+    this.#recorder = new ChangeRecorder(
       { ...this.#options, ...start },
       {
         clock,
@@ -234,7 +234,7 @@ export class Archiver {
         beginTimeline: (why) => this.#beginTimeline(why),
       },
     );
-    return this.#follower;
+    return this.#recorder;
   }
 
   #beginTimeline(why: string | null): number {
@@ -247,7 +247,7 @@ export class Archiver {
     return this.#lastTimeline;
   }
 
-  /** While the buffer is full the follower waits, and the cluster's history keeps the changes. */
+  /** While the buffer is full the recorder waits, and the cluster's history keeps the changes. */
   async #store(entry: ChangeFileEntry, bytes: Buffer, signal: AbortSignal): Promise<void> {
     const add = (): Promise<void> => this.#dependencies.buffer.add(entry, bytes);
     if ((await this.#retrying("buffer", signal, add)) === null) {
@@ -292,12 +292,12 @@ export class Archiver {
     const { clock } = this.#dependencies;
     let bases: BaseSnapshots | null = null;
     while (!signal.aborted) {
-      const follower = this.#follower;
-      if (follower !== null && this.#clusterRevision !== null) {
+      const recorder = this.#recorder;
+      if (recorder !== null && this.#clusterRevision !== null) {
         const own = (bases ??= new BaseSnapshots({
           ...this.#dependencies,
           known: this.#known,
-          follower,
+          recorder,
         }));
         await this.#lookForSnapshots(own, signal);
         await this.#retrying("upkeep", signal, () => this.#saveIfNeeded(own, signal));
@@ -347,7 +347,7 @@ export class Archiver {
 
   /** Returns null unless changes are being read and some are uploaded. */
   #connectedHistory(): OwnHistory | null {
-    return (this.#follower?.proved ?? null) === null ? null : this.#ownHistory();
+    return (this.#recorder?.proved ?? null) === null ? null : this.#ownHistory();
   }
 
   /** Only once changes are followed, so that they continue the snapshot however long it takes. */

@@ -4,7 +4,7 @@ import { baseMarkerName, parseSnapshotName } from "../snapshot-names.ts";
 import { type ArchiveFolder, begunMs, type SnapshotEntry } from "./archive-index.ts";
 import { type ChangeSource, SourceError } from "./change-source.ts";
 import { writeOnce } from "./file-buffer.ts";
-import type { Follower, ProvedConnection } from "./change-recorder.ts";
+import type { ChangeRecorder, ProvedConnection } from "./change-recorder.ts";
 import type { History } from "./histories.ts";
 import type { KnownIndex, OwnHistory } from "./known-index.ts";
 
@@ -15,7 +15,7 @@ interface Dependencies {
   readonly source: ChangeSource;
   readonly folder: ArchiveFolder;
   readonly known: KnownIndex;
-  readonly follower: Pick<Follower, "proved" | "acceptBase">;
+  readonly recorder: Pick<ChangeRecorder, "proved" | "acceptBase">;
 }
 
 /**
@@ -96,9 +96,9 @@ export class BaseSnapshots {
   }
 
   async #mark(snapshot: string, proved: ProvedConnection): Promise<void> {
-    const { folder, known, follower } = this.#dependencies;
+    const { folder, known, recorder } = this.#dependencies;
     const { run } = proved;
-    follower.acceptBase(proved, parseSnapshotName(snapshot)?.revision ?? Infinity);
+    recorder.acceptBase(proved, parseSnapshotName(snapshot)?.revision ?? Infinity);
     const name = baseMarkerName(snapshot, run);
     await writeOnce(folder.destination, `${folder.key}${name}`, Buffer.from(`${run}\n`));
     known.marked({ name, snapshot, run });
@@ -106,7 +106,7 @@ export class BaseSnapshots {
 
   /** @throws SourceError */
   #proved(run?: string): ProvedConnection {
-    const { proved } = this.#dependencies.follower;
+    const { proved } = this.#dependencies.recorder;
     if (proved === null || (run !== undefined && proved.run !== run)) {
       throw new SourceError("the connection to the cluster was interrupted");
     }

@@ -32,7 +32,7 @@ export interface LastFile {
   readonly clusterId: string | null;
 }
 
-export interface FollowerOptions {
+export interface ChangeRecorderOptions {
   /** Differs between processes; letters and digits. */
   readonly writer: string;
   /** Null if the folder has no changes yet. */
@@ -43,7 +43,7 @@ export interface FollowerOptions {
   readonly fileBytes: number;
 }
 
-export interface FollowerDependencies {
+export interface ChangeRecorderDependencies {
   readonly clock: WallClock;
   /** Waits until the file is safe. */
   readonly store: (entry: ChangeFileEntry, bytes: Buffer) => Promise<void>;
@@ -87,9 +87,9 @@ type Break = Exclude<Continuity, { readonly kind: "same" }>;
  * than it is. On each new connection it first proves that the cluster still has the archived
  * history, and starts a new timeline if it cannot.
  */
-export class Follower {
-  readonly #options: FollowerOptions;
-  readonly #dependencies: FollowerDependencies;
+export class ChangeRecorder {
+  readonly #options: ChangeRecorderOptions;
+  readonly #dependencies: ChangeRecorderDependencies;
   #clusterIds: readonly string[];
   #run: Run | null = null;
   #runCount = 0;
@@ -100,7 +100,7 @@ export class Follower {
   #asked: { readonly nowMs: number; readonly steadyMs: number } | null = null;
   #storedRevision = 0;
 
-  constructor(options: FollowerOptions, dependencies: FollowerDependencies) {
+  constructor(options: ChangeRecorderOptions, dependencies: ChangeRecorderDependencies) {
     this.#options = options;
     this.#dependencies = dependencies;
     this.#clusterIds = options.clusterIds;
@@ -119,7 +119,7 @@ export class Follower {
     return this.#run?.file.place.run ?? null;
   }
 
-  /** Null while the follower is not connected, or has not finished its comparison. */
+  /** Null while the recorder is not connected, or has not finished its comparison. */
   get proved(): ProvedConnection | null {
     return this.#proved;
   }

@@ -104,7 +104,7 @@ export class Fingerprints {
       const hash = await connection.hash(revision);
       this.#current = hash === null ? this.#current : { revision, hash, digest: next.digest };
     } catch (error) {
-      // The earlier hash stays valid. The follower notices by itself if the member has failed.
+      // The earlier hash stays valid. The recorder notices by itself if the member has failed.
       this.#bug = error instanceof SourceError ? null : { error };
     } finally {
       const nowMs = this.#clock.steadyMs();

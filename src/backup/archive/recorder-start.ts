@@ -3,7 +3,7 @@ import type { ArchiveFolder, ArchiveIndex, ChangeFileEntry } from "./archive-ind
 import type { ChangeFile } from "./change-file.ts";
 import type { ChangeSource } from "./change-source.ts";
 import type { FileBuffer } from "./file-buffer.ts";
-import type { FollowerOptions } from "./change-recorder.ts";
+import type { ChangeRecorderOptions } from "./change-recorder.ts";
 import { historiesOf } from "./histories.ts";
 import { readChangeFile } from "./read-files.ts";
 
@@ -23,7 +23,7 @@ interface Places {
 export async function findStart(
   index: ArchiveIndex,
   places: Places,
-): Promise<Pick<FollowerOptions, "last" | "clusterIds">> {
+): Promise<Pick<ChangeRecorderOptions, "last" | "clusterIds">> {
   const histories = historiesOf(index);
   const entry = histories.find(({ timeline }) => timeline !== null)?.files.at(-1);
   const snapshot = histories.find(({ snapshots }) => snapshots.length > 0)?.snapshots.at(-1);

@@ -27,13 +27,13 @@ const ELECTION_MESSAGES: ReadonlySet<Message["type"]> = new Set([
   "timeoutNow",
 ]);
 
-export interface AbsenceOptions {
+export interface ElectionGuardOptions {
   readonly nodeId: NodeId;
   readonly electionTicks: number;
   readonly tickMs: number;
 }
 
-export interface AbsenceDependencies {
+export interface ElectionGuardDependencies {
   readonly core: Pick<RaftCore, "status" | "tick" | "campaignIfAlone">;
   readonly storage: Pick<Storage, "initialState" | "memberBook">;
   readonly transport: Transport;
@@ -52,9 +52,9 @@ export interface AbsenceDependencies {
  * The node may have missed a change of the members, and see no quorum where there is one. So the
  * requests of a candidate that is ahead of it count as a quorum that is reached.
  */
-export class Absence {
-  readonly #options: AbsenceOptions;
-  readonly #dependencies: AbsenceDependencies;
+export class ElectionGuard {
+  readonly #options: ElectionGuardOptions;
+  readonly #dependencies: ElectionGuardDependencies;
   readonly #absentMs: number;
   readonly #waitMs: number;
   #observedAtMs: number;
@@ -66,7 +66,7 @@ export class Absence {
   #askedAtMs = Number.NEGATIVE_INFINITY;
   #isHeld = false;
 
-  constructor(options: AbsenceOptions, dependencies: AbsenceDependencies) {
+  constructor(options: ElectionGuardOptions, dependencies: ElectionGuardDependencies) {
     const electionMs = options.electionTicks * options.tickMs;
     this.#options = options;
     this.#dependencies = dependencies;

@@ -29,7 +29,7 @@ export interface SnapshotSpaceDependencies {
   /** The newest format version that all members support. */
   readonly formats: { readonly knownByAll: number };
   /** Runs a task while nothing else is written. */
-  readonly betweenTurns: (task: () => Promise<void>) => Promise<void>;
+  readonly loopTasks: (task: () => Promise<void>) => Promise<void>;
   readonly crashPoint: CrashPointHook<NodeCrashPoint>;
   readonly clock: Pick<Clock, "after">;
   readonly logger: Logger;
@@ -122,8 +122,8 @@ export class SnapshotSpace {
   }
 
   async #giveUpState(): Promise<void> {
-    const { storage, core, betweenTurns, crashPoint, logger } = this.#dependencies;
-    await betweenTurns(async () => {
+    const { storage, core, loopTasks, crashPoint, logger } = this.#dependencies;
+    await loopTasks(async () => {
       // Meanwhile this node may have become a candidate, or another task may have done it.
       if (!this.#isKept || core.giveUpState().kind === "ignored") {
         return;

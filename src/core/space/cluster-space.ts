@@ -1,7 +1,7 @@
 import type { NodeId } from "../../raft/index.ts";
 import type { Storage, StorageSpace } from "../../storage/types.ts";
 import type { MemberVolume, Transport, VolumeReport } from "../../transport/types.ts";
-import { refuseForSpace, type SpaceRequest } from "./volume-space.ts";
+import { whyNotEnoughSpace, type SpaceRequest } from "./volume-space.ts";
 
 /**
  * A member reports its volume to the others while fewer than this many margins are free. So their
@@ -52,17 +52,17 @@ export class ClusterSpace {
   /** Null if a proposal may be appended. */
   refuse(request: SpaceRequest): SpaceRefusal | null {
     const space = this.#storage.space?.();
-    const reason = space === undefined ? null : refuseForSpace(space, request);
+    const reason = space === undefined ? null : whyNotEnoughSpace(space, request);
     return space === undefined || reason === null
-      ? this.#refuseForOthers(request)
+      ? this.#whyNotWriteForOthers(request)
       : toRefusal(reason, space, request);
   }
 
-  #refuseForOthers(request: SpaceRequest): SpaceRefusal | null {
+  #whyNotWriteForOthers(request: SpaceRequest): SpaceRefusal | null {
     for (const volume of this.#othersVolumes()) {
       const missingBytes = request.use === "grow" ? this.#missingBytes(volume) : 0;
       const waitingBytes = request.waitingBytes + missingBytes;
-      const reason = refuseForSpace(volume, { ...request, waitingBytes });
+      const reason = whyNotEnoughSpace(volume, { ...request, waitingBytes });
       if (reason !== null) {
         return toRefusal(`node ${volume.nodeId}: ${reason}`, volume, request);
       }
@@ -158,6 +158,6 @@ function toRefusal(
   volume: Omit<StorageSpace, "usedBytes">,
   request: SpaceRequest,
 ): SpaceRefusal {
-  const isCrowded = refuseForSpace(volume, { ...request, waitingBytes: 0 }) === null;
+  const isCrowded = whyNotEnoughSpace(volume, { ...request, waitingBytes: 0 }) === null;
   return { reason, isSettling: volume.isSettling || isCrowded, isCrowded };
 }

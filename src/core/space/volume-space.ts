@@ -49,7 +49,7 @@ export interface SpaceRequest {
  * A proposal may itself use part of the margin. Otherwise large ones would be refused on a volume
  * that is not short yet: no space would be freed for them, and no alarm would tell.
  */
-export function refuseForSpace(space: FreeSpace, proposal: SpaceRequest): string | null {
+export function whyNotEnoughSpace(space: FreeSpace, proposal: SpaceRequest): string | null {
   const { freeBytes, marginBytes, isShort } = space;
   const { bytes, waitingBytes, use } = proposal;
   const beforeBytes = freeBytes - COPIES * waitingBytes;

@@ -1,5 +1,5 @@
 import type { LocalCall, LocalCallOptions } from "../local-call.ts";
-import type { MessageTurns } from "../message-pacer.ts";
+import type { MessagePacer } from "../message-pacer.ts";
 import type { RequestMemory } from "../request-memory.ts";
 import type { RpcError } from "../rpc-error.ts";
 
@@ -49,7 +49,7 @@ export interface LocalCalls {
   readonly messageBytesMax: number;
   /** The memory for all requests, shared with gRPC. */
   readonly requestMemory: RequestMemory;
-  readonly messageTurns: MessageTurns;
+  readonly messageTurns: MessagePacer;
   /** Begins a call with the same limits and metrics as one by gRPC. */
   open(options: Omit<LocalCallOptions, "peerName" | "destroyConnection">): LocalCall;
 }

@@ -1,7 +1,7 @@
 import { assertNever } from "../../utils/assert.ts";
 import { parseHostPort } from "../../utils/host-port.ts";
 import { certificateNames, type CertificateNames } from "./names.ts";
-import { type CertificateFiles, checkPair, isFor } from "./inspect.ts";
+import { type CertificateFiles, whyNotValidPair, isFor } from "./inspect.ts";
 import { createCa, issueLeaf, type KeyPair } from "./issue.ts";
 import { findChainProblem } from "../../tls/chain.ts";
 import { readCertificates } from "../../tls/pem.ts";
@@ -231,7 +231,8 @@ function usableFiles(
   // Members of local clusters are reached by IP address.
   const expected = members.host ?? podHost(cluster.metadata, 0);
   const wrong =
-    checkPair(files, { names: [expected], nowMs }) ?? findRootProblem(files, { members, nowMs });
+    whyNotValidPair(files, { names: [expected], nowMs }) ??
+    findRootProblem(files, { members, nowMs });
   return wrong === null
     ? {
         kind: "found",

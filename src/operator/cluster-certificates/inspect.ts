@@ -33,14 +33,14 @@ const USAGES = [
  * Why members cannot use these files, as a sentence for the user that names the key of the Secret;
  * null if they can. `names` are the DNS names and IP addresses that the certificate must be for.
  */
-export function checkPair(
+export function whyNotValidPair(
   files: CertificateFiles,
   expected: { readonly names: readonly string[]; readonly nowMs: number },
 ): string | null {
   return findSizeProblem(files) ?? findProblem(files, expected);
 }
 
-/** Like `checkPair`, for files of any size: a bundle that the operator has joined may be longer. */
+/** Like `whyNotValidPair`, for files of any size: a bundle that the operator has joined may be longer. */
 export function findProblem(
   files: CertificateFiles,
   { names, nowMs }: { readonly names: readonly string[]; readonly nowMs: number },

@@ -26,7 +26,7 @@ export function certificateNames(
   namespace: string,
   extra: readonly string[],
 ): CertificateNamesResult {
-  const problem = checkExtraNames(extra);
+  const problem = whyNotValidExtraNames(extra);
   if (problem !== null) {
     return { kind: "invalid", problem };
   }
@@ -53,7 +53,7 @@ export function certificateNames(
   return { kind: "names", names };
 }
 
-function checkExtraNames(names: readonly string[]): string | null {
+function whyNotValidExtraNames(names: readonly string[]): string | null {
   if (names.length > EXTRA_NAMES_MAX) {
     return `${names.length} additional names are too many for a certificate: at most ${EXTRA_NAMES_MAX} are allowed`;
   }

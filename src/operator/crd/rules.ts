@@ -55,10 +55,10 @@ const compiled = new Map<string, ReturnType<typeof ENVIRONMENT.parse>>();
 
 /**
  * Returns every rule of the CRD that the value breaks, like the API server. `shape` is the result
- * of `checkSchema`: a rule about a value with the wrong shape is skipped. Any other rule that
+ * of `whyNotMatchingSchema`: a rule about a value with the wrong shape is skipped. Any other rule that
  * cannot be evaluated counts as broken.
  */
-export function checkRules(
+export function whyNotMeetingRules(
   schema: Schema,
   field: { readonly value: unknown; readonly path: string },
   shape: readonly SchemaProblem[],
@@ -70,7 +70,10 @@ export function checkRules(
  * Returns every rule that the change from one value to the other breaks. Both values must have the
  * right shape.
  */
-export function checkChange(schema: Schema, field: FieldValue): readonly SchemaProblem[] {
+export function whyNotMeetingChangeRules(
+  schema: Schema,
+  field: FieldValue,
+): readonly SchemaProblem[] {
   return brokenRules(schema, field, { when: "change", shape: [] }, field);
 }
 

@@ -72,7 +72,7 @@ export function withDefaults(schema: Schema, value: unknown): unknown {
 }
 
 /** Finds all differences between the value and the schema. Pure. */
-export function checkSchema(
+export function whyNotMatchingSchema(
   schema: Schema,
   field: { readonly value: unknown; readonly path: string },
 ): readonly SchemaProblem[] {
@@ -170,7 +170,7 @@ function checkArray(
       message: `${path}[${at}] must not occur twice, found ${show(value[at])} again`,
     })),
     ...value.flatMap((item: unknown, at) =>
-      checkSchema(schema.items, { value: item, path: `${path}[${at}]` }),
+      whyNotMatchingSchema(schema.items, { value: item, path: `${path}[${at}]` }),
     ),
   ];
 }
@@ -207,7 +207,7 @@ function checkObject(
             message: `${at} is an unknown field: ${path} has ${Object.keys(properties).join(", ")}`,
           },
         ]
-      : checkSchema(inner, { value: value[key], path: at });
+      : whyNotMatchingSchema(inner, { value: value[key], path: at });
   });
   return [...missing, ...tooMany, ...inside];
 }

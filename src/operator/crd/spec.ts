@@ -2,8 +2,8 @@ import { RESOURCE_SCHEMA } from "../../gen/raftcluster.js";
 import type { Schema, SpecFields } from "../../gen/raftcluster.js";
 import { API_GROUP, API_VERSION, KIND } from "./api-types.ts";
 import type { RaftCluster, RaftClusterSpec } from "./api-types.ts";
-import { checkChange, checkRules } from "./rules.ts";
-import { checkSchema, isJsonObject, show, withDefaults } from "./schema.ts";
+import { whyNotMeetingChangeRules, whyNotMeetingRules } from "./rules.ts";
+import { whyNotMatchingSchema, isJsonObject, show, withDefaults } from "./schema.ts";
 import type { JsonObject, SchemaProblem } from "./schema.ts";
 
 /** A manifest as users write it, without a status and the fields that a server adds. */
@@ -67,13 +67,13 @@ export function parseManifest(
 }
 
 /** Checks that no immutable field of an existing resource changes. Pure. */
-export function checkSpecChange(
+export function whyNotValidSpecChange(
   before: Pick<RaftCluster, "spec" | "status">,
   after: RaftClusterSpec,
 ): readonly SchemaProblem[] {
   const { spec, status = {} } = before;
   const change = { value: { spec: after, status }, before: { spec, status }, path: "" };
-  return checkChange(RESOURCE_SCHEMA, change);
+  return whyNotMeetingChangeRules(RESOURCE_SCHEMA, change);
 }
 
 /** Checks what an API server refuses by the policy beside the CRD, which older ones lack. Pure. */
@@ -86,8 +86,8 @@ function checkResource(
   schema: Schema = RESOURCE_SCHEMA,
 ): readonly SchemaProblem[] {
   const whole = { value: resource, path: "" };
-  const shape = checkSchema(schema, whole);
-  return [...shape, ...checkRules(schema, whole, shape)];
+  const shape = whyNotMatchingSchema(schema, whole);
+  return [...shape, ...whyNotMeetingRules(schema, whole, shape)];
 }
 
 /** The schema with this field alone. */

@@ -5,7 +5,7 @@ import { isDeepStrictEqual } from "node:util";
 import { API_GROUP, API_VERSION, KIND } from "../crd/api-types.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import { HostError } from "../crd/host-error.ts";
-import { checkSpecChange } from "../crd/spec.ts";
+import { whyNotValidSpecChange } from "../crd/spec.ts";
 import type { RaftClusterManifest } from "../crd/spec.ts";
 import { writeDurably } from "../../utils/durable-file.ts";
 import { writingTo } from "./disk-space.ts";
@@ -251,7 +251,7 @@ export function applied(
       { code: "INVALID", what: "metadata.deletionTimestamp" },
     );
   }
-  const [problem] = checkSpecChange(before, spec);
+  const [problem] = whyNotValidSpecChange(before, spec);
   if (problem !== undefined) {
     throw new HostError(problem.message, { code: "INVALID", what: problem.path });
   }

@@ -5,7 +5,7 @@ import type { Storage } from "../../storage/types.ts";
 export type IdentityStep = "bootstrap" | "join";
 
 /** Null if a cluster may begin with the snapshot that was restored to this volume. */
-export function refuseRestored(
+export function whyNotStartRestored(
   step: IdentityStep,
   { isKv }: { readonly isKv: boolean },
 ): string | null {

@@ -8,7 +8,7 @@ import { SILENT_LOGGER } from "../../utils/logger.ts";
 import { errorCode } from "../../utils/thrown.ts";
 import { AbandonedClusters } from "./abandoned-clusters.ts";
 import { ConfigurationError } from "../process-outcome.ts";
-import { refuseUnfinishedRestore } from "./unfinished-restore.ts";
+import { checkNoUnfinishedRestore } from "./unfinished-restore.ts";
 
 /** Exists in every database of RocksDB. */
 const DATABASE_FILE = "CURRENT";
@@ -35,7 +35,7 @@ export async function recoverVolume(
   decide: (found: SurvivingVolume) => Promise<string | null>,
 ): Promise<void> {
   await requireDatabase(dataDir);
-  await refuseUnfinishedRestore(dataDir);
+  await checkNoUnfinishedRestore(dataDir);
   const storage = await RocksDbStorage.open({ ...DEFAULT_ROCKSDB_STORAGE_OPTIONS, path: dataDir });
   try {
     const refusal = whyNotRecoverable(storage);

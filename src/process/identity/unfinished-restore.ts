@@ -14,7 +14,7 @@ const NOT_DATA: ReadonlySet<string> = new Set(["lost+found"]);
  *
  * @throws ConfigurationError
  */
-export async function refuseUnfinishedRestore(dataDir: string): Promise<void> {
+export async function checkNoUnfinishedRestore(dataDir: string): Promise<void> {
   if (await isRestoreUnfinished(dataDir)) {
     throw new ConfigurationError(
       `the restore of a snapshot to ${dataDir} was not finished: run raftctl snapshot restore again, or empty the folder`,

@@ -1,5 +1,5 @@
 import { RangeBudget, type RangeBudgetDependencies } from "../../api/limits/range-budget.ts";
-import type { ServiceHost } from "../../api/service-environment.ts";
+import type { ServiceEnvironment } from "../../api/service-environment.ts";
 import type { RangeShares } from "./memory-plan.ts";
 
 /** Reads that may wait for memory for their answers; a waiting read holds only its request. */
@@ -10,7 +10,7 @@ export function createRangeBudgets(
   shares: RangeShares,
   dependencies: RangeBudgetDependencies,
 ): Pick<
-  ServiceHost,
+  ServiceEnvironment,
   "keyBudget" | "rangeBudget" | "longRangeBudget" | "keyAnswerBytesMax" | "rangeReadBytesMax"
 > {
   const budget = (bytesMax: number): RangeBudget =>

@@ -14,7 +14,7 @@ import type {
   StateStage,
   StateStore,
 } from "../types.ts";
-import { refuseProposal } from "./commands/admission.ts";
+import { whyNotPropose } from "./commands/admission.ts";
 import { applyTo, countedBounds, toRefusal } from "./writing/apply-commands.ts";
 import { AuthTable } from "./auth/auth-table.ts";
 import {
@@ -51,12 +51,7 @@ import { RecordCache } from "./reading/record-cache.ts";
 import { type StoreView, StoreViews } from "./reading/store-views.ts";
 import { withTailsLater } from "./reading/tail-steps.ts";
 import { areUnchanged } from "./reading/unchanged-keys.ts";
-import {
-  type Compaction,
-  isSwept,
-  type LastCompaction,
-  refuseCompaction,
-} from "./rows/compaction.ts";
+import { type Compaction, isSwept, type LastCompaction, whyNotCompact } from "./rows/compaction.ts";
 import { ForgottenDeletions } from "./rows/forgotten-deletions.ts";
 import type { KeyBounds } from "./rows/key-bounds.ts";
 import { LargeDeletions } from "./rows/large-deletions.ts";
@@ -68,7 +63,7 @@ import { stageSnapshot } from "./snapshots/snapshot-reader.ts";
 import { snapshotChunks } from "./snapshots/snapshot-writer.ts";
 import { KvBatch } from "./writing/kv-batch.ts";
 import { findLargerForm } from "./writing/larger-form.ts";
-import { refuseLostValues } from "./writing/lost-values.ts";
+import { whyNotWithLostValues } from "./writing/lost-values.ts";
 import { type TxnState, txnSteps } from "./writing/txn-steps.ts";
 
 export interface KvStateMachineDependencies {
@@ -200,7 +195,7 @@ export class KvStateMachine implements StateMachine {
 
   /** Why the applied state would refuse to be compacted up to `revision`; null if it would not. */
   refuseCompaction(revision: number): ProposalRefusal | null {
-    return refuseCompaction(revision, {
+    return whyNotCompact(revision, {
       compactedRevision: this.#compaction.revision,
       latestRevision: this.#revision,
     });
@@ -272,7 +267,7 @@ export class KvStateMachine implements StateMachine {
   checkProposal(data: Uint8Array): ProposalRefusal | null {
     try {
       const command = decodeKvCommand(data);
-      return refuseProposal(command) ?? this.#refuseLostValues(command);
+      return whyNotPropose(command) ?? this.#whyNotWithLostValues(command);
     } catch (error) {
       if (error instanceof StateMachineError && error.code === "NEWER_FORMAT") {
         return { code: "FAILED_PRECONDITION", message: error.message };
@@ -281,11 +276,11 @@ export class KvStateMachine implements StateMachine {
     }
   }
 
-  #refuseLostValues(command: KvCommand): ProposalRefusal | null {
+  #whyNotWithLostValues(command: KvCommand): ProposalRefusal | null {
     const lost = this.repairs?.unrepairedValues() ?? [];
     return lost.length === 0
       ? null
-      : this.#read((view) => refuseLostValues(command, { lost, view }));
+      : this.#read((view) => whyNotWithLostValues(command, { lost, view }));
   }
 
   /**
@@ -559,7 +554,7 @@ export class KvStateMachine implements StateMachine {
 
   /**
    * Executes a transaction without writes on the state at the time of the call, pausing like
-   * `rangeInTurns`. The caller must have checked it by `isReadOnlyTxn` and `checkKvCommand`.
+   * `rangeInTurns`. The caller must have checked it by `isReadOnlyTxn` and `whyNotValidCommand`.
    *
    * @throws like `rangeInTurns`.
    */

@@ -1,4 +1,4 @@
-// What a day at 100 writes a second costs. The archive's follower turns some minutes of such writes
+// What a day at 100 writes a second costs. The archive's recorder turns some minutes of such writes
 // into files, without waiting for the clock; they go to a real S3 server, and raftctl restores
 // their last second. `npm run bench:archive -- 120` measures two hours.
 import { execFile } from "node:child_process";
@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { snapshotFile } from "../../../src/api/maintenance/snapshot-file.ts";
 import type { SourceConnection, WatchStep } from "../../../src/backup/archive/change-source.ts";
-import { Follower } from "../../../src/backup/archive/change-recorder.ts";
+import { ChangeRecorder } from "../../../src/backup/archive/change-recorder.ts";
 import { timeText } from "../../../src/backup/archive/timeline.ts";
 import { onePiece } from "../../../src/backup/backup-destination.ts";
 import { S3Destination } from "../../../src/backup/s3/s3-destination.ts";
@@ -69,7 +69,7 @@ async function archive(
     },
   };
   const users: readonly [] = [];
-  const follower = new Follower(
+  const recorder = new ChangeRecorder(
     { writer: "w", last: null, clusterIds: [], fileBytes: Infinity },
     {
       clock: {
@@ -91,8 +91,8 @@ async function archive(
       beginTimeline: () => 1,
     },
   );
-  await follower.follow(connection, stop.signal);
-  const marker = baseMarkerName(base, follower.run ?? "");
+  await recorder.follow(connection, stop.signal);
+  const marker = baseMarkerName(base, recorder.run ?? "");
   await destination.write(`${FOLDER}${marker}`, onePiece(Buffer.of()));
   return written;
 }

@@ -1,6 +1,6 @@
 import { Buffer } from "node:buffer";
 import { assertNever } from "../../../src/utils/assert.ts";
-import { checkKvCommand } from "../../../src/state-machine/kv/commands/command-check.ts";
+import { whyNotValidCommand } from "../../../src/state-machine/kv/commands/command-check.ts";
 import { LARGE_DELETION_KEYS_MAX } from "../../../src/state-machine/kv/rows/large-deletions.ts";
 import type {
   KvCommand,
@@ -100,7 +100,7 @@ export class KvModel {
   /** As the entry of `term`. */
   apply(command: KvCommand, term: number): ModelAnswer {
     // The rules that need no state are held against etcd itself, elsewhere.
-    const refusal = checkKvCommand(command);
+    const refusal = whyNotValidCommand(command);
     if (refusal !== null) {
       return { error: refusal.message };
     }

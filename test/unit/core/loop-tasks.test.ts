@@ -1,10 +1,10 @@
 import { expect, it } from "vitest";
-import { BetweenTurns } from "../../../src/core/loop-tasks.ts";
+import { LoopTasks } from "../../../src/core/loop-tasks.ts";
 import { RaftError } from "../../../src/core/errors.ts";
 import { rejection } from "../../support/node-harness.ts";
 
 it("tasks run in order, one after another, when it is their turn", async () => {
-  const turns = new BetweenTurns();
+  const turns = new LoopTasks();
   const events: string[] = [];
   const first = turns.add(async () => {
     events.push("first begins");
@@ -23,7 +23,7 @@ it("tasks run in order, one after another, when it is their turn", async () => {
 });
 
 it("a task that is refused tells its caller only, any other error ends the turn as well", async () => {
-  const turns = new BetweenTurns();
+  const turns = new LoopTasks();
   const refusal = new RaftError("no", { code: "RAFT", reason: "transferRefused" });
   const broken = new Error("a bad disk");
   const refused = rejection(turns.add(() => Promise.reject(refusal)));
@@ -34,7 +34,7 @@ it("a task that is refused tells its caller only, any other error ends the turn 
 });
 
 it("no more than 16 wait, and a stop answers all of them", async () => {
-  const turns = new BetweenTurns();
+  const turns = new LoopTasks();
   const waiting = Array.from({ length: 16 }, () => rejection(turns.add(() => 0)));
 
   expect(await rejection(turns.add(() => 0))).toMatchObject({ detail: { reason: "queueFull" } });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { FLAG, FRAME } from "../../../src/grpc/http2/protocol.ts";
-import { InflateTurns } from "../../../src/grpc/inflate-queue.ts";
-import { MESSAGES_PER_TURN, MessageTurns } from "../../../src/grpc/message-pacer.ts";
+import { InflateQueue } from "../../../src/grpc/inflate-queue.ts";
+import { MESSAGES_PER_TURN, MessagePacer } from "../../../src/grpc/message-pacer.ts";
 import { CALL_BYTES, RequestMemory } from "../../../src/grpc/request-memory.ts";
 import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
 import { StreamCall } from "../../../src/grpc/stream-call.ts";
@@ -16,7 +16,7 @@ const MESSAGE_BYTES_MAX = 100_000;
 
 async function openStream(
   memory: RequestMemory,
-  messageTurns = new MessageTurns(),
+  messageTurns = new MessagePacer(),
 ): Promise<StreamCall> {
   const opened = await TestConnection.open({ streamsMax: 1 });
   await opened.feed(
@@ -32,7 +32,7 @@ async function openStream(
       stopping: new AbortController().signal,
       traffic: { receivedBytes: 0, sentBytes: 0 },
       memory,
-      inflateTurns: new InflateTurns(),
+      inflateTurns: new InflateQueue(),
       identity: null,
       messageTurns,
     },
@@ -87,7 +87,7 @@ describe("the requests of a stream", () => {
   it("are divided among turns of the event loop, however many arrive at once", async () => {
     let turns = 0;
     let next: () => void = () => undefined;
-    const messageTurns = new MessageTurns({
+    const messageTurns = new MessagePacer({
       yieldToIo: async () => {
         await new Promise<void>((resolve) => {
           next = resolve;

@@ -2,7 +2,7 @@ import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
 import { FLAG, FRAME } from "../../../src/grpc/http2/protocol.ts";
-import { InflateTurns } from "../../../src/grpc/inflate-queue.ts";
+import { InflateQueue } from "../../../src/grpc/inflate-queue.ts";
 import { CALL_BYTES, RequestMemory } from "../../../src/grpc/request-memory.ts";
 import { RequestHeaders } from "../../../src/grpc/http2/request-headers.ts";
 import { UnaryCall } from "../../../src/grpc/unary-call.ts";
@@ -16,7 +16,7 @@ const MESSAGE_BYTES_MAX = 1000;
 const HEADER_BYTES = 28;
 const OPEN_BYTES = CALL_BYTES + HEADER_BYTES;
 /** Of all calls. */
-const INFLATE_TURNS = new InflateTurns();
+const INFLATE_TURNS = new InflateQueue();
 
 /** A call on a request of a client that is the test, and what its listener heard. */
 async function openCall(

@@ -1,7 +1,7 @@
 import { Registry } from "prom-client";
 import { afterEach, describe, expect, it } from "vitest";
-import { Absence } from "../../../src/core/leadership/election-guard.ts";
-import { BetweenTurns } from "../../../src/core/loop-tasks.ts";
+import { ElectionGuard } from "../../../src/core/leadership/election-guard.ts";
+import { LoopTasks } from "../../../src/core/loop-tasks.ts";
 import { FormatAgreement } from "../../../src/core/members/format-agreement.ts";
 import { IncomingSnapshots } from "../../../src/core/snapshots/incoming-snapshots.ts";
 import { initialClusterState } from "../../../src/core/members/initial-cluster-state.ts";
@@ -139,7 +139,7 @@ async function setUp(
       learnerLagEntriesMax: 10,
     },
     {
-      absence: new Absence(
+      electionGuard: new ElectionGuard(
         { nodeId: 1, electionTicks: DEFAULT_RAFT_CONFIG.electionTicks, tickMs: TICK_MS },
         { core, storage, transport, clock, logger },
       ),
@@ -162,7 +162,7 @@ async function setUp(
           crashPoint,
         },
       ),
-      betweenTurns: new BetweenTurns(),
+      loopTasks: new LoopTasks(),
       storage,
       clock,
       yieldToIo: async () => {

@@ -1,5 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { checkRaftConfig, DEFAULT_RAFT_CONFIG, type RaftConfig } from "../../../src/raft/index.ts";
+import {
+  whyNotValidRaftConfig,
+  DEFAULT_RAFT_CONFIG,
+  type RaftConfig,
+} from "../../../src/raft/index.ts";
 import { TestNode } from "./support/test-node.ts";
 
 const GOOD: RaftConfig = { ...DEFAULT_RAFT_CONFIG, nodeId: 1, applied: 0 };
@@ -9,9 +13,9 @@ function withUnchecked(fields: Readonly<Record<string, unknown>>): RaftConfig {
   return { ...GOOD, ...fields };
 }
 
-describe("checkRaftConfig", () => {
+describe("whyNotValidRaftConfig", () => {
   it("finds nothing wrong with the defaults", () => {
-    expect(checkRaftConfig(GOOD)).toEqual([]);
+    expect(whyNotValidRaftConfig(GOOD)).toEqual([]);
   });
 
   it("has the defaults that the design names", () => {
@@ -56,7 +60,7 @@ describe("checkRaftConfig", () => {
       'readOnly "leaseBased" needs checkQuorum, which is off',
     ],
   ])("says what is wrong with %j", (fields, sentence) => {
-    expect(checkRaftConfig({ ...GOOD, ...fields })).toEqual([sentence]);
+    expect(whyNotValidRaftConfig({ ...GOOD, ...fields })).toEqual([sentence]);
   });
 
   it.each<[string, unknown, string]>([
@@ -75,18 +79,18 @@ describe("checkRaftConfig", () => {
       "maxPendingReads must be an integer from 1 to 2^53 - 1, found a function",
     ],
   ])("takes %s only in its type, %o is none", (option, value, sentence) => {
-    expect(checkRaftConfig(withUnchecked({ [option]: value }))).toEqual([sentence]);
+    expect(whyNotValidRaftConfig(withUnchecked({ [option]: value }))).toEqual([sentence]);
   });
 
   it.each(Object.keys(GOOD))("looks at %s", (option) => {
-    const problems = checkRaftConfig(withUnchecked({ [option]: "no" }));
+    const problems = whyNotValidRaftConfig(withUnchecked({ [option]: "no" }));
 
     expect(problems).toHaveLength(1);
     expect(problems[0]).toMatch(new RegExp(`^${option} must be .*, found "no"$`));
   });
 
   it("knows a misspelt option from a default", () => {
-    expect(checkRaftConfig(withUnchecked({ electionTick: 20 }))).toEqual([
+    expect(whyNotValidRaftConfig(withUnchecked({ electionTick: 20 }))).toEqual([
       expect.stringMatching(
         /^electionTick is not an option of the algorithm, allowed are nodeId, applied, electionTicks/,
       ),
@@ -97,7 +101,7 @@ describe("checkRaftConfig", () => {
     const most = Number.MAX_SAFE_INTEGER;
 
     expect(
-      checkRaftConfig({
+      whyNotValidRaftConfig({
         ...GOOD,
         maxAppendBytes: most,
         maxInflightBytes: most,
@@ -110,9 +114,14 @@ describe("checkRaftConfig", () => {
   });
 
   it("says all that is wrong at once", () => {
-    expect(checkRaftConfig({ ...GOOD, nodeId: 0, electionTicks: 0 })).toHaveLength(2);
+    expect(whyNotValidRaftConfig({ ...GOOD, nodeId: 0, electionTicks: 0 })).toHaveLength(2);
     expect(
-      checkRaftConfig({ ...GOOD, heartbeatTicks: 99, maxInflightBytes: 1, maxAppendBytes: 2 }),
+      whyNotValidRaftConfig({
+        ...GOOD,
+        heartbeatTicks: 99,
+        maxInflightBytes: 1,
+        maxAppendBytes: 2,
+      }),
     ).toHaveLength(2);
   });
 

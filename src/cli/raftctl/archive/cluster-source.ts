@@ -21,7 +21,7 @@ import { clientTarget } from "../connect/client-target.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { isInKubernetes } from "../shell/in-kubernetes.ts";
 import { KvClient, type KvClientOptions } from "../connect/kv-client.ts";
-import type { MemberConnection } from "../connect/pinned-connection.ts";
+import type { PinnedConnection } from "../connect/pinned-connection.ts";
 import { askHash, saveBackup } from "../snapshot/save-backup.ts";
 import { clusterOfSnapshot } from "../snapshot/snapshot-cluster.ts";
 
@@ -98,13 +98,13 @@ export class ClusterSource implements ChangeSource {
 }
 
 class ObservedMember implements SourceConnection {
-  readonly #member: MemberConnection;
+  readonly #member: PinnedConnection;
   readonly #signal: AbortSignal;
   #usersVersion = "";
   #users: readonly KeyValue[] = [];
   #wasInterrupted = false;
 
-  constructor(member: MemberConnection, signal: AbortSignal) {
+  constructor(member: PinnedConnection, signal: AbortSignal) {
     this.#member = member;
     this.#signal = signal;
     // The channel would connect again by itself, possibly to a member with another history.

@@ -3,7 +3,7 @@ import { isCallError } from "../../../grpc/unary-client.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { KvClient, type KvClientOptions } from "./kv-client.ts";
-import type { MemberConnection } from "./pinned-connection.ts";
+import type { PinnedConnection } from "./pinned-connection.ts";
 import { pause } from "../shell/pause.ts";
 
 /**
@@ -37,7 +37,7 @@ export interface LongRead<Prepared, Result> {
   readonly roundPausesMs?: readonly number[];
   /** Checks that the member can serve the read. A member that fails here gets no second round. */
   readonly prepare: (
-    member: MemberConnection,
+    member: PinnedConnection,
     limit: { readonly timeoutMs: number },
   ) => Promise<Prepared>;
   /** It may be called again for another member, so it must leave nothing behind if it fails. */

@@ -15,7 +15,7 @@ import { callFailed, isOtherMachine, mayAskAnother } from "./call-failure.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { connectionProblem } from "./connection-problem.ts";
 import type { Login } from "./login.ts";
-import { MemberConnection } from "./pinned-connection.ts";
+import { PinnedConnection } from "./pinned-connection.ts";
 import { onAbort } from "../../../utils/on-abort.ts";
 
 export interface KeyValueRow {
@@ -216,7 +216,7 @@ export class KvClient {
   }
 
   /** Connects to the first member that is there, and logs in. @throws CliError */
-  async open(): Promise<MemberConnection> {
+  async open(): Promise<PinnedConnection> {
     const { endpoints, timeoutMs } = this.#options;
     const deadline = Date.now() + timeoutMs;
     const connection = await this.#connect(endpoints, deadline, { isShared: false });
@@ -235,7 +235,7 @@ export class KvClient {
   async openAt(
     endpoint: string,
     { deadline, silenceMaxMs }: { readonly deadline: number; readonly silenceMaxMs: number },
-  ): Promise<MemberConnection | null> {
+  ): Promise<PinnedConnection | null> {
     const { endpoints, timeoutMs } = this.#options;
     const connectBy = Math.min(deadline, Date.now() + timeoutMs / endpoints.length);
     const connection = await this.#connect([endpoint], connectBy, {
@@ -248,12 +248,12 @@ export class KvClient {
   async #loggedIn(
     connection: { readonly client: Client; readonly endpoint: string },
     deadline: number,
-  ): Promise<MemberConnection> {
+  ): Promise<PinnedConnection> {
     const { timeoutMs, signal } = this.#options;
     const { client, endpoint } = connection;
     try {
       const metadata = (await this.#logIn(client, deadline)).clone();
-      return new MemberConnection({ client, endpoint, metadata, timeoutMs, signal });
+      return new PinnedConnection({ client, endpoint, metadata, timeoutMs, signal });
     } catch (error) {
       client.close();
       throw isCallError(error)

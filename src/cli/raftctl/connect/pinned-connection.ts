@@ -13,7 +13,7 @@ interface Parts {
 }
 
 /** A connection of its own to one member, for an operation of many calls. None is repeated. */
-export class MemberConnection implements Disposable {
+export class PinnedConnection implements Disposable {
   readonly client: Client;
   readonly endpoint: string;
   readonly metadata: Metadata;

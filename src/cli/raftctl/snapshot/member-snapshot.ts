@@ -5,7 +5,7 @@ import { EXIT_CODE } from "../../exit-codes.ts";
 import { type LongRead, readFromAnyMember, UnusableDataError } from "../connect/any-member.ts";
 import { isOtherMachine } from "../connect/call-failure.ts";
 import { CliError } from "../shell/cli-error.ts";
-import type { MemberConnection } from "../connect/pinned-connection.ts";
+import type { PinnedConnection } from "../connect/pinned-connection.ts";
 
 const RANGE = clientMethod<etcdserverpb.IRangeRequest, etcdserverpb.RangeResponse>(
   "etcdserverpb.KV",
@@ -33,7 +33,7 @@ export interface SnapshotRequest
  */
 export async function saveFromAnyMember<Saved>(
   { serializable, ...request }: SnapshotRequest,
-  save: (pieces: AsyncIterable<Uint8Array>, member: MemberConnection) => Promise<Saved>,
+  save: (pieces: AsyncIterable<Uint8Array>, member: PinnedConnection) => Promise<Saved>,
 ): Promise<Saved> {
   return await readFromAnyMember({
     ...request,
@@ -57,7 +57,7 @@ export async function saveFromAnyMember<Saved>(
   });
 }
 
-async function* piecesOf(member: MemberConnection): AsyncGenerator<Uint8Array, void, void> {
+async function* piecesOf(member: PinnedConnection): AsyncGenerator<Uint8Array, void, void> {
   for await (const { blob } of member.stream(SNAPSHOT, {})) {
     yield blob;
   }
@@ -65,7 +65,7 @@ async function* piecesOf(member: MemberConnection): AsyncGenerator<Uint8Array, v
 
 /** Returns the cluster's revision, by a linearizable read. @throws CliError */
 export async function currentRevision(
-  member: MemberConnection,
+  member: PinnedConnection,
   limit: { readonly timeoutMs?: number } = {},
 ): Promise<number> {
   const { header } = await member.call(RANGE, { key: Uint8Array.of(0), countOnly: true }, limit);
@@ -74,7 +74,7 @@ export async function currentRevision(
 
 /** A member responds to a linearizable read once it has applied all earlier entries. */
 async function catchUp(
-  member: MemberConnection,
+  member: PinnedConnection,
   limit: { readonly timeoutMs: number },
 ): Promise<void> {
   try {

@@ -12,7 +12,7 @@ import {
 } from "../../../snapshot-files/snapshot-stream.ts";
 import { errorText } from "../../../utils/thrown.ts";
 import { CliError } from "../shell/cli-error.ts";
-import type { MemberConnection } from "../connect/pinned-connection.ts";
+import type { PinnedConnection } from "../connect/pinned-connection.ts";
 import { currentRevision, saveFromAnyMember, type SnapshotRequest } from "./member-snapshot.ts";
 import { type SnapshotObject, writeChecked } from "./snapshot-destination.ts";
 import { readObject } from "./snapshot-status.ts";
@@ -54,13 +54,13 @@ export async function saveBackup(
 }
 
 /** Returns the hash of all keys at a revision. @throws CliError */
-export async function askHash(member: MemberConnection, revision: number): Promise<number> {
+export async function askHash(member: PinnedConnection, revision: number): Promise<number> {
   return (await member.call(HASH_KV, { revision }, { timeoutMs: HASH_MAX_MS })).hash;
 }
 
 async function saveWithHash(
   target: SnapshotObject,
-  from: { readonly pieces: AsyncIterable<Uint8Array>; readonly member: MemberConnection },
+  from: { readonly pieces: AsyncIterable<Uint8Array>; readonly member: PinnedConnection },
   request: BackupRequest,
 ): Promise<SavedBackup> {
   const { pieces, member } = from;
@@ -101,7 +101,7 @@ async function saveWithHash(
  */
 async function markIfRewound(
   folder: SnapshotObject,
-  saved: { readonly name: string; readonly revision: number; readonly member: MemberConnection },
+  saved: { readonly name: string; readonly revision: number; readonly member: PinnedConnection },
   { note }: BackupRequest,
 ): Promise<void> {
   try {

@@ -16,7 +16,7 @@ import { clientTarget } from "../connect/client-target.ts";
 import { usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { KvClient } from "../connect/kv-client.ts";
-import type { MemberConnection } from "../connect/pinned-connection.ts";
+import type { PinnedConnection } from "../connect/pinned-connection.ts";
 import type { TenantChange } from "./tenant-difference.ts";
 
 const [KV, LEASE] = ["etcdserverpb.KV", "etcdserverpb.Lease"];
@@ -89,9 +89,9 @@ export interface MemberCapacity extends RestoreFacts {
 export class TenantClient implements Disposable {
   readonly name: string;
   readonly prefix: string;
-  readonly #member: MemberConnection;
+  readonly #member: PinnedConnection;
 
-  private constructor(member: MemberConnection, tenant: { name: string; prefix: string }) {
+  private constructor(member: PinnedConnection, tenant: { name: string; prefix: string }) {
     this.#member = member;
     this.name = tenant.name;
     this.prefix = tenant.prefix;
@@ -172,7 +172,7 @@ export class TenantClient implements Disposable {
   }
 
   static async #on(
-    member: MemberConnection,
+    member: PinnedConnection,
     name: string,
     limit: { readonly timeoutMs?: number } = {},
   ): Promise<TenantClient> {

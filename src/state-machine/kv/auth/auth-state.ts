@@ -28,7 +28,7 @@ import {
   USER_EXISTS,
   USER_NOT_FOUND,
 } from "./auth-texts.ts";
-import { managedUserAfter, prefixOf, refusePrefix, userOfTenant } from "./managed-users.ts";
+import { managedUserAfter, prefixOf, whyNotUsePrefix, userOfTenant } from "./managed-users.ts";
 import { ALL_RIGHTS, type Rights, rightsOfAccess, rightsOfRoles } from "./rights.ts";
 
 /** The user and the role that may do everything, as in etcd. */
@@ -133,7 +133,7 @@ export class AuthState {
   after(change: AuthChange | ManagedChange, revision = 0): AuthState | ProposalRefusal {
     return isManagedChange(change)
       ? this.#afterManaged(change, revision)
-      : (this.#refuseManaged(change) ?? this.#afterChange(change));
+      : (this.#whyNotChangeManaged(change) ?? this.#afterChange(change));
   }
 
   /** The state without a tenant whose keys are deleted, or why they must stay. */
@@ -204,8 +204,8 @@ export class AuthState {
     }
     const prefix = before === undefined ? prefixOf(user) : null;
     const refusal =
-      (before === undefined ? this.#refuseSize(name) : null) ??
-      (prefix === null ? null : refusePrefix(prefix, this));
+      (before === undefined ? this.#whyNotGrow(name) : null) ??
+      (prefix === null ? null : whyNotUsePrefix(prefix, this));
     const tenants =
       prefix === null || this.tenants.has(prefix)
         ? this.tenants
@@ -214,7 +214,7 @@ export class AuthState {
   }
 
   /** Why a change of etcd's API would undo what is declared; null if it would not. */
-  #refuseManaged(change: AuthChange): ProposalRefusal | null {
+  #whyNotChangeManaged(change: AuthChange): ProposalRefusal | null {
     if (change.type === "disable" || (change.type === "setMode" && change.mode === "Off")) {
       const [name] = [...this.users].find(([, user]) => prefixOf(user) !== null) ?? [];
       const message = `users cannot be switched off while there are tenants, such as ${name}: each would get the keys of all`;
@@ -239,7 +239,7 @@ export class AuthState {
           ? this.#withMode("Off", null)
           : managedBy(this.settings.command);
       case "setMode":
-        return change.mode === "Require" && this.#refuseEnabling() !== null
+        return change.mode === "Require" && this.#whyNotEnable() !== null
           ? ROOT_NEEDED
           : this.#withMode(change.mode, change.command);
       case "releaseMode":
@@ -313,11 +313,11 @@ export class AuthState {
     if (command !== null) {
       return managedBy(command);
     }
-    return mode === "Require" ? this : (this.#refuseEnabling() ?? this.#withMode("Require", null));
+    return mode === "Require" ? this : (this.#whyNotEnable() ?? this.#withMode("Require", null));
   }
 
   /** Without root, nobody could manage the users. */
-  #refuseEnabling(): ProposalRefusal | null {
+  #whyNotEnable(): ProposalRefusal | null {
     const root = this.users.get(ROOT);
     if (root === undefined) {
       return ROOT_USER_MISSING;
@@ -345,7 +345,7 @@ export class AuthState {
       return USER_EXISTS;
     }
     const user = { hash, roles: [], since: this.settings.revision + 1 };
-    return this.#refuseSize(name) ?? this.#changed({ users: withItem(this.users, name, user) });
+    return this.#whyNotGrow(name) ?? this.#changed({ users: withItem(this.users, name, user) });
   }
 
   #deleteUser(name: string): AuthState | ProposalRefusal {
@@ -398,7 +398,7 @@ export class AuthState {
       return ROLE_EXISTS;
     }
     const role = { permissions: [] };
-    return this.#refuseSize(name) ?? this.#changed({ roles: withItem(this.roles, name, role) });
+    return this.#whyNotGrow(name) ?? this.#changed({ roles: withItem(this.roles, name, role) });
   }
 
   #deleteRole(name: string): AuthState | ProposalRefusal {
@@ -454,7 +454,7 @@ export class AuthState {
     return this.#changed({ roles: withItem(this.roles, name, { permissions }) });
   }
 
-  #refuseSize(name: string): ProposalRefusal | null {
+  #whyNotGrow(name: string): ProposalRefusal | null {
     if (name.length > NAME_LENGTH_MAX) {
       return tooMany(`a name has ${name.length} characters`, NAME_LENGTH_MAX);
     }

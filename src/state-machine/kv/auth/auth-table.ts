@@ -55,7 +55,7 @@ export class AuthTable {
   }
 
   /** Why the caller may not read these keys; null if it may. */
-  refuseRead(keys: RequestedKeys, caller: Caller): ProposalRefusal | null {
+  whyNotRead(keys: RequestedKeys, caller: Caller): ProposalRefusal | null {
     const rights = this.#state.rightsOf(caller);
     if ("message" in rights) {
       return rights;
@@ -64,7 +64,7 @@ export class AuthTable {
   }
 
   /** Why the caller may not give this command; null if it may. */
-  refuseCommand(command: KvCommand, caller: Caller): ProposalRefusal | null {
+  whyNotCommand(command: KvCommand, caller: Caller): ProposalRefusal | null {
     const rights = this.#state.rightsOf(caller);
     if ("message" in rights) {
       return rights;
@@ -74,7 +74,7 @@ export class AuthTable {
   }
 
   /** Why the caller may not learn, or change, all keys of these leases; null if it may. */
-  refuseLeases(
+  whyNotUseLeases(
     ids: Iterable<LeaseId>,
     caller: Caller,
     use: "read" | "write",

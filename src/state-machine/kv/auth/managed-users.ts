@@ -28,7 +28,7 @@ export function userOfTenant(users: Users, prefix: string): string | null {
 }
 
 /** Why a new user cannot have this prefix; null if it can. */
-export function refusePrefix(
+export function whyNotUsePrefix(
   prefix: string,
   { users, tenants }: { readonly users: Users; readonly tenants: ReadonlyMap<string, unknown> },
 ): ProposalRefusal | null {

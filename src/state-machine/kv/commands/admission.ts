@@ -1,5 +1,5 @@
 import type { ProposalRefusal } from "../../types.ts";
-import { checkKvCommand } from "./command-check.ts";
+import { whyNotValidCommand } from "./command-check.ts";
 import type { KvCommand } from "./operations.ts";
 
 /**
@@ -7,6 +7,6 @@ import type { KvCommand } from "./operations.ts";
  * client checks this, never those that apply the entry. So new or stricter rules belong here.
  * Commands that no version would apply are refused too.
  */
-export function refuseProposal(command: KvCommand): ProposalRefusal | null {
-  return checkKvCommand(command);
+export function whyNotPropose(command: KvCommand): ProposalRefusal | null {
+  return whyNotValidCommand(command);
 }

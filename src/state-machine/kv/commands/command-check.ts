@@ -33,7 +33,7 @@ export const LARGE_TXN_OPERATIONS_MAX = 10_000;
 export const LARGE_TXN_RANGES_MAX = 128;
 
 /** The refusal of any operation on an empty key; null if the key is not empty. */
-export function checkKey(key: Uint8Array): ProposalRefusal | null {
+export function whyNotValidKey(key: Uint8Array): ProposalRefusal | null {
   return key.length === 0 ? invalid(EMPTY_KEY) : null;
 }
 
@@ -41,19 +41,19 @@ export function checkKey(key: Uint8Array): ProposalRefusal | null {
  * What is wrong with a command, whatever the store contains; null if it is valid. Every member
  * checks this when it applies an entry, so these rules are part of the command format and must
  * never change: members of different versions would get different results. `npm run roll` compares
- * them with the released version. New rules belong in `refuseProposal`.
+ * them with the released version. New rules belong in `whyNotPropose`.
  */
-export function checkKvCommand(command: KvCommand): ProposalRefusal | null {
+export function whyNotValidCommand(command: KvCommand): ProposalRefusal | null {
   switch (command.type) {
     case "put":
       return checkPut(command);
     case "deleteRange":
     case "deleteLargeRange":
-      return checkKey(command.key);
+      return whyNotValidKey(command.key);
     case "txn":
       return (
         (command.isLarge === true
-          ? checkLargeTxn(command, LARGE_TXN_RANGES_MAX)
+          ? whyNotValidLargeTxn(command, LARGE_TXN_RANGES_MAX)
           : checkTxn(command, TXN_OPERATIONS_MAX)) ?? checkWrites(command)
       );
     case "compact":
@@ -69,7 +69,7 @@ export function checkKvCommand(command: KvCommand): ProposalRefusal | null {
 }
 
 function checkPut(command: KvPutCommand): ProposalRefusal | null {
-  const refusal = checkKey(command.key);
+  const refusal = whyNotValidKey(command.key);
   if (refusal !== null) {
     return refusal;
   }
@@ -87,12 +87,12 @@ function checkPut(command: KvPutCommand): ProposalRefusal | null {
 }
 
 /** What is wrong with a transaction that only reads. It pauses, so its ranges are not limited. */
-export function checkReadTxn(txn: KvTxnCommand): ProposalRefusal | null {
+export function whyNotValidReadTxn(txn: KvTxnCommand): ProposalRefusal | null {
   const refusal = checkTxn(txn, TXN_OPERATIONS_MAX);
-  return refusal === null ? null : checkLargeTxn(txn, Number.POSITIVE_INFINITY);
+  return refusal === null ? null : whyNotValidLargeTxn(txn, Number.POSITIVE_INFINITY);
 }
 
-function checkLargeTxn(txn: KvTxnCommand, rangesMax: number): ProposalRefusal | null {
+function whyNotValidLargeTxn(txn: KvTxnCommand, rangesMax: number): ProposalRefusal | null {
   const { compares, operations, ranges } = sizeOf(txn);
   return Math.max(compares, operations) > LARGE_TXN_OPERATIONS_MAX || ranges > rangesMax
     ? invalid(TOO_MANY_OPERATIONS)
@@ -139,7 +139,7 @@ function checkTxn(txn: KvTxnCommand, operationsMax: number): ProposalRefusal | n
     return invalid(TOO_MANY_OPERATIONS);
   }
   for (const { key } of compares) {
-    const refusal = checkKey(key);
+    const refusal = whyNotValidKey(key);
     if (refusal !== null) {
       return refusal;
     }
@@ -158,9 +158,9 @@ function checkOperation(operation: KvTxnOperation, operationsMax: number): Propo
     case "put":
       return checkPut(operation);
     case "deleteRange":
-      return checkKey(operation.key);
+      return whyNotValidKey(operation.key);
     case "range":
-      return checkKey(operation.request.key);
+      return whyNotValidKey(operation.request.key);
     case "txn":
       return checkTxn(operation, operationsMax);
     default:

@@ -1,6 +1,6 @@
 import { assertNever } from "../../../utils/assert.ts";
 import { compareBytes } from "../../bytes.ts";
-import { checkKey } from "../commands/command-check.ts";
+import { whyNotValidKey } from "../commands/command-check.ts";
 import { COMPACTED_REVISION, FUTURE_REVISION } from "../commands/etcd-errors.ts";
 import type { LeaseId } from "../commands/operations.ts";
 import type { KvRangeRequest, KvRangeResult } from "../commands/query.ts";
@@ -83,7 +83,7 @@ export function* rangeSteps(
   source: RangeSource,
 ): Generator<void, KvRangeResult, void> {
   const { revision: current, resultBytesMax } = source;
-  const refusal = checkKey(request.key);
+  const refusal = whyNotValidKey(request.key);
   if (refusal !== null) {
     return { kind: "rejected", ...refusal };
   }

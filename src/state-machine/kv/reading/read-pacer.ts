@@ -11,7 +11,7 @@ const STEPS_PER_TURN = 32;
  * together, so that their responses share one write to each client. A short list does not pause at
  * all.
  */
-export class ReadTurns {
+export class ReadPacer {
   readonly #yieldToIo: () => Promise<void>;
   #stepsLeft = STEPS_PER_TURN;
   #next: Promise<void> | null = null;

@@ -3,7 +3,7 @@ import { type KeyValueView, postponeTails } from "../../../model/key-value.ts";
 import { NumberMap } from "../../../utils/number-map.ts";
 import { StateMachineError } from "../../errors.ts";
 import type { StateStore } from "../../types.ts";
-import { type ReadSteps, ReadTurns } from "./read-pacer.ts";
+import { type ReadSteps, ReadPacer } from "./read-pacer.ts";
 
 export type StoreView = KeyValueView & { readonly appliedIndex: LogIndex };
 
@@ -11,7 +11,7 @@ export type StoreView = KeyValueView & { readonly appliedIndex: LogIndex };
 export class StoreViews {
   readonly #store: StateStore;
   readonly #yieldToIo: () => Promise<void>;
-  readonly #readTurns: ReadTurns;
+  readonly #readTurns: ReadPacer;
   /** Those that outlast a call. */
   readonly #kept = new NumberMap<StoreView>();
   #isClosed = false;
@@ -24,7 +24,7 @@ export class StoreViews {
   }) {
     this.#store = dependencies.store;
     this.#yieldToIo = dependencies.yieldToIo;
-    this.#readTurns = new ReadTurns(dependencies);
+    this.#readTurns = new ReadPacer(dependencies);
   }
 
   /**

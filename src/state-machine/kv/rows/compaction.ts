@@ -25,7 +25,7 @@ export interface LastCompaction {
 export const NO_COMPACTION: Compaction = { revision: -1, next: { revision: 0, sub: 0 } };
 
 /** Why history cannot be compacted up to `revision`, in etcd's words; null if it can. */
-export function refuseCompaction(
+export function whyNotCompact(
   revision: number,
   state: { readonly compactedRevision: number; readonly latestRevision: number },
 ): ProposalRefusal | null {

@@ -15,7 +15,7 @@ import { isPermitted, type LeaseCheck, leasesOf } from "../auth/command-rights.t
 import { BatchRecords } from "./batch-records.ts";
 import { ChangeWriter } from "./change-writer.ts";
 import { changesToRemember, type CompactedChanges, type KvChange } from "../reading/changes.ts";
-import { checkKvCommand } from "../commands/command-check.ts";
+import { whyNotValidCommand } from "../commands/command-check.ts";
 import { encodeKvResult } from "../commands/command.ts";
 import { KEY_NOT_FOUND, LEASE_NOT_FOUND } from "../commands/etcd-errors.ts";
 import type {
@@ -42,7 +42,7 @@ import {
   encodeCompaction,
   isSwept,
   type LastCompaction,
-  refuseCompaction,
+  whyNotCompact,
 } from "../rows/compaction.ts";
 import type { ForgottenDeletions } from "../rows/forgotten-deletions.ts";
 import { type KeyBounds, keyBounds } from "../rows/key-bounds.ts";
@@ -212,7 +212,7 @@ export class KvBatch {
     command: KvCommand,
     { term, caller }: Pick<Command, "term"> & { readonly caller: Caller },
   ): CommandResult {
-    const refusal = checkKvCommand(command) ?? this.#refuseCaller(command, caller);
+    const refusal = whyNotValidCommand(command) ?? this.#whyNotCaller(command, caller);
     if (refusal !== null) {
       return rejected(refusal);
     }
@@ -377,7 +377,7 @@ export class KvBatch {
   }
 
   #compact({ revision }: KvCompactCommand): KvCompactionResult | KvRefusal {
-    const refusal = refuseCompaction(revision, {
+    const refusal = whyNotCompact(revision, {
       compactedRevision: this.#compaction.revision,
       latestRevision: this.revision,
     });
@@ -412,7 +412,7 @@ export class KvBatch {
    * Why the caller may not give this command; null if it may. Every member checks it, at the same
    * place in the log. What only members propose has no caller.
    */
-  #refuseCaller(command: KvCommand, caller: Caller): ProposalRefusal | null {
+  #whyNotCaller(command: KvCommand, caller: Caller): ProposalRefusal | null {
     if (this.#auth.mode === "Off" || command.type === "sweep" || command.type === "leaseExpire") {
       return null;
     }
@@ -457,7 +457,7 @@ export class KvBatch {
     const keyString = toByteString(key);
     const previous = this.#records.latest(keyString, key);
     const head = previous === null ? null : decodeHead(previous);
-    const refusal = this.#refusePut(command, previous);
+    const refusal = this.#whyNotPut(command, previous);
     if (refusal !== null) {
       return refusal;
     }
@@ -489,7 +489,7 @@ export class KvBatch {
   }
 
   /** Refuses a put that needs a missing key or lease. If it needs both, etcd's order counts. */
-  #refusePut(command: KvPutCommand, previous: Uint8Array | null): KvRefusal | null {
+  #whyNotPut(command: KvPutCommand, previous: Uint8Array | null): KvRefusal | null {
     const lacksKey = previous === null && (command.ignoreValue || command.ignoreLease);
     const lacksLease = command.lease !== 0 && this.#leases.get(command.lease) === null;
     const checksKeyFirst = this.#writer.isInTxn;
@@ -529,10 +529,10 @@ export class KvBatch {
     }
     const rows = this.#records.toDelete(command);
     if (rows === null) {
-      return this.#refuseRead(TOO_MANY_DELETED);
+      return this.#readRefusal(TOO_MANY_DELETED);
     }
     if (!rows.every(({ key, record }) => this.#writer.countMoved(key, record))) {
-      return this.#refuseRead(TXN_MOVES_TOO_MUCH);
+      return this.#readRefusal(TXN_MOVES_TOO_MUCH);
     }
     if (rows.length === 0) {
       return { type: "deleteRange", revision: this.revision, deleted: 0, prevKvs: [] };
@@ -559,7 +559,7 @@ export class KvBatch {
   }
 
   /** Refuses a deletion after its records were read, which may be as many as it may delete. */
-  #refuseRead(message: string): KvRefusal {
+  #readRefusal(message: string): KvRefusal {
     this.#writer.hold(DELETE_BYTES_MAX);
     return refused("RESOURCE_EXHAUSTED", message);
   }

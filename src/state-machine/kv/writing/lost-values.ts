@@ -18,7 +18,7 @@ interface ValueRead extends KeyBounds {
  * Refuses a command that may need a damaged value which could not be repaired. Once such a
  * command is in the log, it can be neither applied nor skipped, and all writes after it would wait.
  */
-export function refuseLostValues(
+export function whyNotWithLostValues(
   command: KvCommand,
   { lost, view }: { readonly lost: readonly ValueVersion[]; readonly view: KeyValueView },
 ): ProposalRefusal | null {

@@ -13,7 +13,7 @@ import {
   needsIdentity,
 } from "../../../../src/api/identity-request.ts";
 import { planClusterRecovery } from "../../../../src/core/members/cluster-recovery.ts";
-import { refuseRestored } from "../../../../src/process/identity/identity-checks.ts";
+import { whyNotStartRestored } from "../../../../src/process/identity/identity-checks.ts";
 import {
   ABANDONED,
   checkGivingUp,
@@ -259,7 +259,7 @@ export class NodeControl implements ProcessControl {
     if (needsIdentity(storage.identity(), request)) {
       const { clusterId, nodeId } = request;
       const step = initial === null ? "join" : "bootstrap";
-      const refusal = volume.isFilled ? refuseRestored(step, { isKv: true }) : null;
+      const refusal = volume.isFilled ? whyNotStartRestored(step, { isKv: true }) : null;
       if (refusal !== null) {
         throw new RpcError(RPC_CODE.FAILED_PRECONDITION, refusal);
       }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { hashStateMethod } from "../../../../src/api/admin/hash-state.ts";
-import type { NodePort } from "../../../../src/api/served-node.ts";
+import type { ServedNode } from "../../../../src/api/served-node.ts";
 import { toRaftStatus } from "../../../../src/api/status.ts";
 import { raft } from "../../../../src/gen/proto.js";
 import { RPC_CODE, RpcError } from "../../../../src/grpc/rpc-error.ts";
@@ -11,7 +11,7 @@ import { rejection } from "../../../support/node-harness.ts";
 import { callUnary, fakeContext } from "../../../support/service-fakes.ts";
 
 function setUp(
-  hashState: NodePort["hashState"] = async () => ({ index: 11, hash: new Uint8Array([1, 2]) }),
+  hashState: ServedNode["hashState"] = async () => ({ index: 11, hash: new Uint8Array([1, 2]) }),
 ): RpcService {
   const methods = [hashStateMethod({ access: fakeAccess({ node: { hashState } }) })];
   return { name: "raft.v1.Admin", toStatus: toRaftStatus, methods };

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { RaftError, type RaftErrorDetail } from "../../../../src/core/errors.ts";
 import { raft } from "../../../../src/gen/proto.js";
 import { createMembershipMethods } from "../../../../src/api/admin/membership-methods.ts";
-import type { NodePort } from "../../../../src/api/served-node.ts";
+import type { ServedNode } from "../../../../src/api/served-node.ts";
 import { RPC_CODE, RpcError } from "../../../../src/grpc/rpc-error.ts";
 import type { RpcService } from "../../../../src/grpc/rpc.ts";
 import { LEADER_TRAILER, toRaftStatus } from "../../../../src/api/status.ts";
@@ -17,13 +17,13 @@ interface Setup {
   readonly calls: object[];
 }
 
-function setUp(behaviour: Partial<NodePort> = {}): Setup {
+function setUp(behaviour: Partial<ServedNode> = {}): Setup {
   const calls: object[] = [];
   const note = (name: string, request: object): void => {
     const { signal: _, ...rest } = { signal: null, ...request };
     calls.push({ [name]: rest });
   };
-  const node: Partial<NodePort> = {
+  const node: Partial<ServedNode> = {
     addLearner: async (request) => {
       note("addLearner", request);
       return 42;

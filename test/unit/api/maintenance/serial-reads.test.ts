@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { Turns } from "../../../../src/api/maintenance/serial-reads.ts";
+import { SerialReads } from "../../../../src/api/maintenance/serial-reads.ts";
 import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
 
 const SIGNAL = new AbortController().signal;
 
 describe("turns", () => {
   it("run one task after another, also after one that fails", async () => {
-    const turns = new Turns({ callersMax: 3 });
+    const turns = new SerialReads({ callersMax: 3 });
     const log: string[] = [];
     const task = (name: string) => async (): Promise<string> => {
       log.push(`${name} begins`);
@@ -25,7 +25,7 @@ describe("turns", () => {
   });
 
   it("refuse a caller at once where too many wait, and take the next one afterwards", async () => {
-    const turns = new Turns({ callersMax: 1 });
+    const turns = new SerialReads({ callersMax: 1 });
     const first = turns.run(SIGNAL, async () => "first");
 
     await expect(turns.run(SIGNAL, async () => "second")).rejects.toMatchObject({
@@ -37,7 +37,7 @@ describe("turns", () => {
   });
 
   it("begin nothing for a caller that has left", async () => {
-    const turns = new Turns({ callersMax: 2 });
+    const turns = new SerialReads({ callersMax: 2 });
     const left = new AbortController();
     const before = turns.run(SIGNAL, async () => left.abort(new Error("left")));
     const task = turns.run(left.signal, async () => "begun");

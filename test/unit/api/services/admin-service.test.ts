@@ -3,7 +3,7 @@ import { raft } from "../../../../src/gen/proto.js";
 import { EMPTY_CONF_STATE } from "../../../../src/raft/index.ts";
 import { createAdminService } from "../../../../src/api/services/admin-service.ts";
 import type { ProcessControl, ProcessStatus } from "../../../../src/api/process-control.ts";
-import type { NodePort } from "../../../../src/api/served-node.ts";
+import type { ServedNode } from "../../../../src/api/served-node.ts";
 import { needsIdentity } from "../../../../src/api/identity-request.ts";
 import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
 import { UNBOUNDED_HISTORY } from "../../../../src/state-machine/kv/history-window.ts";
@@ -62,7 +62,7 @@ function setup(
 }
 
 /** Notes what it was asked, and answers. */
-function fakeMembership(calls: object[]): Partial<NodePort> {
+function fakeMembership(calls: object[]): Partial<ServedNode> {
   const told =
     (name: string) =>
     async (request: object): Promise<number> => {

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { describe, expect, it } from "vitest";
 import { ETCD_3_7 } from "../../../../src/api/etcd-version.ts";
 import { createMaintenanceService } from "../../../../src/api/services/maintenance-service.ts";
-import type { NodePort } from "../../../../src/api/served-node.ts";
+import type { ServedNode } from "../../../../src/api/served-node.ts";
 import { RaftError } from "../../../../src/core/errors.ts";
 import { etcdserverpb } from "../../../../src/gen/proto.js";
 import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
@@ -54,7 +54,7 @@ function setup(facts: Facts = {}) {
     memberBook: { ...FAKE_STATUS.memberBook, members: MEMBERS },
     ...facts.status,
   };
-  const node: Partial<NodePort> = {
+  const node: Partial<ServedNode> = {
     status: () => status,
     position: () => status,
     reclaimSpace: async () => void calls.push("reclaimSpace"),

@@ -7,7 +7,7 @@ import { GrpcHealth } from "../../../../src/api/services/grpc-health.ts";
 import { createPortServices } from "../../../../src/api/services/port-services.ts";
 import { RangeBudget } from "../../../../src/api/limits/range-budget.ts";
 import { reflectionServices } from "../../../../src/api/services/reflection.ts";
-import type { ServiceHost } from "../../../../src/api/service-environment.ts";
+import type { ServiceEnvironment } from "../../../../src/api/service-environment.ts";
 import { WatchHubs } from "../../../../src/api/watch/watch-hubs.ts";
 import descriptor from "../../../../src/gen/descriptor.json" with { type: "json" };
 import { RPC_CODE, RpcError } from "../../../../src/grpc/rpc-error.ts";
@@ -36,7 +36,7 @@ function services(facts: { readonly isKv: boolean }): ReturnType<typeof createPo
   const refuse = (sentence: string) => (): never => {
     throw new RpcError(RPC_CODE.UNAVAILABLE, sentence);
   };
-  const host: ServiceHost = {
+  const host: ServiceEnvironment = {
     running: refuse("the running node was asked"),
     transport: refuse("the transport was asked"),
     control: {

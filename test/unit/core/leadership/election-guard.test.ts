@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import {
-  Absence,
-  type AbsenceDependencies,
+  ElectionGuard,
+  type ElectionGuardDependencies,
 } from "../../../../src/core/leadership/election-guard.ts";
 import type { ConfState, Message, NodeId } from "../../../../src/raft/index.ts";
 import type { PeerContact } from "../../../../src/transport/types.ts";
@@ -52,8 +52,8 @@ function setup(options: { readonly leader?: NodeId | null } = {}) {
     }),
     clock: { now: () => world.nowMs },
     logger: SILENT_LOGGER,
-  } as unknown as AbsenceDependencies;
-  const absence = new Absence(
+  } as unknown as ElectionGuardDependencies;
+  const absence = new ElectionGuard(
     { nodeId: 1, electionTicks: ELECTION_TICKS, tickMs: TICK_MS },
     dependencies,
   );

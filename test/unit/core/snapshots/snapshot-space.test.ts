@@ -50,7 +50,7 @@ function createSpace({ knownByAll = 3, mayGiveUpState = true, isLeading = false 
           isLeading ? { kind: "ignored", reason: "alreadyLeader" } : { kind: "stepped" },
       },
       formats: { knownByAll },
-      betweenTurns: async (task) => await task(),
+      loopTasks: async (task) => await task(),
       crashPoint: () => undefined,
       clock: {
         after: (_, run) => {

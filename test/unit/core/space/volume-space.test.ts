@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import {
   describeShortage,
-  refuseForSpace,
+  whyNotEnoughSpace,
   type SpaceUse,
 } from "../../../../src/core/space/volume-space.ts";
 import type { StorageSpace } from "../../../../src/storage/types.ts";
@@ -22,7 +22,7 @@ function refuse(
   parts: { readonly mib?: number; readonly waitingMib?: number; readonly isShort?: boolean } = {},
 ): string | null {
   const { mib = 0, waitingMib = 0, isShort = freeMib < 64 } = parts;
-  return refuseForSpace(
+  return whyNotEnoughSpace(
     { ...SPACE, freeBytes: freeMib * MIB, isShort },
     { bytes: mib * MIB, waitingBytes: waitingMib * MIB, use },
   );

@@ -7,7 +7,7 @@ import {
 } from "node:crypto";
 import { beforeAll, describe, expect, it } from "vitest";
 import {
-  checkPair,
+  whyNotValidPair,
   type CertificateFiles,
 } from "../../../../src/operator/cluster-certificates/inspect.ts";
 import type { KeyPair } from "../../../../src/operator/cluster-certificates/issue.ts";
@@ -31,7 +31,7 @@ function check(
   files: Partial<CertificateFiles>,
   expected: { readonly names?: readonly string[]; readonly nowMs?: number } = {},
 ): string | null {
-  return checkPair({ ...valid, ...files }, { names: [POD_HOST], nowMs: NOW_MS, ...expected });
+  return whyNotValidPair({ ...valid, ...files }, { names: [POD_HOST], nowMs: NOW_MS, ...expected });
 }
 
 type Extensions = NonNullable<

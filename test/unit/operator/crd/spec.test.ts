@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { RaftClusterSpec } from "../../../../src/operator/crd/api-types.ts";
 import { quantityValue } from "../../../../src/operator/crd/schema.ts";
 import { POD_FIELD_FORMS } from "../../../suites/e2e/pod-fields.ts";
-import { checkSpecChange, parseManifest } from "../../../../src/operator/crd/spec.ts";
+import { whyNotValidSpecChange, parseManifest } from "../../../../src/operator/crd/spec.ts";
 
 function manifest(spec: unknown = {}, metadata: unknown = { name: "demo" }): unknown {
   return { apiVersion: "raft.crabmq.io/v1alpha1", kind: "RaftCluster", metadata, spec };
@@ -264,7 +264,7 @@ describe("a change of the spec", () => {
     ],
   ])("from %j to %j", (before, after, messages) => {
     const cluster = { spec: specOf(before), status: { clusterID: "c" } };
-    const problems = checkSpecChange(cluster, specOf(after));
+    const problems = whyNotValidSpecChange(cluster, specOf(after));
 
     expect(problems.map(({ message }) => message)).toEqual(
       messages.map((message) => expect.stringMatching(message) as string),
@@ -275,8 +275,10 @@ describe("a change of the spec", () => {
     const before = specOf({ storage: { storageClassName: "fsat" } });
     const after = specOf({ storage: { storageClassName: "fast" } });
 
-    expect(checkSpecChange({ spec: before }, after)).toEqual([]);
-    expect(checkSpecChange({ spec: before, status: { clusterID: "c" } }, after)).toHaveLength(1);
+    expect(whyNotValidSpecChange({ spec: before }, after)).toEqual([]);
+    expect(whyNotValidSpecChange({ spec: before, status: { clusterID: "c" } }, after)).toHaveLength(
+      1,
+    );
   });
 });
 

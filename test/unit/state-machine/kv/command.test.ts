@@ -6,7 +6,7 @@ import {
   encodeKvCommand,
   encodeKvResult,
 } from "../../../../src/state-machine/kv/commands/command.ts";
-import { checkKvCommand } from "../../../../src/state-machine/kv/commands/command-check.ts";
+import { whyNotValidCommand } from "../../../../src/state-machine/kv/commands/command-check.ts";
 import type {
   KvCommand,
   KvResult,
@@ -180,7 +180,7 @@ describe("format 4", () => {
   it("alone has leases: an older put with one is refused as the first release does it", () => {
     const old = decodeKvCommand(Buffer.from("6b76010100ffffffffffffff0f016b", "hex"));
 
-    expect(checkKvCommand(old)).toEqual({
+    expect(whyNotValidCommand(old)).toEqual({
       code: "UNIMPLEMENTED",
       message:
         "lease 9007199254740991 of the put: leases are not supported yet, only lease 0 (none) is allowed",

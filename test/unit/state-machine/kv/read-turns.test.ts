@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { ReadTurns } from "../../../../src/state-machine/kv/reading/read-pacer.ts";
+import { ReadPacer } from "../../../../src/state-machine/kv/reading/read-pacer.ts";
 import { createDeferred, type Deferred } from "../../../../src/utils/deferred.ts";
 
 /** A read that notes each of its steps. */
@@ -14,7 +14,7 @@ function* read(name: string, steps: number, done: string[]): Generator<void, str
 
 function setup() {
   const pauses: Deferred<void>[] = [];
-  const turns = new ReadTurns({
+  const turns = new ReadPacer({
     yieldToIo: () => {
       const pause = createDeferred<void>();
       pauses.push(pause);
