@@ -25,8 +25,8 @@ import { KvSweeper } from "./chores/kv-sweeper.ts";
 import type { MemoryPlan } from "./memory/memory-plan.ts";
 import type { NodeProcessOptions } from "./options.ts";
 import { RulesSwitch, type RulesSwitchDependencies } from "./chores/rules-switch.ts";
+import { MIB } from "../utils/byte-units.ts";
 
-const MIB = 1024 * 1024;
 /**
  * Messages that may wait for one peer in each of its two lanes. A peer that falls further behind is
  * sent the entries again later.

@@ -24,8 +24,8 @@ import type { CrashPoint } from "../utils/crash-point.ts";
 import { MEMORY_LIMIT_MIB_MIN } from "./memory/memory-plan.ts";
 import type { HostPort } from "../utils/host-port.ts";
 import { OptionReader, type OptionSpec, environmentName } from "./option-reader.ts";
+import { MIB } from "../utils/byte-units.ts";
 
-const MIB = 1024 * 1024;
 /** As long as a host name may be. */
 const MEMBER_NAME_LENGTH_MAX = 253;
 /** A new cluster's files take a few mebibytes, and flushes and compactions need space besides. */

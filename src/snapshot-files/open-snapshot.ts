@@ -10,8 +10,8 @@ import { copyToScratch, type ScratchFile } from "./scratch-file.ts";
 import { fileAt, readPieces, type SeekableFile } from "./seekable-file.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { isOwnSnapshot } from "./snapshot-header.ts";
+import { GIB } from "../utils/byte-units.ts";
 
-const GIB = 1024 ** 3;
 /** The most that is read from a compressed file or a pipe. etcd recommends at most 8 GiB. */
 const UNPACKED_BYTES_MAX = 64 * GIB;
 /** How often a snapshot may be compressed or encrypted. A zip file can contain itself. */

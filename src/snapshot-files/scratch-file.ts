@@ -6,8 +6,8 @@ import { promisify } from "node:util";
 import { errorText } from "../utils/thrown.ts";
 import { ConfigurationError } from "../process/process-outcome.ts";
 import type { SeekableFile } from "./seekable-file.ts";
+import { MIB } from "../utils/byte-units.ts";
 
-const MIB = 1024 * 1024;
 /** The free space is checked again after this many bytes. */
 const CHECK_INTERVAL_BYTES = 4 * MIB;
 /** This much stays free for other programs, or a twentieth of a small disk. */

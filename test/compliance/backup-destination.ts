@@ -1,7 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { BackupDestination } from "../../src/backup/backup-destination.ts";
-
-const MEBIBYTE = 1024 * 1024;
+import { MIB } from "../../src/utils/byte-units.ts";
 
 export interface DestinationHarness {
   readonly destination: BackupDestination;
@@ -13,7 +12,7 @@ export interface DestinationHarness {
 /** Pieces of 1 MiB, each filled with its number; with an error at the end if `reason` is given. */
 async function* pieces(count: number, reason?: Error): AsyncGenerator<Uint8Array, void, void> {
   for (let at = 0; at < count; at += 1) {
-    yield await Promise.resolve(Buffer.alloc(MEBIBYTE, at));
+    yield await Promise.resolve(Buffer.alloc(MIB, at));
   }
   if (reason !== undefined) {
     throw reason;
@@ -59,7 +58,7 @@ export function describeDestination(name: string, open: () => Promise<Destinatio
       });
 
       const content = await read(key);
-      expect(content.length).toBe(count * MEBIBYTE);
+      expect(content.length).toBe(count * MIB);
       expect(content.at(-1)).toBe(count - 1);
       expect(await harness.unfinished()).toEqual([]);
     });

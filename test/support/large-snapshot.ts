@@ -6,8 +6,7 @@ import {
   sealRowsChunk,
 } from "../../src/state-machine/kv/snapshots/snapshot-format.ts";
 import { ByteWriter } from "../../src/utils/bytes.ts";
-
-const MEBIBYTE = 1024 * 1024;
+import { MIB } from "../../src/utils/byte-units.ts";
 
 /** A valid snapshot, row by row, so that a test need not hold it. */
 export function largeSnapshot(mebibytes: number): AsyncGenerator<Uint8Array, void, void> {
@@ -20,8 +19,8 @@ async function* chunksOf(rows: number): AsyncGenerator<Uint8Array, void, void> {
   let streamBytes = 0;
   for (let number = 1; number <= rows; number += 1) {
     const key = Buffer.from(`\x02${String(number).padStart(8, "0")}`);
-    const lengths = new ByteWriter().varint(key.length).varint(MEBIBYTE).finish();
-    const value = Buffer.alloc(MEBIBYTE, number);
+    const lengths = new ByteWriter().varint(key.length).varint(MIB).finish();
+    const value = Buffer.alloc(MIB, number);
     const chunk = Buffer.concat([Buffer.alloc(CHUNK_HEADER_BYTES), lengths, key, value]);
     streamBytes += chunk.length - CHUNK_HEADER_BYTES;
     yield sealRowsChunk(chunk, number);

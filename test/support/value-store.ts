@@ -5,10 +5,10 @@ import { FORMAT_VERSION_VALUE_FILES } from "../../src/model/format-versions.ts";
 import { splitPut } from "../../src/model/key-value.ts";
 import { SILENT_LOGGER } from "../../src/utils/logger.ts";
 import { CONF_STATE, MEMBER_BOOK, NOTHING } from "../compliance/storage.ts";
+import { MIB } from "../../src/utils/byte-units.ts";
 
 // Opens and writes a real store with large values, without a state machine.
 
-export const MEBIBYTE: number = 1024 * 1024;
 export const VALUE_BYTES = 16_000;
 export const HEAD: Buffer = Buffer.from("head of ");
 export const NO_WRITES = {
@@ -28,10 +28,10 @@ export function open(
     {
       path,
       persistIn: "worker",
-      memoryBudgetBytes: 16 * MEBIBYTE,
-      windowBytesMax: MEBIBYTE,
+      memoryBudgetBytes: 16 * MIB,
+      windowBytesMax: MIB,
       // Small files, so that there are many of them.
-      diskBytesMax: 256 * MEBIBYTE,
+      diskBytesMax: 256 * MIB,
       hasValueFiles,
     },
     { logger: { ...SILENT_LOGGER, warn: (message) => void warnings.push(message) } },

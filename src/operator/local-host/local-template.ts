@@ -5,8 +5,8 @@ import { specArguments } from "../crd/node-arguments.ts";
 import { hashOf } from "../crd/template-hash.ts";
 import { quantityValue } from "../crd/schema.ts";
 import type { LocalTemplate } from "./local-store.ts";
+import { MIB } from "../../utils/byte-units.ts";
 
-const MIB = 1024 * 1024;
 const DISK_LIMIT = "--disk-limit-mb=";
 /** Nodes refuse a smaller disk limit. */
 const DISK_LIMIT_MIB_MIN = 64;

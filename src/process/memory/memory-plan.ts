@@ -1,4 +1,4 @@
-const MIB = 1024 * 1024;
+import { MIB } from "../../utils/byte-units.ts";
 
 /**
  * Share of the memory limit that is planned. The rest is for socket buffers, the runtime, the

@@ -30,8 +30,8 @@ import {
 } from "./row-layout.ts";
 import { explainFailure } from "./row-refusal.ts";
 import type { RowRules } from "./types.ts";
+import { MIB } from "../../utils/byte-units.ts";
 
-const MIB = 1024 * 1024;
 /** A batch ends after the command that reaches this size. */
 const BATCH_BYTES_MAX: number = 8 * MIB;
 /** Part of the rules: a command is refused by all members or by none. */

@@ -1,7 +1,6 @@
 import { COLUMN_NAMES, type ColumnName, paddingKey } from "../key-layout.ts";
 import { type ColumnMemory, MEMTABLES_PER_COLUMN, type WriteOperation } from "./rocksdb-binding.ts";
-
-const MEBIBYTE = 1024 * 1024;
+import { MIB } from "../../utils/byte-units.ts";
 
 /** RocksDB flushes at least this many memtables of a column together. */
 const MEMTABLES_PER_FLUSH = 2;
@@ -18,7 +17,7 @@ const HELD_MEMTABLES_MAX: Readonly<Record<ColumnName, number>> = {
   state: 16,
 };
 /** With a lower limit, a column with small memtables would write files all the time. */
-const HELD_BYTES_MIN = 16 * MEBIBYTE;
+const HELD_BYTES_MIN = 16 * MIB;
 
 /**
  * RocksDB keeps its write-ahead log from the oldest batch that some column has not flushed. So a

@@ -1,11 +1,9 @@
 import type { ColumnName } from "../key-layout.ts";
 import { type ColumnMemory, MEMTABLES_PER_COLUMN } from "./rocksdb-binding.ts";
-
-const KIBIBYTE = 1024;
-const MEBIBYTE = 1024 * KIBIBYTE;
+import { KIB, MIB } from "../../utils/byte-units.ts";
 
 /** With less, RocksDB would flush tiny files all the time. */
-export const MEMORY_BUDGET_BYTES_MIN: number = 8 * MEBIBYTE;
+export const MEMORY_BUDGET_BYTES_MIN: number = 8 * MIB;
 
 /**
  * Shares of the budget for the six memtables that RocksDB may keep of a column. Together they
@@ -29,8 +27,8 @@ const LOG_VOLUME_SHARE = 1 / 128;
  * soon full and flushed. Until then, the write-ahead log of all columns is kept for it.
  */
 const RAFT_STATE_VOLUME_SHARE = 1 / 4096;
-const RAFT_STATE_MEMTABLE_BYTES_MIN = 64 * KIBIBYTE;
-const RAFT_STATE_MEMTABLE_BYTES_MAX = MEBIBYTE;
+const RAFT_STATE_MEMTABLE_BYTES_MIN = 64 * KIB;
+const RAFT_STATE_MEMTABLE_BYTES_MAX = MIB;
 
 /**
  * Divides the store's memory. Memtables get most of it, because data that does not fit into them is
@@ -46,11 +44,11 @@ export function shareMemory(
     Math.max(bytesMin, Math.floor(budgetBytes * part));
   const memtables = (part: number, volumeShare: number): number =>
     Math.max(
-      MEBIBYTE,
-      Math.min(share(part, MEBIBYTE), Math.floor(volumeBytes * volumeShare) * MEMTABLES_PER_COLUMN),
+      MIB,
+      Math.min(share(part, MIB), Math.floor(volumeBytes * volumeShare) * MEMTABLES_PER_COLUMN),
     );
   const raftStateBytes = Math.min(
-    share(0.05, MEBIBYTE / 2),
+    share(0.05, MIB / 2),
     MEMTABLES_PER_COLUMN *
       Math.max(
         RAFT_STATE_MEMTABLE_BYTES_MIN,
@@ -58,14 +56,14 @@ export function shareMemory(
       ),
   );
   return {
-    default: { memtableBytes: raftStateBytes, cacheBytes: share(0.01, MEBIBYTE / 4) },
+    default: { memtableBytes: raftStateBytes, cacheBytes: share(0.01, MIB / 4) },
     log: {
       memtableBytes: memtables(LOG_SHARE, LOG_VOLUME_SHARE),
-      cacheBytes: share(0.04, MEBIBYTE / 4),
+      cacheBytes: share(0.04, MIB / 4),
     },
     state: {
       memtableBytes: memtables(ROWS_SHARE, ROWS_VOLUME_SHARE),
-      cacheBytes: share(0.2, MEBIBYTE / 2),
+      cacheBytes: share(0.2, MIB / 2),
     },
   };
 }

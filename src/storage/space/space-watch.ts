@@ -6,8 +6,7 @@ import { SpaceReserve } from "./space-reserve.ts";
 import type { StorageSpace } from "../types.ts";
 import { writeClaim } from "./volume-claim.ts";
 import { errorCode } from "../../utils/thrown.ts";
-
-const MEBIBYTE = 1024 * 1024;
+import { MIB } from "../../utils/byte-units.ts";
 
 /**
  * Share of the volume that is kept free of new data. RocksDB merges files into new ones before it
@@ -19,18 +18,18 @@ const MARGIN_SHARE = 1 / 8;
  * RocksDB reserves 4 MiB for each new list of its files, and some space for each log, before it
  * writes to them. The last value that is accepted, with all its copies, takes up to 6 MiB.
  */
-const MARGIN_BYTES_MIN = 16 * MEBIBYTE;
+const MARGIN_BYTES_MIN = 16 * MIB;
 /** RocksDB merges at most 1.6 GiB at a time, however large the volume is. */
-const MARGIN_BYTES_MAX = 2048 * MEBIBYTE;
+const MARGIN_BYTES_MAX = 2048 * MIB;
 /** Limit for tiny volumes, which would otherwise have no usable space. */
 const MARGIN_SHARE_MAX = 1 / 4;
 /** Share of the margin that a file reserves until little other space is left. */
 const RESERVE_SHARE = 1 / 4;
 /** With less free space, a database cannot be opened. */
-const RESERVE_BYTES_MIN = 10 * MEBIBYTE;
-const RESERVE_BYTES_MAX = 64 * MEBIBYTE;
+const RESERVE_BYTES_MIN = 10 * MIB;
+const RESERVE_BYTES_MAX = 64 * MIB;
 /** With more than this free, nothing is reserved, because no other program fills that at once. */
-const RESERVE_BELOW_BYTES = 8192 * MEBIBYTE;
+const RESERVE_BELOW_BYTES = 8192 * MIB;
 /**
  * Share of the margin that must be free beyond it before writes are accepted again. Otherwise
  * writes would be refused and accepted in quick succession.

@@ -2,13 +2,12 @@ import type { OpenReaders, Reader } from "../readers/open-readers.ts";
 import type { HeldSpace } from "../readers/reader-choice.ts";
 import { resumeBytesOf } from "../space/space-watch.ts";
 import type { StorageSpace } from "../types.ts";
-
-const MEBIBYTE = 1024 * 1024;
+import { MIB } from "../../utils/byte-units.ts";
 
 /** A copy always leaves this share of the margin free for RocksDB, within the two limits below. */
 const FLOOR_SHARE = 1 / 8;
-const FLOOR_BYTES_MIN = 4 * MEBIBYTE;
-const FLOOR_BYTES_MAX = 32 * MEBIBYTE;
+const FLOOR_BYTES_MIN = 4 * MIB;
+const FLOOR_BYTES_MAX = 32 * MIB;
 
 interface Postponed {
   /** The space that rewriting the file would free. */

@@ -10,8 +10,8 @@ import { buildPodTemplate } from "../../../src/operator/kubernetes-host/manifest
 import { isJsonObject, quantityValue } from "../../../src/operator/crd/schema.ts";
 import { heapFlags } from "../../../src/process/memory/heap-restart.ts";
 import { parseManifest } from "../../../src/operator/crd/spec.ts";
+import { MIB } from "../../../src/utils/byte-units.ts";
 
-const MIB = 1024 * 1024;
 /** Of a pod without a limit, which would plan with all memory of whatever machine it is on. */
 const MEMORY_MIB_WITHOUT_LIMIT = 1024;
 

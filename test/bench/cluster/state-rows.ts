@@ -21,8 +21,8 @@ import { Random } from "../../support/random.ts";
 import { applyBatch } from "../../support/stored-kv.ts";
 import { median } from "./statistics.ts";
 import { formatTable } from "./table.ts";
+import { MIB } from "../../../src/utils/byte-units.ts";
 
-const MIB = 1024 * 1024;
 const KEYS = 20_000;
 const BATCH = 60;
 const LISTED = 500;

@@ -12,8 +12,8 @@ import {
 } from "../../support/raft-node-process.ts";
 import { GrpcProbe, type ProbeAnswer } from "./grpc-probe.ts";
 import { PATIENT_NODE } from "../../support/patience.ts";
+import { MIB } from "../../../src/utils/byte-units.ts";
 
-const MIB = 1024 * 1024;
 const READS_AT_ONCE = 200;
 export const TOKEN = "bad-input-test-token-0123456789";
 export const CODE = {

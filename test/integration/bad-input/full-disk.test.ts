@@ -7,8 +7,8 @@ import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { eventually } from "../../support/eventually.ts";
 import { AcknowledgedPuts, CODE, ServingNode, dataFolder, newFolder } from "./bad-input-node.ts";
 import type { ProbeAnswer } from "./grpc-probe.ts";
+import { MIB } from "../../../src/utils/byte-units.ts";
 
-const MIB = 1024 * 1024;
 const canMount = process.platform === "linux" && process.getuid?.() === 0;
 if (!canMount) {
   process.stderr.write("SKIPPED: a node on a full disk needs root on Linux, to mount a tmpfs\n");

@@ -9,8 +9,8 @@ import { eventually } from "../../support/eventually.ts";
 import { commandOf } from "../../support/programs.ts";
 import { CODE, ServingNode, newFolder } from "./bad-input-node.ts";
 import { type ProbeAnswer, answerOf, framed } from "./grpc-probe.ts";
+import { MIB } from "../../../src/utils/byte-units.ts";
 
-const MIB = 1024 * 1024;
 const MEMORY_LIMIT_MIB = 256;
 const LIMITED = {
   args: [`--memory-limit-mb=${MEMORY_LIMIT_MIB}`],

@@ -4,8 +4,8 @@ import { etcdserverpb, raft } from "../../../src/gen/proto.js";
 import { encodeKvCommand } from "../../../src/state-machine/kv/commands/command.ts";
 import { CODE, ServingNode, newFolder, putRequest } from "./bad-input-node.ts";
 import { framed } from "./grpc-probe.ts";
+import { MIB } from "../../../src/utils/byte-units.ts";
 
-const MIB = 1024 * 1024;
 /** The default of --request-bytes-max, etcd's: of the command in the log. */
 const REQUEST_BYTES_MAX = 1.5 * MIB;
 

@@ -4,8 +4,8 @@ import { etcdserverpb, raft } from "../../../src/gen/proto.js";
 import { GrpcChannel } from "../../support/grpc-channel.ts";
 import { createNodeFolder, RaftNodeProcess } from "../../support/raft-node-process.ts";
 import { WAIT_MAX_MS } from "../../support/patience.ts";
+import { MIB } from "../../../src/utils/byte-units.ts";
 
-const MIB = 1024 * 1024;
 const VALUE_BYTES = MIB / 2;
 const OVERWRITES = 100;
 

@@ -5,8 +5,8 @@ import { expect, it, onTestFinished } from "vitest";
 import { etcdserverpb } from "../../../src/gen/proto.js";
 import { GrpcChannel } from "../../support/grpc-channel.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";
+import { MIB } from "../../../src/utils/byte-units.ts";
 
-const MIB = 1024 * 1024;
 /** The one whose volume has no room for a second copy of the state. */
 const CRAMPED = 3;
 const VOLUME_MIB = 256;

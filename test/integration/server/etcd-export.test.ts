@@ -22,9 +22,9 @@ import { encodeKvRequest, RandomKvRequests } from "../../support/random-kv-reque
 import { callUnary, fakeContext } from "../../support/service-fakes.ts";
 import { ALL, KvDriver, put, show } from "../../support/kv-driver.ts";
 import { TestClient } from "./grpc-client.ts";
+import { MIB } from "../../../src/utils/byte-units.ts";
 
 const SIGNAL = new AbortController().signal;
-const MIB = 1024 * 1024;
 
 /** The state as a snapshot of an etcd, alone in its folder with the snapshot that it is made of. */
 async function exported(machine: KvStateMachine): Promise<string> {

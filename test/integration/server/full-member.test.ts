@@ -5,8 +5,8 @@ import { raft } from "../../../src/gen/proto.js";
 import { eventually } from "../../support/eventually.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";
 import { NO_SPACE, SpaceCalls } from "./space-calls.ts";
+import { MIB } from "../../../src/utils/byte-units.ts";
 
-const MIB = 1024 * 1024;
 const VALUE_BYTES = MIB / 2;
 /** The one whose volume is much smaller than the others'. */
 const SMALL = 3;

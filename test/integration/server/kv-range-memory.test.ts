@@ -7,8 +7,8 @@ import { planMemory } from "../../../src/process/memory/memory-plan.ts";
 import { eventually } from "../../support/eventually.ts";
 import { CODE, ServingNode, newFolder } from "../bad-input/bad-input-node.ts";
 import { type GrpcProbe, answerOf, framed } from "../bad-input/grpc-probe.ts";
+import { MIB } from "../../../src/utils/byte-units.ts";
 
-const MIB = 1024 * 1024;
 const MEMORY_LIMIT_MIB = 256;
 /** As many as a large Kubernetes has, and as many clients as read all of them after a restart. */
 const LISTED_KEYS = 300_000;

@@ -6,8 +6,8 @@ import { eventually } from "../../support/eventually.ts";
 import type { RestartHost } from "../../../src/process/memory/heap-restart.ts";
 import { TestClient, bootstrap } from "./grpc-client.ts";
 import { NodeChild, NodeFolder, TOKEN } from "./node-child.ts";
+import { MIB } from "../../../src/utils/byte-units.ts";
 
-const MIB = 1024 * 1024;
 const V2_ROOT = "/sys/fs/cgroup";
 const V1_ROOT = "/sys/fs/cgroup/memory";
 

@@ -16,6 +16,7 @@ import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
 import { TestClient, bootstrap } from "./grpc-client.ts";
 import { PATIENT_NODE } from "../../support/patience.ts";
 import { NodeChild, NodeFolder } from "./node-child.ts";
+import { MIB } from "../../../src/utils/byte-units.ts";
 
 const cleanups: (() => void | Promise<unknown>)[] = [];
 afterEach(async () => {
@@ -37,8 +38,6 @@ function optionsOf(args: readonly string[]): NodeProcessOptions {
   }
   return parsed.options;
 }
-
-const MIB = 1024 * 1024;
 
 /** Makes the volume that of a voter whose only peer does not exist: it never finds a leader. */
 async function assignWithoutQuorum(storage: Storage): Promise<void> {

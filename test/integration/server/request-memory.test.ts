@@ -12,8 +12,8 @@ import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
 import { UNPROVEN_MAX } from "../../../src/grpc/unproven-connections.ts";
 import { eventually } from "../../support/eventually.ts";
 import { startTestFront } from "../../support/test-front.ts";
+import { MIB } from "../../../src/utils/byte-units.ts";
 
-const MIB = 1024 * 1024;
 const TOKEN = "Bearer test-token";
 const cleanups: (() => void)[] = [];
 afterEach(() => {

@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { expect, it } from "vitest";
 import { CODE, ServingNode, newFolder } from "../bad-input/bad-input-node.ts";
+import { MIB } from "../../../src/utils/byte-units.ts";
 
-const MIB = 1024 * 1024;
 const VOLUME_MIB = 1024;
 /** One after the other would wait a thousand times for its turn on a busy machine. */
 const WRITERS = 8;

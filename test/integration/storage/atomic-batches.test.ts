@@ -11,8 +11,7 @@ import {
   MEMBER_BOOK,
   readState,
 } from "../../compliance/storage.ts";
-
-const MEBIBYTE = 1024 * 1024;
+import { MIB } from "../../../src/utils/byte-units.ts";
 
 class Killed extends Error {
   override readonly name = "Killed";
@@ -35,7 +34,7 @@ describe.each(["thread", "worker"] as const)(
 
     function open(deadlyPoint: string | null): Promise<RocksDbStorage> {
       return RocksDbStorage.open(
-        { path, persistIn, memoryBudgetBytes: 16 * MEBIBYTE, windowBytesMax: MEBIBYTE },
+        { path, persistIn, memoryBudgetBytes: 16 * MIB, windowBytesMax: MIB },
         {
           crashPoint: (name) => {
             if (name === deadlyPoint) {
@@ -98,7 +97,7 @@ it("an applied configuration is synced, and applied commands alone are not", asy
   const path = await mkdtemp(join(tmpdir(), "raft-storage-"));
   const synced: boolean[] = [];
   const storage = await RocksDbStorage.open(
-    { path, persistIn: "thread", memoryBudgetBytes: 16 * MEBIBYTE, windowBytesMax: MEBIBYTE },
+    { path, persistIn: "thread", memoryBudgetBytes: 16 * MIB, windowBytesMax: MIB },
     {
       metrics: {
         observeWrite: (write) => {

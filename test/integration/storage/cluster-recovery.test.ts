@@ -14,8 +14,8 @@ import { encodeConfChange } from "../../../src/raft/index.ts";
 import type { ConfChangeRequest, Entry } from "../../../src/raft/index.ts";
 import { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
 import { append, apply, bytes, entriesOf, entry, readState } from "../../compliance/storage.ts";
+import { MIB } from "../../../src/utils/byte-units.ts";
 
-const MEBIBYTE = 1024 * 1024;
 const MEMBERS = [1, 2, 3, 4, 5].map((nodeId) => ({
   nodeId,
   address: `10.0.0.${nodeId}:2380`,
@@ -68,7 +68,7 @@ describe("the volume of a survivor", () => {
 
   function open(at = path, deadlyPoint: string | null = null): Promise<RocksDbStorage> {
     return RocksDbStorage.open(
-      { path: at, persistIn: "thread", memoryBudgetBytes: 16 * MEBIBYTE, windowBytesMax: MEBIBYTE },
+      { path: at, persistIn: "thread", memoryBudgetBytes: 16 * MIB, windowBytesMax: MIB },
       {
         crashPoint: (name) => {
           if (name === deadlyPoint) {

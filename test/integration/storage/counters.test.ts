@@ -11,7 +11,6 @@ import { eventually } from "../../support/eventually.ts";
 import {
   filesIn,
   get,
-  MEBIBYTE,
   open,
   openMember,
   put,
@@ -20,6 +19,7 @@ import {
   VALUE_BYTES,
   VALUES_PER_FILE,
 } from "../../support/value-store.ts";
+import { MIB } from "../../../src/utils/byte-units.ts";
 
 const VALUE = randomBytes(VALUE_BYTES);
 
@@ -104,7 +104,7 @@ describe("the counters of an old store", () => {
 
       const again = await open(folder);
       expect(again.initialState().hardState).toEqual({ ...hardState, commit: index + 4 });
-      expect(again.entries(index + 2, index + 5, MEBIBYTE)).toMatchObject({
+      expect(again.entries(index + 2, index + 5, MIB)).toMatchObject({
         entries: [2, 3, 4].map((step) => ({ index: index + step })),
       });
       expect(hasValues(again, keys)).toBe(true);

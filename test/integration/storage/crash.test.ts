@@ -10,9 +10,9 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
 import { builtLibrary } from "../../support/programs.ts";
 import { codeOf, readAll, readState } from "../../compliance/storage.ts";
+import { MIB } from "../../../src/utils/byte-units.ts";
 
 const CHILD = fileURLToPath(new URL("./writer-child.mjs", import.meta.url));
-const MEBIBYTE = 1024 * 1024;
 
 describe("RocksDbStorage and other processes", () => {
   let path: string;
@@ -27,7 +27,7 @@ describe("RocksDbStorage and other processes", () => {
     return RocksDbStorage.open({
       path,
       persistIn: "thread",
-      memoryBudgetBytes: 16 * MEBIBYTE,
+      memoryBudgetBytes: 16 * MIB,
       windowBytesMax: 0,
     });
   }

@@ -32,8 +32,7 @@ import {
   readState,
 } from "../../compliance/storage.ts";
 import { HAS_COMPILED_BINDING } from "../../support/compiled-binding.ts";
-
-const MEBIBYTE = 1024 * 1024;
+import { MIB } from "../../../src/utils/byte-units.ts";
 
 describe("a damaged volume", () => {
   let path: string;
@@ -48,7 +47,7 @@ describe("a damaged volume", () => {
     return RocksDbStorage.open({
       path,
       persistIn: "thread",
-      memoryBudgetBytes: 16 * MEBIBYTE,
+      memoryBudgetBytes: 16 * MIB,
       windowBytesMax: 0,
     });
   }
@@ -253,7 +252,7 @@ describe("a damaged volume", () => {
     async function change(write: (db: RocksDb) => void): Promise<void> {
       const db = await RocksDb.open({
         path,
-        columns: shareMemory(16 * MEBIBYTE, { volumeBytes: Infinity }),
+        columns: shareMemory(16 * MIB, { volumeBytes: Infinity }),
       });
       write(db);
       await db.close();
@@ -324,7 +323,7 @@ describe("a damaged volume", () => {
       RocksDbStorage.open({
         path: join(path, "file"),
         persistIn: "thread",
-        memoryBudgetBytes: 16 * MEBIBYTE,
+        memoryBudgetBytes: 16 * MIB,
         windowBytesMax: 0,
       }),
     );
@@ -338,7 +337,7 @@ describe("a damaged volume", () => {
   ])("needs a binary for this platform: a sentence says so when it %s", async (_, importer) => {
     const error = await errorOf(
       RocksDbStorage.open(
-        { path, persistIn: "thread", memoryBudgetBytes: 16 * MEBIBYTE, windowBytesMax: 0 },
+        { path, persistIn: "thread", memoryBudgetBytes: 16 * MIB, windowBytesMax: 0 },
         { importBinding: importer },
       ),
     );
@@ -351,7 +350,7 @@ describe("a damaged volume", () => {
 
   const openOn = (cpuInfo: string): Promise<RocksDbStorage> =>
     RocksDbStorage.open(
-      { path, persistIn: "thread", memoryBudgetBytes: 16 * MEBIBYTE, windowBytesMax: 0 },
+      { path, persistIn: "thread", memoryBudgetBytes: 16 * MIB, windowBytesMax: 0 },
       { importBinding: () => importBinding(cpuInfo) },
     );
 

@@ -8,8 +8,8 @@ import type { PersistIn } from "../../../src/storage/writer/persist-in.ts";
 import { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
 import { StorageError } from "../../../src/storage/types.ts";
 import { append, apply, codeOf, entry, readAll } from "../../compliance/storage.ts";
+import { MIB } from "../../../src/utils/byte-units.ts";
 
-const MEBIBYTE = 1024 * 1024;
 const isRoot = process.getuid?.() === 0;
 const canMount = isRoot && process.platform === "linux";
 if (!canMount) {
@@ -26,7 +26,7 @@ describe.skipIf(!canMount)("a full disk (root on Linux: it mounts a tmpfs)", () 
   beforeEach(async () => {
     mountPoint = await mkdtemp(join(tmpdir(), "raft-full-"));
     expect(run("mount", "-t", "tmpfs", "-o", "size=8m", "tmpfs", mountPoint)).toBe(true);
-    await writeFile(join(mountPoint, "ballast"), new Uint8Array(3 * MEBIBYTE));
+    await writeFile(join(mountPoint, "ballast"), new Uint8Array(3 * MIB));
   });
 
   afterEach(async () => {
@@ -39,7 +39,7 @@ describe.skipIf(!canMount)("a full disk (root on Linux: it mounts a tmpfs)", () 
     return RocksDbStorage.open({
       path: join(mountPoint, "db"),
       persistIn,
-      memoryBudgetBytes: 16 * MEBIBYTE,
+      memoryBudgetBytes: 16 * MIB,
       windowBytesMax: 0,
     });
   }
@@ -80,7 +80,7 @@ describe.skipIf(!canMount)("a full disk (root on Linux: it mounts a tmpfs)", () 
   it("is told at open, too", async () => {
     // More than is left: what fits is written.
     await expect(
-      writeFile(join(mountPoint, "more"), new Uint8Array(6 * MEBIBYTE)),
+      writeFile(join(mountPoint, "more"), new Uint8Array(6 * MIB)),
     ).rejects.toMatchObject({ code: "ENOSPC" });
 
     expect(await codeOf(open("thread"))).toBe("DISK_FULL");

@@ -9,15 +9,14 @@ import { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
 import type { KeyValueWrite } from "../../../src/model/key-value.ts";
 import { CONF_STATE, MEMBER_BOOK, NOTHING, apply, append } from "../../compliance/storage.ts";
 import { eventually } from "../../support/eventually.ts";
+import { GIB, MIB } from "../../../src/utils/byte-units.ts";
 
-const MEBIBYTE = 1024 * 1024;
-const GIBIBYTE = 1024 * MEBIBYTE;
 const VALUE_BYTES = 256 * 1024;
 const EMPTY = new Uint8Array(0);
 
 const OPTIONS = {
   persistIn: "worker",
-  memoryBudgetBytes: 256 * MEBIBYTE,
+  memoryBudgetBytes: 256 * MIB,
   windowBytesMax: 0,
 } as const;
 
@@ -64,7 +63,7 @@ async function putRandom(storage: RocksDbStorage, index: number): Promise<void> 
 }
 
 it("the write-ahead log keeps little of what the files hold, whatever column is seldom written", async () => {
-  const { path, storage } = await openStore({ diskBytesMax: 1024 * MEBIBYTE });
+  const { path, storage } = await openStore({ diskBytesMax: 1024 * MIB });
   let logBytesMax = 0;
 
   // The Raft state takes a few bytes of each.
@@ -73,7 +72,7 @@ it("the write-ahead log keeps little of what the files hold, whatever column is 
     logBytesMax = Math.max(logBytesMax, bytesOf(path, /\.log$/));
   }
 
-  expect(logBytesMax).toBeLessThan(90 * MEBIBYTE);
+  expect(logBytesMax).toBeLessThan(90 * MIB);
 
   // From here on the rows' column is written to no more.
   for (let index = 241; index <= 640; index += 1) {
@@ -81,23 +80,23 @@ it("the write-ahead log keeps little of what the files hold, whatever column is 
     logBytesMax = Math.max(logBytesMax, bytesOf(path, /\.log$/));
   }
 
-  expect(logBytesMax).toBeLessThan(130 * MEBIBYTE);
+  expect(logBytesMax).toBeLessThan(130 * MIB);
 });
 
 it("a volume is limited to its claim from the moment that it is told, over restarts, and grows with it", async () => {
   const { path, storage } = await openStore({ diskBytesMax: Infinity });
   const free = storage.space().freeBytes;
 
-  storage.claimVolume(GIBIBYTE);
+  storage.claimVolume(GIB);
 
-  expect(storage.space()).toMatchObject({ volumeBytes: GIBIBYTE, marginBytes: GIBIBYTE / 8 });
-  await eventually(() => expect(storage.space().freeBytes).toBeLessThan(GIBIBYTE));
+  expect(storage.space()).toMatchObject({ volumeBytes: GIB, marginBytes: GIB / 8 });
+  await eventually(() => expect(storage.space().freeBytes).toBeLessThan(GIB));
   await storage.close();
   const again = await RocksDbStorage.open({ ...OPTIONS, path });
-  expect(again.space()).toMatchObject({ volumeBytes: GIBIBYTE, marginBytes: GIBIBYTE / 8 });
-  expect(again.space().freeBytes).toBeLessThan(GIBIBYTE);
-  again.claimVolume(2 * GIBIBYTE);
-  const grown = Math.min(free, 1.5 * GIBIBYTE);
+  expect(again.space()).toMatchObject({ volumeBytes: GIB, marginBytes: GIB / 8 });
+  expect(again.space().freeBytes).toBeLessThan(GIB);
+  again.claimVolume(2 * GIB);
+  const grown = Math.min(free, 1.5 * GIB);
   await eventually(() => expect(again.space().freeBytes).toBeGreaterThan(grown));
   await again.close();
 });
@@ -106,23 +105,23 @@ it("a volume that holds more than its claim when that is first told goes on with
   const { path, storage } = await openStore({ diskBytesMax: Infinity });
   // Without bytes in it, the file takes nothing of the disk under the test.
   await writeFile(join(path, "ballast"), "");
-  await truncate(join(path, "ballast"), GIBIBYTE);
-  await eventually(() => expect(storage.space().usedBytes).toBeGreaterThan(GIBIBYTE));
+  await truncate(join(path, "ballast"), GIB);
+  await eventually(() => expect(storage.space().usedBytes).toBeGreaterThan(GIB));
 
-  storage.claimVolume(GIBIBYTE);
+  storage.claimVolume(GIB);
 
-  expect(storage.space().volumeBytes).toBeGreaterThan(GIBIBYTE);
+  expect(storage.space().volumeBytes).toBeGreaterThan(GIB);
   expect(storage.space().isShort).toBe(false);
 });
 
 it("what a snapshot replaces is off the disk soon, without a write after it, and what was staged in vain too", async () => {
-  const { path, storage } = await openStore({ diskBytesMax: 1024 * MEBIBYTE });
+  const { path, storage } = await openStore({ diskBytesMax: 1024 * MIB });
   for (let index = 1; index <= 160; index += 1) {
     await putRandom(storage, index);
   }
   await storage.compact(160);
   const before = bytesOf(path, /\.sst$/);
-  expect(before).toBeGreaterThan(32 * MEBIBYTE);
+  expect(before).toBeGreaterThan(32 * MIB);
   const rows = (count: number): readonly KeyValueWrite[] =>
     Array.from({ length: count }, (_, at) => ({
       op: "put",
@@ -147,7 +146,7 @@ it("what a snapshot replaces is off the disk soon, without a write after it, and
   });
 
   await eventually(() => {
-    expect(bytesOf(path, /\.sst$/)).toBeLessThan(20 * MEBIBYTE);
+    expect(bytesOf(path, /\.sst$/)).toBeLessThan(20 * MIB);
   });
   expect(storage.stateView().get(new TextEncoder().encode("key 3"))).toHaveLength(VALUE_BYTES);
   await append(storage, [{ ...randomEntry(1001), term: 2 }]);
@@ -155,7 +154,7 @@ it("what a snapshot replaces is off the disk soon, without a write after it, and
 });
 
 it("what is deleted is off the disk soon, also if somebody has read since and nothing is written", async () => {
-  const { path, storage } = await openStore({ diskBytesMax: 1024 * MEBIBYTE });
+  const { path, storage } = await openStore({ diskBytesMax: 1024 * MIB });
   for (let index = 1; index <= 160; index += 1) {
     await putRandom(storage, index);
   }
@@ -171,7 +170,7 @@ it("what is deleted is off the disk soon, also if somebody has read since and no
     confState: null,
     memberBook: null,
   });
-  expect(bytesOf(path, /\.sst$/)).toBeGreaterThan(32 * MEBIBYTE);
+  expect(bytesOf(path, /\.sst$/)).toBeGreaterThan(32 * MIB);
 
   storage.stateView().close();
   await storage.reclaim({ isAsked: true });
@@ -179,12 +178,12 @@ it("what is deleted is off the disk soon, also if somebody has read since and no
   // As a node calls it again and again.
   await eventually(async () => {
     await storage.reclaim();
-    expect(bytesOf(path, /\.sst$/)).toBeLessThan(16 * MEBIBYTE);
+    expect(bytesOf(path, /\.sst$/)).toBeLessThan(16 * MIB);
   });
 });
 
 it("frees nothing of a small store, since that would write more than all of it has", async () => {
-  const { path, storage } = await openStore({ diskBytesMax: 1024 * MEBIBYTE });
+  const { path, storage } = await openStore({ diskBytesMax: 1024 * MIB });
   await putRandom(storage, 1);
   await append(storage, [randomEntry(2)], { term: 1, vote: 1, commit: 2 });
   await storage.apply({

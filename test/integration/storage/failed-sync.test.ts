@@ -4,14 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { NOTHING } from "../../compliance/storage.ts";
-import {
-  entryWith,
-  MEBIBYTE,
-  open,
-  openMember,
-  put,
-  VALUE_BYTES,
-} from "../../support/value-store.ts";
+import { entryWith, open, openMember, put, VALUE_BYTES } from "../../support/value-store.ts";
+import { MIB } from "../../../src/utils/byte-units.ts";
 
 // After a failed sync, the page cache may have data that the disk lacks and that no later sync
 // writes. A start must therefore not rely on the last writes of the previous process.
@@ -35,7 +29,7 @@ describe("a start after a sync that may have failed", () => {
     await put(storage, { key: "synced", value: randomBytes(VALUE_BYTES) });
     const file = join(folder, "000001.values");
     const synced = (await stat(file)).size;
-    const last = entryWith(2, randomBytes(MEBIBYTE + VALUE_BYTES));
+    const last = entryWith(2, randomBytes(MIB + VALUE_BYTES));
     await storage.writeBatch({ ...NOTHING, entries: [last] });
     await storage.close();
     const before = await readFile(file);
@@ -50,8 +44,8 @@ describe("a start after a sync that may have failed", () => {
     }));
 
     expect(written).toEqual([
-      { position: synced, length: MEBIBYTE },
-      { position: synced + MEBIBYTE, length: last.data.length - MEBIBYTE },
+      { position: synced, length: MIB },
+      { position: synced + MIB, length: last.data.length - MIB },
     ]);
     expect(syncs).toHaveBeenCalledAfter(writes);
     expect(before.equals(await readFile(file))).toBe(true);

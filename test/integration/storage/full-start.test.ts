@@ -11,7 +11,6 @@ import {
   entryWith,
   filesIn,
   get,
-  MEBIBYTE,
   open,
   openMember,
   putAll,
@@ -19,6 +18,7 @@ import {
   VALUE_BYTES,
   VALUES_PER_FILE,
 } from "../../support/value-store.ts";
+import { MIB } from "../../../src/utils/byte-units.ts";
 
 const canMount = process.getuid?.() === 0 && process.platform === "linux";
 if (!canMount) {
@@ -30,7 +30,7 @@ const ROUNDS = 8;
 
 describe.skipIf(!canMount)("a completely full volume (root on Linux: it mounts a tmpfs)", () => {
   const value = randomBytes(VALUE_BYTES);
-  const unapplied = randomBytes(MEBIBYTE);
+  const unapplied = randomBytes(MIB);
   let scratch: string;
   let volume: string;
   let folder: string;
@@ -83,9 +83,9 @@ describe.skipIf(!canMount)("a completely full volume (root on Linux: it mounts a
     expect(warnings).toContain(FULL_VOLUME_EVENTS.unusedFilesDeleted);
     expect(await filesIn(folder)).toEqual(before.slice(-3));
     expect(KEYS.filter((key) => !get(storage, key).equals(rowOf(value)))).toEqual([]);
-    const read = storage.entries(storage.lastIndex(), storage.lastIndex() + 1, 2 * MEBIBYTE);
+    const read = storage.entries(storage.lastIndex(), storage.lastIndex() + 1, 2 * MIB);
     const [entry] = read.kind === "entries" ? read.entries : [];
-    expect(unapplied.equals(entry?.data.subarray(-MEBIBYTE) ?? Buffer.of())).toBe(true);
+    expect(unapplied.equals(entry?.data.subarray(-MIB) ?? Buffer.of())).toBe(true);
     await storage.close();
     const left = [...(await readdir(scratch)), ...(await readdir(join(volume, "tmp")))];
     expect(left.filter((name) => name.startsWith("raft-full-volume-"))).toEqual([]);
@@ -108,6 +108,6 @@ describe.skipIf(!canMount)("a completely full volume (root on Linux: it mounts a
 });
 
 async function fillUp(volume: string): Promise<void> {
-  const writing = writeFile(join(volume, "ballast"), new Uint8Array(32 * MEBIBYTE));
+  const writing = writeFile(join(volume, "ballast"), new Uint8Array(32 * MIB));
   await expect(writing).rejects.toMatchObject({ code: "ENOSPC" });
 }

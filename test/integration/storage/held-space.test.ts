@@ -18,7 +18,6 @@ import {
   entryWith,
   filesIn,
   get,
-  MEBIBYTE,
   NO_WRITES,
   openMember,
   putAll,
@@ -26,10 +25,11 @@ import {
   VALUE_BYTES,
   VALUES_PER_FILE,
 } from "../../support/value-store.ts";
+import { MIB } from "../../../src/utils/byte-units.ts";
 
 // The volume has 256 MiB. Writes are refused below 32 MiB of free space, and resume at 40 MiB.
 // Flushing memtables takes up to 7 MiB for a while, so the tests free that much more than needed.
-const VOLUME_BYTES = 256 * MEBIBYTE;
+const VOLUME_BYTES = 256 * MIB;
 const VALUE = randomBytes(VALUE_BYTES);
 const TURN_MS = 500;
 
@@ -103,7 +103,7 @@ function bytesOf(files: RegExp): number {
 async function leaveFree(mebibytes: number): Promise<void> {
   const ballast = join(folder, "ballast");
   writeFileSync(ballast, "");
-  truncateSync(ballast, VOLUME_BYTES - bytesOf(/./) - mebibytes * MEBIBYTE);
+  truncateSync(ballast, VOLUME_BYTES - bytesOf(/./) - mebibytes * MIB);
   while (!storage.space().isShort) {
     nowMs += TURN_MS;
     await sleep(2);
@@ -226,7 +226,7 @@ describe("a reader", () => {
           .map((key) => ({ op: "put", key: Buffer.from(key), value: randomBytes(1500) })),
       );
     }
-    while (bytesOf(/\.sst$/) < 16 * MEBIBYTE || storage.space().isSettling) {
+    while (bytesOf(/\.sst$/) < 16 * MIB || storage.space().isSettling) {
       await sleep(10);
     }
     const view = storage.stateView();
@@ -234,7 +234,7 @@ describe("a reader", () => {
     // The deletion makes the store flush and merge its tables, but the view keeps the old ones.
     await turnUntil(() => isEnded(view), keepShort);
 
-    await turnUntil(() => bytesOf(/\.sst$/) < 12 * MEBIBYTE);
+    await turnUntil(() => bytesOf(/\.sst$/) < 12 * MIB);
     view.close();
   });
 
@@ -255,7 +255,7 @@ describe("a reader", () => {
 function keepShort(): void {
   const ballast = join(folder, "ballast");
   writeFileSync(ballast, "", { flag: "a" });
-  truncateSync(ballast, VOLUME_BYTES - bytesOf(/^(?!ballast)/) - 30 * MEBIBYTE);
+  truncateSync(ballast, VOLUME_BYTES - bytesOf(/^(?!ballast)/) - 30 * MIB);
 }
 
 describe("the collector", () => {
@@ -312,7 +312,7 @@ describe("the collector", () => {
     );
 
     expect(isEnded(view)).toBe(true);
-    expect(valueBytesMax).toBeLessThan(valueBytes + MEBIBYTE);
+    expect(valueBytesMax).toBeLessThan(valueBytes + MIB);
     view.close();
   });
 

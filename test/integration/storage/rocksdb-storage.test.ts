@@ -4,8 +4,7 @@ import { join } from "node:path";
 import type { PersistIn } from "../../../src/storage/writer/persist-in.ts";
 import { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
 import { describeStorage } from "../../compliance/storage.ts";
-
-const MEBIBYTE = 1024 * 1024;
+import { MIB } from "../../../src/utils/byte-units.ts";
 
 function describeRocksDb(
   name: string,
@@ -15,15 +14,15 @@ function describeRocksDb(
     const path = await mkdtemp(join(tmpdir(), "raft-storage-"));
     return {
       open: (dependencies = {}) =>
-        RocksDbStorage.open({ path, memoryBudgetBytes: 16 * MEBIBYTE, ...options }, dependencies),
+        RocksDbStorage.open({ path, memoryBudgetBytes: 16 * MIB, ...options }, dependencies),
       dispose: () => rm(path, { recursive: true, force: true }),
     };
   });
 }
 
-describeRocksDb("RocksDbStorage, in the thread", { persistIn: "thread", windowBytesMax: MEBIBYTE });
+describeRocksDb("RocksDbStorage, in the thread", { persistIn: "thread", windowBytesMax: MIB });
 describeRocksDb("RocksDbStorage, in the thread, without a window", {
   persistIn: "thread",
   windowBytesMax: 0,
 });
-describeRocksDb("RocksDbStorage, in a worker", { persistIn: "worker", windowBytesMax: MEBIBYTE });
+describeRocksDb("RocksDbStorage, in a worker", { persistIn: "worker", windowBytesMax: MIB });

@@ -10,9 +10,9 @@ import { ValueFiles } from "../../../src/storage/values/value-files.ts";
 import { createKvServiceHarness, type KvServiceHarness } from "../../support/kv-service-harness.ts";
 import { callUnary, fakeContext } from "../../support/service-fakes.ts";
 import { slowDownDisk } from "../../support/slow-disk.ts";
+import { MIB } from "../../../src/utils/byte-units.ts";
 
 const { SortOrder, SortTarget } = pb.RangeRequest;
-const MEBIBYTE = 1024 * 1024;
 const KEYS = 500;
 const keyOf = (at: number): Buffer => Buffer.from(`k${String(at).padStart(3, "0")}`);
 const ONE = { key: keyOf(7) };
@@ -31,7 +31,7 @@ beforeEach(async () => {
     path: folder,
     hasValueFiles: true,
   });
-  const memory = { keyBytesMax: 2 * MEBIBYTE, rangeBytesMax: 16 * MEBIBYTE };
+  const memory = { keyBytesMax: 2 * MIB, rangeBytesMax: 16 * MIB };
   onDisk = await createKvServiceHarness({ ...memory, storage });
   inMemory = await createKvServiceHarness(memory);
   // Each key is written, and every third one again. Every tenth value is short.

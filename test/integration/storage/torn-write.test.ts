@@ -27,8 +27,8 @@ import {
   readAll,
   readState,
 } from "../../compliance/storage.ts";
+import { MIB } from "../../../src/utils/byte-units.ts";
 
-const MEBIBYTE = 1024 * 1024;
 const PAGE_BYTES = 4096;
 
 /**
@@ -51,7 +51,7 @@ describe.each(["thread", "worker"] as const)("a page lost by a power failure, %s
 
   function open(at: string, warnings: string[] = []): Promise<RocksDbStorage> {
     return RocksDbStorage.open(
-      { path: at, persistIn, memoryBudgetBytes: 16 * MEBIBYTE, windowBytesMax: 0 },
+      { path: at, persistIn, memoryBudgetBytes: 16 * MIB, windowBytesMax: 0 },
       { logger: { ...SILENT_LOGGER, warn: (message) => void warnings.push(message) } },
     );
   }
@@ -269,7 +269,7 @@ describe.each(["thread", "worker"] as const)("a page lost by a power failure, %s
     await storage.close();
     const db = await RocksDb.open({
       path: live,
-      columns: shareMemory(16 * MEBIBYTE, { volumeBytes: Infinity }),
+      columns: shareMemory(16 * MIB, { volumeBytes: Infinity }),
     });
     // The folder of an open database, with a log in it that has a hole.
     const stale = join(live, basename(file));

@@ -16,7 +16,6 @@ import {
   filesIn,
   get,
   HEAD,
-  MEBIBYTE,
   NO_WRITES,
   open,
   openMember,
@@ -24,6 +23,7 @@ import {
   rowOf,
   VALUE_BYTES,
 } from "../../support/value-store.ts";
+import { MIB } from "../../../src/utils/byte-units.ts";
 
 const FIRST_FILE = "000001.values";
 
@@ -45,13 +45,13 @@ function deletedButOpen(): readonly string[] {
   const links = process.platform === "linux" ? readdirSync("/proc/self/fd") : [];
   return links.filter((name) => {
     const stats = statSync(`/proc/self/fd/${name}`, { throwIfNoEntry: false });
-    return stats?.nlink === 0 && stats.size >= MEBIBYTE && stats.size < MEBIBYTE + 2 * VALUE_BYTES;
+    return stats?.nlink === 0 && stats.size >= MIB && stats.size < MIB + 2 * VALUE_BYTES;
   });
 }
 
 /** Overwrites a key until the first file is full, and compacts the log. */
 async function fillFirstFile(storage: RocksDbStorage): Promise<void> {
-  for (let bytes = 0; bytes <= MEBIBYTE; bytes += VALUE_BYTES) {
+  for (let bytes = 0; bytes <= MIB; bytes += VALUE_BYTES) {
     await put(storage, { key: "overwritten", value: randomBytes(VALUE_BYTES) });
   }
   await storage.compact(storage.lastIndex());
@@ -258,7 +258,7 @@ describe("large values", () => {
 
   it("of compacted entries are not read with the entries after them", async () => {
     const storage = await openMember(folder);
-    const entries = [entryWith(1, randomBytes(MEBIBYTE)), entryWith(2, Buffer.from("small"))];
+    const entries = [entryWith(1, randomBytes(MIB)), entryWith(2, Buffer.from("small"))];
     await storage.writeBatch({ ...NOTHING, entries, commitIndex: 1 });
     await storage.apply({ ...NO_WRITES, appliedIndex: 1 });
     await storage.compact(1);
@@ -267,7 +267,7 @@ describe("large values", () => {
 
     const again = await open(folder);
     const replacing = { ...entryWith(2, Buffer.from("other")), term: 2 };
-    expect(again.entries(2, 3, MEBIBYTE)).toMatchObject({ entries: [{ index: 2, term: 1 }] });
+    expect(again.entries(2, 3, MIB)).toMatchObject({ entries: [{ index: 2, term: 1 }] });
     await again.writeBatch({ ...NOTHING, entries: [replacing] });
     expect(again.term(2)).toEqual({ kind: "term", term: 2 });
     await again.close();
@@ -348,7 +348,7 @@ it("returns another state machine's rows as they are, whatever byte they begin w
   const keys = rows.map(({ key }) => key);
 
   expect(keys.map((key) => view.get(key))).toEqual(values);
-  expect(storage.readRows({ keys, bytesMax: MEBIBYTE })).toEqual(values);
+  expect(storage.readRows({ keys, bytesMax: MIB })).toEqual(values);
   expect(view.scan({ start: Buffer.of(0), end: null, limit: 256, areHeadsEnough: true })).toEqual(
     rows,
   );

@@ -12,8 +12,8 @@ import { EchoStateMachine } from "../../support/echo-state-machine.ts";
 import { eventually } from "../../support/eventually.ts";
 import { createGrpcPeer, type GrpcPeer, untilReal } from "../../support/grpc-network.ts";
 import { TcpProxy } from "../../support/tcp-proxy.ts";
+import { MIB } from "../../../src/utils/byte-units.ts";
 
-const MEBIBYTE = 1024 * 1024;
 const TICK_MS = 20;
 /** Of a second, as users have them: with less a busy machine elects without end. */
 const ELECTION_TICKS = 50;
@@ -69,8 +69,8 @@ export class GrpcCluster {
     const storage = await RocksDbStorage.open({
       path: join(this.#folder, `node-${nodeId}`),
       persistIn: "thread",
-      memoryBudgetBytes: 16 * MEBIBYTE,
-      windowBytesMax: MEBIBYTE,
+      memoryBudgetBytes: 16 * MIB,
+      windowBytesMax: MIB,
     });
     const proxy = await this.#proxy(nodeId);
     const { storeId } = storage.identity();
@@ -102,7 +102,7 @@ export class GrpcCluster {
         raft: { electionTicks: ELECTION_TICKS, heartbeatTicks: HEARTBEAT_TICKS },
         limits: DEFAULT_RAFT_NODE_LIMITS,
         logRetainEntries: this.#retainEntries,
-        logRetainBytes: 64 * MEBIBYTE,
+        logRetainBytes: 64 * MIB,
       },
       {
         storage,

@@ -3,8 +3,8 @@ import type { PeerMessage } from "../../../src/transport/types.ts";
 import { RecordingReceiver, snapshotMessage, TestChunks } from "../../compliance/transport.ts";
 import { createGrpcPeer, type GrpcPeer, untilReal } from "../../support/grpc-network.ts";
 import { TcpProxy } from "../../support/tcp-proxy.ts";
+import { MIB } from "../../../src/utils/byte-units.ts";
 
-const MIB = 1024 * 1024;
 /**
  * What may be under way before the first of it is answered: HTTP/2's own windows of 64 KiB would
  * cap a link of 50 ms at 1.25 MiB/s.

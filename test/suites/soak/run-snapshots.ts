@@ -1,7 +1,5 @@
 import { type CatchUp, SnapshotSoak } from "./snapshot-soak.ts";
-
-const KIB = 1024;
-const MIB = KIB * KIB;
+import { KIB, MIB } from "../../../src/utils/byte-units.ts";
 
 /** Prints what it does and finds; false where something was wrong. */
 export async function runSnapshots(options: {

@@ -9,8 +9,8 @@ import { PeakMemory } from "./peak-memory.ts";
 import { LargeValueClient } from "../../support/large-value-client.ts";
 import { keyOf, valueOf } from "./snapshot-data.ts";
 import { SnapshotWriters, type WriteFigures } from "./snapshot-writers.ts";
+import { MIB } from "../../../src/utils/byte-units.ts";
 
-const MIB = 1024 * 1024;
 const HASH_TIMEOUT_MS = 300_000;
 const CATCH_UP_MS_MAX = 600_000;
 const TICK_MS = 100;

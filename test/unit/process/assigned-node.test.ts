@@ -11,8 +11,7 @@ import { TransportMetrics } from "../../../src/transport/transport-metrics.ts";
 import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
 import { NodeMetrics } from "../../../src/core/node-metrics.ts";
 import { FakeClock } from "../../support/service-fakes.ts";
-
-const MIB = 1024 * 1024;
+import { MIB } from "../../../src/utils/byte-units.ts";
 
 it.each([192, 256, 512, 640, 1024])(
   "makes a node of every memory limit that the plan allows, %d MiB too",

@@ -9,8 +9,8 @@ import {
 import { listen } from "../../../src/utils/listen.ts";
 import { type Logger, SILENT_LOGGER } from "../../../src/utils/logger.ts";
 import { FakeClock } from "../../support/service-fakes.ts";
+import { MIB } from "../../../src/utils/byte-units.ts";
 
-const MIB = 1024 * 1024;
 const cleanups: (() => void)[] = [];
 afterEach(() => {
   for (const cleanup of cleanups.splice(0).reverse()) {

@@ -28,8 +28,8 @@ import { quoteWord } from "../shell/invocation.ts";
 import { pause } from "../shell/pause.ts";
 import { findFolder } from "../snapshot/snapshot-destination.ts";
 import { asCliError } from "../snapshot/snapshot-status.ts";
+import { MIB } from "../../../utils/byte-units.ts";
 
-const MIB = 1024 * 1024;
 const HOUR_MS = 3_600_000;
 const CLEANING_INTERVAL_MS = 600_000;
 const FILE_BYTES = 8 * MIB;

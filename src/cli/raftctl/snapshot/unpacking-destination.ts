@@ -14,8 +14,8 @@ import type { SnapshotSource } from "../../../snapshot-files/own-snapshot.ts";
 import { copyToScratch, type ScratchFile } from "../../../snapshot-files/scratch-file.ts";
 import { fileAt, readPieces } from "../../../snapshot-files/seekable-file.ts";
 import { readStart } from "../../../utils/peek.ts";
+import { GIB } from "../../../utils/byte-units.ts";
 
-const GIB = 1024 ** 3;
 /** A snapshot is streamed, but the other files are read into memory. */
 const UNPACKED_BYTES_MAX = { snapshot: 64 * GIB, other: GIB };
 const LAYERS_MAX = 4;

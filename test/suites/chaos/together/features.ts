@@ -14,8 +14,7 @@ import { slowReaders } from "./features/slow-readers.ts";
 import { tenantRestores } from "./features/tenant-restores.ts";
 import { tenant } from "./features/tenants.ts";
 import { values } from "./features/values.ts";
-
-const MIB = 1024 * 1024;
+import { MIB } from "../../../../src/utils/byte-units.ts";
 
 /** The features that `--without` can leave out, to narrow down a failure. Add a new one here. */
 export const FEATURES: Readonly<Record<string, readonly CreateFeature[]>> = {

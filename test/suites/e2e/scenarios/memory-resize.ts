@@ -4,9 +4,9 @@ import { type PodObject, waitFor } from "../kubernetes.ts";
 import { podsOf } from "../membership-watch.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 import { Writer, longestGapMs } from "../writer.ts";
+import { MIB } from "../../../../src/utils/byte-units.ts";
 
 const ORDINALS = [0, 1, 2];
-const MIB = 1024 * 1024;
 const GAP_MAX_MS = 10_000;
 
 /** The limits with which the node's process has planned, one for each of its starts. */

@@ -11,8 +11,7 @@ import { yieldToIo } from "../../../../src/utils/clock.ts";
 import { failingAccess, fakeAccess } from "../../../support/fake-access.ts";
 import { callUnary, fakeContext, FakeClock, fakeNode } from "../../../support/service-fakes.ts";
 import { StoredKv } from "../../../support/stored-kv.ts";
-
-const MIB = 1024 * 1024;
+import { MIB } from "../../../../src/utils/byte-units.ts";
 
 export const bytes = (text: string): Uint8Array => Buffer.from(text);
 export const text = (value: Uint8Array | null | undefined): string =>

@@ -18,8 +18,8 @@ import {
 } from "../../../support/service-fakes.ts";
 import { StoredKv } from "../../../support/stored-kv.ts";
 import { WatchClient } from "../../../support/watch-client.ts";
+import { MIB } from "../../../../src/utils/byte-units.ts";
 
-const MIB = 1024 * 1024;
 const OPTIONS: WatchHubOptions = {
   historyBytesMax: 4 * MIB,
   messagesBytesMax: 4 * MIB,

@@ -10,14 +10,14 @@ import { asBackupError } from "../../../../src/backup/s3/s3-errors.ts";
 import { S3Destination, type S3Settings } from "../../../../src/backup/s3/s3-destination.ts";
 import { FakeS3, type S3Refusal } from "../../../support/fake-s3.ts";
 import { TestCa } from "../../../support/test-certificates.ts";
+import { MIB } from "../../../../src/utils/byte-units.ts";
 
-const MEBIBYTE = 1024 * 1024;
 /** Three parts of an upload. */
 const LARGE = 33;
 
 async function* pieces(mebibytes: number): AsyncGenerator<Uint8Array, void, void> {
   for (let at = 0; at < mebibytes; at += 1) {
-    yield await Promise.resolve(Buffer.alloc(MEBIBYTE, at));
+    yield await Promise.resolve(Buffer.alloc(MIB, at));
   }
 }
 
@@ -73,7 +73,7 @@ describe.each([
       );
       expect(parts).toHaveLength(mebibytes === LARGE ? 3 : 1);
       expect(parts.every(({ headers }) => headers[header] !== undefined)).toBe(true);
-      expect(server.objects.get("/b/a")?.body.length).toBe(mebibytes * MEBIBYTE);
+      expect(server.objects.get("/b/a")?.body.length).toBe(mebibytes * MIB);
     },
   );
 
@@ -84,7 +84,7 @@ describe.each([
     await destination.write("a", pieces(mebibytes));
 
     expect(server.count(last)).toBe(2);
-    expect(server.objects.get("/b/a")?.body.length).toBe(mebibytes * MEBIBYTE);
+    expect(server.objects.get("/b/a")?.body.length).toBe(mebibytes * MIB);
   });
 
   it("is written if all answers were lost", async () => {
@@ -123,7 +123,7 @@ describe.each([
 
       await destination.write("a", pieces(mebibytes));
 
-      expect(server.objects.get("/b/a")?.body.length).toBe(mebibytes * MEBIBYTE);
+      expect(server.objects.get("/b/a")?.body.length).toBe(mebibytes * MIB);
     });
 
     it.each([
@@ -185,7 +185,7 @@ describe.each([
 
     await destination.write("a", pieces(mebibytes));
     const before = server.objects.get("/b/a");
-    expect(before?.body.length).toBe(mebibytes * MEBIBYTE);
+    expect(before?.body.length).toBe(mebibytes * MIB);
 
     await expect(destination.write("a", pieces(mebibytes))).rejects.toMatchObject({
       code: "EXISTS",

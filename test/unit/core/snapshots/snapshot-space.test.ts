@@ -4,8 +4,7 @@ import type { StateStage } from "../../../../src/state-machine/types.ts";
 import { MemoryStorage } from "../../../../src/storage/memory/memory-storage.ts";
 import type { StorageSpace } from "../../../../src/storage/types.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
-
-const MIB = 1024 * 1024;
+import { MIB } from "../../../../src/utils/byte-units.ts";
 
 let waits = 0;
 let freedWhileWaiting = 0;

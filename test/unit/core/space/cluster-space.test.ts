@@ -3,8 +3,8 @@ import { ClusterSpace } from "../../../../src/core/space/cluster-space.ts";
 import { LogSizes } from "../../../../src/storage/log/log-sizes.ts";
 import type { StorageSpace } from "../../../../src/storage/types.ts";
 import type { MemberVolume, VolumeReport } from "../../../../src/transport/types.ts";
+import { MIB } from "../../../../src/utils/byte-units.ts";
 
-const MIB = 1024 * 1024;
 const PUT = { bytes: 100, waitingBytes: 0, use: "grow" } as const;
 const DELETE = { ...PUT, use: "delete" } as const;
 const LAST_INDEX = 20;

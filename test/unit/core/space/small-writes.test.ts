@@ -1,8 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { type SmallWrite, SmallWrites } from "../../../../src/core/space/small-writes.ts";
+import { KIB, MIB } from "../../../../src/utils/byte-units.ts";
 
-const KIB = 1024;
-const MIB = 1024 * KIB;
 const MINUTE_MS = 60_000;
 const MARGIN_BYTES = 128 * MIB;
 /** Each counts as a KiB, and all members together may use a sixteenth of the margin. */

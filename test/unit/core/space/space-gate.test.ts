@@ -4,8 +4,8 @@ import { SMALL_BYTES_MAX } from "../../../../src/core/space/small-writes.ts";
 import { SpaceGate } from "../../../../src/core/space/space-gate.ts";
 import type { SpaceRequest, SpaceUse } from "../../../../src/core/space/volume-space.ts";
 import { ManualClock } from "../../../support/manual-clock.ts";
+import { MIB } from "../../../../src/utils/byte-units.ts";
 
-const MIB = 1024 * 1024;
 const REFUSAL: SpaceRefusal = { reason: "full", isSettling: false, isCrowded: false };
 const LARGE = new Uint8Array(SMALL_BYTES_MAX + 1);
 const SMALL = new Uint8Array(SMALL_BYTES_MAX);

@@ -5,8 +5,8 @@ import {
   type SpaceUse,
 } from "../../../../src/core/space/volume-space.ts";
 import type { StorageSpace } from "../../../../src/storage/types.ts";
+import { MIB } from "../../../../src/utils/byte-units.ts";
 
-const MIB = 1024 * 1024;
 const SPACE: StorageSpace = {
   volumeBytes: 1024 * MIB,
   usedBytes: 900 * MIB,

@@ -3,8 +3,7 @@ import { HostError } from "../../../../src/operator/crd/host-error.ts";
 import type { FakeWorld } from "./fake-world.ts";
 import { makeSpec } from "./fake-world.ts";
 import { expectReady, Killed, settle, startCluster } from "./scaling-world.ts";
-
-const GIB = 1024 ** 3;
+import { GIB } from "../../../../src/utils/byte-units.ts";
 
 async function startWithVolumes(replicas: number, gib = 10): Promise<FakeWorld> {
   const world = await startCluster(replicas);

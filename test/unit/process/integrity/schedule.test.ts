@@ -8,8 +8,8 @@ import { Integrity } from "../../../../src/process/integrity/integrity.ts";
 import type { StoreChecks } from "../../../../src/storage/store-checks.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 import { createNode, elect, turn } from "../../../support/node-harness.ts";
+import { MIB } from "../../../../src/utils/byte-units.ts";
 
-const MIB = 1024 * 1024;
 const INTERVAL_SECONDS = 100;
 const STORED_MIB = 10;
 

@@ -1,7 +1,6 @@
 import { expect, it } from "vitest";
 import { growthPercent } from "../../../../src/process/memory/heap-growth.ts";
-
-const MIB = 1024 * 1024;
+import { MIB } from "../../../../src/utils/byte-units.ts";
 
 it.each([
   ["an empty heap", 0, 1024, 320],

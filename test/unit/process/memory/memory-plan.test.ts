@@ -5,8 +5,7 @@ import {
   shareRangeBytes,
   whyPlanAgain,
 } from "../../../../src/process/memory/memory-plan.ts";
-
-const MIB = 1024 * 1024;
+import { MIB } from "../../../../src/utils/byte-units.ts";
 
 describe("memory plan", () => {
   it.each([

@@ -27,6 +27,7 @@ import {
 } from "../../../../src/state-machine/memory-state-store.ts";
 import type { CommandResult } from "../../../../src/state-machine/types.ts";
 import { ALL, hex, KvDriver, put, remove } from "../../../support/kv-driver.ts";
+import { MIB } from "../../../../src/utils/byte-units.ts";
 
 const NEVER = new AbortController().signal;
 const newerFormat = (): Uint8Array => encodeKvCommand(put("k")).with(2, 10);
@@ -312,8 +313,6 @@ describe("limits", () => {
 });
 
 describe("one batch", () => {
-  const MIB = 1024 * 1024;
-
   /** `a0`..`a4`, `b0`..`b4` and so on: five records of 1 MiB for each letter. */
   async function filled(letters: string): Promise<KvDriver> {
     const kv = new KvDriver({ cacheBytesMax: 0 });

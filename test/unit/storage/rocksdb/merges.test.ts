@@ -1,8 +1,7 @@
 import { expect, it } from "vitest";
 import { shareMemory } from "../../../../src/storage/rocksdb/memory-budget.ts";
 import { findParallelism } from "../../../../src/storage/rocksdb/merges.ts";
-
-const MIB = 1024 * 1024;
+import { MIB } from "../../../../src/utils/byte-units.ts";
 
 function parallelismOf(volumeMib: number, processors: number): number {
   const volumeBytes = volumeMib * MIB;
