@@ -40,7 +40,10 @@ export function whyNotValidPair(
   return findSizeProblem(files) ?? findProblem(files, expected);
 }
 
-/** Like `whyNotValidPair`, for files of any size: a bundle that the operator has joined may be longer. */
+/**
+ * Like `whyNotValidPair`, for files of any size: a bundle that the operator has joined may be
+ * longer.
+ */
 export function findProblem(
   files: CertificateFiles,
   { names, nowMs }: { readonly names: readonly string[]; readonly nowMs: number },

@@ -55,8 +55,8 @@ const compiled = new Map<string, ReturnType<typeof ENVIRONMENT.parse>>();
 
 /**
  * Returns every rule of the CRD that the value breaks, like the API server. `shape` is the result
- * of `whyNotMatchingSchema`: a rule about a value with the wrong shape is skipped. Any other rule that
- * cannot be evaluated counts as broken.
+ * of `whyNotMatchingSchema`: a rule about a value with the wrong shape is skipped. Any other rule
+ * that cannot be evaluated counts as broken.
  */
 export function whyNotMeetingRules(
   schema: Schema,

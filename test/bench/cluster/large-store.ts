@@ -1,8 +1,8 @@
 /**
- * `npx tsx test/bench/cluster/large-store.ts [OBJECTS]`: one member with a memory limit of 2 GiB gets
- * 667,000 objects of 10 to 20 kB (10 GB) and as much history. Then the history is compacted under
- * writes, the member is killed, and a second one is added. Needs a build, Go, 45 GB of disk and 40
- * minutes.
+ * `npx tsx test/bench/cluster/large-store.ts [OBJECTS]`: one member with a memory limit of 2 GiB
+ * gets 667,000 objects of 10 to 20 kB (10 GB) and as much history. Then the history is compacted
+ * under writes, the member is killed, and a second one is added. Needs a build, Go, 45 GB of disk
+ * and 40 minutes.
  */
 import { etcdserverpb } from "../../../src/gen/proto.js";
 import { connect } from "./endpoint.ts";

@@ -1,7 +1,7 @@
 /**
- * `npx tsx test/bench/cluster/scrub.ts [OBJECTS]`: one member gets 130,000 objects of 10 to 20 kB (2 GB).
- * This measures what a scrub costs an idle member, and what clients notice of it. It needs a build
- * and Go, and takes about five minutes.
+ * `npx tsx test/bench/cluster/scrub.ts [OBJECTS]`: one member gets 130,000 objects of 10 to 20 kB
+ * (2 GB). This measures what a scrub costs an idle member, and what clients notice of it. It needs
+ * a build and Go, and takes about five minutes.
  */
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
