@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { raft } from "../../../../../src/gen/proto.js";
 import { FakeScreen } from "../fake-screen.ts";
-import { comparisonOf, runOn, ScriptedMember, threeMembers } from "../integrity/scripted-member.ts";
+import { comparisonOf, runOn, ScriptedMember, threeMembers } from "./scripted-member.ts";
 
 const { NO_GOOD_COPY, PERMANENT, REPAIRING } = raft.v1.Damage.Kind;
 

@@ -2,15 +2,15 @@ import { readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { LinesDemoDisplay, drawDemo } from "../../../../src/cli/raftctl/demo/demo-display.ts";
-import type { DemoPicture, DemoStep } from "../../../../src/cli/raftctl/demo/demo-display.ts";
-import { countLost, demoRow } from "../../../../src/cli/raftctl/demo/demo-writers.ts";
-import type { RangeReader } from "../../../../src/cli/raftctl/demo/demo-writers.ts";
-import { run } from "../../../../src/cli/raftctl/main.ts";
-import { WriteMeter } from "../../../../src/cli/raftctl/demo/write-meter.ts";
-import type { Clock } from "../../../../src/utils/clock.ts";
-import { SystemClock } from "../../../../src/utils/clock.ts";
-import { member, view } from "./member-views.ts";
+import { LinesDemoDisplay, drawDemo } from "../../../../../src/cli/raftctl/demo/demo-display.ts";
+import type { DemoPicture, DemoStep } from "../../../../../src/cli/raftctl/demo/demo-display.ts";
+import { countLost, demoRow } from "../../../../../src/cli/raftctl/demo/demo-writers.ts";
+import type { RangeReader } from "../../../../../src/cli/raftctl/demo/demo-writers.ts";
+import { run } from "../../../../../src/cli/raftctl/main.ts";
+import { WriteMeter } from "../../../../../src/cli/raftctl/demo/write-meter.ts";
+import type { Clock } from "../../../../../src/utils/clock.ts";
+import { SystemClock } from "../../../../../src/utils/clock.ts";
+import { member, view } from "../member-views.ts";
 
 /** A store that answers a range of keys in order, at most `limit` of them. */
 class FakeStore implements RangeReader {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { readsMaxFor, TailReader } from "../../../src/storage/values/tail-reader.ts";
-import type { Tail, TailRun } from "../../../src/storage/values/tail-runs.ts";
-import { yieldToIo } from "../../../src/utils/clock.ts";
+import { readsMaxFor, TailReader } from "../../../../src/storage/values/tail-reader.ts";
+import type { Tail, TailRun } from "../../../../src/storage/values/tail-runs.ts";
+import { yieldToIo } from "../../../../src/utils/clock.ts";
 
 /** Files whose reads take `takesMs` in this thread, and end in others when the test says so. */
 class Disk {

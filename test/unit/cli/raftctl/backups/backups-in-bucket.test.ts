@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage } from "node:http";
 import type { AddressInfo } from "node:net";
 import { beforeEach, expect, it, onTestFinished, vi } from "vitest";
-import { runRaftctl } from "./in-fake-kubernetes.ts";
+import { runRaftctl } from "../in-fake-kubernetes.ts";
 
 beforeEach(() => {
   // Credentials must come from nowhere but the test.
