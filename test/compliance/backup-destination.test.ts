@@ -1,15 +1,14 @@
-import { mkdtemp, readdir, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { readdir, rm } from "node:fs/promises";
 import { ListMultipartUploadsCommand } from "@aws-sdk/client-s3";
 import { describe } from "vitest";
 import { FolderDestination } from "../../src/backup/folder-destination.ts";
 import { S3Destination } from "../../src/backup/s3/s3-destination.ts";
 import { installS3Server, S3Server } from "../support/s3-server.ts";
 import { describeDestination } from "./backup-destination.ts";
+import { createTempFolder } from "../support/temp-folder.ts";
 
 describeDestination("FolderDestination", async () => {
-  const root = await mkdtemp(join(tmpdir(), "backups-"));
+  const root = await createTempFolder("backups-");
   return {
     destination: new FolderDestination(root),
     unfinished: async () =>

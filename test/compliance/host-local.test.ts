@@ -1,5 +1,4 @@
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { LocalHost, clusterFolder } from "../../src/operator/local-host/local-host.ts";
@@ -11,6 +10,7 @@ import { SILENT_LOGGER } from "../../src/utils/logger.ts";
 import { eventually } from "../support/eventually.ts";
 import { describeHost } from "./host.ts";
 import type { HostSubject } from "./host.ts";
+import { createTempFolder } from "../support/temp-folder.ts";
 
 const KEY = { namespace: "default", name: "demo" };
 
@@ -28,7 +28,7 @@ function makeManifest(): RaftClusterManifest {
 }
 
 async function makeLocal(): Promise<HostSubject> {
-  const root = await mkdtemp(join(tmpdir(), "raft-local-host-"));
+  const root = await createTempFolder("raft-local-host-");
   const stub = fileURLToPath(new URL("host-stub-node.mjs", import.meta.url));
   const host = new LocalHost(
     { root, key: KEY, nodeCommand: [process.execPath, stub], nodeEnvironment: {} },

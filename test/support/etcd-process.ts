@@ -1,12 +1,12 @@
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { existsSync } from "node:fs";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { Client, credentials } from "@grpc/grpc-js";
 import { etcdFolder } from "../suites/etcd/build.ts";
 import { freeAddress } from "./free-port.ts";
 import { WAIT_MAX_MS } from "./patience.ts";
+import { createTempFolder } from "./temp-folder.ts";
 
 export interface EtcdProgram {
   readonly path: string;
@@ -70,7 +70,7 @@ export class EtcdProcess {
 
   /** Deletes the folder when it stops. */
   static async start(path: string, data: string | null = null): Promise<EtcdProcess> {
-    const folder = data ?? (await mkdtemp(join(tmpdir(), "etcd-")));
+    const folder = data ?? (await createTempFolder("etcd-"));
     const client = await freeAddress();
     const peer = `http://${await freeAddress()}`;
     const child = spawn(

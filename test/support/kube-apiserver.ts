@@ -1,13 +1,13 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { generateKeyPairSync } from "node:crypto";
 import { once } from "node:events";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { rm, writeFile } from "node:fs/promises";
 import { request } from "node:https";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { freePort } from "./free-port.ts";
 import { WAIT_MAX_MS } from "./patience.ts";
+import { createTempFolder } from "./temp-folder.ts";
 
 /** Everybody may do everything in this API server; it only shows that its store works. */
 const TOKEN = "admin";
@@ -44,7 +44,7 @@ export class KubeApiServer implements AsyncDisposable {
 
   /** Resolves once it is ready. */
   static async start(program: string, { address, files }: ApiServerStore): Promise<KubeApiServer> {
-    const folder = await mkdtemp(join(tmpdir(), "kube-apiserver-"));
+    const folder = await createTempFolder("kube-apiserver-");
     const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
     const all = {
       ...files,

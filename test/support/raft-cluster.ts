@@ -1,11 +1,11 @@
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { raft } from "../../src/gen/proto.js";
 import { freeAddress } from "./free-port.ts";
 import { putKey, RaftNodeProcess, range } from "./raft-node-process.ts";
 import { TcpProxy } from "./tcp-proxy.ts";
 import { WAIT_MAX_MS } from "./patience.ts";
+import { createTempFolder } from "./temp-folder.ts";
 
 const CLUSTER_ID = "test";
 const TOKEN = "test-token-0123456789";
@@ -57,7 +57,7 @@ export class RaftCluster {
 
   /** One voter, node 1. */
   static async bootstrap(options: RaftClusterOptions = {}): Promise<RaftCluster> {
-    const cluster = new RaftCluster(await mkdtemp(join(tmpdir(), "raft-cluster-")), options);
+    const cluster = new RaftCluster(await createTempFolder("raft-cluster-"), options);
     const node = await cluster.start(1);
     if (!(await node.bootstrap({ clusterId: options.clusterId ?? CLUSTER_ID }))) {
       throw new Error("Bootstrap was refused");

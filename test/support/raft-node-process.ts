@@ -1,13 +1,13 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { ConnectionOptions } from "node:tls";
 import { etcdserverpb, raft } from "../../src/gen/proto.js";
 import { H2Connection } from "./h2-client.ts";
 import { commandOf } from "./programs.ts";
+import { createTempFolder } from "./temp-folder.ts";
 
 /** Another build of raft-node, so that a long run is not disturbed by changes to this one. */
 const OTHER_BUILD = process.env["RAFT_NODE_PROGRAM"];
@@ -53,7 +53,7 @@ function hostPort(address: string): { readonly host: string; readonly port: numb
 
 /** A folder for one node's volume, token and log. */
 export async function createNodeFolder(): Promise<string> {
-  return await mkdtemp(join(tmpdir(), "raft-node-"));
+  return await createTempFolder("raft-node-");
 }
 
 /** A real `raft-node`, on loopback ports of its own choice. */

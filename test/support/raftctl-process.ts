@@ -1,6 +1,5 @@
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
 import { listClusters, readCluster } from "../../src/cli/raftctl/clusters/local-clusters.ts";
@@ -10,6 +9,7 @@ import { endProcess } from "../../src/operator/local-host/pod-process.ts";
 import { findByArgument, identify } from "../../src/operator/local-host/process-identity.ts";
 import { eventually } from "./eventually.ts";
 import { commandOf } from "./programs.ts";
+import { createTempFolder } from "./temp-folder.ts";
 
 /** Whether a test can have a small disk of its own. */
 export const canMount: boolean = process.platform === "linux" && process.getuid?.() === 0;
@@ -44,7 +44,7 @@ export class RaftctlProcess {
     spec: string,
     { diskMib }: { readonly diskMib?: number } = {},
   ): Promise<RaftctlProcess> {
-    const created = new RaftctlProcess(await mkdtemp(join(tmpdir(), "raftctl-it-")));
+    const created = new RaftctlProcess(await createTempFolder("raftctl-it-"));
     if (diskMib !== undefined) {
       execFileSync("mount", ["-t", "tmpfs", "-o", `size=${diskMib}m`, "tmpfs", created.root]);
     }

@@ -1,5 +1,4 @@
-import { mkdtemp, readdir, rm, stat } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { initialClusterState } from "../../src/core/members/initial-cluster-state.ts";
 import { decodeKvResult, encodeKvCommand } from "../../src/state-machine/kv/commands/command.ts";
@@ -13,6 +12,7 @@ import {
   FORMAT_VERSION_VALUE_FILES,
 } from "../../src/model/format-versions.ts";
 import type { KeyValueView, KeyValueWrite } from "../../src/model/key-value.ts";
+import { createTempFolder } from "./temp-folder.ts";
 
 /** Applies as many of the commands as the machine takes in one batch. */
 export async function applyBatch(
@@ -54,7 +54,7 @@ export class StoredKv {
 
   /** `isNewest`: with the formats of a new cluster, not those of the first release. */
   static async create({ isNewest = false }: { isNewest?: boolean } = {}): Promise<StoredKv> {
-    const folder = await mkdtemp(join(tmpdir(), "stored-kv-"));
+    const folder = await createTempFolder("stored-kv-");
     const storage = await RocksDbStorage.open({
       ...DEFAULT_ROCKSDB_STORAGE_OPTIONS,
       path: join(folder, "data"),

@@ -3,9 +3,7 @@
 // their last second. `npm run bench:archive -- 120` measures two hours.
 import { execFile } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { rm } from "node:fs/promises";
 import { promisify } from "node:util";
 import { snapshotFile } from "../../../src/api/maintenance/snapshot-file.ts";
 import type { SourceConnection, WatchStep } from "../../../src/backup/archive/change-source.ts";
@@ -17,6 +15,7 @@ import { baseMarkerName, snapshotName } from "../../../src/backup/snapshot-names
 import { commandOf } from "../../support/programs.ts";
 import { installS3Server, S3Server } from "../../support/s3-server.ts";
 import { KvDriver } from "../../support/kv-driver.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const WRITES_A_SECOND = 100;
 const KEYS = 10_000;
@@ -101,7 +100,7 @@ async function restore(
   server: S3Server,
   minutes: number,
 ): Promise<{ readonly seconds: number; readonly cpuSeconds: number; readonly mib: number }> {
-  const volume = await mkdtemp(join(tmpdir(), "bench-archive-"));
+  const volume = await createTempFolder("bench-archive-");
   const [program, ...first] = commandOf("raftctl");
   const args = [
     "snapshot",

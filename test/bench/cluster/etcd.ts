@@ -1,6 +1,5 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { etcdserverpb } from "../../../src/gen/proto.js";
 import { ByteReader } from "../../../src/utils/bytes.ts";
@@ -8,6 +7,7 @@ import type { EtcdProgram } from "../../support/etcd-process.ts";
 import { freeAddress } from "../../support/free-port.ts";
 import { connect, TLS_SCHEME } from "./endpoint.ts";
 import { poll, type Subject, type SubjectMember, waitForPut } from "./subject.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 export interface EtcdOptions {
   readonly members: number;
@@ -56,7 +56,7 @@ export class EtcdCluster implements Subject {
 
   static async start(options: EtcdOptions, program: EtcdProgram): Promise<EtcdCluster> {
     const { tlsDir } = options;
-    const folder = await mkdtemp(join(tmpdir(), "bench-etcd-"));
+    const folder = await createTempFolder("bench-etcd-");
     const places: Place[] = [];
     for (let at = 0; at < options.members; at += 1) {
       places.push(await createPlace(at, tlsDir));

@@ -38,8 +38,8 @@
  *
  * Exit codes: 0, 1 where something failed, 64 for wrong options.
  */
-import { mkdtemp, rm } from "node:fs/promises";
-import { cpus, tmpdir } from "node:os";
+import { rm } from "node:fs/promises";
+import { cpus } from "node:os";
 import { join } from "node:path";
 import { findEtcd } from "../../support/etcd-process.ts";
 import { TestCa, writeCertificates } from "../../support/test-certificates.ts";
@@ -69,6 +69,7 @@ import { median } from "./statistics.ts";
 import type { Subject } from "./subject.ts";
 import { formatTenants, measureTenants } from "./tenants.ts";
 import { formatWatches, measureWatches } from "./watches.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 interface Bench {
   readonly options: BenchOptions;
@@ -284,7 +285,7 @@ async function createTlsDir(folder: string): Promise<string> {
 
 /** One part that fails does not take the others' figures along. */
 async function main(options: BenchOptions): Promise<number> {
-  const folder = await mkdtemp(join(tmpdir(), "bench-load-"));
+  const folder = await createTempFolder("bench-load-");
   const figures: Record<string, unknown> = {};
   const failures: string[] = [];
   const attempt = async (part: string, measure: () => Promise<unknown>): Promise<void> => {

@@ -8,9 +8,7 @@
  */
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { rm } from "node:fs/promises";
 import process from "node:process";
 import { initialClusterState } from "../../../src/core/members/initial-cluster-state.ts";
 import { encodeKvCommand } from "../../../src/state-machine/kv/commands/command.ts";
@@ -22,6 +20,7 @@ import { applyBatch } from "../../support/stored-kv.ts";
 import { median } from "./statistics.ts";
 import { formatTable } from "./table.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const KEYS = 20_000;
 const BATCH = 60;
@@ -144,7 +143,7 @@ async function measure(
   isOnce: boolean,
   { valueBytes, puts }: (typeof SIZES)[number],
 ): Promise<Result> {
-  const path = await mkdtemp(join(tmpdir(), "state-rows-"));
+  const path = await createTempFolder("state-rows-");
   const storage = await RocksDbStorage.open({
     path,
     persistIn: "worker",

@@ -6,12 +6,11 @@
  *
  * Run: npx tsx test/bench/cluster/storage-persist.ts [seconds]
  */
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { rm } from "node:fs/promises";
 import process from "node:process";
 import type { PersistIn } from "../../../src/storage/writer/persist-in.ts";
 import { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const RECEIVE_MICROSECONDS = 20;
 const VALUE_BYTES = 256;
@@ -42,7 +41,7 @@ function percentile(values: readonly number[], share: number): number {
 }
 
 async function measure(persistIn: PersistIn, batch: number, seconds: number): Promise<Result> {
-  const path = await mkdtemp(join(tmpdir(), "raft-bench-"));
+  const path = await createTempFolder("raft-bench-");
   const storage = await RocksDbStorage.open({
     path,
     persistIn,

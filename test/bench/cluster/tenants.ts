@@ -1,5 +1,4 @@
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { type ConnectionOptions, createSecureContext } from "node:tls";
@@ -14,6 +13,7 @@ import { cpuSeconds, memoryMib } from "./process-usage.ts";
 import { quantile } from "./statistics.ts";
 import { poll } from "./subject.ts";
 import { formatTable } from "./table.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const { v1 } = raft;
 const { GREATER } = pb.Compare.CompareResult;
@@ -70,7 +70,7 @@ export async function measureTenants(
   { seconds, progress, ...setting }: Setting,
   count: number,
 ): Promise<readonly TenantFigures[]> {
-  const folder = await mkdtemp(join(tmpdir(), "bench-tenants-"));
+  const folder = await createTempFolder("bench-tenants-");
   const tlsDir = join(folder, "tls");
   const cas = { members: await TestCa.create("members"), users: await TestCa.create("users") };
   const pair = await cas.members.issue();

@@ -3,8 +3,7 @@
  * Each step runs in a process of its own, so that its peak memory can be measured.
  */
 import { execFileSync } from "node:child_process";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { generateIdentity } from "age-encryption";
 import { BackupEncryption } from "../../../src/backup/encryption/backup-encryption.ts";
@@ -12,6 +11,7 @@ import { EncryptedDestination } from "../../../src/backup/encryption/encrypted-d
 import { FolderDestination } from "../../../src/backup/folder-destination.ts";
 import { openOwnSnapshot } from "../../../src/snapshot-files/own-snapshot.ts";
 import { largeSnapshot } from "../../support/large-snapshot.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const SIZES_MIB = [128, 1024];
 
@@ -33,7 +33,7 @@ async function measure([folder = "", mode, size, step]: readonly string[]): Prom
 }
 
 async function measureAll(): Promise<void> {
-  const folder = await mkdtemp(join(tmpdir(), "bench-encryption-"));
+  const folder = await createTempFolder("bench-encryption-");
   try {
     await writeFile(join(folder, "key"), await generateIdentity());
     for (const size of SIZES_MIB) {

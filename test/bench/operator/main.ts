@@ -10,8 +10,7 @@
  * Exit codes: 0, 1 where the clusters do not get ready or the operator ends, 64 for wrong options.
  */
 import { type ChildProcess, spawn } from "node:child_process";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
@@ -19,6 +18,7 @@ import { parseArgs } from "node:util";
 import { cpuSeconds, memoryMib } from "../cluster/process-usage.ts";
 import { FakeApiServer } from "../../support/fake-api-server.ts";
 import { IdleClusters } from "./clusters.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const BUILT = fileURLToPath(new URL("../../../dist/cli/raft-operator.js", import.meta.url));
 /** A real API server ends each watch after the time that the operator asks for. */
@@ -107,7 +107,7 @@ function describeKinds(requests: FakeApiServer["requests"]): string {
     .join(", ");
 }
 
-const folder = await mkdtemp(join(tmpdir(), "bench-operator-"));
+const folder = await createTempFolder("bench-operator-");
 const server = new FakeApiServer();
 const clusters = new IdleClusters({ count, size }, { server });
 await server.start();

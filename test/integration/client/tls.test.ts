@@ -1,18 +1,16 @@
-import { mkdtemp, readFile, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { readFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
 import { connect } from "../../../src/client/connect.ts";
 import { startTlsCluster } from "../../support/tls-cluster.ts";
+import { createTestFolder } from "../../support/test-folder.ts";
 
 const MODULE = fileURLToPath(
   new URL("../../suites/package/programs/released/counter.js", import.meta.url),
 );
 
 it("a client with the cluster's certificates is served, and others learn why they are not", async () => {
-  const folder = await mkdtemp(join(tmpdir(), "client-tls-"));
-  onTestFinished(() => rm(folder, { recursive: true, force: true }));
+  const folder = await createTestFolder("client-tls-");
   const { cluster, environment } = await startTlsCluster({
     folder,
     clientCertificates: "Require",

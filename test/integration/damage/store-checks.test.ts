@@ -1,5 +1,4 @@
-import { type FileHandle, mkdtemp, open as openFile, readdir, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { type FileHandle, open as openFile, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import type { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
@@ -19,6 +18,7 @@ import {
   VALUES_PER_FILE,
 } from "../../support/value-store.ts";
 import { flipBit } from "./damaged-cluster.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const FIRST_FILE = "000001.values";
 const VALUE = Buffer.alloc(VALUE_BYTES, "value");
@@ -29,7 +29,7 @@ let storage: RocksDbStorage;
 
 /** The store has two files of values. Only the first key is left, and its value is damaged. */
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), "raft-store-checks-"));
+  folder = await createTempFolder("raft-store-checks-");
   storage = await openMember(folder);
   await putAll(storage, { keys: [...KEYS, "last"], value: VALUE });
   const stateWrites = KEYS.slice(1).map(

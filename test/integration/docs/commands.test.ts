@@ -1,6 +1,5 @@
 import { execFile, spawnSync } from "node:child_process";
-import { mkdir, mkdtemp, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, writeFile } from "node:fs/promises";
 import { delimiter, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
@@ -13,6 +12,7 @@ import {
   SAMPLE_PAGES,
 } from "../../support/manual.ts";
 import { commandOf } from "../../support/programs.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 
@@ -104,7 +104,7 @@ async function tryPage(page: string, shell: Shell): Promise<void> {
 }
 
 async function makeFolder(): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), "manual-"));
+  const folder = await createTempFolder("manual-");
   await mkdir(join(folder, "bin"));
   const words = commandOf("raftctl").map((word) => `'${word}'`);
   const raftctl = join(folder, "bin/raftctl");

@@ -1,12 +1,11 @@
 import { execFileSync, spawn } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
-import { mkdtemp } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
 import { identify } from "../../../src/operator/local-host/process-identity.ts";
 import { eventually } from "../../support/eventually.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const PACKAGE = fileURLToPath(new URL("../../../", import.meta.url));
 const ARGUMENTS = [
@@ -23,7 +22,7 @@ function commandsWith(folder: string): readonly string[] {
 it.each(["SIGKILL", "SIGTERM", "SIGINT"] as const)(
   "a test run that %s ends leaves no node and no folder behind",
   async (signal) => {
-    const report = join(await mkdtemp(join(tmpdir(), "interrupted-run-")), "report.json");
+    const report = join(await createTempFolder("interrupted-run-"), "report.json");
     const run = spawn(process.execPath, ARGUMENTS, {
       cwd: PACKAGE,
       env: { ...process.env, INTERRUPTED_RUN_REPORT: report },

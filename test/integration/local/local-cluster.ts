@@ -1,5 +1,4 @@
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { onTestFinished } from "vitest";
@@ -25,6 +24,7 @@ import { SILENT_LOGGER } from "../../../src/utils/logger.ts";
 import { eventually } from "../../support/eventually.ts";
 import { commandOf } from "../../support/programs.ts";
 import { WAIT_MAX_MS } from "../../support/patience.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const KEY = { namespace: "default", name: "it" };
 const SIGNAL = new AbortController().signal;
@@ -56,7 +56,7 @@ export class LocalCluster {
    * is handed to.
    */
   static async create(leadership: "steady" | "elected" = "steady"): Promise<LocalCluster> {
-    const root = await mkdtemp(join(tmpdir(), "raft-scale-it-"));
+    const root = await createTempFolder("raft-scale-it-");
     const cluster = new LocalCluster(root, leadership === "steady" ? 200 : 10);
     onTestFinished(async () => {
       const host = cluster.#makeHost();

@@ -1,7 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { mkdtemp, rm, stat } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import {
   GetObjectCommand,
@@ -16,6 +15,7 @@ import { installS3Server, S3Server } from "../../support/s3-server.ts";
 import { TcpProxy } from "../../support/tcp-proxy.ts";
 import { serveSnapshot } from "../../unit/cli/raftctl/fake-kv-server.ts";
 import { canMount, type Finished, RaftctlProcess } from "../../support/raftctl-process.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const SPEC = "  replicas: 1\n  resources: { limits: { memory: 256Mi } }\n";
 const BUCKET = "backups";
@@ -182,7 +182,7 @@ describe.skipIf(program === null)("snapshots in S3 (needs pip)", () => {
   });
 
   it.skipIf(!canMount)("says that a server may be full (root on Linux)", async () => {
-    const disk = await mkdtemp(join(tmpdir(), "s3-full-"));
+    const disk = await createTempFolder("s3-full-");
     execFileSync("mount", ["-t", "tmpfs", "-o", "size=24m", "tmpfs", disk]);
     onTestFinished(async () => {
       execFileSync("umount", ["--lazy", disk]);

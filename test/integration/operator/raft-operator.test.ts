@@ -1,8 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { rm, writeFile } from "node:fs/promises";
 import { createServer } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { eventually } from "../../support/eventually.ts";
@@ -10,6 +9,7 @@ import { FakeApiServer } from "../../support/fake-api-server.ts";
 import { FakeStatefulSets } from "../../support/fake-stateful-sets.ts";
 import { commandOf } from "../../support/programs.ts";
 import { raftCluster } from "../../unit/operator/kube-runtime/api-harness.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 interface Ended {
   readonly code: number | null;
@@ -49,7 +49,7 @@ describe("raft-operator as a process", () => {
   let started: Operator[];
 
   beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), "raft-operator-"));
+    folder = await createTempFolder("raft-operator-");
     server = new FakeApiServer();
     await server.start();
     statefulSets = new FakeStatefulSets({ server });

@@ -1,17 +1,17 @@
 import { execFile } from "node:child_process";
-import { mkdir, mkdtemp, rm, symlink, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, rm, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { EXAMPLE_OUTPUT, readLibraryExample } from "../../suites/package/library-example.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 
 let project = "";
 beforeEach(async () => {
-  project = await mkdtemp(join(tmpdir(), "library-example-"));
+  project = await createTempFolder("library-example-");
   await mkdir(join(project, "node_modules"));
   await symlink(ROOT, join(project, "node_modules/raftcluster"));
 });

@@ -1,6 +1,5 @@
 import { execFile } from "node:child_process";
-import { mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readdir, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { expect, it, onTestFinished } from "vitest";
@@ -23,13 +22,13 @@ import { callUnary, fakeContext } from "../../support/service-fakes.ts";
 import { ALL, KvDriver, put, show } from "../../support/kv-driver.ts";
 import { TestClient } from "./grpc-client.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { createTestFolder } from "../../support/test-folder.ts";
 
 const SIGNAL = new AbortController().signal;
 
 /** The state as a snapshot of an etcd, alone in its folder with the snapshot that it is made of. */
 async function exported(machine: KvStateMachine): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), "etcd-export-"));
-  onTestFinished(() => rm(folder, { recursive: true }));
+  const folder = await createTestFolder("etcd-export-");
   const file = join(folder, "own");
   const revision = machine.revision();
   const header = { program: "1.2.3", formatVersion: 11, clusterId: "c", revision };

@@ -1,12 +1,12 @@
 import { execFile } from "node:child_process";
-import { mkdtemp, rm, stat } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { etcdserverpb } from "../../../src/gen/proto.js";
 import { findEtcdctl } from "../../support/etcd-process.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";
 import { TestClient } from "./grpc-client.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const pb = etcdserverpb;
 const etcdctl = findEtcdctl();
@@ -16,7 +16,7 @@ describe("two voters and a learner", () => {
   let folder: string;
 
   beforeAll(async () => {
-    folder = await mkdtemp(join(tmpdir(), "etcdctl-"));
+    folder = await createTempFolder("etcdctl-");
     cluster = await RaftCluster.bootstrap({ args: ["--request-timeout-ms=150000"] });
     await cluster.add(2);
     await cluster.addLearner(3);

@@ -1,6 +1,4 @@
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { rm } from "node:fs/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { EtcdProcess, findEtcd, findEtcdctl } from "../../support/etcd-process.ts";
 import { PATIENT_NODE } from "../../support/patience.ts";
@@ -8,6 +6,7 @@ import type { RaftCluster } from "../../support/raft-cluster.ts";
 import { startTlsCluster } from "../../support/tls-cluster.ts";
 import { compareCall, Person } from "./etcdctl-person.ts";
 import { ETCDCTL_CALLS } from "./etcdctl-table.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const etcd = findEtcd();
 const etcdctl = findEtcdctl();
@@ -36,7 +35,7 @@ describe.skipIf(etcd === null || etcdctl === null).each([
     let besidePerson: Person;
 
     beforeAll(async () => {
-      folder = await mkdtemp(join(tmpdir(), "etcdctl-tls-"));
+      folder = await createTempFolder("etcdctl-tls-");
       const { environment, ...started } = await startTlsCluster({
         folder,
         clientCertificates,

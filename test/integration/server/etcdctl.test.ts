@@ -1,7 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { rm } from "node:fs/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { EtcdProcess, findEtcd, findEtcdctl } from "../../support/etcd-process.ts";
 import { interruptOnce, type RunningEtcdctl } from "../../support/etcdctl.ts";
@@ -10,6 +8,7 @@ import { PATIENT_NODE } from "../../support/patience.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";
 import { compareCall, Person } from "./etcdctl-person.ts";
 import { ETCDCTL_CALLS, ETCDCTL_CHECKS } from "./etcdctl-table.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const etcd = findEtcd();
 const etcdctl = findEtcdctl();
@@ -27,7 +26,7 @@ describe.skipIf(etcd === null || etcdctl === null)(
     let checks: ReadonlyMap<string, RunningEtcdctl>;
 
     beforeAll(async () => {
-      folder = await mkdtemp(join(tmpdir(), "etcdctl-"));
+      folder = await createTempFolder("etcdctl-");
       alone = await RaftCluster.bootstrap({ args: [PATIENT_NODE] });
       checker = new Person([alone.node(1).addresses.client], {});
       checks = new Map(ETCDCTL_CHECKS.map(({ call }) => [call, checker.start(call)]));

@@ -1,5 +1,4 @@
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { raft } from "../../../src/gen/proto.js";
@@ -7,6 +6,7 @@ import { eventually } from "../../support/eventually.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";
 import { putKey, range } from "../../support/raft-node-process.ts";
 import { TestCa, tlsOptions, writeCertificates } from "../../support/test-certificates.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const { ClientMode, ClientCertificates, PeerMode } = raft.v1.TlsPolicy;
 const NODES = [1, 2, 3];
@@ -15,7 +15,7 @@ let folder: string;
 let cluster: RaftCluster;
 
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), "raft-tls-"));
+  folder = await createTempFolder("raft-tls-");
   const authority = await TestCa.create("cluster");
   const pair = await authority.issue();
   const tlsDir = join(folder, "tls");

@@ -1,12 +1,12 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { connect, createSecureContext, type TLSSocket } from "node:tls";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { parseHostPort } from "../../../src/utils/host-port.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";
 import { TestCa, writeCertificates } from "../../support/test-certificates.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const CLIENTS = 1000;
 
@@ -16,7 +16,7 @@ let authority: TestCa;
 const busy: ChildProcess[] = [];
 
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), "raft-tls-"));
+  folder = await createTempFolder("raft-tls-");
   authority = await TestCa.create("cluster");
   const tlsDir = join(folder, "tls");
   await writeCertificates(tlsDir, { pair: await authority.issue(), trusted: [authority] });

@@ -1,6 +1,4 @@
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { rm } from "node:fs/promises";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
 import {
@@ -12,6 +10,7 @@ import {
   readState,
 } from "../../compliance/storage.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 class Killed extends Error {
   override readonly name = "Killed";
@@ -27,7 +26,7 @@ describe.each(["thread", "worker"] as const)(
     let path: string;
 
     beforeEach(async () => {
-      path = await mkdtemp(join(tmpdir(), "raft-storage-"));
+      path = await createTempFolder("raft-storage-");
     });
 
     afterEach(() => rm(path, { recursive: true, force: true }));
@@ -94,7 +93,7 @@ describe.each(["thread", "worker"] as const)(
 );
 
 it("an applied configuration is synced, and applied commands alone are not", async () => {
-  const path = await mkdtemp(join(tmpdir(), "raft-storage-"));
+  const path = await createTempFolder("raft-storage-");
   const synced: boolean[] = [];
   const storage = await RocksDbStorage.open(
     { path, persistIn: "thread", memoryBudgetBytes: 16 * MIB, windowBytesMax: MIB },

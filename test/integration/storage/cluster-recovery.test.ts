@@ -1,5 +1,4 @@
-import { cp, mkdtemp, readdir, rm, stat, truncate } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { cp, readdir, rm, stat, truncate } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import {
@@ -15,6 +14,7 @@ import type { ConfChangeRequest, Entry } from "../../../src/raft/index.ts";
 import { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
 import { append, apply, bytes, entriesOf, entry, readState } from "../../compliance/storage.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const MEMBERS = [1, 2, 3, 4, 5].map((nodeId) => ({
   nodeId,
@@ -60,7 +60,7 @@ describe("the volume of a survivor", () => {
   let path: string;
 
   beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), "raft-recovery-"));
+    folder = await createTempFolder("raft-recovery-");
     path = join(folder, "live");
   });
 

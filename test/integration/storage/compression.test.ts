@@ -1,10 +1,10 @@
 import { randomBytes } from "node:crypto";
-import { mkdtemp, readdir, rm, stat } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { type ColumnMemory, RocksDb } from "../../../src/storage/rocksdb/rocksdb-binding.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const MEMORY: ColumnMemory = { memtableBytes: MIB, cacheBytes: MIB };
 const VALUE_BYTES = 4000;
@@ -14,7 +14,7 @@ let path: string;
 let db: RocksDb;
 
 beforeEach(async () => {
-  path = await mkdtemp(join(tmpdir(), "compression-"));
+  path = await createTempFolder("compression-");
   db = await RocksDb.open({ path, columns: { default: MEMORY, log: MEMORY, state: MEMORY } });
 });
 

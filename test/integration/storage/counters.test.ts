@@ -1,6 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { mkdtemp, rm, truncate, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { FULL_VOLUME_EVENTS } from "../../../src/storage/space/full-volume.ts";
@@ -20,13 +19,14 @@ import {
   VALUES_PER_FILE,
 } from "../../support/value-store.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const VALUE = randomBytes(VALUE_BYTES);
 
 let folder: string;
 
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), "raft-counters-"));
+  folder = await createTempFolder("raft-counters-");
 });
 
 afterEach(() => rm(folder, { recursive: true, force: true }));

@@ -1,8 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { rm } from "node:fs/promises";
 import process from "node:process";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
@@ -11,6 +9,7 @@ import { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
 import { builtLibrary } from "../../support/programs.ts";
 import { codeOf, readAll, readState } from "../../compliance/storage.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const CHILD = fileURLToPath(new URL("./writer-child.mjs", import.meta.url));
 
@@ -18,7 +17,7 @@ describe("RocksDbStorage and other processes", () => {
   let path: string;
 
   beforeEach(async () => {
-    path = await mkdtemp(join(tmpdir(), "raft-storage-"));
+    path = await createTempFolder("raft-storage-");
   });
 
   afterEach(() => rm(path, { recursive: true, force: true }));

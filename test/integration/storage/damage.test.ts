@@ -1,7 +1,6 @@
 import {
   copyFile,
   cp,
-  mkdtemp,
   open as openFile,
   readdir,
   readFile,
@@ -33,12 +32,13 @@ import {
 } from "../../compliance/storage.ts";
 import { HAS_COMPILED_BINDING } from "../../support/compiled-binding.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 describe("a damaged volume", () => {
   let path: string;
 
   beforeEach(async () => {
-    path = await mkdtemp(join(tmpdir(), "raft-storage-"));
+    path = await createTempFolder("raft-storage-");
   });
 
   afterEach(() => rm(path, { recursive: true, force: true }));

@@ -1,6 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import process from "node:process";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
@@ -9,6 +8,7 @@ import { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
 import { StorageError } from "../../../src/storage/types.ts";
 import { append, apply, codeOf, entry, readAll } from "../../compliance/storage.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const isRoot = process.getuid?.() === 0;
 const canMount = isRoot && process.platform === "linux";
@@ -24,7 +24,7 @@ describe.skipIf(!canMount)("a full disk (root on Linux: it mounts a tmpfs)", () 
   let mountPoint: string;
 
   beforeEach(async () => {
-    mountPoint = await mkdtemp(join(tmpdir(), "raft-full-"));
+    mountPoint = await createTempFolder("raft-full-");
     expect(run("mount", "-t", "tmpfs", "-o", "size=8m", "tmpfs", mountPoint)).toBe(true);
     await writeFile(join(mountPoint, "ballast"), new Uint8Array(3 * MIB));
   });

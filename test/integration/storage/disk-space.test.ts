@@ -1,7 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { readdirSync, statSync } from "node:fs";
-import { mkdtemp, rm, truncate, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import type { Entry } from "../../../src/raft/types.ts";
@@ -10,6 +9,7 @@ import type { KeyValueWrite } from "../../../src/model/key-value.ts";
 import { CONF_STATE, MEMBER_BOOK, NOTHING, apply, append } from "../../compliance/storage.ts";
 import { eventually } from "../../support/eventually.ts";
 import { GIB, MIB } from "../../../src/utils/byte-units.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const VALUE_BYTES = 256 * 1024;
 const EMPTY = new Uint8Array(0);
@@ -23,7 +23,7 @@ const OPTIONS = {
 async function openStore(options: {
   readonly diskBytesMax: number;
 }): Promise<{ readonly path: string; readonly storage: RocksDbStorage }> {
-  const path = await mkdtemp(join(tmpdir(), "raft-space-"));
+  const path = await createTempFolder("raft-space-");
   const storage = await RocksDbStorage.open({
     path,
     ...OPTIONS,

@@ -1,11 +1,11 @@
 import { randomBytes } from "node:crypto";
-import { cp, mkdtemp, open as openFile, readdir, readFile, rm, stat } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { cp, open as openFile, readdir, readFile, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { NOTHING } from "../../compliance/storage.ts";
 import { entryWith, open, openMember, put, VALUE_BYTES } from "../../support/value-store.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 // After a failed sync, the page cache may have data that the disk lacks and that no later sync
 // writes. A start must therefore not rely on the last writes of the previous process.
@@ -14,7 +14,7 @@ let scratch: string;
 let folder: string;
 
 beforeEach(async () => {
-  scratch = await mkdtemp(join(tmpdir(), "raft-failed-sync-"));
+  scratch = await createTempFolder("raft-failed-sync-");
   folder = join(scratch, "data");
 });
 

@@ -1,6 +1,4 @@
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { rm } from "node:fs/promises";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { MemoryStateStore } from "../../../src/state-machine/memory-state-store.ts";
 import { FrozenRows } from "../../../src/storage/state/frozen-rows.ts";
@@ -23,6 +21,7 @@ import type {
   ScanRange,
 } from "../../../src/model/key-value.ts";
 import { Random } from "../../support/random.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 /** Few different bytes give many keys that are prefixes or direct neighbours of each other. */
 const KEY_BYTES = [0, 1, 2, 0xfe, 0xff];
@@ -32,7 +31,7 @@ let db: RocksDb;
 let generation: number;
 
 beforeEach(async () => {
-  path = await mkdtemp(join(tmpdir(), "frozen-rows-"));
+  path = await createTempFolder("frozen-rows-");
   const columns = shareMemory(MEMORY_BUDGET_BYTES_MIN, { volumeBytes: 2 ** 30 });
   db = await RocksDb.open({ path, columns });
   generation = createStore(db).log.generation;

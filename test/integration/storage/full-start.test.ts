@@ -1,7 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { cp, mkdir, mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { cp, mkdir, readdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import process from "node:process";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
@@ -19,6 +18,7 @@ import {
   VALUES_PER_FILE,
 } from "../../support/value-store.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const canMount = process.getuid?.() === 0 && process.platform === "linux";
 if (!canMount) {
@@ -38,7 +38,7 @@ describe.skipIf(!canMount)("a completely full volume (root on Linux: it mounts a
   // The volume is that of a killed member. Its newest rows are only in the write-ahead log, its
   // last file is needed only by the log, and it has no reserve.
   beforeEach(async () => {
-    scratch = await mkdtemp(join(tmpdir(), "raft-full-start-"));
+    scratch = await createTempFolder("raft-full-start-");
     volume = join(scratch, "volume");
     folder = join(volume, "data");
     await mkdir(volume);

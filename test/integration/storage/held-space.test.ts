@@ -1,7 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { readdirSync, statSync, truncateSync, writeFileSync } from "node:fs";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
@@ -26,6 +25,7 @@ import {
   VALUES_PER_FILE,
 } from "../../support/value-store.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 // The volume has 256 MiB. Writes are refused below 32 MiB of free space, and resume at 40 MiB.
 // Flushing memtables takes up to 7 MiB for a while, so the tests free that much more than needed.
@@ -41,7 +41,7 @@ beforeEach(async () => {
   // Time passes only in turns, so that a busy machine changes no decision of the store.
   nowMs = performance.now();
   vi.spyOn(performance, "now").mockImplementation(() => nowMs);
-  folder = await mkdtemp(join(tmpdir(), "raft-held-space-"));
+  folder = await createTempFolder("raft-held-space-");
   storage = await openMember(folder);
 });
 

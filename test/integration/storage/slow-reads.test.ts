@@ -1,6 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { mkdtemp, rm, truncate } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm, truncate } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { etcdserverpb as pb } from "../../../src/gen/proto.js";
@@ -11,6 +10,7 @@ import { createKvServiceHarness, type KvServiceHarness } from "../../support/kv-
 import { callUnary, fakeContext } from "../../support/service-fakes.ts";
 import { slowDownDisk } from "../../support/slow-disk.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const { SortOrder, SortTarget } = pb.RangeRequest;
 const KEYS = 500;
@@ -25,7 +25,7 @@ let onDisk: KvServiceHarness;
 let inMemory: KvServiceHarness;
 
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), "raft-slow-reads-"));
+  folder = await createTempFolder("raft-slow-reads-");
   storage = await RocksDbStorage.open({
     ...DEFAULT_ROCKSDB_STORAGE_OPTIONS,
     path: folder,

@@ -1,7 +1,6 @@
 import { randomBytes } from "node:crypto";
 import type * as Fs from "node:fs";
-import { cp, mkdtemp, readdir, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { cp, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import type { Storage, StagedState } from "../../../src/storage/types.ts";
@@ -19,6 +18,7 @@ import {
   rowOf,
   VALUE_BYTES,
 } from "../../support/value-store.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const syncs = vi.hoisted(() => ({ finished: 0, durableNames: new Set<string>() }));
 
@@ -53,7 +53,7 @@ let scratch: string;
 let folder: string;
 
 beforeEach(async () => {
-  scratch = await mkdtemp(join(tmpdir(), "raft-staged-values-"));
+  scratch = await createTempFolder("raft-staged-values-");
   folder = join(scratch, "data");
 });
 

@@ -1,12 +1,12 @@
 import { spawn, spawnSync } from "node:child_process";
-import { mkdtemp, readFile, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { isWalSync, isWalWrite, parseStrace } from "../../suites/durability/strace-log.ts";
 import { builtLibrary } from "../../support/programs.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const LOG_FILE = /\d+\.log/;
 const CHILD = fileURLToPath(new URL("./writer-child.mjs", import.meta.url));
@@ -21,7 +21,7 @@ describe.runIf(hasStrace)("RocksDbStorage under strace (Linux with strace)", () 
   let folder: string;
 
   beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), "raft-storage-"));
+    folder = await createTempFolder("raft-storage-");
   });
 
   afterEach(() => rm(folder, { recursive: true, force: true }));

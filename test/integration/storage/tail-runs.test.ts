@@ -1,13 +1,12 @@
 import { randomBytes } from "node:crypto";
-import { mkdtemp, rm, truncate, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { rm, truncate, writeFile } from "node:fs/promises";
 import { crc32 } from "node:zlib";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { valueIdOf } from "../../../src/storage/values/damage-reports.ts";
 import type { Tail } from "../../../src/storage/values/tail-runs.ts";
 import { ValueFiles } from "../../../src/storage/values/value-files.ts";
 import type { ValuePlace } from "../../../src/storage/values/value-place.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const VALUE_BYTES = 5000;
 /** More than one system call can read. */
@@ -33,7 +32,7 @@ describe("values that follow each other in a file", () => {
   let files: ValueFiles;
 
   beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), "tail-runs-"));
+    folder = await createTempFolder("tail-runs-");
     files = new ValueFiles({ path: folder, hasRows: true });
     await writeFile(files.pathOf(1), CONTENT);
   });

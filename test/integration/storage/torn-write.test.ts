@@ -1,14 +1,4 @@
-import {
-  cp,
-  mkdtemp,
-  open as openFile,
-  readdir,
-  readFile,
-  rm,
-  stat,
-  truncate,
-} from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { cp, open as openFile, readdir, readFile, rm, stat, truncate } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { shareMemory } from "../../../src/storage/rocksdb/memory-budget.ts";
@@ -28,6 +18,7 @@ import {
   readState,
 } from "../../compliance/storage.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const PAGE_BYTES = 4096;
 
@@ -42,7 +33,7 @@ describe.each(["thread", "worker"] as const)("a page lost by a power failure, %s
   let path: string;
 
   beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), "raft-storage-"));
+    folder = await createTempFolder("raft-storage-");
     live = join(folder, "live");
     path = join(folder, "crashed");
   });

@@ -1,7 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { readdirSync, statSync } from "node:fs";
-import { cp, mkdtemp, open as openFile, rm, stat, truncate } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { cp, open as openFile, rm, stat, truncate } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import type { RocksDbStorage } from "../../../src/storage/rocksdb-storage.ts";
@@ -24,6 +23,7 @@ import {
   VALUE_BYTES,
 } from "../../support/value-store.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const FIRST_FILE = "000001.values";
 
@@ -31,7 +31,7 @@ let scratch: string;
 let folder: string;
 
 beforeEach(async () => {
-  scratch = await mkdtemp(join(tmpdir(), "raft-value-files-"));
+  scratch = await createTempFolder("raft-value-files-");
   folder = join(scratch, "data");
 });
 

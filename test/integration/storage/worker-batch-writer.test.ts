@@ -1,6 +1,4 @@
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { rm } from "node:fs/promises";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import {
   type ColumnMemory,
@@ -10,6 +8,7 @@ import {
 import { importBinding, loadBinding } from "../../../src/storage/rocksdb/rocksdb-native.ts";
 import { WalSync } from "../../../src/storage/wal/wal-sync.ts";
 import { WorkerBatchWriter } from "../../../src/storage/writer/worker-batch-writer.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const MEMORY: ColumnMemory = { memtableBytes: 1024 * 1024, cacheBytes: 64 * 1024 };
 const row = (key: string): readonly WriteOperation[] => [
@@ -22,7 +21,7 @@ describe("a batch writer with a thread of its own", () => {
   let writer: WorkerBatchWriter;
 
   beforeEach(async () => {
-    path = await mkdtemp(join(tmpdir(), "batch-writer-"));
+    path = await createTempFolder("batch-writer-");
     db = await RocksDb.open({ path, columns: { default: MEMORY, log: MEMORY, state: MEMORY } });
     writer = await WorkerBatchWriter.start({ db, path });
   });

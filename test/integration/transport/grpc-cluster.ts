@@ -1,5 +1,4 @@
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { Registry } from "prom-client";
 import { DEFAULT_RAFT_NODE_LIMITS, initialClusterState, RaftNode } from "../../../src/node.ts";
@@ -13,6 +12,7 @@ import { eventually } from "../../support/eventually.ts";
 import { createGrpcPeer, type GrpcPeer, untilReal } from "../../support/grpc-network.ts";
 import { TcpProxy } from "../../support/tcp-proxy.ts";
 import { MIB } from "../../../src/utils/byte-units.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const TICK_MS = 20;
 /** Of a second, as users have them: with less a busy machine elects without end. */
@@ -55,7 +55,7 @@ export class GrpcCluster {
     options: { readonly logger?: Logger; readonly retainEntries?: number } = {},
   ): Promise<GrpcCluster> {
     return new GrpcCluster({
-      folder: await mkdtemp(join(tmpdir(), "raft-transport-")),
+      folder: await createTempFolder("raft-transport-"),
       logger: options.logger ?? SILENT_LOGGER,
       retainEntries: options.retainEntries ?? 1000,
     });

@@ -8,8 +8,7 @@
  * Exit codes: 0 all passed, 1 something failed, 64 wrong option, 78 there is no Prometheus.
  */
 import { spawnSync } from "node:child_process";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { setup } from "../../support/run-folder.ts";
@@ -35,6 +34,7 @@ import {
   shippedRules,
 } from "./shipped.ts";
 import { WatchedOperator } from "./watched-operator.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const RULE_TESTS = ["rules", "user-rules", "archive-rules", "damage-rules"].map((name) =>
   join(import.meta.dirname, `${name}.test.yaml`),
@@ -65,7 +65,7 @@ function promtool(...args: readonly string[]): () => Promise<void> {
 }
 
 async function main(only: string): Promise<void> {
-  const folder = await mkdtemp(join(tmpdir(), "raft-alerts-"));
+  const folder = await createTempFolder("raft-alerts-");
   const mixin = loadEtcdMixin();
   if (mixin === null) {
     console.log("SKIPPED: etcd's alerts and dashboard, which Go would download");

@@ -1,11 +1,11 @@
-import { mkdtemp, rm, truncate, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { raft } from "../../../src/gen/proto.js";
 import { RaftCluster, type RaftClusterOptions } from "../../support/raft-cluster.ts";
 import { putKey } from "../../support/raft-node-process.ts";
 import { TestCa, writeCertificates } from "../../support/test-certificates.ts";
 import type { Scene } from "./scene.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const VOLUME_MIB = 64;
 /** Writes are refused if less is free. */
@@ -126,7 +126,7 @@ export const OTHER_FAULTS: readonly Fault[] = [
   {
     name: "a certificate has expired",
     run: async (scene) => {
-      const folder = await mkdtemp(join(tmpdir(), "raft-alerts-"));
+      const folder = await createTempFolder("raft-alerts-");
       const authority = await TestCa.create("cluster");
       const pair = await authority.issueExpired();
       await writeCertificates(join(folder, "tls"), { pair, trusted: [authority] });

@@ -1,8 +1,8 @@
-import { cp, mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { cp, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { RaftCluster } from "../../support/raft-cluster.ts";
 import { closing, type Fault, startCluster } from "./member-faults.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const ALL = [1, 2, 3];
 const SET_BACK = [1, 2];
@@ -13,7 +13,7 @@ export const VOLUMES_SET_BACK: Fault = {
   run: async (scene) => {
     const copied = await startCluster();
     await using _closing = closing(scene, "copied", copied);
-    const copies = await mkdtemp(join(tmpdir(), "raft-alerts-"));
+    const copies = await createTempFolder("raft-alerts-");
     await killAll(copied);
     for (const nodeId of SET_BACK) {
       await cp(copied.dataFolder(nodeId), join(copies, `${nodeId}`), { recursive: true });

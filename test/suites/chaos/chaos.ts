@@ -1,5 +1,4 @@
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
@@ -24,6 +23,7 @@ import { findShortfall } from "./targets.ts";
 import { Witnesses, type WitnessResult } from "./witnesses.ts";
 import { type Load, Workload } from "./workload.ts";
 import { WriteLog } from "./write-log.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 export interface ChaosOptions {
   readonly seconds: number;
@@ -90,7 +90,7 @@ export async function runChaos(
   dependencies: ChaosDependencies,
 ): Promise<ChaosResult> {
   const { report } = dependencies;
-  const folder = await mkdtemp(join(tmpdir(), "raft-chaos-"));
+  const folder = await createTempFolder("raft-chaos-");
   const smallDisk = options.members - 1;
   const smallDiskFolder = join(folder, `place-${smallDisk}`);
   await mkdir(smallDiskFolder);

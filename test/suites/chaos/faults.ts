@@ -1,11 +1,11 @@
 import { randomBytes } from "node:crypto";
-import { cp, mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { cp, readdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { etcdserverpb, raft } from "../../../src/gen/proto.js";
 import { GrpcChannel } from "../../support/grpc-channel.ts";
 import type { ChaosCluster } from "./members.ts";
 import { mountSmallDisk } from "./small-disk.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 /** With which `raft-node` ends when its disk is full. */
 const STORAGE_EXIT_CODE = 74;
@@ -85,7 +85,7 @@ async function setBack(context: FaultContext): Promise<string | null> {
     return null;
   }
   const volume = cluster.volumeFolder(place);
-  const copy = await mkdtemp(join(tmpdir(), "raft-copy-"));
+  const copy = await createTempFolder("raft-copy-");
   await cluster.kill(place);
   await cp(volume, copy, { recursive: true });
   await cluster.startNode(place);

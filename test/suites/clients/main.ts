@@ -5,8 +5,7 @@
  *
  * Exit codes: 0 all passed or were skipped, 1 a call failed, 64 wrong option.
  */
-import { mkdir, mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
@@ -17,6 +16,7 @@ import { runClientProgram } from "./client-program.ts";
 import { readExamples, tryExample } from "./examples.ts";
 import { CLIENTS, type Command, NotHereError } from "./languages.ts";
 import { createUser, endTokens, LOGIN } from "./users.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const MEMBERS = [1, 2, 3];
 /** The name of the manual's examples for `--only`. */
@@ -162,7 +162,7 @@ async function orSkip(counts: Counts, work: () => Promise<void>): Promise<void> 
 
 async function main({ names, forms }: Choice): Promise<number> {
   const counts: Counts = { passed: 0, failed: 0, skipped: 0 };
-  const folder = await mkdtemp(join(tmpdir(), "raft-clients-"));
+  const folder = await createTempFolder("raft-clients-");
   try {
     for (const client of CLIENTS.filter(({ name }) => names.includes(name))) {
       const own = join(folder, client.language);

@@ -1,11 +1,11 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { freePort } from "../../support/free-port.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const PROGRAM = fileURLToPath(new URL("member-program.ts", import.meta.url));
 
@@ -29,7 +29,7 @@ function run(wrapper: readonly string[], args: readonly string[]): Run {
 
 /** @throws Error when the member goes on, its program ends, or an acknowledged write is lost. */
 export async function failedSyncStopsTheMember(): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), "raft-member-"));
+  const folder = await createTempFolder("raft-member-");
   try {
     const args = [join(folder, "data"), `127.0.0.1:${await freePort()}`];
     const inject = ["-e", "trace=fdatasync", "-e", "inject=fdatasync:error=EIO:when=30+"];

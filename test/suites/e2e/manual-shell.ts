@@ -1,10 +1,10 @@
-import { mkdir, mkdtemp, rm, symlink, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, rm, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { readCommands } from "../../support/manual.ts";
 import { mustRun } from "./command.ts";
 import type { ScenarioContext } from "./scenario.ts";
 import { runInShell } from "./shell.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 /** The image that the README, the manual, the chart and the manifest name. */
 const IMAGE = "docker.io/library/raftcluster:0.4.0";
@@ -52,7 +52,7 @@ export async function inManualFolder<T>(
 ): Promise<T> {
   const build = ["run", "--silent", "build", "--prefix", root];
   await mustRun({ program: "npm", args: build, timeoutMs: 600_000 });
-  const folder = await mkdtemp(join(tmpdir(), "manual-"));
+  const folder = await createTempFolder("manual-");
   try {
     await mkdir(join(folder, "bin"));
     for (const name of ["raftctl", "kubectl-raft"]) {

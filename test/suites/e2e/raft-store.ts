@@ -1,10 +1,10 @@
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { readCluster } from "../../../src/cli/raftctl/clusters/local-clusters.ts";
 import { podName } from "../../../src/operator/crd/names.ts";
 import { mustRun } from "./command.ts";
 import { check } from "./scenario.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const KEY = { namespace: "default", name: "kubernetes" };
 
@@ -21,7 +21,7 @@ export class RaftStore {
   /** It runs when the test cluster has started its command. */
   static async create(root: string): Promise<RaftStore> {
     await mustRun({ program: "npm", args: ["run", "--silent", "build", "--prefix", root] });
-    return new RaftStore(root, await mkdtemp(join(tmpdir(), "raft-store-")));
+    return new RaftStore(root, await createTempFolder("raft-store-"));
   }
 
   get command(): string {

@@ -1,8 +1,8 @@
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { mustRun } from "./command.ts";
 import type { ScenarioContext } from "./scenario.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 /**
  * Runs commands in bash as a user does whose kubectl means this namespace, and returns what they
@@ -14,7 +14,7 @@ export async function runInShell(
 ): Promise<string> {
   const { script, folder, namespace } = facts;
   const { program } = kubernetes.command;
-  const scratch = await mkdtemp(join(tmpdir(), "kubeconfig-"));
+  const scratch = await createTempFolder("kubeconfig-");
   try {
     const kubeconfig = join(scratch, "kubeconfig");
     const environment = { KUBECONFIG: kubeconfig, PATH: kubernetes.searchPath };

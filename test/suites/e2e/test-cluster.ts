@@ -1,7 +1,7 @@
-import { mkdtemp, cp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { cp, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { mustRun, runCommand } from "./command.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 /** At which pods reach a program of this machine: its own end of the cluster's network. */
 export const MACHINE_ADDRESS = "172.30.0.1";
@@ -77,7 +77,7 @@ export class TestCluster {
   /** An image that contains only etcdctl, taken from the cluster's programs. */
   async buildEtcdctlImage(name: string): Promise<void> {
     const bin = (await this.#call(["bin"], 10_000)).trim();
-    const scratch = await mkdtemp(join(tmpdir(), "etcdctl-image-"));
+    const scratch = await createTempFolder("etcdctl-image-");
     const buildah = (args: readonly string[]): Promise<string> =>
       mustRun({
         program: "buildah",

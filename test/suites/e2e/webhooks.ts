@@ -1,11 +1,11 @@
 import { type ChildProcess, spawn } from "node:child_process";
-import { mkdtemp, readFile, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { ClusterRef } from "./clients.ts";
 import { mustRun, runCommand } from "./command.ts";
 import { waitFor } from "./kubernetes.ts";
 import { check, type ScenarioContext } from "./scenario.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const PROGRAM = "test/suites/e2e/pod-programs/webhook.ts";
 const PORT = 9443;
@@ -121,7 +121,7 @@ export class Webhooks implements AsyncDisposable {
 async function certify(
   address: string,
 ): Promise<{ readonly certificate: string; readonly key: string }> {
-  const folder = await mkdtemp(join(tmpdir(), "webhook-"));
+  const folder = await createTempFolder("webhook-");
   const [keyFile, certificateFile] = [join(folder, "key.pem"), join(folder, "cert.pem")];
   try {
     const request = ["req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2"];

@@ -1,11 +1,11 @@
 import { execFile } from "node:child_process";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { copyFile, cp, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { copyFile, cp, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { cachedFolder } from "../../support/user-cache.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const VERSION = "v0.37.4";
 /** Replaces the etcd that the tests would start in their own process. */
@@ -32,7 +32,7 @@ export async function buildStorageTests(report: (line: string) => void): Promise
     const module = await run("go", ["mod", "download", "-json", `k8s.io/apiserver@${VERSION}`]);
     const { Dir: original } = JSON.parse(module.stdout) as { readonly Dir: string };
     // Go builds the tests of a module only from within it, and its cache is read-only.
-    const source = await mkdtemp(join(tmpdir(), "kubernetes-storage-"));
+    const source = await createTempFolder("kubernetes-storage-");
     try {
       await cp(original, source, { recursive: true });
       await run("chmod", ["-R", "u+w", source]);

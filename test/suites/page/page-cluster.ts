@@ -1,10 +1,9 @@
 import { execFile } from "node:child_process";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { rm } from "node:fs/promises";
 import { readCluster } from "../../../src/cli/raftctl/clusters/local-clusters.ts";
 import { commandOf } from "../../support/programs.ts";
 import { LivePage } from "./live-page.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const KEY = { namespace: "default", name: "page" };
 
@@ -18,7 +17,7 @@ export class PageCluster {
   }
 
   static async start(): Promise<PageCluster> {
-    const cluster = new PageCluster(await mkdtemp(join(tmpdir(), "raft-page-")));
+    const cluster = new PageCluster(await createTempFolder("raft-page-"));
     await cluster.raftctl(["local", "up", KEY.name, "--detach", "--timeout", "600"]);
     return cluster;
   }

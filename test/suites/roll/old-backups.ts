@@ -1,6 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { mkdir, mkdtemp, readdir, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, readdir, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { RaftCluster } from "../../support/raft-cluster.ts";
 import { type RaftNodeProcess, range } from "../../support/raft-node-process.ts";
@@ -8,6 +7,7 @@ import { runRaftctl, startRaftctl } from "../../support/raftctl-child.ts";
 import { restorablePeriods, withRestoredNode } from "../../support/restored-node.ts";
 import { canAlwaysGoBackTo, type Release } from "./released-build.ts";
 import type { Version } from "./rolling-cluster.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 /** The second size is stored in a value file. */
 const VALUE_BYTES = [20, 9000];
@@ -38,7 +38,7 @@ export async function restoreOldBackups(
   if (release.backups === "none") {
     return;
   }
-  const folder = await mkdtemp(join(tmpdir(), "raft-old-backups-"));
+  const folder = await createTempFolder("raft-old-backups-");
   const cluster = await RaftCluster.bootstrap({
     isDirect: true,
     tickMs: 50,

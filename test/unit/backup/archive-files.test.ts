@@ -1,12 +1,12 @@
 import { randomUUID } from "node:crypto";
-import { mkdir, mkdtemp, readdir, rm, utimes, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, readdir, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it } from "vitest";
 import { writeOnce } from "../../../src/backup/archive/file-buffer.ts";
 import { removeLeftovers } from "../../../src/backup/archive/leftovers.ts";
 import { BackupError } from "../../../src/backup/backup-error.ts";
 import { MapDestination } from "../../simulation/archive/world.ts";
+import { createTestFolder } from "../../support/test-folder.ts";
 
 const CONTENT = Buffer.from("changes");
 
@@ -47,8 +47,7 @@ describe("writeOnce", () => {
 });
 
 it("removes unfinished files, except a snapshot that is being written and a user's file", async () => {
-  const folder = await mkdtemp(join(tmpdir(), "leftovers-"));
-  onTestFinished(() => rm(folder, { recursive: true }));
+  const folder = await createTestFolder("leftovers-");
   await mkdir(join(folder, "changes"));
   const part = `${randomUUID()}.part`;
   const [old, kept] = [[`old.snapshot.${part}`, "mine.part"], `new.snapshot.${part}`];

@@ -1,5 +1,4 @@
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { joinPieces, onePiece } from "../../../src/backup/backup-destination.ts";
@@ -8,13 +7,13 @@ import { offerBuffer } from "../../../src/backup/buffer-handover.ts";
 import { FolderDestination } from "../../../src/backup/folder-destination.ts";
 import { takeOverBuffers } from "../../../src/cli/raftctl/archive/buffer-takeover.ts";
 import { freePort } from "../../support/free-port.ts";
+import { createTestFolder } from "../../support/test-folder.ts";
 
 const FILES = ["changes/1.changes", "changes/2.changes"];
 
 /** An old archiver with two buffered files, and the means to start its successor. */
 async function start(old: { readonly secret?: string; readonly folder?: string } = {}) {
-  const root = await mkdtemp(join(tmpdir(), "handover-"));
-  onTestFinished(() => rm(root, { recursive: true }));
+  const root = await createTestFolder("handover-");
   const at = (name: string) => new FolderDestination(join(root, name));
   const [oldDisk, disk, destination] = [at("old"), at("new"), at("bucket")];
   for (const name of FILES) {

@@ -1,6 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { mkdir, mkdtemp, readdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, readdir, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { generateIdentity, identityToRecipient } from "age-encryption";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
@@ -10,6 +9,7 @@ import { BackupEncryption } from "../../../src/backup/encryption/backup-encrypti
 import { EncryptedDestination } from "../../../src/backup/encryption/encrypted-destination.ts";
 import { isKeyFile, readKeys } from "../../../src/backup/encryption/key-files.ts";
 import { FolderDestination } from "../../../src/backup/folder-destination.ts";
+import { createTempFolder } from "../../support/temp-folder.ts";
 
 const CHUNK_BYTES = 64 * 1024;
 const IDENTITY = await generateIdentity();
@@ -18,7 +18,7 @@ const RECIPIENT = await identityToRecipient(IDENTITY);
 let root: string;
 
 beforeEach(async () => {
-  root = await mkdtemp(join(tmpdir(), "encryption-"));
+  root = await createTempFolder("encryption-");
 });
 afterEach(async () => {
   await rm(root, { recursive: true, force: true });

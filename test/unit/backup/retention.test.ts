@@ -1,20 +1,17 @@
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it } from "vitest";
 import { onePiece } from "../../../src/backup/backup-destination.ts";
 import { BackupError } from "../../../src/backup/backup-error.ts";
 import { FolderDestination } from "../../../src/backup/folder-destination.ts";
 import { pruneFolder, snapshotName } from "../../../src/backup/retention.ts";
 import { baseMarkerName } from "../../../src/backup/snapshot-names.ts";
+import { createTestFolder } from "../../support/test-folder.ts";
 
 const DAY_MS = 86_400_000;
 const NOW_MS = Date.parse("2026-03-10T03:00:00Z");
 
 /** A folder with one snapshot for each of these ages in days, and a user's own file. */
 async function folderOf(agesDays: readonly number[]): Promise<FolderDestination> {
-  const root = await mkdtemp(join(tmpdir(), "retention-"));
-  onTestFinished(() => rm(root, { recursive: true }));
+  const root = await createTestFolder("retention-");
   const destination = new FolderDestination(root);
   const names = agesDays.map((days) => snapshotName(NOW_MS - days * DAY_MS, 100 - days));
   for (const name of [...names, "mine.snapshot", "other/20200101T000000Z-1.snapshot"]) {

@@ -1,7 +1,5 @@
 import { once } from "node:events";
-import { mkdtemp, rm } from "node:fs/promises";
 import { createServer, type Socket } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect, type TLSSocket } from "node:tls";
 import { expect, it, onTestFinished } from "vitest";
@@ -11,10 +9,10 @@ import { listen } from "../../../src/utils/listen.ts";
 import { type Logger, SILENT_LOGGER } from "../../../src/utils/logger.ts";
 import { FakeClock } from "../../support/service-fakes.ts";
 import { TestCa, tlsOptions, writeCertificates } from "../../support/test-certificates.ts";
+import { createTestFolder } from "../../support/test-folder.ts";
 
 it("refuses TLS beyond its limit, says why, and accepts it again when one has left", async () => {
-  const dataDir = await mkdtemp(join(tmpdir(), "raft-entrance-"));
-  onTestFinished(() => rm(dataDir, { recursive: true }));
+  const dataDir = await createTestFolder("raft-entrance-");
   const certificateDir = join(dataDir, "tls");
   const authority = await TestCa.create("cluster");
   await writeCertificates(certificateDir, { pair: await authority.issue(), trusted: [authority] });

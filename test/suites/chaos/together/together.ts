@@ -1,5 +1,4 @@
-import { cp, mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { cp, mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { generateIdentity } from "age-encryption";
 import { Random } from "../../../support/random.ts";
@@ -11,6 +10,7 @@ import type { Feature } from "./feature.ts";
 import { BASIC_FEATURES, FEATURES } from "./features.ts";
 import { untilWhole } from "./operator.ts";
 import { Stage } from "./stage.ts";
+import { createTempFolder } from "../../../support/temp-folder.ts";
 
 /** Small enough to be filled in seconds, and large enough for the live data and the margin. */
 export const VOLUME_MIB = 96;
@@ -49,7 +49,7 @@ export async function runTogether(
   options: TogetherOptions,
   { report, signal }: { readonly report: (line: string) => void; readonly signal: AbortSignal },
 ): Promise<Readonly<Record<string, number>>> {
-  const folder = await mkdtemp(join(tmpdir(), "raft-chaos-"));
+  const folder = await createTempFolder("raft-chaos-");
   const disks = new Map<string, SmallDisk>();
   for (let place = 0; place < options.members; place += 1) {
     const path = join(folder, `place-${place}`);

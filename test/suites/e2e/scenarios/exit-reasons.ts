@@ -1,5 +1,4 @@
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { claimName, podOrdinal, selectorText } from "../../../../src/operator/crd/names.ts";
 import { type ClusterRef, patchSpec, raftCluster, waitReady } from "../clients.ts";
@@ -8,6 +7,7 @@ import { type PodObject, waitFor } from "../kubernetes.ts";
 import { podsOf } from "../membership-watch.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 import { runInShell } from "../shell.ts";
+import { createTempFolder } from "../../../support/temp-folder.ts";
 
 const BROKEN_IMAGE = "localhost/raft-e2e-broken:1";
 const MODULE = "/app/not-there.js";
@@ -120,7 +120,7 @@ async function watching<T>(
 }
 
 async function buildBrokenImage({ testCluster, images }: ScenarioContext): Promise<void> {
-  const folder = await mkdtemp(join(tmpdir(), "broken-image-"));
+  const folder = await createTempFolder("broken-image-");
   try {
     const lines = ["ARG BASE", "FROM ${BASE}"];
     const entrypoint = JSON.stringify(["raft-node", `--state-machine=${MODULE}`]);

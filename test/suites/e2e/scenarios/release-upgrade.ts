@@ -1,6 +1,4 @@
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { rm } from "node:fs/promises";
 import { podDisruptionBudgetName, podName } from "../../../../src/operator/crd/names.ts";
 import {
   checkReleasedHistory,
@@ -21,6 +19,7 @@ import { type PodObject, waitFor } from "../kubernetes.ts";
 import { check, type Scenario, type ScenarioContext } from "../scenario.ts";
 import { Writer } from "../writer.ts";
 import { untilEncrypted } from "./tls.ts";
+import { createTempFolder } from "../../../support/temp-folder.ts";
 
 const REPLICAS = 3;
 const RECONCILES = 1;
@@ -39,7 +38,7 @@ export const RELEASE_UPGRADES: readonly Scenario[] = RELEASES.map((release) => (
   run: async (context) => {
     const { operator, testCluster, step } = context;
     check(testCluster !== null, "there is no test cluster to build an image for");
-    const root = await mkdtemp(join(tmpdir(), "released-"));
+    const root = await createTempFolder("released-");
     const image = `localhost/raftcluster:${shortOf(release)}`;
     try {
       await step("the released version's image", async () => {

@@ -1,9 +1,8 @@
 import { once } from "node:events";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { createServer as createSecureServer } from "node:https";
 import type { AddressInfo } from "node:net";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { asBackupError } from "../../../../src/backup/s3/s3-errors.ts";
@@ -11,6 +10,7 @@ import { S3Destination, type S3Settings } from "../../../../src/backup/s3/s3-des
 import { FakeS3, type S3Refusal } from "../../../support/fake-s3.ts";
 import { TestCa } from "../../../support/test-certificates.ts";
 import { MIB } from "../../../../src/utils/byte-units.ts";
+import { createTestFolder } from "../../../support/test-folder.ts";
 
 /** Three parts of an upload. */
 const LARGE = 33;
@@ -331,8 +331,7 @@ describe("credentials", () => {
   });
 
   async function startWithFolder() {
-    const folder = await mkdtemp(join(tmpdir(), "credentials-"));
-    onTestFinished(() => rm(folder, { recursive: true }));
+    const folder = await createTestFolder("credentials-");
     const put = (name: string, text: string) => writeFile(join(folder, `AWS_${name}`), text);
     return { ...(await start({ credentialsFolder: folder })), put };
   }

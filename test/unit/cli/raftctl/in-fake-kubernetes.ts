@@ -1,16 +1,16 @@
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { onTestFinished, vi } from "vitest";
 import { run } from "../../../../src/cli/raftctl/main.ts";
 import { SystemClock } from "../../../../src/utils/clock.ts";
 import { FakeApiServer } from "../../../support/fake-api-server.ts";
+import { createTempFolder } from "../../../support/temp-folder.ts";
 
 /** The Kubernetes of the kubeconfig, until the test ends. */
 export async function startServer(): Promise<FakeApiServer> {
   const server = new FakeApiServer();
   await server.start();
-  const folder = await mkdtemp(join(tmpdir(), "raftctl-kubeconfig-"));
+  const folder = await createTempFolder("raftctl-kubeconfig-");
   onTestFinished(async () => {
     vi.unstubAllEnvs();
     await server.stop();

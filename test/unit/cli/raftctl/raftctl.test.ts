@@ -1,6 +1,5 @@
 import { spawn } from "node:child_process";
-import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { describe, expect, it, onTestFinished } from "vitest";
@@ -19,6 +18,7 @@ import { identify } from "../../../../src/operator/local-host/process-identity.t
 import type { ProcessIdentity } from "../../../../src/operator/local-host/process-identity.ts";
 import { parseManifest } from "../../../../src/operator/crd/spec.ts";
 import { SystemClock } from "../../../../src/utils/clock.ts";
+import { createTestFolder } from "../../../support/test-folder.ts";
 
 const SIGNAL = new AbortController().signal;
 
@@ -29,8 +29,7 @@ interface Ran {
 }
 
 async function makeRoot(): Promise<string> {
-  const root = await mkdtemp(join(tmpdir(), "raftctl-unit-"));
-  onTestFinished(() => rm(root, { recursive: true, force: true }));
+  const root = await createTestFolder("raftctl-unit-");
   return root;
 }
 

@@ -1,7 +1,6 @@
-import { chmod, mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { chmod, mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { createServer, type IncomingMessage, type Server } from "node:http";
 import { createServer as createSecureServer, type Server as SecureServer } from "node:https";
-import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { KubeConfig } from "@kubernetes/client-node";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
@@ -14,6 +13,7 @@ import {
 import { ClientNodeTransport } from "../../../../src/operator/kube-runtime/kube-transport.ts";
 import { SystemClock } from "../../../../src/utils/clock.ts";
 import { TestCa } from "../../../support/test-certificates.ts";
+import { createTempFolder } from "../../../support/temp-folder.ts";
 
 const ACCOUNT = "var/run/secrets/kubernetes.io/serviceaccount";
 const SIGNAL = new AbortController().signal;
@@ -21,7 +21,7 @@ const authority = await TestCa.create("API server");
 let folder = "";
 
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), "kubeconfig-"));
+  folder = await createTempFolder("kubeconfig-");
   onTestFinished(() => rm(folder, { recursive: true }));
 });
 

@@ -1,10 +1,9 @@
-import { mkdtemp, readFile, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { onTestFinished } from "vitest";
 import type { RaftClusterManifest } from "../../../../src/operator/crd/spec.ts";
 import { parseManifest } from "../../../../src/operator/crd/spec.ts";
+import { createTestFolder } from "../../../support/test-folder.ts";
 
 export const KEY = { namespace: "default", name: "demo" };
 export const SIGNAL: AbortSignal = new AbortController().signal;
@@ -16,8 +15,7 @@ export const STUB_COMMAND: readonly [string, string] = [
 ];
 
 export async function makeFolder(): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), "raft-local-"));
-  onTestFinished(() => rm(folder, { recursive: true, force: true }));
+  const folder = await createTestFolder("raft-local-");
   return folder;
 }
 

@@ -1,5 +1,4 @@
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Registry } from "prom-client";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -10,13 +9,14 @@ import { MemoryStateStore } from "../../../../src/state-machine/memory-state-sto
 import { encodeOpenSession } from "../../../../src/state-machine/sessions/session-envelope.ts";
 import { SessionMetrics } from "../../../../src/state-machine/sessions/session-metrics.ts";
 import { SessionStateMachine } from "../../../../src/state-machine/sessions/session-state-machine.ts";
+import { createTempFolder } from "../../../support/temp-folder.ts";
 
 const LIMITS = { requestBytesMax: 1 << 20 };
 
 let folder = "";
 
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), "hosted-"));
+  folder = await createTempFolder("hosted-");
 });
 
 afterAll(async () => {

@@ -1,14 +1,14 @@
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { AbandonedClusters } from "../../../../src/process/identity/abandoned-clusters.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 import { FakeClock } from "../../../support/service-fakes.ts";
+import { createTempFolder } from "../../../support/temp-folder.ts";
 
 let folder = "";
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), "abandoned-"));
+  folder = await createTempFolder("abandoned-");
 });
 afterEach(async () => {
   await rm(folder, { recursive: true });

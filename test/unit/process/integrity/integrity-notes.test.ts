@@ -1,14 +1,12 @@
-import { mkdtemp, readdir, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { readdir } from "node:fs/promises";
 import { setImmediate } from "node:timers/promises";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it } from "vitest";
 import { IntegrityNotes } from "../../../../src/process/integrity/integrity-notes.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
+import { createTestFolder } from "../../../support/test-folder.ts";
 
 it("remembers a verdict from the moment it is recorded, even while older notes are being written", async () => {
-  const dataDir = await mkdtemp(join(tmpdir(), "raft-notes-"));
-  onTestFinished(() => rm(dataDir, { recursive: true, force: true }));
+  const dataDir = await createTestFolder("raft-notes-");
   const open = (): IntegrityNotes => new IntegrityNotes({ dataDir }, { logger: SILENT_LOGGER });
   const permanent = { sentence: "000042.sst is damaged", foundAt: 1000 };
   const notes = open();

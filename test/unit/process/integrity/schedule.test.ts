@@ -1,6 +1,4 @@
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { rm } from "node:fs/promises";
 import { Registry } from "prom-client";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { IntegrityNotes } from "../../../../src/process/integrity/integrity-notes.ts";
@@ -9,6 +7,7 @@ import type { StoreChecks } from "../../../../src/storage/store-checks.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
 import { createNode, elect, turn } from "../../../support/node-harness.ts";
 import { MIB } from "../../../../src/utils/byte-units.ts";
+import { createTempFolder } from "../../../support/temp-folder.ts";
 
 const INTERVAL_SECONDS = 100;
 const STORED_MIB = 10;
@@ -16,7 +15,7 @@ const STORED_MIB = 10;
 let dataDir: string;
 
 beforeEach(async () => {
-  dataDir = await mkdtemp(join(tmpdir(), "raft-integrity-"));
+  dataDir = await createTempFolder("raft-integrity-");
   vi.useFakeTimers({ toFake: ["Date"] });
 });
 

@@ -1,6 +1,5 @@
 import { readFileSync, writeFileSync } from "node:fs";
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import {
@@ -9,6 +8,7 @@ import {
   mutate,
   readMutants,
 } from "../../../suites/simulator/mutants/mutant.ts";
+import { createTempFolder } from "../../../support/temp-folder.ts";
 
 const mutants = readMutants();
 
@@ -90,7 +90,7 @@ describe("an edit", () => {
 describe("a list that cannot be used", () => {
   let folder: string;
   beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), "mutants-"));
+    folder = await createTempFolder("mutants-");
   });
   afterEach(async () => {
     await rm(folder, { recursive: true });

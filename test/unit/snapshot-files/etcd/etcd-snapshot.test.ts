@@ -1,7 +1,6 @@
 import { createHash } from "node:crypto";
 import {
   appendFile,
-  mkdtemp,
   open,
   readFile,
   rename,
@@ -10,7 +9,6 @@ import {
   truncate,
   writeFile,
 } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
@@ -28,6 +26,7 @@ import {
   FORMAT_VERSION_FIRST,
   FORMAT_VERSION_LEASES,
 } from "../../../../src/model/format-versions.ts";
+import { createTempFolder } from "../../../support/temp-folder.ts";
 
 const KEY = Buffer.from("k");
 const PAGE_BYTES = 4096;
@@ -45,7 +44,7 @@ describe("the snapshot of an etcd", () => {
   let folder: string;
 
   beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), "etcd-snapshot-"));
+    folder = await createTempFolder("etcd-snapshot-");
   });
 
   afterEach(async () => {

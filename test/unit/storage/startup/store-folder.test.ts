@@ -1,15 +1,14 @@
-import { chmod, mkdir, mkdtemp, rm, stat, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { chmod, mkdir, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { beforeEach, expect, it, onTestFinished } from "vitest";
+import { beforeEach, expect, it } from "vitest";
 import { prepareFolder } from "../../../../src/storage/startup/store-folder.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
+import { createTestFolder } from "../../../support/test-folder.ts";
 
 let folder = "";
 
 beforeEach(async () => {
-  const root = await mkdtemp(join(tmpdir(), "store-folder-"));
-  onTestFinished(() => rm(root, { recursive: true }));
+  const root = await createTestFolder("store-folder-");
   folder = join(root, "a/b");
 });
 

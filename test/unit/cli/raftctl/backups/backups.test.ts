@@ -1,5 +1,4 @@
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { parse } from "yaml";
@@ -7,6 +6,7 @@ import { snapshotName } from "../../../../../src/backup/snapshot-names.ts";
 import type { FakeApiServer } from "../../../../support/fake-api-server.ts";
 import { raftCluster } from "../../../operator/kube-runtime/api-harness.ts";
 import { runRaftctl, startServer } from "../in-fake-kubernetes.ts";
+import { createTempFolder } from "../../../../support/temp-folder.ts";
 
 const at = (time: string): number => Date.parse(`2026-03-10T${time}Z`);
 /** The name that release 0.3.0 gives to a change file. */
@@ -17,7 +17,7 @@ function changes(first: number, last: number, time: string): string {
 }
 
 it("shows the periods and gaps of a folder, and how to restore its last second", async () => {
-  const folder = `${await mkdtemp(join(tmpdir(), "raftctl-backups-"))}/`;
+  const folder = `${await createTempFolder("raftctl-backups-")}/`;
   onTestFinished(() => rm(folder, { recursive: true }));
   expect(await runRaftctl("backups", folder)).toEqual([1, expect.stringContaining("no snapshot")]);
   await mkdir(join(folder, "changes"));

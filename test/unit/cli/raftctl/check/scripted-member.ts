@@ -1,13 +1,12 @@
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { status as CODE, type sendUnaryData, type ServiceDefinition } from "@grpc/grpc-js";
-import { onTestFinished } from "vitest";
 import { run } from "../../../../../src/cli/raftctl/main.ts";
 import type { Screen } from "../../../../../src/cli/raftctl/shell/terminal.ts";
 import { raft } from "../../../../../src/gen/proto.js";
 import { SystemClock } from "../../../../../src/utils/clock.ts";
 import { listen } from "../fake-kv-server.ts";
+import { createTestFolder } from "../../../../support/test-folder.ts";
 
 const v1 = raft.v1;
 const { EQUAL, DIFFERENT, INCOMPLETE } = v1.Comparison.Outcome;
@@ -163,8 +162,7 @@ export async function runOn(
   args: readonly string[],
   given: { readonly signal?: AbortSignal; readonly screen?: Screen } = {},
 ): Promise<Ran> {
-  const folder = await mkdtemp(join(tmpdir(), "raftctl-check-"));
-  onTestFinished(() => rm(folder, { recursive: true, force: true }));
+  const folder = await createTestFolder("raftctl-check-");
   const token = join(folder, "token");
   await writeFile(token, "t");
   const addresses = members.map(({ address }) => address);

@@ -1,5 +1,4 @@
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { status as GRPC_STATUS, Server, ServerCredentials } from "@grpc/grpc-js";
 import type { sendUnaryData, ServerUnaryCall } from "@grpc/grpc-js";
@@ -12,6 +11,7 @@ import { forbidPorts, forwardPorts } from "../../../../support/fake-port-forward
 import { TestCa } from "../../../../support/test-certificates.ts";
 import { raftCluster } from "../../../operator/kube-runtime/api-harness.ts";
 import { serve } from "../fake-kv-server.ts";
+import { createTempFolder } from "../../../../support/temp-folder.ts";
 
 const { StatusRequest, StatusResponse } = raft.v1;
 const TOKEN = "token-of-demo-012345";
@@ -54,7 +54,7 @@ async function startServer(places: Readonly<Record<string, string>>): Promise<Fa
   const server = new FakeApiServer();
   await server.start();
   server.upgrade = forwardPorts(new Map(Object.entries(places)));
-  const folder = await mkdtemp(join(tmpdir(), "raftctl-kubernetes-"));
+  const folder = await createTempFolder("raftctl-kubernetes-");
   onTestFinished(async () => {
     vi.unstubAllEnvs();
     await server.stop();

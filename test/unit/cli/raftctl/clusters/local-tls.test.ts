@@ -1,6 +1,4 @@
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { rm } from "node:fs/promises";
 import { beforeEach, expect, it, onTestFinished } from "vitest";
 import { servingSentence } from "../../../../../src/cli/raftctl/local/local-ready.ts";
 import { readLocalTls } from "../../../../../src/cli/raftctl/clusters/local-tls.ts";
@@ -9,6 +7,7 @@ import type { PodRecord } from "../../../../../src/operator/local-host/local-sto
 import type { TlsPolicy } from "../../../../../src/tls/policy.ts";
 import { TestCa } from "../../../../support/test-certificates.ts";
 import { sampleCluster } from "../../../operator/crd/sample-cluster.ts";
+import { createTempFolder } from "../../../../support/temp-folder.ts";
 
 const POLICY: TlsPolicy = { client: "Allow", clientCertificates: "None", peers: "Require" };
 const [OLD, NEW] = [false, true].map(
@@ -25,7 +24,7 @@ const [OLD, NEW] = [false, true].map(
 let folder: string;
 
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), "local-tls-"));
+  folder = await createTempFolder("local-tls-");
   onTestFinished(() => rm(folder, { recursive: true, force: true }));
   const authority = await TestCa.create("cluster");
   const files = { ...(await authority.issue()), trusted: authority.certificate };

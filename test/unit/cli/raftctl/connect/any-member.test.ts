@@ -1,5 +1,4 @@
-import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { status as CODE } from "@grpc/grpc-js";
@@ -10,6 +9,7 @@ import { saveFromAnyMember } from "../../../../../src/cli/raftctl/snapshot/membe
 import { TcpProxy } from "../../../../support/tcp-proxy.ts";
 import { serveSnapshotCalls } from "../fake-kv-server.ts";
 import { runRaftctl } from "../in-fake-kubernetes.ts";
+import { createTestFolder } from "../../../../support/test-folder.ts";
 
 const REPAIRING = { code: CODE.UNAVAILABLE, details: "a damaged value is being repaired" };
 const SIGNAL = new AbortController().signal;
@@ -44,8 +44,7 @@ async function member(
 }
 
 async function folder(): Promise<string> {
-  const path = await mkdtemp(join(tmpdir(), "raftctl-any-member-"));
-  onTestFinished(() => rm(path, { recursive: true, force: true }));
+  const path = await createTestFolder("raftctl-any-member-");
   return path;
 }
 

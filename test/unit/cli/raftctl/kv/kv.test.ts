@@ -1,11 +1,9 @@
-import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it } from "vitest";
 import { run } from "../../../../../src/cli/raftctl/main.ts";
 import type { OwnNode } from "../../../../../src/cli/raftctl/shell/own-node.ts";
 import { SystemClock } from "../../../../../src/utils/clock.ts";
 import { serve } from "../fake-kv-server.ts";
+import { createTestFolder } from "../../../../support/test-folder.ts";
 
 const BINARY = Buffer.from([0, 0xff, 0x1b]);
 
@@ -33,8 +31,7 @@ async function raftctl(
       done(null, { kvs: rows.filter((row) => !isOne || row.key.equals(key)) });
     },
   });
-  const root = await mkdtemp(join(tmpdir(), "raftctl-kv-"));
-  onTestFinished(() => rm(root, { recursive: true, force: true }));
+  const root = await createTestFolder("raftctl-kv-");
   const target = targetOf(endpoint);
   const out: Uint8Array[] = [];
   let notes = "";

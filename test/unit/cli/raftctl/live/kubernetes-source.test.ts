@@ -1,5 +1,4 @@
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { ServerCredentials, status } from "@grpc/grpc-js";
 import { expect, it, onTestFinished, vi } from "vitest";
@@ -13,6 +12,7 @@ import { forwardPorts } from "../../../../support/fake-port-forward.ts";
 import { TestCa } from "../../../../support/test-certificates.ts";
 import { raftCluster } from "../../../operator/kube-runtime/api-harness.ts";
 import { serve } from "../fake-kv-server.ts";
+import { createTempFolder } from "../../../../support/temp-folder.ts";
 
 const SIGNAL = new AbortController().signal;
 const RANGE = {
@@ -30,7 +30,7 @@ async function start(): Promise<{
 }> {
   const server = new FakeApiServer();
   await server.start();
-  const folder = await mkdtemp(join(tmpdir(), "raftctl-live-"));
+  const folder = await createTempFolder("raftctl-live-");
   onTestFinished(async () => {
     await server.stop();
     await rm(folder, { recursive: true });

@@ -1,7 +1,6 @@
-import { mkdir, mkdtemp, readdir, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it } from "vitest";
 import { EXIT_CODE } from "../../../../../src/cli/exit-codes.ts";
 import {
   LOCAL_USES,
@@ -10,6 +9,7 @@ import {
 } from "../../../../../src/cli/raftctl/local/local-fields.ts";
 import { RESOURCE_SCHEMA, type Schema } from "../../../../../src/gen/raftcluster.js";
 import { runRaftctl } from "../in-fake-kubernetes.ts";
+import { createTestFolder } from "../../../../support/test-folder.ts";
 
 /** The paths of all fields that have no named fields of their own. */
 function leavesOf(schema: Schema, path: string): readonly string[] {
@@ -62,8 +62,7 @@ it("names the written fields that have no effect, and no others", () => {
 });
 
 it("refuses to start an empty cluster for a manifest that asks for a restore", async () => {
-  const folder = await mkdtemp(join(tmpdir(), "raftctl-fields-"));
-  onTestFinished(() => rm(folder, { recursive: true }));
+  const folder = await createTestFolder("raftctl-fields-");
   const [file, root] = [join(folder, "a.yaml"), join(folder, "root")];
   await mkdir(root);
   await writeFile(

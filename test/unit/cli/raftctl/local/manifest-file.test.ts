@@ -1,12 +1,12 @@
-import { mkdir, mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it } from "vitest";
 import { CliError } from "../../../../../src/cli/raftctl/shell/cli-error.ts";
 import { readManifest } from "../../../../../src/cli/raftctl/local/manifest-file.ts";
 import type { ManifestFile } from "../../../../../src/cli/raftctl/local/manifest-file.ts";
 import { MANIFEST_TEXTS } from "../../../../suites/e2e/manifest-files.ts";
 import { HostError } from "../../../../../src/operator/crd/host-error.ts";
+import { createTestFolder } from "../../../../support/test-folder.ts";
 
 const HEAD = "apiVersion: raft.crabmq.io/v1alpha1\nkind: RaftCluster\n";
 const CLUSTER = `${HEAD}metadata: {name: demo}\n`;
@@ -192,8 +192,7 @@ it("what only clusters on Kubernetes have is refused with its line", async () =>
 });
 
 it("a path that is no file is told with what to give", async () => {
-  const folder = await mkdtemp(join(tmpdir(), "manifest-"));
-  onTestFinished(() => rm(folder, { recursive: true, force: true }));
+  const folder = await createTestFolder("manifest-");
   await mkdir(join(folder, "empty"));
   await writeFile(join(folder, "cluster.yaml"), "");
 

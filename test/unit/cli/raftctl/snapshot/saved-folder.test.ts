@@ -1,6 +1,5 @@
 import { execFileSync } from "node:child_process";
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Encrypter, generateIdentity, identityToRecipient } from "age-encryption";
 import { assert, beforeEach, describe, expect, it, onTestFinished } from "vitest";
@@ -14,6 +13,7 @@ import { createWorld, ROOMY, write } from "../../../../simulation/archive/scenes
 import { FOLDER, Writer } from "../../../../simulation/archive/writer.ts";
 import { KvDriver, put } from "../../../../support/kv-driver.ts";
 import { runRaftctl } from "../in-fake-kubernetes.ts";
+import { createTempFolder } from "../../../../support/temp-folder.ts";
 
 const { signal } = new AbortController();
 const at = (hour: number): number => Date.parse(`2026-03-10T0${hour}:00:00Z`);
@@ -22,7 +22,7 @@ let root: string;
 let folder: string;
 
 beforeEach(async () => {
-  root = await mkdtemp(join(tmpdir(), "saved-folder-"));
+  root = await createTempFolder("saved-folder-");
   folder = join(root, "b/");
   await mkdir(join(folder, "changes"), { recursive: true });
   return () => rm(root, { recursive: true });

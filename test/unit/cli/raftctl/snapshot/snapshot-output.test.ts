@@ -1,6 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { mkdtemp, readdir, readFile, rm, utimes, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { readdir, readFile, rm, utimes, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { joinPieces, onePiece } from "../../../../../src/backup/backup-destination.ts";
@@ -8,11 +7,12 @@ import { FolderDestination } from "../../../../../src/backup/folder-destination.
 import { SnapshotOutput } from "../../../../../src/cli/raftctl/snapshot/snapshot-output.ts";
 import { processTerminal } from "../../../../../src/cli/raftctl/shell/terminal.ts";
 import { largeSnapshot } from "../../../../support/large-snapshot.ts";
+import { createTempFolder } from "../../../../support/temp-folder.ts";
 
 let root: string;
 
 beforeEach(async () => {
-  root = await mkdtemp(join(tmpdir(), "snapshot-output-"));
+  root = await createTempFolder("snapshot-output-");
 });
 afterEach(async () => {
   await rm(root, { recursive: true, force: true });

@@ -1,5 +1,4 @@
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { Metadata, Server, ServerCredentials, status as grpcStatus } from "@grpc/grpc-js";
@@ -16,6 +15,7 @@ import { FakeApiServer } from "../../../../support/fake-api-server.ts";
 import { raftCluster } from "../../../operator/kube-runtime/api-harness.ts";
 import type { OwnNode } from "../../../../../src/cli/raftctl/shell/own-node.ts";
 import { FakeScreen } from "../fake-screen.ts";
+import { createTestFolder } from "../../../../support/test-folder.ts";
 
 const { StatusResponse, StatusRequest } = raft.v1;
 
@@ -126,8 +126,7 @@ async function runOf(args: readonly string[], given: Given = {}): Promise<Ran> {
 }
 
 async function folder(): Promise<string> {
-  const path = await mkdtemp(join(tmpdir(), "raftctl-status-"));
-  onTestFinished(() => rm(path, { recursive: true, force: true }));
+  const path = await createTestFolder("raftctl-status-");
   return path;
 }
 
