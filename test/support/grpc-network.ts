@@ -18,6 +18,7 @@ import { type Logger, SILENT_LOGGER } from "../../src/utils/logger.ts";
 import { fakeAccess } from "./fake-access.ts";
 import { freePort } from "./free-port.ts";
 import { WAIT_MAX_MS } from "./patience.ts";
+import { poll } from "./poll.ts";
 
 export const TEST_TOKEN = "Bearer 0123456789abcdef";
 
@@ -133,13 +134,5 @@ export async function untilReal(
   condition: () => boolean,
   timeoutMs: number = WAIT_MAX_MS,
 ): Promise<void> {
-  const endMs = Date.now() + timeoutMs;
-  while (!condition()) {
-    if (Date.now() > endMs) {
-      throw new Error(`still not so after ${timeoutMs} ms: ${condition.toString()}`);
-    }
-    await new Promise((resolve) => {
-      setTimeout(resolve, 2);
-    });
-  }
+  await poll(condition.toString(), condition, { waitMs: timeoutMs, pauseMs: () => 2 });
 }

@@ -1,11 +1,12 @@
 import { mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { raft } from "../../src/gen/proto.js";
 import { freeAddress } from "./free-port.ts";
 import { putKey, RaftNodeProcess, range } from "./raft-node-process.ts";
 import { TcpProxy } from "./tcp-proxy.ts";
 import { WAIT_MAX_MS } from "./patience.ts";
 import { createTempFolder } from "./temp-folder.ts";
+import { addLearnerRequest, assignToCluster, promoteRequest } from "./joining.ts";
+import { poll } from "./poll.ts";
 
 const CLUSTER_ID = "test";
 const TOKEN = "test-token-0123456789";
@@ -142,29 +143,16 @@ export class RaftCluster {
   /** Does not wait until the node has accepted the cluster. */
   async joinAsLearner(nodeId: number): Promise<RaftNodeProcess> {
     const node = await this.start(nodeId);
-    const { storeId } = await node.status();
     // A recovered cluster has another id.
     const { clusterId } = await this.node(await this.leader()).status();
-    const join = { clusterId, nodeId, storeId };
-    if ((await node.admin("Join", raft.v1.JoinRequest.encode(join).finish(), Boolean)) === null) {
-      throw new Error(`Join of node ${nodeId} was refused`);
-    }
     const peerAddress = await this.#peerAddress(nodeId);
-    await this.change("AddLearnerNode", (configurationIndex) =>
-      raft.v1.AddLearnerNodeRequest.encode({
-        configurationIndex,
-        nodeId,
-        storeId,
-        peerAddress,
-      }).finish(),
-    );
+    const member = await assignToCluster(node, { clusterId, nodeId, peerAddress });
+    await this.change("AddLearnerNode", (index) => addLearnerRequest(member, index));
     return node;
   }
 
   async promote(nodeId: number): Promise<void> {
-    await this.change("AddNode", (configurationIndex) =>
-      raft.v1.AddNodeRequest.encode({ configurationIndex, nodeId }).finish(),
-    );
+    await this.change("AddNode", (index) => promoteRequest(nodeId, index));
   }
 
   /** Asks the current leader until it accepts. */
@@ -231,18 +219,11 @@ export class RaftCluster {
     condition: () => Promise<boolean>,
     timeoutMs: number = WAIT_MAX_MS,
   ): Promise<void> {
-    const endMs = Date.now() + timeoutMs;
-    while (!(await condition())) {
-      if (Date.now() > endMs) {
-        const logs = [...this.nodes].map(
-          ([nodeId, node]) => `node ${nodeId}:\n${node.logLines.slice(-15).join("\n")}`,
-        );
-        throw new Error(`still not so after ${timeoutMs} ms: ${what}\n${logs.join("\n")}`);
-      }
-      await new Promise((resolve) => {
-        setTimeout(resolve, 20);
-      });
-    }
+    const explain = (): string =>
+      [...this.nodes]
+        .map(([nodeId, node]) => `\nnode ${nodeId}:\n${node.logLines.slice(-15).join("\n")}`)
+        .join("");
+    await poll(what, condition, { waitMs: timeoutMs, explain });
   }
 
   async close(): Promise<void> {

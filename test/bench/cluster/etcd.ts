@@ -6,7 +6,7 @@ import { ByteReader } from "../../../src/utils/bytes.ts";
 import type { EtcdProgram } from "../../support/etcd-process.ts";
 import { freeAddress } from "../../support/free-port.ts";
 import { connect, TLS_SCHEME } from "./endpoint.ts";
-import { poll, type Subject, type SubjectMember, waitForPut } from "./subject.ts";
+import { settle, type Subject, type SubjectMember, waitForPut } from "./subject.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
 
 export interface EtcdOptions {
@@ -83,7 +83,7 @@ export class EtcdCluster implements Subject {
   }
 
   async leader(): Promise<SubjectMember> {
-    return await poll("a leader of etcd's", async () => {
+    return await settle("a leader of etcd's", async () => {
       const statuses = await this.#statuses();
       const leading = statuses.find(
         ({ status }) => status.leader !== 0 && status.leader === status.header?.memberId,
@@ -103,7 +103,7 @@ export class EtcdCluster implements Subject {
 
   async restartKilled(): Promise<void> {
     this.#startStopped("existing");
-    await poll("all members of etcd caught up", async () => {
+    await settle("all members of etcd caught up", async () => {
       const statuses = await this.#statuses();
       const applied = statuses.map(({ status }) => status.raftAppliedIndex);
       const isLevel =
@@ -123,12 +123,12 @@ export class EtcdCluster implements Subject {
     try {
       const add = etcdserverpb.MemberAddRequest.encode({ peerURLs: [place.peer], isLearner: true });
       const request = add.finish();
-      const added = await poll("a learner of etcd's", () => call("MemberAdd", request));
+      const added = await settle("a learner of etcd's", () => call("MemberAdd", request));
       this.#places.push(place);
       this.#startStopped("existing");
       const promote = promotionOf(added);
       const waitMs = PROMOTION_MS_MAX;
-      await poll("the promotion of etcd's learner", () => call("MemberPromote", promote), waitMs);
+      await settle("the promotion of etcd's learner", () => call("MemberPromote", promote), waitMs);
     } finally {
       connection.close();
     }

@@ -1,7 +1,7 @@
 import { etcdserverpb } from "../../../src/gen/proto.js";
 import type { H2Connection } from "../../support/h2-client.ts";
 import { connect } from "./endpoint.ts";
-import { poll, SETTLE_MS_MAX, type Subject } from "./subject.ts";
+import { settle, SETTLE_MS_MAX, type Subject } from "./subject.ts";
 
 /**
  * A new write at each member that lives: fine enough for a figure in tens of milliseconds, and no
@@ -55,7 +55,7 @@ async function failOver(subject: Subject): Promise<number> {
     const killed = subject.kill(leader);
     killedAtMs = performance.now();
     await killed;
-    return await poll(
+    return await settle(
       `a write of ${subject.name} after its leader's end, ${SETTLE_MS_MAX} ms`,
       async () => firstAckMs,
     );

@@ -11,7 +11,7 @@ import { messagePrefix } from "../../../src/grpc/grpc-wire.ts";
 import { authorityOf, connect, TLS_SCHEME } from "./endpoint.ts";
 import { formatFigures } from "./figures.ts";
 import { cpuSeconds, memoryMib, writtenBytes } from "./process-usage.ts";
-import { poll, type Subject, type SubjectMember } from "./subject.ts";
+import { settle, type Subject, type SubjectMember } from "./subject.ts";
 
 const MEGABYTE = 1_000_000;
 /** Values have 10 to 20 kB, like the objects of a Kubernetes cluster. */
@@ -94,7 +94,7 @@ async function timeJoin(
   const startMs = performance.now();
   const member = await subject.grow();
   const voteSeconds = (performance.now() - startMs) / 1000;
-  const count = await poll("a read at the new member", () => countKeys(member), 600_000);
+  const count = await settle("a read at the new member", () => countKeys(member), 600_000);
   if (count !== keys) {
     throw new Error(`the new member of ${subject.name} has ${count} keys instead of ${keys}`);
   }
@@ -148,7 +148,7 @@ async function put(
 ): Promise<void> {
   const request = etcdserverpb.PutRequest.encode({ key: Buffer.from(key), value }).finish();
   const body = Buffer.concat([messagePrefix(request), request]);
-  await poll(`a put of ${key}`, () => callPut(connection, body), PUT_MS_MAX);
+  await settle(`a put of ${key}`, () => callPut(connection, body), PUT_MS_MAX);
 }
 
 /** The lean client of the other measurements cannot send more than one frame. */

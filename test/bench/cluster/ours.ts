@@ -8,7 +8,13 @@ import { freeAddress } from "../../support/free-port.ts";
 import { tellPolicy } from "../../support/tls-cluster.ts";
 import { type DefaultPod, defaultPod, withOverrides } from "./default-pod.ts";
 import { TLS_SCHEME } from "./endpoint.ts";
-import { poll, SETTLE_MS_MAX, type Subject, type SubjectMember, waitForPut } from "./subject.ts";
+import { settle, SETTLE_MS_MAX, type Subject, type SubjectMember, waitForPut } from "./subject.ts";
+import {
+  addLearnerRequest,
+  assignToCluster,
+  latestLeader,
+  promoteRequest,
+} from "../../support/joining.ts";
 
 const CLUSTER_ID = "bench";
 
@@ -101,9 +107,9 @@ export class OurCluster implements Subject {
   }
 
   async leader(): Promise<SubjectMember> {
-    return await poll("a leader of ours", async () => {
+    return await settle("a leader of ours", async () => {
       const leading = await this.#leading();
-      return leading === undefined ? null : memberOf(leading.node);
+      return leading === null ? null : memberOf(leading.node);
     });
   }
 
@@ -119,7 +125,7 @@ export class OurCluster implements Subject {
 
   async restartKilled(): Promise<void> {
     await this.#startStopped();
-    await poll("all members of ours caught up", async () => {
+    await settle("all members of ours caught up", async () => {
       const statuses = await this.#statuses();
       const lead = statuses.find(({ status }) => status.role === raft.v1.Role.LEADER);
       const isLevel =
@@ -194,14 +200,8 @@ export class OurCluster implements Subject {
     { nodeId, node, peer }: Place & { readonly node: RaftNodeProcess },
     waitMs: number,
   ): Promise<void> {
-    const { storeId } = await node.status();
-    const { v1 } = raft;
-    await node.admin(
-      "Join",
-      v1.JoinRequest.encode({ clusterId: CLUSTER_ID, nodeId, storeId }).finish(),
-      () => true,
-    );
-    await poll(
+    const added = await assignToCluster(node, { clusterId: CLUSTER_ID, nodeId, peerAddress: peer });
+    await settle(
       `node ${nodeId} a voter`,
       async () => {
         const leader = (await this.#leading())?.node;
@@ -214,20 +214,10 @@ export class OurCluster implements Subject {
         if (member?.voter === true) {
           return true;
         }
-        const [method, request] =
-          member === undefined
-            ? [
-                "AddLearnerNode",
-                v1.AddLearnerNodeRequest.encode({
-                  configurationIndex,
-                  nodeId,
-                  storeId,
-                  peerAddress: peer,
-                }),
-              ]
-            : ["AddNode", v1.AddNodeRequest.encode({ configurationIndex, nodeId })];
         // A refusal is read back and tried again.
-        await leader.admin(method, request.finish(), () => true);
+        await (member === undefined
+          ? leader.admin("AddLearnerNode", addLearnerRequest(added, configurationIndex), Boolean)
+          : leader.admin("AddNode", promoteRequest(nodeId, configurationIndex), Boolean));
         return null;
       },
       waitMs,
@@ -239,15 +229,13 @@ export class OurCluster implements Subject {
     for (const peers of ["Prefer", "Require"] as const) {
       for (const { nodeId, node } of this.#running()) {
         const policy = { client: "Require", clientCertificates: "None", peers } as const;
-        await poll(`TLS at node ${nodeId}`, async () => (await tellPolicy(node, policy)) || null);
+        await settle(`TLS at node ${nodeId}`, async () => (await tellPolicy(node, policy)) || null);
       }
     }
   }
 
-  async #leading(): Promise<OurStatus | undefined> {
-    return (await this.#statuses())
-      .filter(({ status }) => status.role === raft.v1.Role.LEADER)
-      .sort((left, right) => right.status.term - left.status.term)[0];
+  async #leading(): Promise<OurStatus | null> {
+    return latestLeader(await this.#statuses());
   }
 
   #running(): readonly (Place & { readonly node: RaftNodeProcess })[] {

@@ -1,5 +1,6 @@
 import { etcdserverpb } from "../../../src/gen/proto.js";
 import { connect } from "./endpoint.ts";
+import { poll } from "../../support/poll.ts";
 
 /** One process of a subject. */
 export interface SubjectMember {
@@ -31,30 +32,20 @@ const POLL_MS = 25;
 const POLL_MS_MAX = 200;
 const POLL_SHARE = 1 / 50;
 
-/** The first answer that is not null. */
-export async function poll<T>(
+/** Waits for the first answer that is not null, and returns it. */
+export async function settle<T>(
   what: string,
   ask: () => Promise<T | null>,
   waitMs: number = SETTLE_MS_MAX,
 ): Promise<T> {
-  const startMs = performance.now();
-  const deadline = startMs + waitMs;
-  while (performance.now() < deadline) {
-    const answer = await ask();
-    if (answer !== null) {
-      return answer;
-    }
-    const pauseMs = Math.max(POLL_MS, (performance.now() - startMs) * POLL_SHARE);
-    await new Promise((resolve) => {
-      setTimeout(resolve, Math.min(pauseMs, POLL_MS_MAX));
-    });
-  }
-  throw new Error(`${what}: not within ${waitMs} ms`);
+  const pauseMs = (waitedMs: number): number =>
+    Math.min(Math.max(POLL_MS, waitedMs * POLL_SHARE), POLL_MS_MAX);
+  return await poll(what, ask, { waitMs, pauseMs });
 }
 
 /** Waits until a put is acknowledged there. */
 export async function waitForPut(endpoint: string): Promise<void> {
-  await poll(`a put at ${endpoint}`, async () => {
+  await settle(`a put at ${endpoint}`, async () => {
     const connection = await connect(endpoint).catch(() => null);
     if (connection === null) {
       return null;

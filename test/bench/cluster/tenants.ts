@@ -11,7 +11,7 @@ import { AUTHORITY_VARIABLE, connectionAddress } from "./endpoint.ts";
 import { OurCluster, type OurOptions } from "./ours.ts";
 import { cpuSeconds, memoryMib } from "./process-usage.ts";
 import { quantile } from "./statistics.ts";
-import { poll } from "./subject.ts";
+import { settle } from "./subject.ts";
 import { formatTable } from "./table.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
 
@@ -138,7 +138,7 @@ class ControlPlanes {
     const nodes = this.#cluster.nodes();
     const policy = { client: "Require", clientCertificates: "Require", peers: "Require" } as const;
     for (const node of nodes) {
-      await poll("certificates required", async () => (await tellPolicy(node, policy)) || null);
+      await settle("certificates required", async () => (await tellPolicy(node, policy)) || null);
     }
     const mode = { mode: v1.AuthMode.AUTH_MODE_REQUIRE, command: "bench" };
     await this.#manage("Admin/SetAuthMode", v1.SetAuthModeRequest.encode(mode).finish());
@@ -159,7 +159,11 @@ class ControlPlanes {
             requestPut: { key: keyOf(kind, object), value: VALUE },
           }));
           const request = pb.TxnRequest.encode({ success }).finish();
-          await poll("objects written", async () => await kv(connection, "Txn", request), WAIT_MS);
+          await settle(
+            "objects written",
+            async () => await kv(connection, "Txn", request),
+            WAIT_MS,
+          );
         }),
       );
       connection.close();
@@ -304,7 +308,11 @@ class ControlPlanes {
     const { addresses, token: bearer, tls } = pick(this.#cluster.nodes(), 0);
     const connection = await H2Connection.open(connectionAddress(addresses.admin), { bearer, tls });
     try {
-      await poll(method, async () => await connection.call(`/raft.v1.${method}`, request), WAIT_MS);
+      await settle(
+        method,
+        async () => await connection.call(`/raft.v1.${method}`, request),
+        WAIT_MS,
+      );
     } finally {
       connection.close();
     }
@@ -314,7 +322,7 @@ class ControlPlanes {
 async function open(node: RaftNodeProcess, tls: ConnectionOptions): Promise<H2Connection> {
   const address = connectionAddress(node.addresses.client);
   const connect = async () => await H2Connection.open(address, { tls }).catch(() => null);
-  return await poll("a connection", connect, WAIT_MS);
+  return await settle("a connection", connect, WAIT_MS);
 }
 
 /** If the watch ends, its link counts as broken. The members' metrics show whether it is open. */

@@ -1,5 +1,4 @@
-import { setTimeout as pause } from "node:timers/promises";
-import { WAIT_MAX_MS } from "../../support/patience.ts";
+import { poll } from "../../support/poll.ts";
 
 const LOOK_EVERY_MS = 250;
 
@@ -9,11 +8,5 @@ export async function waitUntil(
   condition: () => Promise<boolean>,
   state: () => string = () => "",
 ): Promise<void> {
-  const endMs = performance.now() + WAIT_MAX_MS;
-  while (!(await condition())) {
-    if (performance.now() > endMs) {
-      throw new Error(`still not so: ${what}${state()}`);
-    }
-    await pause(LOOK_EVERY_MS);
-  }
+  await poll(what, condition, { pauseMs: () => LOOK_EVERY_MS, explain: state });
 }

@@ -7,6 +7,7 @@ import { type GrpcAnswer, GrpcChannel } from "../../support/grpc-channel.ts";
 import { LinkNetwork } from "../../support/link-network.ts";
 import { RaftNodeProcess } from "../../support/raft-node-process.ts";
 import { ChaosViolation } from "./violation.ts";
+import { latestLeader } from "../../support/joining.ts";
 
 const ADMIN_TIMEOUT_MS = 2000;
 const CLUSTER_ID = "chaos";
@@ -241,11 +242,7 @@ export class ChaosCluster {
 
   /** The place of the leader of the highest term, by its own word. */
   async findLeader(): Promise<{ readonly place: number; readonly status: NodeStatus } | null> {
-    const leaders = [...(await this.statuses())]
-      .filter(([, { role }]) => role === raft.v1.Role.LEADER)
-      .sort(([, left], [, right]) => right.term - left.term);
-    const [leader] = leaders;
-    return leader === undefined ? null : { place: leader[0], status: leader[1] };
+    return latestLeader([...(await this.statuses())].map(([place, status]) => ({ place, status })));
   }
 
   async call(

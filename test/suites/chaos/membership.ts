@@ -1,6 +1,7 @@
 import { raft } from "../../../src/gen/proto.js";
 import type { ChaosCluster, NodeStatus } from "./members.ts";
 import { ChaosViolation } from "./violation.ts";
+import { addLearnerRequest } from "../../support/joining.ts";
 
 const LAG_ENTRIES_MAX = 1000;
 const CHANGE_TIMEOUT_MS = 5000;
@@ -90,12 +91,10 @@ export class MembershipKeeper {
     const answer = await this.#cluster.call(
       at,
       "AddLearnerNode",
-      raft.v1.AddLearnerNodeRequest.encode({
-        configurationIndex: leader.configurationIndex,
-        nodeId,
-        storeId: node.storeId,
-        peerAddress: this.#cluster.network.address(place),
-      }).finish(),
+      addLearnerRequest(
+        { nodeId, storeId: node.storeId, peerAddress: this.#cluster.network.address(place) },
+        leader.configurationIndex,
+      ),
       { timeoutMs: CHANGE_TIMEOUT_MS },
     );
     this.#added += answer.kind === "answered" ? 1 : 0;

@@ -1,6 +1,7 @@
 import { delimiter, dirname } from "node:path";
 import type { RaftCluster } from "../../../src/operator/crd/api-types.ts";
 import { type CommandResult, mustRun, runCommand } from "./command.ts";
+import { poll } from "../../support/poll.ts";
 
 const POLL_MS = 300;
 
@@ -147,21 +148,20 @@ export async function waitFor<T>(
   timeoutMs: number,
   ask: () => Promise<T | null>,
 ): Promise<T> {
-  const end = performance.now() + timeoutMs;
   let last = "";
-  while (performance.now() < end) {
+  // The result is wrapped, because false is a valid result here.
+  const attempt = async (): Promise<{ readonly answer: T } | null> => {
     try {
       const answer = await ask();
-      if (answer !== null) {
-        return answer;
-      }
       last = "";
+      return answer === null ? null : { answer };
     } catch (error) {
       last = `; last: ${error instanceof Error ? error.message : String(error)}`;
+      return null;
     }
-    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
-  }
-  throw new Error(`waited ${timeoutMs / 1000} s in vain for ${what}${last}`);
+  };
+  const options = { waitMs: timeoutMs, pauseMs: () => POLL_MS, explain: () => last };
+  return (await poll(what, attempt, options)).answer;
 }
 
 export function conditionOf(
