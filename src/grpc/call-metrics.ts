@@ -2,7 +2,7 @@ import { Counter, Gauge, Histogram, type Registry } from "prom-client";
 import type { RpcShape } from "./rpc.ts";
 import { type RpcCode, rpcCodeName } from "./rpc-error.ts";
 
-/** A method as one port serves it. */
+/** Identifies a gRPC method on one port, for the labels of its metrics. */
 interface MethodName {
   readonly port: string;
   readonly service: string;
@@ -10,7 +10,10 @@ interface MethodName {
   readonly shape: RpcShape;
 }
 
-/** Plain numbers, because they change with every call. Metrics are made of them when read. */
+/**
+ * Counts the calls of one method. The counts are plain numbers because they change with every call;
+ * they are copied into Prometheus metrics only when those are scraped.
+ */
 export class MethodCalls {
   readonly name: MethodName;
   readonly #observe: (seconds: number) => void;
@@ -22,7 +25,10 @@ export class MethodCalls {
     this.#observe = observe;
   }
 
-  /** Null for a stream, which lasts as long as its client wants. */
+  /**
+   * Records that a call has ended. `seconds` is its duration, or null for a stream, whose duration
+   * only depends on its client.
+   */
   end(code: RpcCode, seconds: number | null): void {
     this.ended.set(code, (this.ended.get(code) ?? 0) + 1);
     if (seconds !== null) {
@@ -31,7 +37,7 @@ export class MethodCalls {
   }
 }
 
-/** Messages of all calls on one port, without their framing and compression. */
+/** Counts the bytes of all messages on one port, without their framing and compression. */
 export interface MessageTraffic {
   receivedBytes: number;
   sentBytes: number;
@@ -42,7 +48,7 @@ export class CallMetrics {
   readonly #seconds: Histogram<"grpc_service" | "grpc_method">;
   readonly #methods = new Map<string, MethodCalls>();
   readonly #traffic = new Map<string, MessageTraffic>();
-  /** Of each port's servers, how many calls have no answer now. */
+  /** For each server, a function that counts the calls that have no response yet. */
   readonly #inFlight: { readonly port: string; readonly count: () => number }[] = [];
   readonly connectionsRefused: Counter<"port">;
   readonly #connections = new Map<string, (protocol: "plaintext" | "tls") => number>();
@@ -103,17 +109,17 @@ export class CallMetrics {
     });
   }
 
-  /** `count` is asked when the metrics are read. */
+  /** Registers a function that counts a port's running calls. It is called on each scrape. */
   observeInFlight(port: string, count: () => number): void {
     this.#inFlight.push({ port, count });
   }
 
-  /** `count` is asked when the metrics are read. */
+  /** Registers a function that counts a port's open connections. It is called on each scrape. */
   observeConnections(port: string, count: (protocol: "plaintext" | "tls") => number): void {
     this.#connections.set(port, count);
   }
 
-  /** The same object each time that a port is opened. */
+  /** Returns the counters of a method. A port that is opened again gets the same object. */
   methodCalls(name: MethodName): MethodCalls {
     const key = `${name.port} ${name.service}/${name.method}`;
     let calls = this.#methods.get(key);
@@ -126,7 +132,7 @@ export class CallMetrics {
     return calls;
   }
 
-  /** `method` is `PACKAGE.SERVICE/METHOD`. */
+  /** Returns true if the port serves `method`, which is given as `PACKAGE.SERVICE/METHOD`. */
   isServed(port: string, method: string): boolean {
     return this.#methods.has(`${port} ${method}`);
   }
@@ -135,7 +141,7 @@ export class CallMetrics {
     return [...this.#methods.values()].filter(({ name }) => name.port === port);
   }
 
-  /** The same object each time. */
+  /** Returns the byte counters of a port. Every call for that port returns the same object. */
   trafficOf(port: string): MessageTraffic {
     let traffic = this.#traffic.get(port);
     if (traffic === undefined) {

@@ -20,10 +20,11 @@ import { UnaryCall, type UnaryListener } from "./unary-call.ts";
 /** How long a client may take to receive an answer while its memory is needed by others. */
 const ANSWER_TIMEOUT_MS = 30_000;
 /**
- * Unread answers that one connection may hold; beyond it, new calls on that connection are refused.
+ * The most bytes of unread responses that one connection may hold. Beyond this limit, new calls on
+ * that connection are refused.
  */
 const CONNECTION_ANSWERS_BYTES_MAX = 64 * 1024 * 1024;
-/** Of these messages, there is always memory for so many. */
+/** The request memory always has room for at least this many messages of the maximum size. */
 const MESSAGES_MIN = 2;
 const NOT_GRPC = new HeaderBlock({
   fields: [
@@ -39,17 +40,18 @@ type UnaryMethod = Extract<RpcMethod, { readonly kind: "unary" }>;
 type StreamMethod = Extract<RpcMethod, { readonly kind: "stream" }>;
 
 export interface CallServerOptions {
-  /** For metrics: "client", "admin" or "peer". */
+  /** The port's name in metrics: "client", "admin" or "peer". */
   readonly port: string;
   readonly messageBytesMax: number;
   /**
-   * Memory for all requests from their first byte until they are answered, and as much for streams.
+   * The memory limit for all unary requests together, counted from their first byte until their
+   * response. Streams have a separate limit of the same size.
    */
   readonly requestsBytesMax: number;
   readonly requestTimeoutMs: number;
   /**
-   * Calls on one connection that the client has cancelled but that still run; beyond it, new calls
-   * on that connection are refused.
+   * The most calls on one connection that the client has cancelled but that still run. Beyond this
+   * limit, new calls on that connection are refused.
    */
   readonly unfinishedMax: number;
 }
@@ -61,17 +63,20 @@ export interface CallServerDependencies {
   readonly stopping: AbortSignal;
   readonly metrics: CallMetrics;
   readonly logger: Logger;
-  /** Called for requests that are neither gRPC nor for a method of it; without it, they fail. */
+  /**
+   * Serves requests that are not gRPC and whose path is not that of a gRPC method. Without this
+   * callback, such requests fail.
+   */
   readonly onOther?: (stream: ResponseStream, request: IncomingRequest) => void;
-  /** Called when the last call that a drain waits for was answered. */
+  /** Called when the last running call that a graceful stop waits for has been answered. */
   readonly onIdle: () => void;
 }
 
-/** What all methods of a served service have in common. */
+/** What the server knows about each method that it serves, whether unary or streaming. */
 interface ServedMethod {
   readonly path: string;
   readonly calls: MethodCalls;
-  /** True if a drain waits for its calls. */
+  /** True if a graceful stop waits for the calls of this method. */
   readonly isCounted: boolean;
   readonly toStatus: (error: unknown) => RpcError;
   readonly admit: RpcService["admit"];
@@ -84,7 +89,7 @@ type Route = ServedMethod &
     | { readonly kind: "stream"; readonly method: StreamMethod }
   );
 
-/** What earlier requests still occupy on a connection. */
+/** The resources that earlier requests still occupy on a connection. */
 export interface ConnectionLoad {
   /** Bytes of answers on this connection that the client has not read yet. */
   readonly answersQueuedBytes: number;
@@ -92,24 +97,25 @@ export interface ConnectionLoad {
   readonly unfinishedCount: number;
 }
 
-/** A request as its connection passes it on. */
+/** A new request, together with the load of the connection that it arrived on. */
 export interface IncomingRequest extends ConnectionLoad {
   readonly headers: RequestHeaders;
-  /** Of the connection's client; missing in plaintext, and within the process. */
+  /** Who the client's certificate says it is. Missing for plaintext and in-process calls. */
   readonly identity?: Identity;
   /** Called once the service has admitted a call by its headers. */
   readonly onAdmitted?: () => void;
 }
 
 /**
- * Turns requests on HTTP/2 streams into calls of RpcServices: deadlines, limits, statuses, metrics.
+ * Turns requests on HTTP/2 streams into calls of RpcServices, and takes care of their deadlines,
+ * limits, status codes and metrics.
  */
 export class CallServer {
   readonly #options: CallServerOptions;
   readonly #dependencies: CallServerDependencies;
   readonly #routes = new Map<string, Route>();
   readonly #requestMemory: RequestMemory;
-  /** Apart from the others, because a stream may last for ever. */
+  /** Streams have their own memory limit, because they may stay open indefinitely. */
   readonly #streamMemory: RequestMemory;
   readonly #inflateTurns = new InflateQueue();
   readonly #messageTurns = new MessagePacer();

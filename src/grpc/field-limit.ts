@@ -3,12 +3,12 @@ import protobuf from "protobufjs/minimal.js";
 import { RPC_CODE, RpcError } from "./rpc-error.ts";
 
 /**
- * Fields of one request, with those of the messages in it. The largest transaction, of 10,000 puts,
- * has up to 6 for each. Without a limit, 2 MB of empty messages would block the event loop for more
- * than a second and take 100 times their size.
+ * The most protobuf fields in one request, including those of nested messages. The largest
+ * transaction has 10,000 puts with up to 6 fields each. Without a limit, 2 MB of empty messages
+ * would block the event loop for more than a second and take 100 times their size in memory.
  */
 export const FIELDS_MAX = 60_000;
-/** A tag, and a value or a length. */
+/** The smallest protobuf field has one byte for its tag, and one for its value or length. */
 const FIELD_BYTES_MIN = 2;
 
 export function tooManyFields(): RpcError {
@@ -31,8 +31,8 @@ class CountingReader extends protobuf.BufferReader {
 }
 
 /**
- * What a generated decoder is given for a request, so that it stops at the limit. Small requests
- * cannot reach it.
+ * Wraps a request in a reader that makes the generated decoder stop at the limit of fields. A small
+ * request is returned unchanged, because it cannot reach that limit.
  */
 export function limitFields(bytes: Uint8Array): Uint8Array | protobuf.Reader {
   return bytes.length <= FIELDS_MAX * FIELD_BYTES_MIN

@@ -29,41 +29,47 @@ const REQUESTS_BYTES_MAX = 64 * 1024 * 1024;
 const KEEPALIVE_MS = 60_000;
 const KEEPALIVE_TIMEOUT_MS = 20_000;
 /**
- * Clients that have not sent HTTP/2's preface and SETTINGS by then, or the headers of a request by
- * HTTP/1.1, are disconnected.
+ * A client is disconnected if it has not sent HTTP/2's preface and SETTINGS, or the headers of an
+ * HTTP/1.1 request, within this time.
  */
 const HANDSHAKE_TIMEOUT_MS = 10_000;
 /**
- * Cancelled calls that may still run on a connection, for each stream that it may have open.
- * Without a quorum, a write continues for seconds after its short deadline while the client already
- * retries. Their memory is bounded together with that of all other proposals and reads.
+ * How many cancelled calls may still run on a connection, for each stream that the connection may
+ * have open. Without a quorum, a write continues for seconds after its short deadline while the
+ * client already retries. The memory of such calls is limited together with that of all other
+ * proposals and reads.
  */
 const UNFINISHED_PER_STREAM = 10;
-/** A connection of HTTP/1.1 has one request at a time. */
+/** An HTTP/1.1 connection serves one request at a time, so earlier requests never load it. */
 const UNLOADED: ConnectionLoad = { answersQueuedBytes: 0, unfinishedCount: 0 };
 /** How long the last answers may take to be sent when the process stops. */
 const FLUSH_TIMEOUT_MS = 500;
 export interface GrpcFrontOptions {
-  /** For logs, metrics and errors: "client" or "admin". */
+  /** The port's name in logs, metrics and errors: "client" or "admin". */
   readonly port: string;
   readonly address: HostPort;
   readonly requestBytesMax: number;
-  /** For all requests together, and as much for streams. Default 64 MiB, or two large requests. */
+  /**
+   * The memory limit for all unary requests together; streams get as much again. The default is 64
+   * MiB. The limit is raised if two requests of the maximum size would not fit.
+   */
   readonly requestsBytesMax?: number;
   readonly requestTimeoutMs: number;
   readonly connectionsMax: number;
   readonly connectionStreamsMax: number;
-  /** Default DEFAULT_RECEIVE_WINDOWS. */
+  /** The HTTP/2 flow control windows. The default is DEFAULT_RECEIVE_WINDOWS. */
   readonly windows?: ReceiveWindows;
 }
 
 export interface GrpcFrontDependencies {
   readonly services: readonly RpcService[];
-  /** Health and reflection. A drain does not wait for their calls. */
+  /** The health and reflection services. A graceful stop does not wait for their calls. */
   readonly extensions: readonly RpcService[];
-  /** Answers HTTP/1.1, and HTTP/2 without gRPC. Without it both are refused. */
+  /**
+   * Serves HTTP/1.1 requests, and HTTP/2 requests that are not gRPC. If missing, both are refused.
+   */
   readonly http?: HttpService;
-  /** Accepts TLS, and may refuse plaintext. Without it only plaintext is accepted. */
+  /** Accepts TLS connections, and may refuse plaintext. If missing, only plaintext is accepted. */
   readonly entrance?: Entrance;
   readonly clock: Clock;
   /** Aborted when the process stops. */
@@ -74,27 +80,27 @@ export interface GrpcFrontDependencies {
 
 interface Connection {
   readonly http2: Http2Connection;
-  /** Timer for the handshake, then for the next sign that the client is alive. */
+  /** First limits the time for the handshake, and afterwards drives the keepalive check. */
   timer: Disposable;
 }
 
 interface Acceptance {
   /** Called when the client has shown that it may use the port. */
   readonly onAdmitted: (() => void) | undefined;
-  /** Null in plaintext. */
+  /** Who the client's TLS certificate says it is, or null for a plaintext connection. */
   readonly identity: Identity | null;
 }
 
-/** A connection that has not shown yet what it speaks, or is in its TLS handshake. */
+/** A connection whose protocol is not known yet, or that is still in its TLS handshake. */
 interface UnservedConnection {
   onDrain: () => void;
   end(): void;
 }
 
 /**
- * Serves RpcServices as gRPC on the connections of `http2/`; no other part of the program uses
- * their streams. Other requests go to an HttpService, if the port has one. The number of
- * connections is limited, whatever they speak.
+ * The gRPC server of one port. It serves RpcServices on our own HTTP/2 implementation in `http2/`,
+ * and passes other requests to an HttpService if the port has one. It limits the number of
+ * connections, whatever protocol they use.
  */
 export class GrpcFront {
   readonly #options: GrpcFrontOptions;
@@ -103,15 +109,15 @@ export class GrpcFront {
   readonly #calls: CallServer;
   readonly #connections = new Set<Connection>();
   readonly #unserved = new Map<Socket, UnservedConnection>();
-  /** Null if anybody may call some service of the port. */
+  /** Limits connections that have not shown the token yet. Null if some service needs no token. */
   readonly #unproven: UnprovenConnections | null;
   readonly #http1: Http1Server | null;
   readonly #timers: DeadlineTimers;
   readonly #slabs = new SlabPool();
   #isDraining = false;
   /**
-   * Set while draining. They are called when the last call was answered and when the last
-   * connection is closed.
+   * These two callbacks are set during a graceful stop. The first is called when the last call has
+   * been answered, and the second when the last connection has closed.
    */
   #notifyAnswered: (() => void) | null = null;
   #notifyClosed: (() => void) | null = null;
@@ -171,7 +177,7 @@ export class GrpcFront {
     this.#listener.on("drop", () => this.#countRefused());
   }
 
-  /** @throws ListenError */
+  /** Starts to listen, and returns the address that was bound. @throws ListenError */
   async start(): Promise<HostPort> {
     return await listen(this.#listener, {
       purpose: `${this.#options.port} gRPC`,
@@ -231,7 +237,10 @@ export class GrpcFront {
     }
   }
 
-  /** With an identity, the connection was decrypted, so the entrance has accepted it already. */
+  /**
+   * Finds out a new connection's protocol, and passes it to the matching server. A connection with
+   * an identity has already been accepted and decrypted by the entrance.
+   */
   #accept(socket: Socket, acceptance: Acceptance): void {
     const { onAdmitted, identity } = acceptance;
     const entrance = identity === null ? this.#dependencies.entrance : undefined;
@@ -262,7 +271,7 @@ export class GrpcFront {
     };
   }
 
-  /** Counts the connection, and limits the time, until somebody serves it. */
+  /** Tracks a connection until a server takes it over, and closes it if that takes too long. */
   #awaitServer(socket: Socket, deadlineMs: number): UnservedConnection {
     const timer = this.#timers.add(deadlineMs, () => {
       this.#countRefused();
@@ -280,7 +289,7 @@ export class GrpcFront {
         this.#unserved.delete(socket);
       },
     };
-    // The server of the connection also listens for errors.
+    // This listener covers the time until a server takes over the connection and adds its own.
     socket.on("error", () => socket.destroy());
     socket.once("close", closed);
     this.#unserved.set(socket, wait);
@@ -299,7 +308,7 @@ export class GrpcFront {
     }
   }
 
-  /** Requests that are not gRPC. */
+  /** Passes a request that is not gRPC to the port's HTTP service. */
   async #serveHttp(exchange: HttpExchange, load: ConnectionLoad): Promise<void> {
     const { http, logger } = this.#dependencies;
     try {

@@ -33,7 +33,7 @@ export function parseTimeout(value: string): number {
   return Number(match[1]) * unitMs;
 }
 
-/** The prefix of an uncompressed message: the flag and the length. */
+/** Returns the five bytes that precede an uncompressed gRPC message: the flag and the length. */
 export function messagePrefix({ byteLength }: { readonly byteLength: number }): Buffer {
   const prefix = Buffer.allocUnsafe(PREFIX_BYTES);
   prefix[0] = 0;
@@ -61,7 +61,7 @@ export function wholeMessage(bytes: Buffer, messageBytesMax: number): WireMessag
   return { isCompressed: bytes[0] === 1, bytes: ownedPart(bytes.subarray(PREFIX_BYTES)) };
 }
 
-/** A copy, if the bytes would keep much more memory alive than they need. */
+/** Copies the bytes if they are a small view of a large buffer, so that it can be freed. */
 export function ownedPart(bytes: Buffer): Buffer {
   const sharedBytes = bytes.buffer.byteLength;
   return sharedBytes > SHARED_BYTES_MAX && bytes.length * 4 < sharedBytes
@@ -100,8 +100,9 @@ export function decodeStatusMessage(text: string): string {
 }
 
 /**
- * Splits the body of a call into messages. It buffers at most twice one message of the allowed size
- * and one chunk. An announced length gets no more than twice what a message has really had.
+ * Splits the body of a call into gRPC messages. It buffers at most twice the maximum message size,
+ * plus one chunk. It does not trust an announced length: the buffer grows to at most twice the size
+ * that a message has actually reached.
  */
 export class MessageReader {
   readonly #messageBytesMax: number;
@@ -111,21 +112,22 @@ export class MessageReader {
    */
   #held: Buffer = NOTHING;
   #heldBytes = 0;
-  /** Of the messages so far. */
+  /** The size of the longest complete message so far. */
   #longestBytes = 0;
 
   constructor(options: { readonly messageBytesMax: number }) {
     this.#messageBytesMax = options.messageBytesMax;
   }
 
-  /** Buffered bytes of an incomplete message. */
+  /** The size of the buffer that holds an incomplete message. */
   get heldBytes(): number {
     return this.#held.byteLength;
   }
 
   /**
-   * The messages that this chunk completes; they share its memory. To be read to the end. One by
-   * one, because 100,000 empty ones fit into a window.
+   * Yields the messages that this chunk completes; they share the chunk's memory. The caller must
+   * iterate to the end. This is a generator because 100,000 empty messages fit into one flow
+   * control window.
    *
    * @throws RpcError RESOURCE_EXHAUSTED as soon as a message announces a length beyond the limit.
    */
@@ -149,7 +151,7 @@ export class MessageReader {
     }
   }
 
-  /** Null if the first message of these bytes is incomplete. */
+  /** Returns the offset at which the first message ends, or null if that message is incomplete. */
   #endIn(bytes: Buffer): number | null {
     if (bytes.byteLength < PREFIX_BYTES) {
       return null;
@@ -183,8 +185,9 @@ export class MessageReader {
   }
 
   /**
-   * Twice as much as now or as an earlier message, but no more than this one will need. So the
-   * messages of a stream, such as a leader's entries, are copied only once.
+   * Chooses the new size of the buffer: twice its present size or that of the longest earlier
+   * message, but no more than the current message needs. As a result, the similar messages of a
+   * stream, such as a leader's entries, are copied only once.
    */
   #sizeAhead(added: Buffer): number {
     const [start, known] =
@@ -224,7 +227,7 @@ export async function decompress(
     const unzip = encoding === "gzip" ? gunzip : inflate;
     unzip(message.bytes, { maxOutputLength: messageBytesMax }, (cause, bytes) => {
       if (cause === null) {
-        // The memory of a small result is that of a whole chunk.
+        // A small result is a view of one of zlib's large output chunks, so it is copied.
         resolve(bytes.length * 4 < bytes.buffer.byteLength ? Buffer.from(bytes) : bytes);
       } else if ("code" in cause && cause.code === "ERR_BUFFER_TOO_LARGE") {
         const sentence = `Received message that decompresses to a size larger than ${messageBytesMax}`;

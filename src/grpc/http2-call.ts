@@ -42,7 +42,7 @@ export interface Http2CallDependencies {
   readonly timers: DeadlineTimers;
   readonly stopping: AbortSignal;
   readonly traffic: MessageTraffic;
-  /** Null for a call that is refused at once. */
+  /** The port's request memory. It is null for a call that is refused at once. */
   readonly memory: RequestMemory | null;
   readonly inflateTurns: InflateQueue;
   readonly identity: Identity | null;
@@ -64,7 +64,7 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
   protected readonly timers: DeadlineTimers;
   protected readonly traffic: MessageTraffic;
   readonly #inflateTurns: InflateQueue;
-  /** Null once nothing is counted any more. */
+  /** The port's request memory. It becomes null once this call has released its share. */
   #memory: RequestMemory | null;
   #heldBytes = 0;
   older: Arriving | null = null;
@@ -73,7 +73,7 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
   #signalTimer: Disposable | null = null;
   #clientTimer: Disposable | null = null;
   #trailers: ResponseField[] | null = null;
-  /** Null until `onEnd` is called. */
+  /** The callbacks that were passed to `onEnd`, or null if there never were any. */
   #endCallbacks: (() => void)[] | null = null;
   #hasBegun = false;
   #isStatusSent = false;
@@ -125,7 +125,7 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
     this.#settleEnd();
   }
 
-  /** True if the call is answered, the answer is not sent yet, and somebody waits for that. */
+  /** True if the response is complete but not sent yet, and an `onEnd` callback waits for that. */
   get isAnswerHeld(): boolean {
     return this.#endCallbacks !== null && this.#isAnswered && !this.#hasLeft;
   }
@@ -248,7 +248,7 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
     this.stream.write({ head: messagePrefix(message), body: message });
   }
 
-  /** Begins a message whose parts are written to the stream. */
+  /** Writes the prefix of a message. The caller then writes the message's parts to the stream. */
   protected beginMessage(message: { readonly byteLength: number }): void {
     this.#begin();
     this.traffic.sentBytes += message.byteLength;
@@ -256,7 +256,7 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
   }
 
   /**
-   * Counts what the messages of the client take now.
+   * Reserves request memory for this call, whose messages now take `messageBytes`.
    *
    * @throws RpcError RESOURCE_EXHAUSTED if all requests together exceed their memory.
    */
@@ -268,7 +268,7 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
     }
   }
 
-  /** Others may have the memory of this call while it is incomplete. */
+  /** Marks the request as incomplete, so that it can be evicted when others need its memory. */
   protected arrive(): void {
     this.#memory?.enter(this);
   }
@@ -277,7 +277,10 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
     this.#memory?.leave(this);
   }
 
-  /** `hold` counts the memory of the result, also before it is there. */
+  /**
+   * Decompresses a message. `hold` is called to reserve memory for the result: first for the
+   * largest possible size, and then for the actual one.
+   */
   protected async decompress(
     message: WireMessage,
     hold: (inflatedBytes: number) => void,
@@ -314,8 +317,8 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
   }
 
   /**
-   * The reason is an RpcError, so that a method that rethrows it fails with a status and not as a
-   * bug.
+   * Aborts the call's signal. The reason is an RpcError, so that a method that rethrows it fails
+   * with a gRPC status and is not logged as a bug.
    */
   #cancel(): void {
     this.#abort?.abort(new RpcError(RPC_CODE.CANCELLED, "the client ended the call"));

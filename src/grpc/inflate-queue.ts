@@ -1,15 +1,15 @@
 /**
- * While a message is decompressed, the memory of a whole one is reserved for it, because its size
- * is not known. So only a few are decompressed at a time.
+ * The most messages that are decompressed at a time. It is small because each one reserves memory
+ * for the largest possible message, since its size is not known in advance.
  */
 const RUNNING_MAX = 2;
 
-/** Lets compressed messages wait for their turn, in the order of their arrival. */
+/** Limits how many messages are decompressed at once. The others wait in order of arrival. */
 export class InflateQueue {
   #running = 0;
   #waiting: (() => void)[] = [];
 
-  /** The turn ends when the result is disposed of. */
+  /** Waits for a free decompression slot. Dispose of the result to release the slot. */
   async begin(): Promise<Disposable> {
     if (this.#running < RUNNING_MAX) {
       this.#running += 1;
@@ -21,7 +21,7 @@ export class InflateQueue {
     return { [Symbol.dispose]: () => this.#end() };
   }
 
-  /** The next one takes over the place. */
+  /** Hands the released slot to the next waiting message, if there is one. */
   #end(): void {
     const next = this.#waiting.shift();
     if (next === undefined) {

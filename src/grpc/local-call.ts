@@ -6,13 +6,13 @@ import type { Http2StreamListener, ResponseStream } from "./http2/http2-stream.t
 import { RequestHeaders } from "./http2/request-headers.ts";
 import { RPC_CODE, RpcError, rpcCodeOf } from "./rpc-error.ts";
 
-/** Requests that the service has not read yet; as much as HTTP/2 allows a stream. */
+/** The most request bytes that the service may leave unread. It matches HTTP/2's stream window. */
 const UNREAD_BYTES_MAX = 512 * 1024;
 
 export interface LocalCallOptions {
-  /** `/PACKAGE.SERVICE/METHOD`. */
+  /** The method to call, as `/PACKAGE.SERVICE/METHOD`. */
   readonly path: string;
-  /** Names in lower case. `grpc-timeout` limits the call. */
+  /** The call's metadata, with names in lower case. `grpc-timeout` sets the call's deadline. */
   readonly metadata: Readonly<Record<string, string>>;
   /** The client's address, for logs. */
   readonly peerName: string;
@@ -27,14 +27,14 @@ export interface LocalCallOptions {
 export class LocalCall implements ResponseStream {
   readonly headers: RequestHeaders;
   readonly peerName: string;
-  /** Each answer becomes one document. */
+  /** Responses must not be written in parts, because each one is converted to one JSON document. */
   readonly takesParts = false;
   readonly #destroyConnection: () => void;
   #listener: Http2StreamListener | null = null;
   readonly #answers: Uint8Array[] = [];
   #queuedBytes = 0;
   #unreadBytes = 0;
-  /** Null until the call has ended. */
+  /** How the call has ended, or null while it is still running. */
   #outcome: { readonly error: RpcError | null } | null = null;
   #isRemoteEnded = false;
   #isClosed = false;
@@ -84,10 +84,10 @@ export class LocalCall implements ResponseStream {
   }
 
   /**
-   * The answers, one at a time: the service continues when the next one is asked for. To be read
-   * exactly once, even if only the status matters; a caller that stops early cancels the call.
+   * Yields the responses. The service continues only when the next one is requested. The caller
+   * must iterate exactly once, even if only the status matters; stopping early cancels the call.
    *
-   * @throws RpcError after the last one if the call failed.
+   * @throws RpcError after the last response if the call failed.
    */
   async *answers(): AsyncIterable<Uint8Array> {
     try {
@@ -112,7 +112,9 @@ export class LocalCall implements ResponseStream {
     }
   }
 
-  /** The client is gone. Does nothing once the call has ended. */
+  /**
+   * Cancels the call because its client has gone. A call that has already ended keeps its status.
+   */
   cancel(): void {
     this.#finish(new RpcError(RPC_CODE.CANCELLED, "the client ended the call"));
     if (!this.#isClosed) {
@@ -163,7 +165,9 @@ export class LocalCall implements ResponseStream {
     this.#finish(statusOf(block));
   }
 
-  /** The server does that when the client's own deadline has passed. */
+  /**
+   * Fails the call with DEADLINE_EXCEEDED. The server resets a call when its deadline has passed.
+   */
   reset(): void {
     this.#finish(
       new RpcError(RPC_CODE.DEADLINE_EXCEEDED, "the call was not answered before its deadline"),
@@ -193,7 +197,7 @@ export class LocalCall implements ResponseStream {
   }
 }
 
-/** Null for OK. */
+/** Converts gRPC trailers to an error, or to null if the status is OK. */
 function statusOf({ fields }: HeaderBlock): RpcError | null {
   const find = (wanted: string): string => fields.find(({ name }) => name === wanted)?.value ?? "";
   const code = rpcCodeOf(Number(find("grpc-status"))) ?? RPC_CODE.UNKNOWN;

@@ -3,7 +3,7 @@ import { RPC_CODE, RpcError } from "./rpc-error.ts";
 import type { ChannelSecurity } from "./unary-client.ts";
 
 /**
- * For channels to members. Null: plaintext.
+ * Returns the TLS settings for a gRPC channel to a member, or null for plaintext.
  *
  * @throws RpcError UNAVAILABLE if members must use TLS and this program cannot.
  */

@@ -1,12 +1,15 @@
 import { yieldToIo } from "../utils/clock.ts";
 
-/** Messages, or KiB of them, that all streams of a port may process in one turn. */
+/**
+ * The budget of all streams of a port for one event loop iteration. Each message costs one unit,
+ * plus one for each KiB of its size.
+ */
 export const MESSAGES_PER_TURN = 1000;
 const UNIT_BYTES = 1024;
 
 /**
- * Divides the messages that arrive on streams among turns of the event loop. A client can send
- * 100,000 tiny ones at once; without pauses, nothing else would happen until all are processed.
+ * Spreads the messages that arrive on streams over event loop iterations. A client can send 100,000
+ * tiny messages at once; without pauses, nothing else would run until all are processed.
  */
 export class MessagePacer {
   readonly #yieldToIo: () => Promise<void>;
@@ -18,8 +21,8 @@ export class MessagePacer {
   }
 
   /**
-   * Null if a message of this size may be processed now; else a promise for the next turn, after
-   * which the caller asks again.
+   * Returns null if a message of this size may be processed now. Otherwise it returns a promise for
+   * the next event loop iteration, after which the caller must ask again.
    */
   take(bytes: number): Promise<void> | null {
     this.#next ??= this.#yieldToIo().then(() => {

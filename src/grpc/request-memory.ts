@@ -4,20 +4,21 @@ import { RPC_CODE, RpcError } from "./rpc-error.ts";
 export const CALL_BYTES = 2048;
 
 /**
- * Something incomplete that a client has sent: nobody can work on it yet. `RequestMemory` uses the
- * two neighbours, so that a request needs no other object there.
+ * A request or frame that has only partly arrived, so that nobody can work on it yet. `older` and
+ * `newer` link it into RequestMemory's list, which saves allocating a list node.
  */
 export interface Arriving {
   older: Arriving | null;
   newer: Arriving | null;
-  /** Refuses it and frees its memory at once. */
+  /** Fails this incomplete request, and frees its memory at once. */
   giveUp(error: RpcError): void;
 }
 
 /**
  * Counts the memory of all requests of a port, from their first byte until they are answered. When
- * it is used up, the oldest incomplete requests are given up: complete ones become free by
- * themselves, and a client that sends halves could keep others out for ever.
+ * the memory is used up, the oldest incomplete requests are evicted. Complete requests free their
+ * memory by themselves, but a client that never finishes its requests could lock others out
+ * indefinitely.
  */
 export class RequestMemory {
   readonly #bytesMax: number;
@@ -33,16 +34,16 @@ export class RequestMemory {
     return this.#bytesMax;
   }
 
-  /** Counted now. */
+  /** The number of bytes that are reserved now. */
   get bytes(): number {
     return this.#bytes;
   }
 
   /**
-   * Counts `bytes` more, or fewer if negative.
+   * Reserves `bytes` of memory, or releases memory if the number is negative.
    *
-   * @param by is never given up for itself.
-   * @throws RpcError RESOURCE_EXHAUSTED if too little is left; nothing is counted then.
+   * @param by The request that needs the memory. It is never evicted to make room for itself.
+   * @throws RpcError RESOURCE_EXHAUSTED if too little is left. Nothing is reserved in that case.
    */
   take(bytes: number, by: Arriving | null = null): void {
     if (bytes > 0) {
@@ -62,7 +63,7 @@ export class RequestMemory {
     }
   }
 
-  /** Adds an incomplete request. */
+  /** Adds an incomplete request to the list of those that can be evicted. */
   enter(request: Arriving): void {
     request.older = this.#newest;
     if (this.#newest === null) {
@@ -73,7 +74,7 @@ export class RequestMemory {
     this.#newest = request;
   }
 
-  /** The request is complete, or over. Idempotent. */
+  /** Removes a request that is complete or has ended from the eviction list. It may be repeated. */
   leave(request: Arriving): void {
     const { older, newer } = request;
     if (older !== null) {

@@ -1,4 +1,4 @@
-/** google.rpc.Code. */
+/** The status codes of gRPC, as defined by google.rpc.Code. */
 export const RPC_CODE = {
   OK: 0,
   CANCELLED: 1,
@@ -34,20 +34,20 @@ function isCodeName(name: string): name is RpcCodeName {
 
 const CODES: readonly RpcCode[] = Object.values(RPC_CODE);
 
-/** Null if the value is not a code. */
+/** Returns the value as a gRPC status code, or null if it is not one. */
 export function rpcCodeOf(value: unknown): RpcCode | null {
   return CODES.find((code) => code === value) ?? null;
 }
 
-/** For people, metrics and logs. */
+/** Returns the name of a status code, such as NOT_FOUND, for messages, metrics and logs. */
 export function rpcCodeName(code: number): RpcCodeName {
   return NAMES.get(code) ?? "UNKNOWN";
 }
 
 /**
- * The failure of a call, as its client sees it. It has no stack trace, which would take longer to
- * collect than a whole call: many clients end a stream by cancelling it. A bug is its `cause`, with
- * a trace of its own.
+ * The failure of a call, as its client sees it. It has no stack trace, because collecting one takes
+ * longer than a whole call, and many clients end a stream by cancelling it. If a bug caused the
+ * failure, that error is the `cause`, and has its own stack trace.
  */
 export class RpcError extends Error {
   override readonly name = "RpcError";
@@ -69,7 +69,10 @@ export class RpcError extends Error {
   }
 }
 
-/** Every error that is not an RpcError is a bug: the client learns only where to look. */
+/**
+ * Converts any error to an RpcError. Other errors are bugs, so the client only gets INTERNAL and a
+ * pointer to the node's log.
+ */
 export function toInternalError(error: unknown): RpcError {
   return error instanceof RpcError
     ? error

@@ -12,8 +12,9 @@ import { UntilStopped } from "./until-stopped.ts";
  */
 export interface RpcContext {
   /**
-   * On the clock's scale: the earlier of the client's deadline and the server's own. A stream has
-   * only the client's, so it can be infinite.
+   * The call's deadline as a time of the monotonic Clock. It is the earlier of the client's
+   * deadline and the server's own. A stream has only the client's deadline, so the value can be
+   * infinite.
    */
   readonly deadlineMs: number;
   /**
@@ -22,8 +23,8 @@ export interface RpcContext {
    */
   readonly signal: AbortSignal;
   /**
-   * Aborted when the server itself ends a stream, before its client does; missing where it never
-   * will. `signal` includes it, but has to be created for each call that asks for it.
+   * Aborted when the server ends a stream before its client does. It is missing if the server never
+   * will. `signal` is aborted then too, but costs an allocation for each call that uses it.
    */
   readonly serverLimit?: AbortSignal;
   /** Aborted when the process stops: a stream then reads no new requests and ends. */
@@ -34,9 +35,12 @@ export interface RpcContext {
   readonly peer?: string;
   /** What the client's certificate says; null without one, and for calls within the process. */
   readonly identity: Identity | null;
-  /** Set before the method is called, if its port has users; null while nobody needs to be one. */
+  /**
+   * The authenticated user, which is set before the method is called. It is null if the port has no
+   * users, or authentication is off.
+   */
   caller: Caller | null;
-  /** The first value of a text header; `name` is in lower case. */
+  /** Returns the first value of a text header. `name` must be in lower case. */
   header(name: string): string | null;
   /** Sets a trailer, which is sent with the status, also when the call fails. */
   setTrailer(name: string, value: string): void;
@@ -54,15 +58,17 @@ export interface RpcContext {
   readonly takesParts?: boolean;
 }
 
-/** An answer that is never in memory as a whole. */
+/** A response that is produced in parts, so that it is never in memory as a whole. */
 export interface DividedAnswer {
-  /** Of all parts together. */
+  /** The total size of all parts. */
   readonly byteLength: number;
-  /** Each is asked for when the client has taken the one before. Read once, or never. */
+  /**
+   * Yields each part once the client has received the previous one. It is iterated at most once.
+   */
   readonly parts: AsyncIterable<Uint8Array>;
 }
 
-/** What a method is to its clients, as metrics of gRPC name it. */
+/** The type of a gRPC method, under the name that gRPC's standard metrics use. */
 export type RpcShape = "unary" | "server_stream" | "bidi_stream";
 
 /**
@@ -78,7 +84,7 @@ export type RpcMethod =
   | {
       readonly kind: "stream";
       readonly name: string;
-      /** Default `bidi_stream`. */
+      /** The method's type in metrics. The default is `bidi_stream`. */
       readonly shape?: RpcShape;
       /**
        * The server pulls the next answer when the previous one was sent, which gives backpressure
@@ -88,12 +94,14 @@ export type RpcMethod =
     };
 
 export interface RpcService {
-  /** Includes the package: `etcdserverpb.KV`. */
+  /** The service's full name including its package, such as `etcdserverpb.KV`. */
   readonly name: string;
   readonly methods: readonly RpcMethod[];
   /**
-   * Decides by the headers of a call, before anything of its messages is in memory, whether it may
-   * be made. Missing if anybody may. @throws RpcError
+   * Checks a call's headers before any of its messages is read into memory. It is missing if
+   * anybody may call the service.
+   *
+   * @throws RpcError if the call is not allowed.
    */
   readonly admit?: (call: Pick<RpcContext, "header">) => void;
   /**
@@ -103,7 +111,7 @@ export interface RpcService {
   readonly toStatus?: (error: unknown) => RpcError;
 }
 
-/** A message type from gen/. */
+/** The encoder and decoder of a protobuf message type, as generated in `gen/`. */
 export interface MessageCodec<Decoded, Encoded> {
   decode(bytes: Uint8Array | Reader): Decoded;
   encode(message: Encoded): { finish(): Uint8Array };
@@ -133,7 +141,7 @@ function decodeRequest<Request>(
   }
 }
 
-/** One request, one response. */
+/** Defines a method with one request and one response. */
 export function unaryMethod<Request, Response>(
   codecs: Omit<MethodCodecs<Request, Response>, "response"> & {
     readonly response: { encode(message: Response): { finish(): Uint8Array | DividedAnswer } };
@@ -149,8 +157,8 @@ export function unaryMethod<Request, Response>(
 }
 
 /**
- * One request, one response, without a time limit of the server: only the client's own deadline
- * counts, and a stopping process does not wait for it. To the client it is a unary call.
+ * Defines a unary method that has no server-side timeout. Only the client's deadline applies, and a
+ * graceful stop aborts the call instead of waiting for it.
  */
 export function longUnaryMethod<Request, Response>(
   codecs: MethodCodecs<Request, Response>,
@@ -167,7 +175,11 @@ export function longUnaryMethod<Request, Response>(
   return streamMethod({ ...codecs, shape: "unary" }, answer);
 }
 
-/** @throws RpcError if the client of `method` ends its side without a request. */
+/**
+ * Returns the first request of a stream.
+ *
+ * @throws RpcError if the client of `method` ends its side without a request.
+ */
 export async function onlyRequest<Request>(
   method: string,
   requests: AsyncIterable<Request>,
@@ -179,7 +191,7 @@ export async function onlyRequest<Request>(
   return first.value;
 }
 
-/** The same call with another signal. */
+/** Returns a copy of a call's context that has a different abort signal. */
 export function withSignal(context: RpcContext, signal: AbortSignal): RpcContext {
   return {
     deadlineMs: context.deadlineMs,
@@ -195,7 +207,7 @@ export function withSignal(context: RpcContext, signal: AbortSignal): RpcContext
   };
 }
 
-/** Any number of requests, any number of responses. */
+/** Defines a streaming method, with any number of requests and responses. */
 export function streamMethod<Request, Response>(
   codecs: MethodCodecs<Request, Response> & { readonly shape?: RpcShape },
   call: (requests: AsyncIterable<Request>, context: RpcContext) => AsyncIterable<Response>,
@@ -235,8 +247,8 @@ export function checkInteger(value: number, field: string): number {
 }
 
 /**
- * For a limit or a bound, which may be any 64-bit number: clients say "all" by the largest. No
- * count or revision reaches 2^53 - 1, so that stands for all above it.
+ * Clamps a 64-bit limit or bound to the safe integers. Clients send the largest 64-bit number to
+ * mean "all", and no count or revision reaches 2^53 - 1, so clamping keeps that meaning.
  */
 export function nearestInteger(value: number): number {
   return Math.min(Math.max(value, Number.MIN_SAFE_INTEGER), Number.MAX_SAFE_INTEGER);

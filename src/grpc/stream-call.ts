@@ -7,13 +7,13 @@ import type { MessagePacer } from "./message-pacer.ts";
 import { RPC_CODE, RpcError, toInternalError } from "./rpc-error.ts";
 
 /**
- * Received pieces that may wait to be read; beyond it they are merged, because tiny pieces take far
- * more memory than the client's window counts.
+ * The most received pieces that may wait to be read. Beyond this number they are merged, because
+ * tiny pieces take far more memory than flow control accounts for.
  */
 export const PIECES_MAX = 256;
-/** Memory of a piece besides its octets. */
+/** The estimated memory overhead of one received piece, in addition to its data. */
 const PIECE_BYTES = 256;
-/** How long a client may take nothing while the process waits for the end of its calls. */
+/** During a graceful stop, a stream is ended if its client reads nothing for this long. */
 const STOPPING_TAKE_MS = 1000;
 
 export interface StreamCallDependencies extends Http2CallDependencies {
@@ -24,10 +24,12 @@ export interface StreamCallDependencies extends Http2CallDependencies {
 export class StreamCall extends Http2Call {
   readonly #messageTurns: MessagePacer;
   readonly #reader: MessageReader;
-  /** Received but not read yet; the client's window bounds it, and the memory of all requests. */
+  /**
+   * The pieces that were received but not read yet. Flow control and the request memory limit them.
+   */
   #pieces: Buffer[] = [];
   #piecesBytes = 0;
-  /** The message that the method works on, and the others of its piece. */
+  /** The memory of the message that the method is working on, and of the piece that it came in. */
   #messagesBytes = 0;
   #inflatedBytes = 0;
   #isArriving = false;
@@ -46,7 +48,7 @@ export class StreamCall extends Http2Call {
     this.#reader = new MessageReader(options);
   }
 
-  /** The requests, one at a time. Those that are not read yet are held back by flow control. */
+  /** Yields the requests one at a time. Flow control holds back those that are not read yet. */
   async *readRequests(): AsyncIterable<Uint8Array> {
     try {
       for (;;) {
@@ -156,7 +158,11 @@ export class StreamCall extends Http2Call {
     this.#count();
   }
 
-  /** @throws RpcError RESOURCE_EXHAUSTED */
+  /**
+   * Updates this call's share of the request memory.
+   *
+   * @throws RpcError RESOURCE_EXHAUSTED if all requests together exceed their memory.
+   */
   #count(): void {
     const partBytes = this.#reader.heldBytes;
     const unreadBytes = this.#piecesBytes + PIECE_BYTES * this.#pieces.length;

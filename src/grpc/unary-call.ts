@@ -10,9 +10,9 @@ const NOTHING = new Uint8Array(0);
 
 /** Receives the requests of a unary method. */
 export interface UnaryListener {
-  /** The client has sent its one request and closed its side. */
+  /** Called when the client has sent its one request and closed its side of the stream. */
   requested(call: UnaryCall, request: Uint8Array): void;
-  /** No valid request arrived; `error` tells why. */
+  /** Called if no valid request arrived. `error` says why. */
   failed(call: UnaryCall, error: unknown): void;
 }
 
@@ -23,7 +23,7 @@ export interface UnaryCallDependencies extends Http2CallDependencies {
 /** A call with one request. */
 export class UnaryCall extends Http2Call {
   readonly #dependencies: UnaryCallDependencies;
-  /** Null while every message has arrived whole in one piece. */
+  /** Reassembles a request that arrives in several pieces. It is null until that is needed. */
   #reader: MessageReader | null = null;
   #request: WireMessage | null = null;
   /** True once the listener owns the call and will close it. */
@@ -37,10 +37,11 @@ export class UnaryCall extends Http2Call {
   }
 
   /**
-   * Sends the single answer part by part, as the client takes it, with its status. A client that
-   * takes no part within `takeTimeoutMs` is disconnected.
+   * Sends the response part by part, as fast as the client reads it, and then the status. A client
+   * that reads no part within `takeTimeoutMs` is disconnected.
    *
-   * @throws what reading a part throws. The client is then told that the answer is incomplete.
+   * @throws the error from producing a part. The stream is then reset, so the client knows that the
+   * response is incomplete.
    */
   async answerInParts(
     answer: DividedAnswer,
@@ -59,7 +60,7 @@ export class UnaryCall extends Http2Call {
         }
       }
     } catch (error) {
-      // No status can follow half a message.
+      // A status cannot follow an incomplete message, so the stream is reset instead.
       this.stream.reset(ERROR_CODE.INTERNAL_ERROR);
       throw error;
     }

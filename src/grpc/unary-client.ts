@@ -11,11 +11,10 @@ import { expectOneOf } from "../tls/certificate-hosts.ts";
 import { parseHostPort } from "../utils/host-port.ts";
 import { onAbort } from "../utils/on-abort.ts";
 
-/** What a call fails with: a ServiceError of grpc-js. */
+/** The error of a failed client call. It has the shape of grpc-js's ServiceError. */
 export interface CallError extends Error {
-  /** One of RPC_CODE. */
+  /** The gRPC status code, which is one of RPC_CODE. */
   readonly code: number;
-  /** The status message. */
   readonly details: string;
   readonly metadata: Metadata;
 }
@@ -23,13 +22,16 @@ export interface CallError extends Error {
 /** How a client calls a unary method. */
 export interface ClientMethod<Request, Response> {
   readonly name: string;
-  /** `/package.Service/Method`. */
+  /** The method's path, as `/package.Service/Method`. */
   readonly path: string;
   readonly encode: (request: Request) => Uint8Array;
   readonly decode: (bytes: Uint8Array) => Response;
 }
 
-/** `service` includes the package; the codecs are types from gen/. */
+/**
+ * Describes a unary method for a client. `service` includes the package, and the codecs are message
+ * types from `gen/`.
+ */
 export function clientMethod<Request, Response>(
   service: string,
   name: string,
@@ -55,11 +57,11 @@ export interface ChannelSecurity {
    * the channel's address.
    */
   readonly hosts?: readonly string[];
-  /** False: any certificate will do. */
+  /** If false, the server's certificate is not verified. The default is true. */
   readonly isVerified?: boolean;
 }
 
-/** By the host of the address. */
+/** Caches channel credentials for each TLS setting and host, so that connections can be shared. */
 const credentialsBySecurity = new WeakMap<ChannelSecurity, Map<string, ChannelCredentials>>();
 
 function credentialsOf(security: ChannelSecurity | null, host: string): ChannelCredentials {
@@ -79,22 +81,22 @@ function credentialsOf(security: ChannelSecurity | null, host: string): ChannelC
   return found;
 }
 
-/** A channel to `host:port`, which the caller closes. */
+/** Opens a gRPC channel to `host:port`. The caller must close it. */
 export function openChannel(
   address: string,
   options: {
     /**
-     * Channels to one address may share a connection, also one after another. Wrong for a pod that
-     * may be replaced: it has a new address under the same name.
+     * If true, channels to one address may share a connection, even one after another. Use false
+     * for a pod that may be replaced, because it then has a new IP address under the same name.
      */
     readonly isShared: boolean;
     readonly answerBytesMax?: number;
     /**
-     * Calls fail once the server has given no sign of life for so long. For calls without a
-     * deadline: a machine that is gone does not end its connections.
+     * Calls fail once the server has been silent for this long. Calls without a deadline need this,
+     * because a machine that has died does not close its connections.
      */
     readonly silenceMaxMs?: number;
-    /** Default: plaintext. */
+    /** The channel's TLS settings. By default it uses plaintext. */
     readonly security?: ChannelSecurity | null;
   },
 ): Client {
@@ -119,7 +121,7 @@ export function openChannel(
   });
 }
 
-/** Shows the cluster's token, if there is one. */
+/** Returns call metadata that carries the cluster's token, if there is one. */
 export function tokenMetadata(token: string | undefined): Metadata {
   const metadata = new Metadata();
   if (token !== undefined) {
@@ -129,15 +131,15 @@ export function tokenMetadata(token: string | undefined): Metadata {
 }
 
 /**
- * Rejects with a CallError if the call fails, and with the signal's reason if that was aborted
- * before.
+ * Calls a unary method. It rejects with a CallError if the call fails, and with the signal's reason
+ * if the signal was already aborted.
  */
 export function callUnary<Request, Response>(
   channel: Client,
   call: {
     readonly method: Pick<ClientMethod<Request, Response>, "path" | "encode" | "decode">;
     readonly request: Request;
-    /** In milliseconds since 1970. */
+    /** The call's deadline, as Unix time in milliseconds. */
     readonly deadline: number;
     readonly signal: AbortSignal;
     readonly metadata?: Metadata;

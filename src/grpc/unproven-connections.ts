@@ -1,11 +1,15 @@
 import type { Socket } from "node:net";
 
-/** More than all members, operators and people that connect to a node in the same moment. */
+/**
+ * The most connections that have not shown the token yet. This is more than all members, operators
+ * and people that would connect to a node at the same moment.
+ */
 export const UNPROVEN_MAX = 100;
 
 /**
- * The connections of a port with a token on which nobody has shown it yet. Beyond their limit, the
- * oldest is closed: clients that have the token show it with their first request.
+ * Tracks the connections to a token-protected port that have not shown the token yet. Beyond their
+ * limit the oldest is closed, which is safe because real clients show the token with their first
+ * request.
  */
 export class UnprovenConnections {
   readonly #sockets = new Set<Socket>();
@@ -15,7 +19,7 @@ export class UnprovenConnections {
     this.#onClosed = dependencies.onClosed;
   }
 
-  /** Returns the function to call when the token was shown. */
+  /** Tracks a new connection, and returns the function to call once it has shown the token. */
   add(socket: Socket): () => void {
     const forget = (): void => void this.#sockets.delete(socket);
     socket.once("close", forget);

@@ -2,7 +2,10 @@ import { onSharedAbort } from "../utils/on-abort.ts";
 import { RPC_CODE, RpcError } from "./rpc-error.ts";
 import type { RpcContext } from "./rpc.ts";
 
-/** The signal of a call that lasts long, so that a stopping process does not wait for its end. */
+/**
+ * Provides a signal for a long call that is also aborted when the process stops, so that a graceful
+ * stop does not wait for the call.
+ */
 export class UntilStopped implements Disposable {
   readonly signal: AbortSignal;
   readonly #listening: Disposable;

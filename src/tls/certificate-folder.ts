@@ -18,31 +18,31 @@ const FILES = [CERTIFICATE_FILE, KEY_FILE, TRUSTED_FILE, CLIENT_AUTHORITIES_FILE
 /** How long a changed file may go unnoticed. Each check is one stat for each file. */
 const RECHECK_MS = 1000;
 
-/** A certificate with its key, and whom its owner trusts, all in PEM. */
+/** A certificate with its key and the CAs that its owner trusts, all in PEM. */
 export interface CertificateTexts {
   readonly certificate: string;
   readonly key: string;
-  /** The CAs of members, and of this certificate. */
+  /** The CAs that sign the members' certificates, including this one. */
   readonly trusted: string;
-  /** The CAs of clients; null if there are none. */
+  /** The CAs that sign clients' certificates, or null if there are none. */
   readonly clientAuthorities: string | null;
 }
 
 export interface Credentials extends CertificateTexts {
-  /** SHA-256 of the certificate, and of each that is trusted. */
+  /** These fields hold the SHA-256 fingerprints of the certificate and of each trusted CA. */
   readonly fingerprint: string;
   readonly trustedFingerprints: readonly string[];
-  /** Of the CAs of clients. */
+  /** The SHA-256 fingerprints of the CAs that sign clients' certificates. */
   readonly clientFingerprints: ReadonlySet<string>;
   readonly expiresAtMs: number;
-  /** Names that the certificate is for, with an example for each wildcard. */
+  /** The DNS names that the certificate is valid for. A wildcard is replaced by an example name. */
   readonly names: readonly string[];
 }
 
 /**
- * The certificate that this node shows, read from a folder whose files may change while the process
- * runs (a Secret's volume). The files are taken over together, and only if they belong together:
- * until then the last valid ones stay in force. A folder that is still empty is no error.
+ * Reads this node's certificate from a folder whose files may change while the process runs, such
+ * as a mounted Secret. Changed files are adopted together, and only if they match each other. Until
+ * then the last valid set stays in use. An empty folder is not an error.
  */
 export class CertificateFolder {
   readonly #path: string;
@@ -63,15 +63,17 @@ export class CertificateFolder {
   }
 
   /**
-   * Null until the folder holds a certificate. The object is the same until the files change, so it
-   * can be the key of a cache.
+   * Returns the certificate in use, or null until the folder holds one. It returns the same object
+   * until the files change, so the result can be the key of a cache.
    */
   current(): Credentials | null {
     this.#reloadIfChanged();
     return this.#current;
   }
 
-  /** Why the files as they are now are not in use; null if they are, or if there are none. */
+  /**
+   * The reason why the present files are not in use, or null if they are or the folder is empty.
+   */
   get problem(): string | null {
     this.#reloadIfChanged();
     return this.#problem;
@@ -90,7 +92,7 @@ export class CertificateFolder {
     const path = this.#path;
     try {
       const credentials = readCredentials(path);
-      // Replaced while they were read: the next check reads them again.
+      // If the files were replaced while we read them, the next check reads them again.
       if (this.#filesVersion() !== version) {
         return;
       }
@@ -118,9 +120,9 @@ export class CertificateFolder {
 }
 
 /**
- * Null if the folder holds no certificate.
+ * Reads a certificate folder. Returns null if it holds neither a certificate nor a key.
  *
- * @throws CertificateError
+ * @throws CertificateError if the files are incomplete, damaged or do not match.
  */
 export function readCredentials(path: string): Credentials | null {
   const certificate = readIfPresent(path, CERTIFICATE_FILE);
@@ -139,7 +141,9 @@ export function readCredentials(path: string): Credentials | null {
   return createCredentials({ certificate, key, trusted, clientAuthorities });
 }
 
-/** The contents of the files, by their names. A missing one counts as empty. */
+/**
+ * Picks the certificate, key and CAs out of a map of file contents. A missing file counts as empty.
+ */
 export function textsOf(files: Readonly<Record<string, string | undefined>>): CertificateTexts {
   return {
     certificate: files[CERTIFICATE_FILE] ?? "",
@@ -149,7 +153,7 @@ export function textsOf(files: Readonly<Record<string, string | undefined>>): Ce
   };
 }
 
-/** The reverse of `textsOf`. */
+/** Converts a certificate, its key and its CAs to a map of file contents, by file name. */
 export function filesOf(texts: CertificateTexts): Readonly<Record<string, string>> {
   const { certificate, key, trusted, clientAuthorities } = texts;
   return {
@@ -160,7 +164,7 @@ export function filesOf(texts: CertificateTexts): Readonly<Record<string, string
   };
 }
 
-/** Null if they do not belong together. */
+/** Parses a certificate, its key and its CAs. Returns null if they are damaged or do not match. */
 export function credentialsOf(texts: CertificateTexts): Credentials | null {
   try {
     return createCredentials(texts);
@@ -172,7 +176,11 @@ export function credentialsOf(texts: CertificateTexts): Credentials | null {
   }
 }
 
-/** @throws CertificateError if they do not belong together. */
+/**
+ * Parses a certificate, its key and its CAs.
+ *
+ * @throws CertificateError if they are damaged or do not match.
+ */
 export function createCredentials(texts: CertificateTexts): Credentials {
   const { certificate, trusted, clientAuthorities } = texts;
   const [own] = named(CERTIFICATE_FILE, () => requireCertificates(certificate));

@@ -1,9 +1,9 @@
 import { oneLineName, type Certificate } from "./pem.ts";
 
 /**
- * Why TLS would not accept the first certificate of `chain` from somebody who trusts `trusted`, as
- * the end of a sentence that begins with the certificate; null if it is accepted. It follows the
- * signatures up to any trusted certificate, or, with `rootsOnly`, up to one that signed itself.
+ * Returns why TLS would reject the first certificate of `chain` when it trusts `trusted`, or null
+ * if it would accept it. The text continues a sentence whose subject is the certificate. Signatures
+ * are followed up to any trusted certificate, or with `rootsOnly` up to a self-signed one.
  */
 export function findChainProblem(
   chain: readonly Certificate[],
@@ -19,7 +19,7 @@ export function findChainProblem(
   );
   const reached = new Map(chain.slice(0, 1).map((leaf) => [leaf.fingerprint, leaf]));
   let expired: Certificate | undefined;
-  // A Map also visits what is added meanwhile.
+  // Iterating over a Map also visits the entries that are added during the loop.
   for (const certificate of reached.values()) {
     if (anchors.has(certificate.fingerprint)) {
       return null;

@@ -18,12 +18,16 @@ export interface GivenPem {
 
 /** What a client trusts, and how it identifies itself. */
 interface ClientFiles {
-  /** Default: the CAs of Node.js. */
+  /** The CAs to trust. By default the client trusts those that come with Node.js. */
   readonly ca?: GivenPem | undefined;
   readonly own?: { readonly cert: GivenPem; readonly key: GivenPem } | undefined;
 }
 
-/** @throws CertificateError, a sentence that says which of them cannot be used, and why. */
+/**
+ * Creates the TLS context of a client from the files that a user has given.
+ *
+ * @throws CertificateError that says which file cannot be used, and why.
+ */
 export function createClientContext({ ca, own }: ClientFiles): SecureContext {
   const trusted = ca && writeCertificates(certificatesIn(ca));
   const pair = own && readPair(own);

@@ -20,23 +20,32 @@ import { RefusalLog } from "./refusal-log.ts";
 import { createTrustingServer } from "./trusting-context.ts";
 
 /**
- * A handshake takes more than a millisecond of CPU. If all that wait began in one turn of the event
- * loop, a thousand clients that reconnect would hold up heartbeats until an election begins.
+ * The most TLS handshakes that begin in one event loop iteration. Each takes more than a
+ * millisecond of CPU, so without a limit, a thousand reconnecting clients would delay heartbeats
+ * until an election begins.
  */
 const HANDSHAKES_A_TURN = 4;
 const HANDSHAKE_TIMEOUT_MS = 10_000;
-/** Without P-521 and the like, which cost Node.js 20 several times as much for each handshake. */
+/**
+ * The allowed curves. P-521 and the like are left out, because their handshakes cost several times
+ * as much on Node.js 20.
+ */
 const CURVES = "X25519:P-256:P-384";
 const PROTOCOLS = ["h2", "http/1.1"];
 
 export interface EntranceOptions {
   readonly port: GuardedPort;
-  /** Of those that use TLS, which take ten times the memory. Default: as many as the port has. */
+  /**
+   * The most TLS connections, which take ten times the memory of plaintext ones. By default only
+   * the port's own connection limit applies.
+   */
   readonly connectionsMax?: number;
 }
 
 export interface EntranceDependencies {
-  /** Null if this node has no certificate. Each change of the files gives another object. */
+  /**
+   * Returns the node's certificate, or null if it has none. The object changes when the files do.
+   */
   readonly credentials: () => Credentials | null;
   readonly policy: () => TlsPolicy;
   /** The names and IP addresses of this cluster's members. */
@@ -61,8 +70,8 @@ interface SecureServer {
 }
 
 /**
- * Decides which connections a port accepts, and decrypts those that use TLS. Whoever is refused is
- * disconnected, with the reason in the log.
+ * Decides which connections a port accepts, and decrypts those that use TLS. A refused connection
+ * is closed, and the reason is logged.
  */
 export class Entrance {
   readonly #port: GuardedPort;
@@ -73,7 +82,7 @@ export class Entrance {
   readonly #open = new Map<Socket, Security>();
   readonly #waiting: Handshake[] = [];
   readonly #shaking = new Map<string, Handshake>();
-  /** Connections whose handshake has begun. */
+  /** The number of open connections whose TLS handshake has begun or finished. */
   #tlsCount = 0;
   #secure: SecureServer | null = null;
   #isScheduled = false;
@@ -86,26 +95,26 @@ export class Entrance {
     this.#plaintext = new PlaintextLog(dependencies);
   }
 
-  /** False if the connection was refused, and closed. */
+  /** Decides about a plaintext connection. Returns false if it was refused and closed. */
   admitPlaintext(socket: Socket): boolean {
     return this.#judge(socket, { kind: "plaintext" });
   }
 
   /**
-   * Hands over the decrypted connection, or closes it. `socket` must be paused, with the first
-   * bytes still to be read.
+   * Performs the TLS handshake, and passes the decrypted connection to `admitted` or closes it.
+   * `socket` must be paused, with its first bytes still unread.
    */
   admitTls(socket: Socket, admitted: Handshake["admitted"]): void {
     this.#waiting.push({ socket, peer: nameOf(socket), admitted });
     this.#schedule();
   }
 
-  /** The open connections that use plaintext, or TLS. */
+  /** Counts the open connections of one kind, plaintext or TLS. */
   countOf(kind: Security["kind"]): number {
     return [...this.#open.values()].filter((security) => security.kind === kind).length;
   }
 
-  /** Closes the connections that the policy of now refuses. */
+  /** Closes the open connections that the current policy no longer allows. */
   reconsider(): void {
     for (const [socket, security] of this.#open) {
       this.#judge(socket, security);
@@ -153,7 +162,10 @@ export class Entrance {
     this.#serverFor(credentials).emit("connection", socket);
   }
 
-  /** Connections that are open keep the certificate that they began with. */
+  /**
+   * Returns a TLS server for these credentials, and replaces it when they change. Open connections
+   * keep the certificate that they began with.
+   */
   #serverFor(credentials: Credentials): Server {
     const asksForCertificate =
       this.#port !== "client" ||
@@ -179,12 +191,12 @@ export class Entrance {
         // A resumed session would keep a client's identity beyond the end of its certificate.
         secureOptions: constants.SSL_OP_NO_TICKET,
       },
-      // grpc-go refuses servers without ALPN. Of a list, each socket would keep a copy, and with it
-      // 64 KiB of Buffer's pool.
+      // grpc-go refuses servers without ALPN. We use a callback because each socket would keep its
+      // own copy of a protocol list, and with it 64 KiB of Buffer's pool.
       ALPNCallback: ({ protocols }) => PROTOCOLS.find((protocol) => protocols.includes(protocol)),
       handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
       requestCert: asksForCertificate,
-      // `#judge` decides, so that the log can say why.
+      // `#judge` rejects bad certificates instead of Node.js, so that the log can say why.
       rejectUnauthorized: false,
     });
     const authorities = {
@@ -214,7 +226,7 @@ export class Entrance {
   }
 
   #failed(error: Error, socket: TLSSocket): void {
-    // The client is gone, as port scans and health checks are.
+    // Port scans and health checks just disconnect, which is not worth logging.
     if (errorCode(error) === "ECONNRESET") {
       socket.destroy();
       return;
@@ -238,7 +250,7 @@ export class Entrance {
     return true;
   }
 
-  /** Whether clients may use TLS already, and plaintext still. */
+  /** True during a migration to TLS, when clients may use both TLS and plaintext. */
   #isMoving(): boolean {
     const { credentials, policy } = this.#dependencies;
     return this.#port === "client" && policy().client === "Allow" && credentials() !== null;

@@ -5,7 +5,7 @@ import { findChainProblem } from "./chain.ts";
 import { type Certificate, describeCertificate } from "./pem.ts";
 import type { Identity } from "./policy.ts";
 
-/** Words for what OpenSSL finds wrong with a client's certificate. */
+/** Plain descriptions of OpenSSL's error codes for a client's certificate. */
 const PROBLEMS: Readonly<Record<string, string>> = {
   CERT_HAS_EXPIRED: "the certificate has expired",
   CERT_NOT_YET_VALID: "the certificate is not valid yet",
@@ -14,15 +14,15 @@ const PROBLEMS: Readonly<Record<string, string>> = {
 const OTHER_CA = "the certificate is signed by a CA that this port does not trust";
 
 export interface Authorities {
-  /** Those that sign for clients. */
+  /** The CAs that sign clients' certificates. */
   readonly clientAuthorities: readonly Certificate[];
-  /** Those that sign for members. */
+  /** The CAs that sign members' certificates. */
   readonly memberAuthorities: readonly Certificate[];
 }
 
 /**
- * Whom the other end of a connection has proved to be. The signer counts before the name: an
- * authority for clients cannot make anybody a member.
+ * Identifies the other end of a connection by its certificate. The signer matters more than the
+ * name: a CA that only signs for clients cannot make anybody a member.
  */
 export function identify(
   socket: TLSSocket,
@@ -36,7 +36,7 @@ export function identify(
     return { kind: "none" };
   }
   if (!socket.authorized) {
-    // The types say Error, but it is the code.
+    // Node.js's types declare an Error here, but the value is OpenSSL's error code.
     const code = String(socket.authorizationError);
     return { kind: "invalid", problem: PROBLEMS[code] ?? `${OTHER_CA} (${code})` };
   }
@@ -61,16 +61,18 @@ export function identify(
       };
 }
 
-/** As in etcd, the last one counts. */
+/** Returns the certificate's common name. If it has several, the last one is used, as in etcd. */
 function commonNameOf({ subject }: DetailedPeerCertificate): string | null {
   const names = [subject.CN].flat();
   return names.at(-1) ?? null;
 }
 
-/** The certificate, and those that were sent with it or are trusted. */
+/**
+ * Returns the peer's certificate followed by its issuers, whether they were sent or are trusted.
+ */
 function chainOf(leaf: DetailedPeerCertificate): readonly X509Certificate[] {
   const chain = new Set<DetailedPeerCertificate>();
-  // A root is its own issuer. The types say that there always is one.
+  // A root is its own issuer. An issuer can also be missing, although the types say otherwise.
   for (
     let one: DetailedPeerCertificate | undefined = leaf;
     one !== undefined && !chain.has(one);

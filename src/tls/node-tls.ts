@@ -9,9 +9,9 @@ import type { OutgoingSecurity } from "./secure-socket.ts";
 import { readStoredPolicy, storePolicy } from "./stored-policy.ts";
 
 export interface NodeTlsOptions {
-  /** Where the certificate is; null if this node has none. */
+  /** The folder with the node's certificate, or null if this node has none. */
   readonly certificateDir: string | null;
-  /** Where the policy is stored. */
+  /** The node's data folder, in which the TLS policy is stored. */
   readonly dataDir: string;
 }
 
@@ -22,13 +22,13 @@ export interface NodeTlsDependencies {
   readonly logger: Logger;
 }
 
-/** What the operator learns of a node. */
+/** The TLS state that a node reports to the operator. */
 export interface NodeTlsStatus {
-  /** The one in force. The last one that was set may not be stored yet. */
+  /** The policy in effect. A policy that was set more recently takes effect once it is stored. */
   readonly policy: TlsPolicy;
-  /** Null if there is none, or none that can be used. */
+  /** The node's certificate, or null if it has no usable one. */
   readonly credentials: Credentials | null;
-  /** Why the files as they are now are not in use; null if they are. */
+  /** The reason why the present certificate files are not in use, or null if they are. */
   readonly problem: string | null;
 }
 
@@ -39,7 +39,7 @@ export class NodeTls {
   readonly #dependencies: NodeTlsDependencies;
   readonly #entrances = new Set<Entrance>();
   #policy: TlsPolicy;
-  /** Stores new policies, one after another. */
+  /** A chain of promises that stores new policies one after another. */
   #storing: Promise<void> = Promise.resolve();
 
   /** @throws StoredPolicyError */
@@ -59,7 +59,9 @@ export class NodeTls {
     };
   }
 
-  /** Comes into force once it is stored. If that fails, it must be set again. */
+  /**
+   * Sets the policy, which takes effect once it is stored. If storing fails, it must be set again.
+   */
   setPolicy(policy: TlsPolicy): void {
     const { logger } = this.#dependencies;
     this.#storing = this.#storing
@@ -78,7 +80,7 @@ export class NodeTls {
       });
   }
 
-  /** For calls to other members. */
+  /** Returns how this node must secure its connections to other members. */
   outgoing(): OutgoingSecurity {
     if (this.#policy.peers === "Off") {
       return { kind: "plaintext" };

@@ -1,8 +1,8 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 
 /**
- * Certificates or a key in PEM, however they were saved: as UTF-8 or UTF-16, with any line ends, a
- * byte order mark or the indentation of a YAML file, or as DER.
+ * Converts certificates or a key to normalized PEM, however they were saved: as UTF-8 or UTF-16,
+ * with any line endings, a byte order mark or YAML indentation, or as DER.
  */
 export function pemText(bytes: Uint8Array): string {
   const content = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
@@ -13,7 +13,10 @@ export function pemText(bytes: Uint8Array): string {
     .join("\n");
 }
 
-/** PEM begins with ASCII, of which UTF-16 has a zero in every second byte. */
+/**
+ * Detects the encoding by its byte order mark or its zeros. PEM begins with ASCII, so in UTF-16
+ * every second byte is zero.
+ */
 function encodingOf([first, second]: Buffer): "utf-8" | "utf-16le" | "utf-16be" {
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) {
     return "utf-16le";
@@ -23,9 +26,9 @@ function encodingOf([first, second]: Buffer): "utf-8" | "utf-16le" | "utf-16be" 
     : "utf-8";
 }
 
-/** Null if it is no DER of a certificate or an unencrypted key. */
+/** Converts DER to PEM. Returns null unless it is a certificate or an unencrypted key in DER. */
 function fromDer(content: Buffer): string | null {
-  // A sequence that is long or begins with a number, as no text does.
+  // DER begins with an ASN.1 sequence that is long or starts with an integer. No text does.
   if (content[0] !== 0x30 || ((content[1] ?? 0) < 0x80 && content[2] !== 0x02)) {
     return null;
   }

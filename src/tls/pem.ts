@@ -2,11 +2,11 @@ import { createHash, createPrivateKey, type KeyObject, X509Certificate } from "n
 import { errorText } from "../utils/thrown.ts";
 
 export interface Certificate {
-  /** SHA-256 in lower-case hexadecimal, as nodes report it. */
+  /** The SHA-256 fingerprint in lower-case hexadecimal, as nodes report it. */
   readonly fingerprint: string;
-  /** One block, without the text around it. */
+  /** The certificate as a single PEM block, without any surrounding text. */
   readonly pem: string;
-  /** Such as "CN=demo, O=Example". */
+  /** The subject on one line, such as "CN=demo, O=Example". */
   readonly subject: string;
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
@@ -24,7 +24,9 @@ interface Block {
   readonly base64: string;
 }
 
-/** The content ends at the next five hyphens, so that a long text takes linear time. */
+/**
+ * Matches a PEM block. The content ends at the next five hyphens, so matching takes linear time.
+ */
 const BLOCK = /-----BEGIN ([A-Z0-9 ]+)-----([^-]*(?:-(?!----)[^-]*)*)-----END \1-----/g;
 
 /** The PEM blocks of a text. Anything between them is a comment. */
@@ -32,7 +34,7 @@ export function readBlocks(text: string): readonly Block[] {
   return [...text.matchAll(BLOCK)].map(([, label = "", base64 = ""]) => ({ label, base64 }));
 }
 
-/** OpenSSL has three names for it. */
+/** Returns true if the block's label is one of the three that OpenSSL uses for certificates. */
 export function isCertificate({ label }: Block): boolean {
   return /^(?:X509 |TRUSTED )?CERTIFICATE$/.test(label);
 }
@@ -114,7 +116,10 @@ export function named<T>(name: string, read: () => T): T {
   }
 }
 
-/** Never the content itself, because it may be a key in the wrong place. */
+/**
+ * Describes what a text contains, for an error message. It never quotes the content, which may be a
+ * private key in the wrong place.
+ */
 function contentOf(text: string): string {
   const labels = [...new Set(readBlocks(text).map(({ label }) => label))];
   if (labels.length > 0) {
@@ -126,12 +131,14 @@ function contentOf(text: string): string {
   return text.trim() === "" ? "no content" : "no PEM";
 }
 
-/** The text of a bundle. Each certificate is included once. */
+/** Joins certificates into a PEM bundle, without duplicates. */
 export function writeCertificates(certificates: readonly Certificate[]): string {
   return [...new Set(certificates.map(({ pem }) => pem))].join("");
 }
 
-/** Node.js puts each part of a subject or issuer on its own line. Either may be missing. */
+/**
+ * Formats a subject or issuer on one line. Node.js gives one line for each part, or nothing at all.
+ */
 export function oneLineName(name: string | undefined): string {
   return name === undefined || name === "" ? "no name" : name.split("\n").join(", ");
 }

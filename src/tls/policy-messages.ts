@@ -19,7 +19,7 @@ const PEER_MODES = {
   Require: Message.PeerMode.PEERS_REQUIRE,
 } as const satisfies Readonly<Record<PeerMode, number>>;
 
-/** A field of the message has a value that this program does not know. */
+/** A TlsPolicy message has a value in one of its fields that this release does not know. */
 export class UnknownPolicyError extends Error {
   override readonly name = "UnknownPolicyError";
 }

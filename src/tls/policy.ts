@@ -22,7 +22,7 @@ export const CLIENT_MODES: readonly ClientMode[] = ["Off", "Allow", "Require"];
 export const CLIENT_CERTIFICATES: readonly ClientCertificates[] = ["None", "Optional", "Require"];
 export const PEER_MODES: readonly PeerMode[] = ["Off", "Prefer", "Require"];
 
-/** Until the operator sets another policy: nothing that worked without TLS is refused. */
+/** The policy until the operator sets another. It refuses nothing that worked without TLS. */
 export const INITIAL_POLICY: TlsPolicy = {
   client: "Allow",
   clientCertificates: "None",
@@ -41,10 +41,10 @@ export type Identity =
       /** When its validity began, in seconds since 1970. */
       readonly notBeforeSeconds: number;
     }
-  /** A sentence part, such as "the certificate has expired". */
+  /** The certificate is invalid. `problem` is a clause such as "the certificate has expired". */
   | { readonly kind: "invalid"; readonly problem: string };
 
-/** What a connection has shown of itself. */
+/** Whether a connection uses TLS and, if so, whose certificate it has shown. */
 export type Security =
   | { readonly kind: "plaintext" }
   | { readonly kind: "tls"; readonly identity: Identity };

@@ -2,7 +2,10 @@ import type { Clock } from "../utils/clock.ts";
 import type { Logger } from "../utils/logger.ts";
 
 const LOG_INTERVAL_MS = 60_000;
-/** Reasons that come from a client's own data could be any number. */
+/**
+ * The most distinct reasons to track. They can contain a client's data, so their number is
+ * unbounded.
+ */
 const REASONS_MAX = 100;
 
 interface Tally {

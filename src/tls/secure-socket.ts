@@ -13,10 +13,12 @@ export type OutgoingSecurity =
       /** The server's certificate must be for one of these names or IP addresses. */
       readonly hosts: readonly string[];
     }
-  /** TLS is required and cannot be used. There is no way back to plaintext. */
+  /** TLS is required but cannot be used. The node never falls back to plaintext. */
   | { readonly kind: "impossible"; readonly reason: string };
 
-/** Making one takes longer than a handshake. */
+/**
+ * Caches a TLS context for each certificate, because creating one takes longer than a handshake.
+ */
 const contexts = new WeakMap<Credentials, ReturnType<typeof createTrustingContext>>();
 
 export function secureContextOf(credentials: Credentials): SecureContext {

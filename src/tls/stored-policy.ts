@@ -10,7 +10,9 @@ import {
   type TlsPolicy,
 } from "./policy.ts";
 
-/** RocksDB ignores files with unknown names, and so does every version of the store. */
+/**
+ * The policy's file in the data folder. RocksDB and all our releases ignore unknown files there.
+ */
 const FILE_NAME = "tls-policy.json";
 
 /** The stored policy is damaged. */
@@ -19,10 +21,10 @@ export class StoredPolicyError extends Error {
 }
 
 /**
- * The last policy that the operator set. It applies from the next start on, before the operator can
- * set it again.
+ * Reads the last policy that the operator set. A node applies it from its start, before the
+ * operator can reach it.
  *
- * @throws StoredPolicyError
+ * @throws StoredPolicyError if the file is damaged.
  */
 export function readStoredPolicy(dataDir: string): TlsPolicy {
   const path = join(dataDir, FILE_NAME);
@@ -44,7 +46,7 @@ export function readStoredPolicy(dataDir: string): TlsPolicy {
   return policy;
 }
 
-/** It survives a crash once this resolves. */
+/** Writes the policy to the data folder. Once this resolves, it survives a crash. */
 export async function storePolicy(dataDir: string, policy: TlsPolicy): Promise<void> {
   await writeDurably(join(dataDir, FILE_NAME), `${JSON.stringify(policy)}\n`);
 }

@@ -11,11 +11,11 @@ import { readCertificates, writeCertificates } from "./pem.ts";
 type OtherOptions = Omit<SecureContextOptions, "ca">;
 
 /**
- * A context in which every certificate of `trusted` is an anchor, as for Go's programs: also an
- * intermediate CA without its root, or the other end's own certificate. At `untilMs` one of
- * them expires or becomes valid, and another context is needed.
+ * Creates a TLS context in which every certificate of `trusted` is a trust anchor, as in Go
+ * programs. That includes an intermediate CA without its root, and the other end's own certificate.
+ * At `untilMs` one of them expires or becomes valid, and a new context is needed.
  *
- * @throws CertificateError if one is damaged; Error if OpenSSL refuses the options.
+ * @throws CertificateError if a certificate is damaged, or Error if OpenSSL refuses the options.
  */
 export function createTrustingContext(
   trusted: string,
@@ -28,7 +28,11 @@ export function createTrustingContext(
   };
 }
 
-/** A server with such a context. @throws like `createTrustingContext` */
+/**
+ * Creates a TLS server for which every certificate of `trusted` is a trust anchor.
+ *
+ * @throws the same errors as `createTrustingContext`.
+ */
 export function createTrustingServer(
   trusted: string,
   { context: others, ...options }: { readonly context: OtherOptions } & TlsOptions,
@@ -36,7 +40,8 @@ export function createTrustingServer(
   const { ca, untilMs } = trustedNow(trusted);
   const server = createServer({ ...others, ...options, ca });
   // Servers ignore `allowPartialTrustChain`, and SNICallback is not called for clients that connect
-  // to an IP address. A Node.js without this field would still trust the roots.
+  // to an IP address, so we replace the server's private context. A version of Node.js without that
+  // field would still trust the root CAs.
   const { context } = createTrustingContext(trusted, others);
   Object.assign(server, { _sharedCreds: context });
   return { server, untilMs };
@@ -45,11 +50,11 @@ export function createTrustingServer(
 function trustedNow(trusted: string): { readonly ca: string[]; readonly untilMs: number } {
   const nowMs = Date.now();
   const certificates = readCertificates(trusted);
-  // OpenSSL prefers an expired one to the valid one of the same CA that the other end sends.
+  // Expired CAs are left out, since OpenSSL would prefer them to a renewed one that the peer sends.
   const valid = certificates.filter((one) => one.notBeforeMs <= nowMs && nowMs < one.notAfterMs);
   const changes = certificates.flatMap(({ notBeforeMs, notAfterMs }) => [notBeforeMs, notAfterMs]);
   return {
-    // Without any, OpenSSL says what is wrong with them.
+    // If none is valid, all are passed on, so that OpenSSL's error says what is wrong.
     ca: [writeCertificates(valid.length === 0 ? certificates : valid)],
     untilMs: Math.min(...changes.filter((timeMs) => timeMs > nowMs)),
   };

@@ -2,7 +2,7 @@ import { Buffer } from "node:buffer";
 import type { Socket } from "node:net";
 import { PREFACE } from "../http2/protocol.ts";
 
-/** `PRI`: no method of HTTP/1.1 begins with it, and every connection of HTTP/2 does. */
+/** Three bytes tell the protocols apart: HTTP/2 begins with `PRI`, and no HTTP/1.1 method does. */
 const DECISIVE_BYTES = 3;
 /** The type of a TLS record that belongs to a handshake. No method of HTTP begins with it. */
 const TLS_HANDSHAKE = 0x16;
@@ -10,9 +10,9 @@ const TLS_HANDSHAKE = 0x16;
 export type FirstProtocol = "tls" | "http2" | "http1";
 
 /**
- * Finds out by a connection's first bytes what its client speaks. `found` must add a listener to
- * the socket, which then gets these bytes like all later ones. For TLS, the socket is paused and
- * gives them to its next reader. `stop` ends the wait.
+ * Detects a connection's protocol from its first bytes. `found` must add a data listener to the
+ * socket, which then receives these bytes like all later ones. For TLS, the socket is paused and
+ * hands them to its next reader. Call `stop` to stop waiting.
  */
 export function awaitFirstBytes(
   socket: Socket,

@@ -5,35 +5,35 @@ import type { RpcError } from "../rpc-error.ts";
 
 export interface HttpHead {
   readonly status: number;
-  /** Names in lower case. */
+  /** The response's header fields, with their names in lower case. */
   readonly fields: Readonly<Record<string, string>>;
 }
 
-/** One HTTP request that is not gRPC, and its answer, by whatever version of HTTP it came. */
+/** One HTTP request that is not gRPC, and its response. It hides the version of HTTP. */
 export interface HttpExchange {
   readonly method: string;
-  /** Path and query, as the client sent them. */
+  /** The path and query string, as the client sent them. */
   readonly target: string;
   /** The client's address, for logs. */
   readonly peerName: string;
-  /** The first value of a field; `name` is in lower case. */
+  /** Returns the first value of a request header. `name` must be in lower case. */
   header(name: string): string | null;
   /**
-   * The body, piece by piece. A client can send only little more before the next piece is asked
-   * for.
+   * Yields the request body piece by piece. Backpressure keeps the client from sending much more
+   * until the next piece is requested.
    *
-   * @throws RpcError CANCELLED if the client leaves before the end.
+   * @throws RpcError CANCELLED if the client disconnects before the end.
    */
   readBody(): AsyncIterable<Uint8Array>;
-  /** The rest of the body is not wanted: whoever reads it gets this error. */
+  /** Discards the rest of the request body. A pending `readBody` throws this error. */
   stopBody(error: RpcError): void;
   /** Sends a whole answer. */
   answer(head: HttpHead, body: string): void;
-  /** Begins an answer in pieces. */
+  /** Begins a streamed response, whose body follows through `write` and `end`. */
   begin(head: HttpHead): void;
   /**
-   * Returns null if the client takes the piece at once, else a promise that resolves when it takes
-   * more, or never will.
+   * Writes a piece of the response. Returns null if more can be written at once. Otherwise it
+   * returns a promise that resolves when the client has read enough, or has disconnected.
    */
   write(piece: string): Promise<void> | null;
   end(): void;
@@ -43,11 +43,11 @@ export interface HttpExchange {
   destroyConnection(): void;
 }
 
-/** The services of the port, called in the process. */
+/** Lets an HTTP service call the gRPC services of its port within the process. */
 export interface LocalCalls {
-  /** The largest protobuf message that a call takes. */
+  /** The size limit for the protobuf message of a call. */
   readonly messageBytesMax: number;
-  /** The memory for all requests, shared with gRPC. */
+  /** The memory limit for all requests of the port, which HTTP shares with gRPC. */
   readonly requestMemory: RequestMemory;
   readonly messageTurns: MessagePacer;
   /** Begins a call with the same limits and metrics as one by gRPC. */

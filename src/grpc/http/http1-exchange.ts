@@ -4,13 +4,13 @@ import { RPC_CODE, RpcError } from "../rpc-error.ts";
 import type { HttpExchange, HttpHead } from "./http-exchange.ts";
 
 export interface Http1ExchangeOptions {
-  /** The client waits for "100 Continue" before it sends the body. */
+  /** True if the client waits for "100 Continue" before it sends the body. */
   readonly isContinueDue: boolean;
   /** True if the connection is to be closed after an answer that begins now. */
   readonly isLast: () => boolean;
 }
 
-/** A request by HTTP/1.1. */
+/** An HTTP/1.1 request and its response. */
 export class Http1Exchange implements HttpExchange {
   readonly method: string;
   readonly target: string;
@@ -77,7 +77,7 @@ export class Http1Exchange implements HttpExchange {
 
   answer(head: HttpHead, body: string): void {
     this.begin(head);
-    // Node.js adds the length, as nothing was sent before.
+    // Node.js adds the Content-Length header, because no part of the body was sent yet.
     this.#response.end(body);
   }
 

@@ -19,17 +19,17 @@ const KEEPALIVE_MS = 60_000;
 export interface Http1ServerOptions {
   /** How long a request's headers may take to arrive, from its first byte on. */
   readonly headersTimeoutMs: number;
-  /** How long a connection may stay open between two requests. Default: as long as it lasts. */
+  /** How long a connection may stay idle between two requests. By default there is no limit. */
   readonly idleTimeoutMs?: number;
-  /** Requests that one connection may have sent without waiting for answers. */
+  /** The most requests that a client may pipeline on one connection without having responses. */
   readonly requestsMax: number;
 }
 
 export interface Http1ServerDependencies {
   readonly clock: Clock;
-  /** Counts the requests that wait for the answers to earlier ones. */
+  /** The port's request memory, which also counts pipelined requests while they wait. */
   readonly memory: RequestMemory;
-  /** Must not throw. */
+  /** Serves one request. It must not throw. */
   readonly serve: (exchange: HttpExchange) => void;
   /** Called when a connection is closed. */
   readonly onClosed: () => void;
@@ -63,7 +63,7 @@ export class Http1Server {
     this.#server.on("request", (request, response) => this.#receive(request, response, false));
     this.#server.on("checkContinue", (request, response) => this.#receive(request, response, true));
     this.#server.on("clientError", refuseGarbage);
-    // It never listens itself; this is what starts the check of its timeouts.
+    // This server never listens itself. The event makes Node.js start checking the timeouts.
     this.#server.emit("listening");
   }
 
@@ -71,7 +71,7 @@ export class Http1Server {
     return this.#connections.size;
   }
 
-  /** The socket's first bytes are still to come. */
+  /** Takes over a connection. The socket must not have emitted its first bytes yet. */
   accept(socket: Socket): void {
     this.#connections.set(socket, []);
     socket.setKeepAlive(true, KEEPALIVE_MS);
@@ -90,7 +90,7 @@ export class Http1Server {
 
   /** Closes every connection at once. Idempotent. */
   close(): void {
-    // Ends the check of the timeouts.
+    // Closing the server stops Node.js's periodic check of the timeouts.
     this.#server.close();
     for (const socket of this.#connections.keys()) {
       socket.destroy();
@@ -135,7 +135,10 @@ export class Http1Server {
     }
   }
 
-  /** Node.js drops the rest of the body of a request that was answered. */
+  /**
+   * Discards the rest of the body of an answered request, and closes the connection if that takes
+   * too long.
+   */
   #limitRest(request: IncomingMessage): void {
     if (!request.complete) {
       const { socket } = request;
@@ -148,7 +151,10 @@ export class Http1Server {
   }
 }
 
-/** Node.js reads the body of a request ahead, also while earlier ones are answered. */
+/**
+ * Estimates the memory of a request. Node.js buffers a part of the body even while earlier requests
+ * on the connection are still being served.
+ */
 function waitingBytes(request: IncomingMessage, isBehindOthers: boolean): number {
   const { headers, rawHeaders, readableHighWaterMark } = request;
   const hasBody = "content-length" in headers || "transfer-encoding" in headers;

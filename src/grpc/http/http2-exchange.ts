@@ -12,14 +12,14 @@ import type { HttpExchange, HttpHead } from "./http-exchange.ts";
 
 const NOTHING = Buffer.alloc(0);
 
-/** A request by HTTP/2 that is not gRPC. */
+/** An HTTP/2 request that is not gRPC, and its response. */
 export class Http2Exchange implements HttpExchange, Http2StreamListener {
   readonly method: string;
   readonly target: string;
   readonly peerName: string;
   readonly #headers: RequestHeaders;
   readonly #stream: ResponseStream;
-  /** Received but not read yet; the client's window bounds it. */
+  /** Pieces of the body that were received but not read yet. Flow control limits their size. */
   #pieces: Buffer[] = [];
   readonly #arrived = new WakeUp();
   readonly #taken = new WakeUp();
@@ -161,7 +161,7 @@ export class Http2Exchange implements HttpExchange, Http2StreamListener {
     return;
   }
 
-  /** Resets the stream if all requests together exceed their memory. */
+  /** Updates this request's share of the request memory, and resets the stream if that is full. */
   #count(): void {
     if (this.#isClosed) {
       return;

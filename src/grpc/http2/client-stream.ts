@@ -20,21 +20,21 @@ import {
 } from "./protocol.ts";
 import type { SlabPool } from "./slab-pool.ts";
 
-/** A client's first stream. There is no other one on its connection. */
+/** The id of a client's first stream. This client never opens a second one on a connection. */
 const STREAM_ID = 1;
 const HEADER_LIST_BYTES_MAX = 16 * 1024;
-/** With this much unsent, messages wait here instead of in the socket. */
+/** While this many bytes are unsent, further messages stay in the stream's queue. */
 const OUTPUT_HIGH_BYTES = 512 * 1024;
 
 export type HeaderFields = ReadonlyMap<string, string>;
 
-/** Events of a stream. Never called from within the constructor, `write` or `end`. */
+/** Receives the events of a stream. It is never called from the constructor, `write` or `end`. */
 export interface ClientStreamListener {
-  /** The response's headers, and its trailers if it has some. */
+  /** Called with the response's headers, and again with its trailers if it has any. */
   receiveHeaders(fields: HeaderFields): void;
-  /** The bytes share memory with others that came at the same time. */
+  /** Called with a part of the response body. The bytes are a view of the socket's read buffer. */
   receiveData(bytes: Buffer): void;
-  /** The last event. Null if nobody has reported an error. */
+  /** Called last, when the connection has closed. `error` is null if no error was reported. */
   closed(error: Error | null): void;
 }
 
@@ -45,8 +45,9 @@ interface Message {
 }
 
 /**
- * One request on a connection of its own, RFC 9113, with prior knowledge. The request has no end
- * until `end`, and its messages leave in one write if the server's windows allow.
+ * An HTTP/2 client (RFC 9113, with prior knowledge) for one streaming request on a dedicated
+ * connection. The request stays open until `end` is called. Each message is sent in one socket
+ * write if the server's flow control windows allow that.
  */
 export class ClientStream {
   readonly #socket: Duplex;
@@ -59,7 +60,10 @@ export class ClientStream {
     listBytesMax: HEADER_LIST_BYTES_MAX,
   });
   readonly #queue: Message[] = [];
-  /** What the server allows for the connection, for this stream, and for one frame. */
+  /**
+   * These fields hold how many bytes the server allows on the connection, on this stream, and in
+   * one frame.
+   */
   #window = DEFAULT_WINDOW_BYTES;
   #streamWindow = DEFAULT_WINDOW_BYTES;
   #initialWindow = DEFAULT_WINDOW_BYTES;
@@ -88,18 +92,21 @@ export class ClientStream {
     this.#begin(new HeaderBlock({ fields: options.fields, isShared: false }));
   }
 
-  /** `written` is called once the socket has taken the message, or never. */
+  /**
+   * Queues a message. `written` is called once it was written to the socket, unless that closes
+   * first.
+   */
   write(pieces: readonly Uint8Array[], written: () => void): void {
     if (this.#isClosed || this.#isEnding) {
       return;
     }
     this.#queue.push({ pieces: [...pieces], written, leftBytes: totalBytes(pieces) });
     this.#pump();
-    // It has its frame for itself, so there is nothing to wait for.
+    // No other stream shares this connection, so waiting to batch frames would gain nothing.
     this.#output.flush();
   }
 
-  /** Nothing more will be written. */
+  /** Ends the request after the queued messages have been sent. */
   end(): void {
     this.#isEnding = true;
     this.#pump();
@@ -132,7 +139,7 @@ export class ClientStream {
       if (next.leftBytes === 0) {
         this.#queue.shift();
         const { written } = next;
-        // The output also calls back for what it drops when it closes.
+        // The output also runs its callbacks for data that it drops when it closes.
         this.#output.afterWrite(() => (this.#isClosed ? undefined : written()));
       }
     }
@@ -142,7 +149,7 @@ export class ClientStream {
     }
   }
 
-  /** One frame. False if the server must widen its windows first. */
+  /** Sends one DATA frame of the message. Returns false if the flow control windows are used up. */
   #sendPart(message: Message): boolean {
     const length = Math.min(
       this.#window,
@@ -265,7 +272,10 @@ export class ClientStream {
     this.#pump();
   }
 
-  /** A server that stops may still answer this stream. */
+  /**
+   * Processes a GOAWAY frame. It is no error if the server stops gracefully and still serves this
+   * stream.
+   */
   #receiveGoaway(payload: Buffer): void {
     const lastStreamId = payload.readUInt32BE(0) & 0x7fff_ffff;
     const code = payload.readUInt32BE(4);
@@ -283,7 +293,10 @@ export class ClientStream {
     this.#pump();
   }
 
-  /** What was received is taken at once, so both windows are given back alike. */
+  /**
+   * Reopens the flow control windows of the connection and the stream. Received data is processed
+   * at once, so both windows grow by the same amount.
+   */
   #consume(bytes: number): void {
     this.#receivedBytes += bytes;
     if (this.#receivedBytes * 2 >= DEFAULT_WINDOW_BYTES) {
@@ -296,7 +309,9 @@ export class ClientStream {
     }
   }
 
-  /** The payload without its padding, and without `headBytes` of fixed fields. */
+  /**
+   * Returns the current frame's payload without padding, and without `headBytes` of fixed fields.
+   */
   #payload(headBytes: number): Buffer {
     const { start, end } = this.#reader.unpadded(headBytes);
     return this.#reader.bytes.subarray(start, end);

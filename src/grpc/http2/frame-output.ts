@@ -2,16 +2,19 @@ import type { Duplex } from "node:stream";
 import { FRAME_HEAD_BYTES } from "./protocol.ts";
 import { SLAB_BYTES, type SlabPool } from "./slab-pool.ts";
 
-/** Smaller pieces are copied into the slab, which is cheaper than another buffer for the socket. */
+/**
+ * Pieces up to this size are copied into the slab (the pooled output buffer), which is cheaper than
+ * passing another buffer to the socket.
+ */
 const COPY_BYTES_MAX = 2048;
 
 export interface FrameHead {
   readonly type: number;
   readonly flags: number;
   readonly streamId: number;
-  /** Length of the payload, which follows by `append`. */
+  /** The length of the frame's payload, which the caller adds with `append`. */
   readonly length: number;
-  /** True: leaves with the next frame that does not wait, or by `sendWaiting`. */
+  /** If true, the frame is only sent together with the next urgent frame, or by `sendWaiting`. */
   readonly canWait?: boolean;
 }
 
@@ -23,9 +26,9 @@ export interface FrameOutputDependencies {
 }
 
 /**
- * Frames to be written to the socket. All frames of one turn of the event loop leave in one write,
- * and the next write waits until the socket has finished the previous one. Meanwhile frames collect
- * here, counted by `pendingBytes`.
+ * Collects frames and writes them to the socket. All frames of one event loop iteration leave in
+ * one write, and the next write waits until the socket has finished the previous one. Meanwhile
+ * frames collect here, counted by `pendingBytes`.
  */
 export class FrameOutput {
   readonly #socket: Duplex;
@@ -51,7 +54,7 @@ export class FrameOutput {
     this.#onWritten = dependencies.onWritten;
   }
 
-  /** Bytes that the socket was not given yet. */
+  /** The number of bytes that have not been passed to the socket yet. */
   get pendingBytes(): number {
     return this.#pendingBytes;
   }
@@ -60,7 +63,7 @@ export class FrameOutput {
     return this.#pendingBytes === 0 && !this.#isWriting;
   }
 
-  /** Only frames that can wait are pending, and nothing is on its way that would take them. */
+  /** True if only frames marked `canWait` are pending, and no write is scheduled or running. */
   get isWaiting(): boolean {
     return this.#pendingBytes > 0 && !this.#isScheduled && !this.#isWriting;
   }
@@ -71,7 +74,7 @@ export class FrameOutput {
     }
   }
 
-  /** RFC 9113 section 4.1. */
+  /** Writes the nine-byte header of a frame (RFC 9113 section 4.1). */
   beginFrame(head: FrameHead): void {
     const slab = this.#slabFor(FRAME_HEAD_BYTES);
     const { length, streamId } = head;
@@ -188,7 +191,8 @@ export class FrameOutput {
   readonly #written = (error?: Error | null): void => {
     this.#isWriting = false;
     if (this.#isClosed || (error !== null && error !== undefined)) {
-      // The socket's close event follows. A write in progress may still read its slabs.
+      // The socket's close event follows. The slabs are not reused, since a write may still read
+      // them.
       return;
     }
     this.#settleWrite();
@@ -218,7 +222,7 @@ export class FrameOutput {
 
   readonly #flushScheduled = (): void => this.flush();
 
-  /** A slab with at least this much space at `#at`. */
+  /** Returns an output buffer that has at least this many free bytes at `#at`. */
   #slabFor(bytes: number): Buffer {
     if (this.#slab !== null && this.#at + bytes <= SLAB_BYTES) {
       return this.#slab;

@@ -31,19 +31,22 @@ export class FrameReader {
     this.#frameBytesMax = options.frameBytesMax;
   }
 
-  /** Memory of an incomplete frame. */
+  /** The number of bytes that are buffered for an incomplete frame. */
   get heldBytes(): number {
     return this.#cut === null ? 0 : this.#cut.length;
   }
 
-  /** Call it only after all frames of the previous chunk were read. */
+  /**
+   * Provides the next chunk from the socket. All frames of the previous one must have been read.
+   */
   push(chunk: Buffer): void {
     this.#chunk = chunk;
     this.#at = 0;
   }
 
   /**
-   * Returns false if the rest of the chunk is an incomplete frame, which is kept.
+   * Advances to the next frame. Returns false if the rest of the chunk is an incomplete frame,
+   * which is then buffered.
    *
    * @throws Http2Error FRAME_SIZE_ERROR for the connection, as soon as a frame announces a length
    * beyond the limit (RFC 9113 section 4.2).
@@ -75,7 +78,7 @@ export class FrameReader {
     return this.#takePayload(length);
   }
 
-  /** The position of the payload without padding, after `headBytes` of fixed fields. */
+  /** Returns where the frame's payload lies, without padding and `headBytes` of fixed fields. */
   unpadded(headBytes: number): { readonly start: number; readonly end: number } {
     const isPadded = (this.flags & FLAG.PADDED) !== 0;
     const start = this.start + headBytes + (isPadded ? 1 : 0);

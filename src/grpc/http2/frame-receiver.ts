@@ -20,8 +20,8 @@ import type { ClosedBy, StreamTable } from "./stream-table.ts";
 import type { WorkBudget } from "./work-budget.ts";
 
 /**
- * How much a client may send before it is consumed, for one stream and for the whole connection. A
- * stream carries at most one window in each round trip.
+ * The HTTP/2 flow control windows: how many unconsumed bytes a client may send on one stream and on
+ * the whole connection. A stream carries at most one window in each round trip.
  */
 export interface ReceiveWindows {
   readonly streamBytes: number;
@@ -34,8 +34,8 @@ export const DEFAULT_RECEIVE_WINDOWS: ReceiveWindows = {
 };
 export const HEADER_LIST_BYTES_MAX: number = 16 * 1024;
 /**
- * The cost of frames that start no call. Clients that measure their bandwidth send thousands of
- * PINGs a second, but hardly any SETTINGS.
+ * How many units of a connection's WorkBudget each kind of frame costs if it starts no call.
+ * Clients that measure their bandwidth send thousands of PINGs a second, but hardly any SETTINGS.
  */
 export const WORK = {
   frame: 1,
@@ -45,7 +45,7 @@ export const WORK = {
   emptyData: 20,
   settings: 200,
 } as const;
-/** A smaller DATA frame costs work, unless it ends its stream. */
+/** A DATA frame below this size is charged to the work budget, unless it ends its stream. */
 const SMALL_DATA_BYTES = 16;
 const TOO_LARGE = new HeaderBlock({ fields: [{ name: ":status", value: "431" }], isShared: true });
 
@@ -84,7 +84,7 @@ export class FrameReceiver {
   #prefaceBytes = 0;
   #hasSettings = false;
   #lastStreamId = 0;
-  /** Streams that the client has opened and not reset. */
+  /** The number of streams that the client has opened and not reset. Resetting these is free. */
   #resettableCount = 0;
   #window: number;
   #consumedBytes = 0;
@@ -113,7 +113,7 @@ export class FrameReceiver {
     return this.#hasSettings;
   }
 
-  /** Memory of an incomplete frame and header block. */
+  /** The number of bytes that are buffered for an incomplete frame or header block. */
   get heldBytes(): number {
     return this.#reader.heldBytes + this.#assembly.heldBytes;
   }
@@ -145,7 +145,11 @@ export class FrameReceiver {
     return true;
   }
 
-  /** @throws Http2Error ENHANCE_YOUR_CALM for the connection. */
+  /**
+   * Charges the connection's work budget.
+   *
+   * @throws Http2Error ENHANCE_YOUR_CALM for the connection if the budget is used up.
+   */
   spend(units: number): void {
     if (!this.#work.spend(units)) {
       throw connectionError(ERROR_CODE.ENHANCE_YOUR_CALM, "too many frames without a request");
@@ -153,8 +157,8 @@ export class FrameReceiver {
   }
 
   /**
-   * Returns the memory of a request to the client's windows. Small amounts are collected until they
-   * are worth a frame.
+   * Reopens the client's flow control windows by the bytes that were consumed. Small amounts are
+   * collected until they are worth a WINDOW_UPDATE frame.
    */
   consume(stream: Http2Stream, bytes: number): void {
     this.#consume(bytes);
@@ -233,7 +237,7 @@ export class FrameReceiver {
     }
   }
 
-  /** RFC 9113 section 6.1. */
+  /** Processes a DATA frame (RFC 9113 section 6.1). */
   #receiveData(): void {
     const { streamId, flags, bytes } = this.#reader;
     const frameBytes = this.#reader.end - this.#reader.start;
@@ -275,7 +279,9 @@ export class FrameReceiver {
     }
   }
 
-  /** RFC 9113 section 8.1.1: a body must have the announced length. */
+  /**
+   * Marks a request as complete. Its body must have the announced length (RFC 9113 section 8.1.1).
+   */
   #endRemote(stream: Http2Stream): void {
     if (stream.contentLength !== null && stream.contentLength !== stream.bodyBytes) {
       const text = `announces ${stream.contentLength} bytes and sends ${stream.bodyBytes}`;
@@ -285,7 +291,7 @@ export class FrameReceiver {
     stream.listener?.receiveEnd();
   }
 
-  /** A frame for a stream that is not open, although it must be, RFC 9113 section 5.1. */
+  /** Ignores or rejects a frame for a stream that is not open (RFC 9113 section 5.1). */
   #refuseFrameOf(streamId: number): void {
     if (streamId > this.#lastStreamId || streamId % 2 === 0) {
       throw protocolError(`a frame came for stream ${streamId}, which was never opened`);
@@ -303,7 +309,7 @@ export class FrameReceiver {
     );
   }
 
-  /** RFC 9113 section 6.2. */
+  /** Processes a HEADERS frame (RFC 9113 section 6.2). */
   #receiveHeaders(): void {
     const { streamId, flags, bytes } = this.#reader;
     if (streamId === 0) {
@@ -334,7 +340,8 @@ export class FrameReceiver {
   }
 
   /**
-   * Every block is decoded, even one that is not needed, because later blocks refer to its table.
+   * Processes a complete header block. Even a block that is not needed is decoded, because it can
+   * change the HPACK table that later blocks refer to.
    */
   #completeHeaders(section: HeaderSection, block: Buffer): void {
     const { streamId } = section;
@@ -413,7 +420,7 @@ export class FrameReceiver {
     this.#endRemote(stream);
   }
 
-  /** RFC 9113 section 6.3: priorities are ignored, but the frame is checked. */
+  /** Validates a PRIORITY frame, and otherwise ignores it (RFC 9113 section 6.3). */
   #receivePriority(): void {
     const { streamId, bytes, start, end } = this.#reader;
     if (streamId === 0) {
@@ -432,9 +439,9 @@ export class FrameReceiver {
   }
 
   /**
-   * RFC 9113 section 6.4. gRPC clients reset streams whose deadline has expired, thousands of times
-   * a second if the node is slow. So the first reset of a stream costs no more than the request
-   * that opened it. The work that is left for the request is bounded elsewhere.
+   * Processes an RST_STREAM frame (RFC 9113 section 6.4). gRPC clients reset streams whose deadline
+   * has expired, thousands of times a second if the node is slow. So one reset for each opened
+   * stream is not charged to the work budget. CallServer limits the cancelled calls that still run.
    */
   #receiveReset(): void {
     const { streamId } = this.#reader;
@@ -453,7 +460,7 @@ export class FrameReceiver {
     }
   }
 
-  /** RFC 9113 section 6.5. */
+  /** Processes a SETTINGS frame (RFC 9113 section 6.5). */
   #receiveSettings(): void {
     const { streamId, flags, bytes, start, end } = this.#reader;
     if (streamId !== 0) {
@@ -467,12 +474,12 @@ export class FrameReceiver {
     this.spend(WORK.settings);
     const settings = parseSettings(bytes.subarray(start, end));
     this.#hasSettings = true;
-    // First the acknowledgement, because applying the settings may send data that they allow.
+    // The acknowledgement goes first, because applying the settings may release queued data.
     this.#sender.acknowledgeSettings();
     this.#sender.applySettings(settings, this.#streams.open);
   }
 
-  /** RFC 9113 section 6.7. */
+  /** Processes a PING frame (RFC 9113 section 6.7). */
   #receivePing(): void {
     const { flags, bytes, start, end } = this.#reader;
     this.#checkConnectionFrame({ lengthMin: 8 });
@@ -483,7 +490,7 @@ export class FrameReceiver {
     }
   }
 
-  /** RFC 9113 section 6.9. */
+  /** Processes a WINDOW_UPDATE frame (RFC 9113 section 6.9). */
   #receiveWindowUpdate(): void {
     const { streamId, bytes, start } = this.#reader;
     this.#checkLength("WINDOW_UPDATE", 4);

@@ -15,20 +15,20 @@ import {
 } from "./protocol.ts";
 
 /**
- * With this much unsent, no more data is put into frames: it stays in its stream's queue, which can
- * still be reset.
+ * While this many bytes are unsent, no more data is put into frames. It stays in its stream's
+ * queue, where a reset can still discard it.
  */
 const OUTPUT_HIGH_BYTES = 128 * 1024;
 /** The largest DATA frame, even if the client allows more, so that streams take turns. */
 const DATA_FRAME_BYTES_MAX = 64 * 1024;
-/** A smaller DATA frame that is not the last of its answer costs more than it is worth. */
+/** A DATA frame below this size counts as wasteful, unless it is the last of the queued data. */
 const SMALL_FRAME_BYTES = 64;
 
 export interface FrameSenderDependencies {
   readonly output: FrameOutput;
   /** Called when the client's small window forces a small frame. */
   readonly onSmallFrame: () => void;
-  /** Called when the stream's END_STREAM is in the output. */
+  /** Called when the frame that ends a stream (END_STREAM) has been added to the output. */
   readonly onEnded: (stream: Http2Stream) => void;
 }
 
@@ -41,7 +41,7 @@ export class FrameSender {
   readonly #onSmallFrame: () => void;
   readonly #onEnded: (stream: Http2Stream) => void;
   readonly #encoder = new HpackEncoder();
-  /** Streams that have data and an open window, in the order of their turns. */
+  /** The streams that have queued data and an open window, in round-robin order. */
   readonly #ready = new NumberMap<Http2Stream>();
   #window = DEFAULT_WINDOW_BYTES;
   #initialWindow = DEFAULT_WINDOW_BYTES;
@@ -64,7 +64,11 @@ export class FrameSender {
     return this.#queuedBytes;
   }
 
-  /** @throws Http2Error FLOW_CONTROL_ERROR for the connection, RFC 9113 section 6.9.2. */
+  /**
+   * Applies the client's SETTINGS, and resizes the send windows of all open streams.
+   *
+   * @throws Http2Error FLOW_CONTROL_ERROR for the connection (RFC 9113 section 6.9.2).
+   */
   applySettings(settings: PeerSettings, streams: Iterable<Http2Stream>): void {
     if (settings.headerTableBytes !== null) {
       this.#encoder.limitTable(settings.headerTableBytes);
@@ -90,7 +94,11 @@ export class FrameSender {
     this.pump();
   }
 
-  /** @throws Http2Error FLOW_CONTROL_ERROR for the connection. */
+  /**
+   * Enlarges the connection's send window.
+   *
+   * @throws Http2Error FLOW_CONTROL_ERROR for the connection if the window overflows.
+   */
   widen(bytes: number): void {
     this.#window += bytes;
     if (this.#window > WINDOW_BYTES_MAX) {
@@ -99,7 +107,11 @@ export class FrameSender {
     this.pump();
   }
 
-  /** @throws Http2Error FLOW_CONTROL_ERROR for the stream. */
+  /**
+   * Enlarges a stream's send window.
+   *
+   * @throws Http2Error FLOW_CONTROL_ERROR for the stream if the window overflows.
+   */
   widenStream(stream: Http2Stream, bytes: number): void {
     stream.sendWindow += bytes;
     if (stream.sendWindow > WINDOW_BYTES_MAX) {
@@ -182,7 +194,7 @@ export class FrameSender {
     this.#output.appendUint32(0);
   }
 
-  /** The connection decides how long it waits for other frames. */
+  /** Queues the reply to a PING. It may wait briefly, to share a socket write with other frames. */
   acknowledgePing(payload: Uint8Array): void {
     this.#output.beginFrame({
       type: FRAME.PING,
@@ -194,7 +206,7 @@ export class FrameSender {
     this.#output.append(payload);
   }
 
-  /** Stream 0 stands for the connection. */
+  /** Sends a WINDOW_UPDATE frame. The stream id 0 stands for the whole connection. */
   updateWindow(streamId: number, bytes: number): void {
     this.#output.beginFrame({ type: FRAME.WINDOW_UPDATE, flags: FLAG.NONE, streamId, length: 4 });
     this.#output.appendUint32(bytes);

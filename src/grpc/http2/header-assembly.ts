@@ -1,11 +1,11 @@
 import { connectionError } from "./http2-error.ts";
 import { ERROR_CODE } from "./protocol.ts";
 
-/** Limit for one encoded header block. */
+/** The size limit for one encoded header block. */
 const BLOCK_BYTES_MAX = 32 * 1024;
 /**
- * No useful client splits a block into more frames than this; attacks do (CVE-2024-27983 and
- * similar).
+ * The most CONTINUATION frames in one header block. Real clients need fewer; only attacks use more
+ * (CVE-2024-27983 and similar).
  */
 const CONTINUATIONS_MAX = 16;
 
@@ -13,7 +13,10 @@ const CONTINUATIONS_MAX = 16;
 export interface HeaderSection {
   readonly streamId: number;
   readonly isEndStream: boolean;
-  /** True if the stream depends on itself, the only rule left from RFC 9113 section 5.3.1. */
+  /**
+   * True if the stream's priority names itself as its dependency, which HTTP/2 forbids (RFC 9113
+   * section 5.3.1).
+   */
   readonly isSelfDependent: boolean;
 }
 
@@ -31,7 +34,7 @@ export class HeaderAssembly {
     return this.#section?.streamId ?? null;
   }
 
-  /** Memory of an incomplete header block. */
+  /** The number of bytes that are buffered for an incomplete header block. */
   get heldBytes(): number {
     return this.#bytes;
   }

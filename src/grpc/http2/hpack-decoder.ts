@@ -3,7 +3,7 @@ import { type Http2Error, connectionError } from "./http2-error.ts";
 import { decodeHuffman } from "./huffman-decoder.ts";
 import { ERROR_CODE } from "./protocol.ts";
 
-/** No valid index, length or size is larger. */
+/** The largest integer that the decoder accepts. No valid index, length or size is larger. */
 const INTEGER_MAX = 0x0fff_ffff;
 const INTEGER_OCTETS_MAX = 5;
 const NOTHING = Buffer.alloc(0);
@@ -12,7 +12,8 @@ export interface HpackDecoderOptions {
   /** The limit that the client was told, SETTINGS_HEADER_TABLE_SIZE. */
   readonly tableBytesMax: number;
   /**
-   * SETTINGS_MAX_HEADER_LIST_SIZE: a longer list is decoded, to keep the table right, but not kept.
+   * The value of SETTINGS_MAX_HEADER_LIST_SIZE. A longer list is still decoded, to keep the HPACK
+   * table in sync, but its fields are discarded.
    */
   readonly listBytesMax: number;
 }
@@ -21,7 +22,7 @@ export interface HpackDecoderOptions {
 export interface HeaderList {
   readonly names: readonly string[];
   readonly values: readonly string[];
-  /** True if the list exceeded its limit; `fields` is incomplete then. */
+  /** True if the list exceeded its size limit. `names` and `values` are then incomplete. */
   readonly isTooLarge: boolean;
 }
 
@@ -36,7 +37,7 @@ function broken(reason: string): Http2Error {
 export class HpackDecoder {
   readonly #tableBytesLimit: number;
   readonly #listBytesMax: number;
-  /** The oldest entry first. */
+  /** HPACK's dynamic table, with the oldest entry first. */
   readonly #table: TableEntry[] = [];
   #tableBytes = 0;
   #tableBytesMax: number;
@@ -55,8 +56,8 @@ export class HpackDecoder {
   }
 
   /**
-   * How often a block has changed the table. While it stays the same, equal blocks decode to the
-   * same fields.
+   * Counts the changes of the dynamic table. While this count stays the same, equal blocks decode
+   * to the same fields.
    */
   get changeCount(): number {
     return this.#changeCount;
@@ -82,7 +83,7 @@ export class HpackDecoder {
         hasField = true;
       }
     }
-    // It would keep all that the socket has read with it.
+    // Keeping the block would keep the socket's whole read buffer alive.
     this.#block = NOTHING;
     return {
       names: this.#names,
@@ -116,8 +117,8 @@ export class HpackDecoder {
   }
 
   /**
-   * RFC 7541 section 2.3.3: the static table, followed by the dynamic one with the newest entry
-   * first.
+   * Looks up an HPACK index. Indexes count through the static table, and then through the dynamic
+   * table from its newest entry (RFC 7541 section 2.3.3).
    */
   #entry(index: number): TableEntry {
     const entry =
@@ -130,7 +131,10 @@ export class HpackDecoder {
     return entry;
   }
 
-  /** RFC 7541 section 4.4: an entry that is larger than the table empties it. */
+  /**
+   * Adds an entry to the dynamic table. An entry that is larger than the table empties it (RFC 7541
+   * section 4.4).
+   */
   #insert(entry: TableEntry): void {
     this.#changeCount += 1;
     const bytes = entry.name.length + entry.value.length + ENTRY_OVERHEAD_BYTES;
@@ -160,7 +164,7 @@ export class HpackDecoder {
     }
   }
 
-  /** RFC 7541 section 5.1. */
+  /** Reads a variable-length integer (RFC 7541 section 5.1). */
   #readInteger(prefixBits: number): number {
     const prefixMax = (1 << prefixBits) - 1;
     const prefix = this.#readOctet() & prefixMax;
@@ -181,7 +185,7 @@ export class HpackDecoder {
     throw broken("has an integer that is too large");
   }
 
-  /** RFC 7541 section 5.2. */
+  /** Reads a string, which may be Huffman-coded (RFC 7541 section 5.2). */
   #readString(): string {
     const isHuffman = ((this.#block[this.#at] ?? 0) & 0x80) !== 0;
     const length = this.#readInteger(7);

@@ -3,12 +3,12 @@ import { assert } from "../../utils/assert.ts";
 import { keptCopy } from "../../utils/bytes.ts";
 import { DEFAULT_HEADER_TABLE_BYTES } from "./protocol.ts";
 
-/** The most that we use of the peer's table: a server repeats only few fields. */
+/** We use at most this much of the peer's HPACK table, because a server repeats few fields. */
 const INDEXED_BYTES_MAX = 1024;
 const TABLE_SIZE_ZERO = Buffer.of(0x20);
 
 export interface ResponseField {
-  /** Lower-case. */
+  /** The field's name, in lower case. */
   readonly name: string;
   readonly value: string;
   /**
@@ -38,7 +38,7 @@ export class HeaderBlock {
  * repeated fields and never evicts, so their indexes are known without a copy of the peer's table.
  */
 export class HpackEncoder {
-  /** In the order of insertion, as `name: value`. */
+  /** The fields that we added to the dynamic table, in that order, each as `name: value`. */
   readonly #inserted: string[] = [];
   #insertedBytes = 0;
   #isIndexing = true;
@@ -56,7 +56,10 @@ export class HpackEncoder {
     }
   }
 
-  /** The result must be sent, and before any other block. */
+  /**
+   * Encodes a block. Encoding can change the dynamic table, so the result must be sent, and before
+   * any block that is encoded later.
+   */
   encode(block: HeaderBlock): Buffer {
     if (!this.#isIndexing || !block.hasRepeated) {
       if (this.#isSizeUpdateDue) {
@@ -100,14 +103,17 @@ export class HpackEncoder {
   }
 }
 
-/** 0 if the static table does not hold the whole field. */
+/** Returns the field's index in the static table, or 0 if no entry has its name and value. */
 function staticIndex(field: ResponseField): number {
   return (
     STATIC_TABLE.findIndex(({ name, value }) => name === field.name && value === field.value) + 1
   );
 }
 
-/** `pattern` is 0x40 to add the field to the table, else 0 (RFC 7541 section 6.2). */
+/**
+ * Encodes a field without referring to the dynamic table. `pattern` is 0x40 to make the peer add
+ * the field to that table, and otherwise 0 (RFC 7541 section 6.2).
+ */
 function encodeLiteral(field: ResponseField, pattern: 0 | 0x40): Buffer {
   const whole = staticIndex(field);
   if (whole > 0) {
@@ -122,7 +128,7 @@ function encodeLiteral(field: ResponseField, pattern: 0 | 0x40): Buffer {
   ]);
 }
 
-/** RFC 7541 section 5.1. */
+/** Encodes a variable-length integer (RFC 7541 section 5.1). */
 function encodeInteger(
   pattern: number,
   integer: { readonly prefixBits: number; readonly value: number },

@@ -76,8 +76,8 @@ export const STATIC_TABLE: readonly TableEntry[] = [
 });
 
 /**
- * The size of an entry besides its octets, RFC 7541 section 4.1. Header lists are measured the same
- * way, RFC 9113 section 6.5.2.
+ * The number of bytes that HPACK adds to the name and value for the size of a table entry (RFC 7541
+ * section 4.1). Header lists are measured the same way (RFC 9113 section 6.5.2).
  */
 export const ENTRY_OVERHEAD_BYTES = 32;
 

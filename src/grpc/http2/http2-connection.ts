@@ -22,8 +22,8 @@ import { type ClosedBy, StreamTable } from "./stream-table.ts";
 import { WorkBudget } from "./work-budget.ts";
 
 /**
- * With this much unsent, nothing more is read: a client that does not read answers cannot send more
- * requests.
+ * While this many bytes are unsent, the socket is not read. So a client that does not read its
+ * responses cannot send more requests.
  */
 const OUTPUT_PAUSE_BYTES = 512 * 1024;
 const WORK_UNITS_PER_SECOND = 20_000;
@@ -35,15 +35,15 @@ const LINGER_BYTES_MAX = 1024 * 1024;
 const LINGER_MS = 1000;
 
 /**
- * How long the acknowledgement of a PING may wait for an answer to leave with, while calls are
- * open. clientv3 sends a PING after nearly every answer, to measure the link, and a write to the
- * socket of its own costs a tenth of a get.
+ * How long the acknowledgement of a PING may wait to be sent together with a response, while calls
+ * are open. etcd's Go client sends a PING after nearly every response to measure the link, and a
+ * separate socket write costs a tenth as much as a get.
  */
 const PING_WAIT_MS = 50;
 
 export interface Http2ConnectionOptions {
   readonly streamsMax: number;
-  /** Default DEFAULT_RECEIVE_WINDOWS. */
+  /** The HTTP/2 flow control windows. The default is DEFAULT_RECEIVE_WINDOWS. */
   readonly windows?: ReceiveWindows;
   /** The client's address, for logs. */
   readonly peerName: string;
@@ -54,7 +54,7 @@ export interface Http2ConnectionDependencies {
   readonly clock: Clock;
   readonly timers: DeadlineTimers;
   readonly slabs: SlabPool;
-  /** Counts incomplete frames and header blocks with the requests of all connections. */
+  /** The port's request memory, which also counts incomplete frames and header blocks. */
   readonly memory: RequestMemory;
   readonly logger: Logger;
   /** Called for each new request. Must not throw. */
@@ -82,7 +82,7 @@ export class Http2Connection implements StreamOwner, Arriving {
   #isPaused = false;
   #lingerBytes = 0;
   #isWaitingTimed = false;
-  /** Of an incomplete frame or header block. */
+  /** The request memory that is reserved for an incomplete frame or header block. */
   #heldBytes = 0;
   older: Arriving | null = null;
   newer: Arriving | null = null;
@@ -132,7 +132,7 @@ export class Http2Connection implements StreamOwner, Arriving {
     return this.#receiver.isEstablished;
   }
 
-  /** Increases with every chunk from the client. */
+  /** Counts the chunks received from the client. The keepalive check uses it to detect silence. */
   get chunkCount(): number {
     return this.#chunkCount;
   }
@@ -142,7 +142,7 @@ export class Http2Connection implements StreamOwner, Arriving {
     return this.#sender.queuedBytes;
   }
 
-  /** Requests that still run although their streams are closed. */
+  /** The number of requests that still run although their streams are closed. */
   get unfinishedCount(): number {
     return this.#streams.unfinishedCount;
   }
@@ -211,7 +211,11 @@ export class Http2Connection implements StreamOwner, Arriving {
     this.#fail(ERROR_CODE.ENHANCE_YOUR_CALM);
   }
 
-  /** @throws Http2Error ENHANCE_YOUR_CALM if all requests together exceed their memory. */
+  /**
+   * Reserves request memory for incomplete frames.
+   *
+   * @throws Http2Error ENHANCE_YOUR_CALM if all requests together exceed their memory.
+   */
   #hold(bytes: number): void {
     if (bytes === this.#heldBytes) {
       return;
@@ -255,8 +259,8 @@ export class Http2Connection implements StreamOwner, Arriving {
   }
 
   /**
-   * Resets a stream that broke a rule. Making us reset a stream costs the client as much as
-   * resetting it.
+   * Resets a stream that violated the protocol. This is charged to the client's work budget, like a
+   * surplus reset of its own.
    */
   #resetFaulty({ streamId, code }: { streamId: number; code: Http2ErrorCode }): void {
     this.#receiver.spend(WORK.reset);
@@ -268,7 +272,10 @@ export class Http2Connection implements StreamOwner, Arriving {
     }
   }
 
-  /** An error of the client ends its connection. So does a bug of ours, which is also logged. */
+  /**
+   * Runs `step`, and ends the connection if it throws. An error that is not the client's fault is a
+   * bug, and is also logged.
+   */
   #guard(step: () => void): void {
     try {
       step();
@@ -280,7 +287,7 @@ export class Http2Connection implements StreamOwner, Arriving {
     }
   }
 
-  /** RFC 9113 section 5.4.1: sends GOAWAY, then closes. */
+  /** Ends the connection with a GOAWAY frame that carries the error (RFC 9113 section 5.4.1). */
   #fail(code: Http2ErrorCode): void {
     if (!this.#isEnded) {
       this.#sender.goaway(this.#receiver.lastStreamId, code);
@@ -333,8 +340,8 @@ export class Http2Connection implements StreamOwner, Arriving {
   }
 
   /**
-   * A client that is still sending after its stream was answered is told to stop, RFC 9113 section
-   * 8.1.
+   * Closes a stream whose response is complete. A client that is still sending is told to stop (RFC
+   * 9113 section 8.1).
    */
   #localEnded(stream: Http2Stream): void {
     if (!stream.isRemoteEnded) {

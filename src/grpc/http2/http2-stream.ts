@@ -9,24 +9,26 @@ import type { StreamTable } from "./stream-table.ts";
  */
 export interface Http2StreamListener {
   /**
-   * A part of the request's body. The listener must return the octets by `consume`, or the client
-   * stops sending.
+   * Called with a part of the request body. The listener must pass the byte count to `consume`, or
+   * flow control stops the client.
    */
   receiveData(bytes: Buffer): void;
-  /** The request is complete. */
+  /** Called when the request is complete. */
   receiveEnd(): void;
-  /** Everything written so far is in frames: more can be written. */
+  /** Called when everything written so far has been put into frames, so more can be written. */
   drained(): void;
   /**
-   * Nothing is received or sent on the stream any more: it was answered or reset, or the connection
-   * is closed.
+   * Called when nothing more can be received or sent on the stream, because it was answered or
+   * reset, or the connection has closed.
    */
   closed(): void;
-  /** Called once, not before `closed`: no part of the answer is in memory any more. */
+  /** Called once, after `closed`, when no part of the response is held in memory any more. */
   left(): void;
 }
 
-/** The answering side of a request. If the stream is not open, everything sent is dropped. */
+/**
+ * The server's side of a stream, used to send the response. Writes to a closed stream are dropped.
+ */
 export interface ResponseStream {
   /** The client's address, for logs. */
   readonly peerName: string;
@@ -41,19 +43,19 @@ export interface ResponseStream {
    * full.
    */
   readonly queuedBytes: number;
-  /** Sends the response headers: once, before anything else. */
+  /** Sends the response headers. It must be called once, before anything is written. */
   respond(block: HeaderBlock): void;
-  /** Writes `head`, then `body`. Neither may change until `left` is called. */
+  /** Writes `head`, then `body`. Neither may be modified until the listener's `left` is called. */
   write(part: { readonly head: Uint8Array; readonly body: Uint8Array }): void;
   /**
    * Ends the answer after everything written, with or without trailers. A client that is still
    * sending is told to stop.
    */
   end(trailers: HeaderBlock | null): void;
-  /** An answer without a body. */
+  /** Sends a response that has headers but no body. */
   respondAndEnd(block: HeaderBlock): void;
   reset(code: Http2ErrorCode): void;
-  /** Returns octets of the request to the client's window, because their memory is free again. */
+  /** Reopens the client's flow control window by this many processed bytes of the request. */
   consume(bytes: number): void;
   /**
    * Marks the request as finished. Until then it counts as unfinished work, even if its stream is
@@ -90,24 +92,32 @@ export class Http2Stream implements ResponseStream {
   readonly #sender: Http2StreamDependencies["sender"];
   readonly #streams: Http2StreamDependencies["streams"];
   listener: Http2StreamListener | null = null;
-  /** RFC 9113 section 5.1: ended by the client's END_STREAM, ended by ours, or closed. */
+  /**
+   * These flags say whether the client has sent END_STREAM, whether we have, and whether the stream
+   * is closed (RFC 9113 section 5.1).
+   */
   isRemoteEnded = false;
   isLocalEnded = false;
   isClosed = false;
   #isReleased = false;
-  /** What the client may still send, and what was consumed since its last window update. */
+  /**
+   * These fields hold how many bytes the client may still send, and how many were consumed since
+   * the last window update.
+   */
   receiveWindow: number;
   consumedBytes = 0;
-  /** The announced and the received length of the body. */
+  /**
+   * These fields hold the length that the request announced for its body, and the bytes received.
+   */
   readonly contentLength: number | null;
   bodyBytes = 0;
-  /** What we may still send; negative after the client has reduced its windows. */
+  /** How many bytes we may still send. It can be negative after the client reduced its windows. */
   sendWindow: number;
   readonly queue: Uint8Array[] = [];
   queuedBytes = 0;
-  /** Sent after the queue. */
+  /** Set if the stream is to end, with these trailers, once its queued data has been sent. */
   ending: { readonly trailers: HeaderBlock | null } | null = null;
-  /** True if a part of the answer is in the output by reference. */
+  /** True if the output holds a part of the response without having copied it. */
   isReferred = false;
 
   constructor(

@@ -3,7 +3,8 @@ import { HUFFMAN_CODE_BITS } from "./hpack-tables.ts";
 const END_OF_STRING = 256;
 const NIBBLES = 16;
 /**
- * Flags of a transition, stored above the 9 bits of the next state and the 8 bits of the symbol.
+ * The flags of a decoder transition. They are stored above the 9 bits of the next state and the 8
+ * bits of the symbol.
  */
 const EMITS = 1 << 17;
 const FAILS = 1 << 18;
@@ -14,7 +15,7 @@ const STATE_MASK = 0x1ff;
 interface TreeNode {
   readonly children: [TreeNode | null, TreeNode | null];
   symbol: number | null;
-  /** Its number among the inner nodes. */
+  /** The node's index among the inner nodes, which is its state in the decoder's table. */
   state: number;
   /**
    * True if fewer than 8 bits, all 1, lead here: such bits may pad a string's last octet, RFC 7541
@@ -110,7 +111,7 @@ function buildDecoder(): { readonly transitions: Int32Array; readonly endings: U
 }
 
 const { transitions: TRANSITIONS, endings: ENDINGS } = buildDecoder();
-/** The shortest code has five bits. */
+/** A byte holds at most this many symbols, because the shortest Huffman code has five bits. */
 const SYMBOLS_PER_OCTET_MAX = 8 / 5;
 
 /**

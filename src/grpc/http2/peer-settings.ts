@@ -24,7 +24,8 @@ function refuse(code: Http2ErrorCode, text: string): Http2Error {
 }
 
 /**
- * RFC 9113 section 6.5.2: if a setting occurs twice the last one counts; unknown ones are ignored.
+ * Parses a SETTINGS frame. If a setting occurs twice, the last value wins, and unknown settings are
+ * ignored (RFC 9113 section 6.5.2).
  *
  * @throws Http2Error for the connection.
  */

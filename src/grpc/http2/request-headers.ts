@@ -1,7 +1,9 @@
 import { keptCopy } from "../../utils/bytes.ts";
 import type { HeaderList, HpackDecoder } from "./hpack-decoder.ts";
 
-/** Cached blocks: enough for a client that calls several methods in turn. */
+/**
+ * How many header blocks are cached. This is enough for a client that alternates several methods.
+ */
 const CACHED_BLOCKS_MAX = 4;
 const CACHED_BLOCK_BYTES_MAX = 256;
 const FIELD_NAME = /^[!#$%&'*+\-.^_`|~0-9a-z]+$/;
@@ -34,9 +36,9 @@ const REQUEST_PSEUDO_FIELDS: ReadonlySet<string> = new Set([
 export class RequestHeaders {
   readonly method: string;
   readonly path: string;
-  /** Null if the client did not send it. */
+  /** The value of the Content-Length header, or null if the client did not send it. */
   readonly contentLength: number | null;
-  /** Of all names and values. */
+  /** The total length of all header names and values. */
   readonly bytes: number;
   readonly #list: HeaderList;
 
@@ -53,7 +55,7 @@ export class RequestHeaders {
     this.contentLength = length === null ? null : Number(length);
   }
 
-  /** The first value of a field; `name` is in lower case. */
+  /** Returns the first value of a header. `name` must be in lower case. */
   get(name: string): string | null {
     const { names, values } = this.#list;
     for (let at = 0; at < names.length; at += 1) {
@@ -67,7 +69,7 @@ export class RequestHeaders {
 
 export type ReadRequest =
   | { readonly kind: "request"; readonly headers: RequestHeaders }
-  /** RFC 9113 section 8.1.1: a stream error. */
+  /** The request violates HTTP/2, so its stream must be reset (RFC 9113 section 8.1.1). */
   | { readonly kind: "malformed"; readonly reason: string }
   | { readonly kind: "tooLarge" };
 
@@ -114,7 +116,7 @@ export class RequestHeadersReader {
   }
 }
 
-/** A loop, because for so few octets Buffer's own method is slower. */
+/** Compares two buffers in a loop, because `Buffer.equals` is slower for so few bytes. */
 function isSame(left: Buffer, right: Buffer): boolean {
   if (left.length !== right.length) {
     return false;
@@ -127,7 +129,7 @@ function isSame(left: Buffer, right: Buffer): boolean {
   return true;
 }
 
-/** RFC 9113 sections 8.2 and 8.3. */
+/** Classifies decoded headers as valid, too large or malformed (RFC 9113 sections 8.2 and 8.3). */
 function checkRequest(list: HeaderList): ReadRequest {
   if (list.isTooLarge) {
     return { kind: "tooLarge" };

@@ -25,8 +25,8 @@ export class StreamTable {
   }
 
   /**
-   * Closed streams whose requests still run: a client that resets its streams leaves such work
-   * behind (CVE-2023-44487).
+   * The number of closed streams whose requests still run. A client that resets its streams leaves
+   * such work behind (CVE-2023-44487).
    */
   get unfinishedCount(): number {
     return this.#unfinishedCount;
@@ -44,7 +44,7 @@ export class StreamTable {
     this.#streams.set(stream.id, stream);
   }
 
-  /** Returns false if it was closed before. */
+  /** Closes a stream. Returns false if it was already closed. */
   close(stream: Http2Stream, by: ClosedBy): boolean {
     if (!this.#streams.delete(stream.id)) {
       return false;
@@ -57,7 +57,7 @@ export class StreamTable {
     return true;
   }
 
-  /** The request of a closed stream has finished. */
+  /** Records that the request of an already closed stream has finished. */
   countFinished(): void {
     this.#unfinishedCount -= 1;
   }
@@ -68,7 +68,7 @@ export class StreamTable {
     this.#nextClosed = (this.#nextClosed + 1) % REMEMBERED_MAX;
   }
 
-  /** Null if it was closed long ago or never opened. */
+  /** Returns which side closed a stream, or null if it was closed long ago or never opened. */
   closedBy(streamId: number): ClosedBy | null {
     const at = this.#closedIds.indexOf(streamId);
     if (at < 0) {

@@ -1,7 +1,7 @@
 import type { Clock } from "../../utils/clock.ts";
 
 export interface WorkBudgetOptions {
-  /** The rate, and also the largest burst. */
+  /** How many units of work are allowed each second. This is also the largest burst. */
   readonly unitsPerSecond: number;
 }
 
@@ -23,7 +23,7 @@ export class WorkBudget {
     this.#filledAtMs = this.#clock.now();
   }
 
-  /** Returns false if too few units are left. */
+  /** Spends units of the budget, and returns false if it is overdrawn. */
   spend(units: number): boolean {
     if (this.#units < units) {
       this.#fill();
