@@ -117,8 +117,8 @@ export class CallServer {
   readonly #requestMemory: RequestMemory;
   /** Streams have their own memory limit, because they may stay open indefinitely. */
   readonly #streamMemory: RequestMemory;
-  readonly #inflateTurns = new InflateQueue();
-  readonly #messageTurns = new MessagePacer();
+  readonly #inflateQueue = new InflateQueue();
+  readonly #messagePacer = new MessagePacer();
   readonly #traffic: MessageTraffic;
   #callsInFlight = 0;
 
@@ -145,8 +145,8 @@ export class CallServer {
     return this.#requestMemory;
   }
 
-  get messageTurns(): MessagePacer {
-    return this.#messageTurns;
+  get messagePacer(): MessagePacer {
+    return this.#messagePacer;
   }
 
   add(services: readonly RpcService[], kind: { readonly isCounted: boolean }): void {
@@ -201,7 +201,7 @@ export class CallServer {
           stopping,
           traffic: this.#traffic,
           memory: null,
-          inflateTurns: this.#inflateTurns,
+          inflateQueue: this.#inflateQueue,
           identity: null,
         },
       );
@@ -253,14 +253,14 @@ export class CallServer {
       stopping,
       traffic: this.#traffic,
       memory: isUnary ? this.#requestMemory : this.#streamMemory,
-      inflateTurns: this.#inflateTurns,
+      inflateQueue: this.#inflateQueue,
       identity: request.identity ?? null,
     };
     if (isUnary) {
       const { listener } = route;
       new UnaryCall(options, { ...shared, listener }).limitBy(clientDeadlineMs);
     } else {
-      const call = new StreamCall(options, { ...shared, messageTurns: this.#messageTurns });
+      const call = new StreamCall(options, { ...shared, messagePacer: this.#messagePacer });
       call.limitBy(clientDeadlineMs);
       this.#serveStream(call, route);
     }

@@ -315,7 +315,7 @@ export class GrpcFront {
       await http?.(exchange, {
         messageBytesMax: this.#calls.messageBytesMax,
         requestMemory: this.#calls.requestMemory,
-        messageTurns: this.#calls.messageTurns,
+        messagePacer: this.#calls.messagePacer,
         open: (options) => {
           const { peerName } = exchange;
           const destroyConnection = (): void => exchange.destroyConnection();

@@ -44,7 +44,7 @@ export interface Http2CallDependencies {
   readonly traffic: MessageTraffic;
   /** The port's request memory. It is null for a call that is refused at once. */
   readonly memory: RequestMemory | null;
-  readonly inflateTurns: InflateQueue;
+  readonly inflateQueue: InflateQueue;
   readonly identity: Identity | null;
 }
 
@@ -63,7 +63,7 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
   readonly #headers: RequestHeaders;
   protected readonly timers: DeadlineTimers;
   protected readonly traffic: MessageTraffic;
-  readonly #inflateTurns: InflateQueue;
+  readonly #inflateQueue: InflateQueue;
   /** The port's request memory. It becomes null once this call has released its share. */
   #memory: RequestMemory | null;
   #heldBytes = 0;
@@ -92,7 +92,7 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
     this.#headers = dependencies.headers;
     this.timers = dependencies.timers;
     this.traffic = dependencies.traffic;
-    this.#inflateTurns = dependencies.inflateTurns;
+    this.#inflateQueue = dependencies.inflateQueue;
     this.#memory = dependencies.memory;
     this.hold(0);
     this.stream.listen(this);
@@ -287,7 +287,7 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
   ): Promise<Uint8Array> {
     const { messageBytesMax } = this;
     const encoding = this.header("grpc-encoding");
-    using _turn = await this.#inflateTurns.begin();
+    using _turn = await this.#inflateQueue.begin();
     if (this.#isClosed) {
       throw new RpcError(RPC_CODE.CANCELLED, "the client ended the call");
     }

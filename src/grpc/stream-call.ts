@@ -17,12 +17,12 @@ const PIECE_BYTES = 256;
 const STOPPING_TAKE_MS = 1000;
 
 export interface StreamCallDependencies extends Http2CallDependencies {
-  readonly messageTurns: MessagePacer;
+  readonly messagePacer: MessagePacer;
 }
 
 /** A call with any number of requests and answers. */
 export class StreamCall extends Http2Call {
-  readonly #messageTurns: MessagePacer;
+  readonly #messagePacer: MessagePacer;
   readonly #reader: MessageReader;
   /**
    * The pieces that were received but not read yet. Flow control and the request memory limit them.
@@ -44,7 +44,7 @@ export class StreamCall extends Http2Call {
 
   constructor(options: Http2CallOptions, dependencies: StreamCallDependencies) {
     super(options, dependencies);
-    this.#messageTurns = dependencies.messageTurns;
+    this.#messagePacer = dependencies.messagePacer;
     this.#reader = new MessageReader(options);
   }
 
@@ -60,8 +60,8 @@ export class StreamCall extends Http2Call {
             this.#messagesBytes = piece.length + message.bytes.length;
             this.#count();
             const request = message.isCompressed ? await this.#inflate(message) : message.bytes;
-            if (this.#messageTurns.take(request.length) !== null) {
-              await this.#messageTurns.begin(request.length);
+            if (this.#messagePacer.take(request.length) !== null) {
+              await this.#messagePacer.begin(request.length);
             }
             this.traffic.receivedBytes += request.byteLength;
             yield request;

@@ -110,7 +110,7 @@ async function serveStream(requested: Requested): Promise<void> {
     try {
       using body = new RequestBody(requested);
       for await (const text of body.readDocuments()) {
-        await calls.messageTurns.begin(text.length);
+        await calls.messagePacer.begin(text.length);
         await call.send(messageFromJson(method.request, text));
       }
       call.endRequests();

@@ -49,7 +49,7 @@ export interface LocalCalls {
   readonly messageBytesMax: number;
   /** The memory limit for all requests of the port, which HTTP shares with gRPC. */
   readonly requestMemory: RequestMemory;
-  readonly messageTurns: MessagePacer;
+  readonly messagePacer: MessagePacer;
   /** Begins a call with the same limits and metrics as one by gRPC. */
   open(options: Omit<LocalCallOptions, "peerName" | "destroyConnection">): LocalCall;
 }

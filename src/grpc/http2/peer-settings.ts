@@ -19,7 +19,7 @@ export interface PeerSettings {
 
 const SETTING_BYTES = 6;
 
-function refuse(code: Http2ErrorCode, text: string): Http2Error {
+function invalidSettings(code: Http2ErrorCode, text: string): Http2Error {
   return connectionError(code, `a SETTINGS frame ${text}`);
 }
 
@@ -31,7 +31,10 @@ function refuse(code: Http2ErrorCode, text: string): Http2Error {
  */
 export function parseSettings(payload: Buffer): PeerSettings {
   if (payload.length % SETTING_BYTES !== 0) {
-    throw refuse(ERROR_CODE.FRAME_SIZE_ERROR, `is of ${payload.length} bytes, no multiple of 6`);
+    throw invalidSettings(
+      ERROR_CODE.FRAME_SIZE_ERROR,
+      `is of ${payload.length} bytes, no multiple of 6`,
+    );
   }
   const settings: { -readonly [name in keyof PeerSettings]: PeerSettings[name] } = {
     headerTableBytes: null,
@@ -48,18 +51,24 @@ export function parseSettings(payload: Buffer): PeerSettings {
         break;
       case SETTING.ENABLE_PUSH:
         if (value > 1) {
-          throw refuse(ERROR_CODE.PROTOCOL_ERROR, `sets ENABLE_PUSH to ${value}, not to 0 or 1`);
+          throw invalidSettings(
+            ERROR_CODE.PROTOCOL_ERROR,
+            `sets ENABLE_PUSH to ${value}, not to 0 or 1`,
+          );
         }
         break;
       case SETTING.INITIAL_WINDOW_SIZE:
         if (value > WINDOW_BYTES_MAX) {
-          throw refuse(ERROR_CODE.FLOW_CONTROL_ERROR, `sets INITIAL_WINDOW_SIZE to ${value}`);
+          throw invalidSettings(
+            ERROR_CODE.FLOW_CONTROL_ERROR,
+            `sets INITIAL_WINDOW_SIZE to ${value}`,
+          );
         }
         settings.initialWindowBytes = value;
         break;
       case SETTING.MAX_FRAME_SIZE:
         if (value < DEFAULT_FRAME_BYTES_MAX || value > FRAME_BYTES_MAX_LIMIT) {
-          throw refuse(ERROR_CODE.PROTOCOL_ERROR, `sets MAX_FRAME_SIZE to ${value}`);
+          throw invalidSettings(ERROR_CODE.PROTOCOL_ERROR, `sets MAX_FRAME_SIZE to ${value}`);
         }
         settings.frameBytesMax = value;
         break;

@@ -96,7 +96,7 @@ export class RequestHeadersReader {
       }
     }
     const changesBefore = this.#decoder.changeCount;
-    const request = checkRequest(this.#decoder.decode(block));
+    const request = classifyRequest(this.#decoder.decode(block));
     // A block that changes the table would decode differently the next time, so it is not cached.
     if (this.#decoder.changeCount === changesBefore && block.length <= CACHED_BLOCK_BYTES_MAX) {
       this.#keep(block, request);
@@ -130,7 +130,7 @@ function isSame(left: Buffer, right: Buffer): boolean {
 }
 
 /** Classifies decoded headers as valid, too large or malformed (RFC 9113 sections 8.2 and 8.3). */
-function checkRequest(list: HeaderList): ReadRequest {
+function classifyRequest(list: HeaderList): ReadRequest {
   if (list.isTooLarge) {
     return { kind: "tooLarge" };
   }

@@ -16,7 +16,7 @@ const MESSAGE_BYTES_MAX = 100_000;
 
 async function openStream(
   memory: RequestMemory,
-  messageTurns = new MessagePacer(),
+  messagePacer = new MessagePacer(),
 ): Promise<StreamCall> {
   const opened = await TestConnection.open({ streamsMax: 1 });
   await opened.feed(
@@ -32,9 +32,9 @@ async function openStream(
       stopping: new AbortController().signal,
       traffic: { receivedBytes: 0, sentBytes: 0 },
       memory,
-      inflateTurns: new InflateQueue(),
+      inflateQueue: new InflateQueue(),
       identity: null,
-      messageTurns,
+      messagePacer,
     },
   );
 }
@@ -87,7 +87,7 @@ describe("the requests of a stream", () => {
   it("are divided among turns of the event loop, however many arrive at once", async () => {
     let turns = 0;
     let next: () => void = () => undefined;
-    const messageTurns = new MessagePacer({
+    const messagePacer = new MessagePacer({
       yieldToIo: async () => {
         await new Promise<void>((resolve) => {
           next = resolve;
@@ -95,7 +95,7 @@ describe("the requests of a stream", () => {
         turns += 1;
       },
     });
-    const call = await openStream(new RequestMemory({ bytesMax: 1_000_000 }), messageTurns);
+    const call = await openStream(new RequestMemory({ bytesMax: 1_000_000 }), messagePacer);
     call.receiveData(Buffer.alloc(5 * 3 * MESSAGES_PER_TURN));
     call.receiveEnd();
     const readIn = [0, 0, 0];

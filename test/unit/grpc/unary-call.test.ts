@@ -44,7 +44,7 @@ async function openCall(
       stopping: new AbortController().signal,
       traffic: { receivedBytes: 0, sentBytes: 0 },
       memory,
-      inflateTurns: INFLATE_TURNS,
+      inflateQueue: INFLATE_TURNS,
       identity: null,
       listener: {
         requested: (_call, bytes) => heard.push(Buffer.from(bytes).toString()),

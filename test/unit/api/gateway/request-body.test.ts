@@ -32,7 +32,7 @@ function callsWith(options: { readonly bytesMax?: number } = {}): LocalCalls {
   return {
     messageBytesMax: 3000,
     requestMemory: new RequestMemory({ bytesMax: options.bytesMax ?? 1_000_000 }),
-    messageTurns: new MessagePacer(),
+    messagePacer: new MessagePacer(),
     open: () => {
       throw new Error("not expected here");
     },
