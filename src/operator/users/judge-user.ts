@@ -36,30 +36,44 @@ export interface ReachedFacts extends UserFacts {
   readonly leader: Extract<LeaderAnswer, { kind: "answered" }>;
 }
 
+/** Work on the user cannot continue now. The verdict gives the reason for its Ready condition. */
+export interface Blocked {
+  readonly kind: "blocked";
+  readonly verdict: UserVerdict;
+}
+
+export type ReachResult = { readonly kind: "reached"; readonly facts: ReachedFacts } | Blocked;
+
+export type SignerResult = { readonly kind: "found"; readonly ca: CertificateFiles } | Blocked;
+
+function blocked(reason: UserVerdict["reason"], message: string): Blocked {
+  return { kind: "blocked", verdict: { reason, message } };
+}
+
 function clusterText(user: RaftUser): string {
   return `RaftCluster ${keyText(clusterKeyOf(user))}`;
 }
 
 /** The facts if the cluster can be changed now, else why not. */
-export function reach(facts: UserFacts): ReachedFacts | UserVerdict {
+export function reach(facts: UserFacts): ReachResult {
   const { user, cluster, leader } = facts;
   const name = clusterText(user);
   if (cluster.kind === "missing") {
-    return { reason: "ClusterNotFound", message: `${name} does not exist, or is being deleted` };
+    return blocked("ClusterNotFound", `${name} does not exist, or is being deleted`);
   }
   if (cluster.kind === "unreadable") {
-    return { reason: "Refused", message: `${name} cannot be read: ${cluster.why}` };
+    return blocked("Refused", `${name} cannot be read: ${cluster.why}`);
   }
   if (cluster.observation.cluster.spec.paused) {
-    return { reason: "ClusterPaused", message: `${name} has spec.paused, so its users wait` };
+    return blocked("ClusterPaused", `${name} has spec.paused, so its users wait`);
   }
   if (leader.kind === "unsupported") {
     const message = `the release of ${name} does not support RaftUser, or its state machine has no users: use a newer image`;
-    return { reason: "NotSupported", message };
+    return blocked("NotSupported", message);
   }
   return leader.kind === "unavailable"
-    ? { reason: "ClusterUnavailable", message: `waiting for ${name}: ${leader.why}` }
-    : { ...facts, cluster, leader };
+    ? blocked("ClusterUnavailable", `waiting for ${name}: ${leader.why}`)
+    : { kind: "reached", facts: { ...facts, cluster, leader } };
 }
 
 /**
@@ -134,14 +148,16 @@ export function whyNotIsolated({ user, cluster }: ReachedFacts): UserVerdict | n
 }
 
 /** The CA that signs for the user, or why there is none. */
-export function signerOf({ user, cluster }: ReachedFacts): CertificateFiles | UserVerdict {
+export function signerOf({ user, cluster }: ReachedFacts): SignerResult {
   const { observation, usersCa } = cluster;
   const name = clusterText(user);
   if (observation.cluster.spec.auth === undefined || trustedByClients(observation) === null) {
     const message = `a certificate needs spec.auth in ${name}, and TLS for its clients (spec.tls)`;
-    return { reason: "NoCertificates", message };
+    return blocked("NoCertificates", message);
   }
-  return usersCa ?? { reason: "Waiting", message: `waiting for the CA of users of ${name}` };
+  return usersCa === null
+    ? blocked("Waiting", `waiting for the CA of users of ${name}`)
+    : { kind: "found", ca: usersCa };
 }
 
 /** A member that has not read the CA yet would refuse a new certificate. */

@@ -67,14 +67,19 @@ export function planUser(facts: UserFacts, context: UserPlanContext): UserStep {
   if (user.metadata.deletionTimestamp !== undefined || context.isLastChance) {
     return planDeletion(facts, context);
   }
-  const reached = whyNotAllowed(facts) ?? whyNoPassword(facts) ?? reach(facts);
-  if ("reason" in reached) {
-    return isOnlyUnavailable(facts, reached, context.nowMs) ? { kind: "nothing" } : report(reached);
+  const obstacle = whyNotAllowed(facts) ?? whyNoPassword(facts);
+  if (obstacle !== null) {
+    return report(obstacle);
+  }
+  const reached = reach(facts);
+  if (reached.kind === "blocked") {
+    const { verdict } = reached;
+    return isOnlyUnavailable(facts, verdict, context.nowMs) ? { kind: "nothing" } : report(verdict);
   }
   if (user.metadata.finalizers?.includes(FINALIZER) !== true) {
     return { kind: "addFinalizer" };
   }
-  const { cluster } = reached.cluster.observation;
+  const { cluster } = reached.facts.cluster.observation;
   const record = recordOf(facts, context.nowMs);
   const clusterUID = cluster.metadata.uid;
   if (
@@ -85,11 +90,11 @@ export function planUser(facts: UserFacts, context: UserPlanContext): UserStep {
     const names = { userName: userNameOf(user), ...(keyPrefix === null ? {} : { keyPrefix }) };
     return { kind: "record", fields: { ...names, clusterUID, credentials: record } };
   }
-  const { target, stored } = reached.leader;
+  const { target, stored } = reached.facts.leader;
   const password = passwordOf(facts, { record, token: target.token });
   const managed = managedUserOf(user, { cluster, record, password });
   return stored.exists && context.wasPut(managed)
-    ? planSecret(reached, { ...context, record, password })
+    ? planSecret(reached.facts, { ...context, record, password })
     : { kind: "putUser", target, user: managed };
 }
 
@@ -137,10 +142,11 @@ function planSecret(
   if (password !== null) {
     return keep({ password }, {});
   }
-  const ca = signerOf(facts);
-  if ("reason" in ca) {
-    return report(ca);
+  const signer = signerOf(facts);
+  if (signer.kind === "blocked") {
+    return report(signer.verdict);
   }
+  const { ca } = signer;
   const kept = keptCertificate(facts, { ca, record, nowMs });
   if (kept !== null) {
     return keep(kept, { certificateExpiresAt: rfc3339(kept.leaf.notAfterMs) });
@@ -179,13 +185,14 @@ function planDeletion(facts: UserFacts, { isLastChance }: UserPlanContext): User
     return { kind: "release", problem: null };
   }
   const reached = reach(facts);
-  if (!("reason" in reached)) {
+  if (reached.kind === "reached") {
     const isKept = user.spec.retentionPolicy.whenDeleted === "Retain";
     const keyPrefix = isKept ? null : keyPrefixOf(user);
-    return { kind: "remove", target: reached.leader.target, keyPrefix };
+    return { kind: "remove", target: reached.facts.leader.target, keyPrefix };
   }
-  if (isLastChance || reached.reason === "NotSupported") {
-    return { kind: "release", problem: reached.message };
+  const { reason, message } = reached.verdict;
+  if (isLastChance || reason === "NotSupported") {
+    return { kind: "release", problem: message };
   }
-  return report({ ...reached, message: `the user cannot be deleted yet: ${reached.message}` });
+  return report({ reason, message: `the user cannot be deleted yet: ${message}` });
 }
