@@ -15,7 +15,7 @@ import type { Reconciler } from "../kube-runtime/main-loop.ts";
 import { buildBackupJob } from "./backup-job.ts";
 import { isStuck, messageOf, pendingStatus, statusOf, type StuckReason } from "./backup-status.ts";
 import { forgetDeletedBackups } from "./deleted-backups.ts";
-import { encryptionProblem } from "./encryption-secret.ts";
+import { whyNotUsableKeySecret } from "./encryption-secret.ts";
 import { endJob, followJob } from "./follow-job.ts";
 import type { JobOutcome } from "./job-outcome.ts";
 import { hasEnded, type RaftBackup, type RaftBackupStatus, toRaftBackup } from "./raft-backup.ts";
@@ -144,7 +144,7 @@ export class BackupReconciler implements Reconciler {
       return this.#statusWithoutJob(backup, { reason: "NoCluster", message });
     }
     const keys = { ...backup.metadata, encryption: backup.spec.encryption, use: "write" } as const;
-    const problem = await encryptionProblem(this.#client, keys, signal);
+    const problem = await whyNotUsableKeySecret(this.#client, keys, signal);
     if (problem !== null) {
       return this.#statusWithoutJob(backup, { reason: "Refused", message: problem });
     }

@@ -11,7 +11,7 @@ const IDENTITY = /^\s*AGE-SECRET-KEY-/m;
  * Explains why a pod could not use the Secret with the encryption keys, or returns null. Kubernetes
  * would only leave the pod in ContainerCreating. Whether a key fits a file is checked by raftctl.
  */
-export async function encryptionProblem(
+export async function whyNotUsableKeySecret(
   client: KubeClient,
   wanted: {
     readonly namespace: string;

@@ -12,7 +12,7 @@ import { buildArchiveDeployment, buildArchiveService } from "./archive-deploymen
 import type { ArchiveReport } from "./archive-report.ts";
 import { forgetDeletedBackups } from "./deleted-backups.ts";
 import { withImageAdvice } from "./destination-pod.ts";
-import { encryptionProblem } from "./encryption-secret.ts";
+import { whyNotUsableKeySecret } from "./encryption-secret.ts";
 import { startSettingsHash } from "./start-settings.ts";
 
 /** Reasons that need no person. */
@@ -54,7 +54,7 @@ export async function keepArchive(
   }
   const report = await askPods(cluster, { wanted, before, deployment }, dependencies, signal);
   const keys = { ...cluster.metadata, encryption: wanted.encryption, use: "write" } as const;
-  const problem = await encryptionProblem(client, keys, signal);
+  const problem = await whyNotUsableKeySecret(client, keys, signal);
   return problem === null ? report : { ...report, reason: NO_KEY, message: problem };
 }
 

@@ -1,5 +1,5 @@
 import type { RaftCluster } from "../crd/api-types.ts";
-import { encryptionProblem } from "./encryption-secret.ts";
+import { whyNotUsableKeySecret } from "./encryption-secret.ts";
 import { followJob } from "./follow-job.ts";
 import { hasEnded, toRaftBackup } from "./raft-backup.ts";
 import { buildRestoreJob, type RestoreSource } from "./restore-job.ts";
@@ -67,7 +67,7 @@ export async function restoreSnapshot(
   }
   const source = await findSource(cluster, client, signal);
   const keys = { ...metadata, encryption: source.encryption, use: "read" } as const;
-  const problem = await encryptionProblem(client, keys, signal);
+  const problem = await whyNotUsableKeySecret(client, keys, signal);
   if (problem !== null) {
     throw invalid(`the snapshot ${source.path} cannot be restored: ${problem}`);
   }

@@ -8,7 +8,7 @@ import { type Manifest, ownedMeta } from "../kubernetes-host/manifests/manifest.
 import { dataClaim } from "../kubernetes-host/manifests/stateful-set.ts";
 import type { OwnedObjects } from "../kubernetes-host/owned-objects.ts";
 import { ATTEMPTS, buildDestinationPod, jobLabels } from "./destination-pod.ts";
-import { encryptionProblem } from "./encryption-secret.ts";
+import { whyNotUsableKeySecret } from "./encryption-secret.ts";
 import { followJob } from "./follow-job.ts";
 
 const SCRATCH_PATH = "/scratch";
@@ -66,7 +66,7 @@ export async function keepTrial(
     return { ...last, trialRestore: before };
   }
   const keys = { ...cluster.metadata, encryption: schedule.encryption, use: "read" } as const;
-  const problem = await encryptionProblem(dependencies.client, keys, signal);
+  const problem = await whyNotUsableKeySecret(dependencies.client, keys, signal);
   if (problem !== null) {
     return { ...ended(false, problem), trialRestore };
   }

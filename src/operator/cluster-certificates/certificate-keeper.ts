@@ -232,7 +232,7 @@ function usableFiles(
   const expected = members.host ?? podHost(cluster.metadata, 0);
   const wrong =
     whyNotValidPair(files, { names: [expected], nowMs }) ??
-    findRootProblem(files, { members, nowMs });
+    whyNotTrustedByOldImages(files, { members, nowMs });
   return wrong === null
     ? {
         kind: "found",
@@ -244,7 +244,7 @@ function usableFiles(
 }
 
 /** Members of older releases would refuse each other. */
-function findRootProblem(
+function whyNotTrustedByOldImages(
   files: CertificateFiles,
   { members, nowMs }: Pick<KeptCluster, "members"> & { readonly nowMs: number },
 ): string | null {

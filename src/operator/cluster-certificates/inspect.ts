@@ -37,14 +37,14 @@ export function whyNotValidPair(
   files: CertificateFiles,
   expected: { readonly names: readonly string[]; readonly nowMs: number },
 ): string | null {
-  return findSizeProblem(files) ?? findProblem(files, expected);
+  return whyNotWithinLimits(files) ?? whyNotUsable(files, expected);
 }
 
 /**
  * Like `whyNotValidPair`, for files of any size: a bundle that the operator has joined may be
  * longer.
  */
-export function findProblem(
+export function whyNotUsable(
   files: CertificateFiles,
   { names, nowMs }: { readonly names: readonly string[]; readonly nowMs: number },
 ): string | null {
@@ -58,12 +58,12 @@ export function findProblem(
   }
   const [leaf] = chain;
   return (
-    findKeyProblem(chain, files.key) ??
-    findTimeProblem(leaf, nowMs) ??
-    findUsageProblem(leaf) ??
-    findNameProblem(leaf, names) ??
-    findTrustProblem(chain, trusted, nowMs) ??
-    findTlsProblem(files)
+    whyNotMatchingKey(chain, files.key) ??
+    whyNotValidNow(leaf, nowMs) ??
+    whyNotValidUsage(leaf) ??
+    whyNotValidForNames(leaf, names) ??
+    whyNotTrusted(chain, trusted, nowMs) ??
+    whyNotAcceptedByOpenSsl(files)
   );
 }
 
@@ -81,7 +81,7 @@ export function isFor({ x509 }: Certificate, name: string): boolean {
 
 type Chain = readonly [Certificate, ...Certificate[]];
 
-function findSizeProblem(files: CertificateFiles): string | null {
+function whyNotWithinLimits(files: CertificateFiles): string | null {
   const sizes = [
     { field: "tls.crt", text: files.certificate, countMax: CHAIN_LENGTH_MAX },
     { field: "tls.key", text: files.key, countMax: 0 },
@@ -116,7 +116,7 @@ function sentenceOf(error: unknown): string {
   throw error;
 }
 
-function findKeyProblem(chain: Chain, text: string): string | null {
+function whyNotMatchingKey(chain: Chain, text: string): string | null {
   let key: KeyObject;
   try {
     key = named("tls.key", () => requireKey(text));
@@ -132,7 +132,7 @@ function findKeyProblem(chain: Chain, text: string): string | null {
     : `tls.key is the key of certificate ${at + 1} in tls.crt; that certificate must be the first, followed by the ones that signed it`;
 }
 
-function findTimeProblem({ notBeforeMs, notAfterMs }: Certificate, nowMs: number): string | null {
+function whyNotValidNow({ notBeforeMs, notAfterMs }: Certificate, nowMs: number): string | null {
   if (notAfterMs <= nowMs) {
     return `the certificate in tls.crt expired at ${timeText(notAfterMs)}; replace it`;
   }
@@ -142,7 +142,7 @@ function findTimeProblem({ notBeforeMs, notAfterMs }: Certificate, nowMs: number
 }
 
 /** Members are servers and each other's clients. A certificate without this list is for both. */
-function findUsageProblem({ x509 }: Certificate): string | null {
+function whyNotValidUsage({ x509 }: Certificate): string | null {
   // The types say that it is always there.
   const usages: readonly string[] | undefined = x509.keyUsage;
   const missing = USAGES.filter(({ id }) => usages !== undefined && !usages.includes(id));
@@ -151,14 +151,14 @@ function findUsageProblem({ x509 }: Certificate): string | null {
     : `the certificate in tls.crt is not for ${missing.map(({ name }) => name).join(" and ")}; its extended key usage must have both serverAuth and clientAuth`;
 }
 
-function findNameProblem(leaf: Certificate, names: readonly string[]): string | null {
+function whyNotValidForNames(leaf: Certificate, names: readonly string[]): string | null {
   const missing = names.filter((name) => !isFor(leaf, name));
   return missing.length === 0
     ? null
     : `the certificate in tls.crt is not for ${missing.join(", ")}; its subject alternative names are ${leaf.x509.subjectAltName ?? "missing"}`;
 }
 
-function findTrustProblem(
+function whyNotTrusted(
   chain: Chain,
   trusted: readonly Certificate[],
   nowMs: number,
@@ -170,7 +170,7 @@ function findTrustProblem(
 }
 
 /** OpenSSL has rules of its own, for example on the length of keys. */
-function findTlsProblem({ certificate, key, trusted }: CertificateFiles): string | null {
+function whyNotAcceptedByOpenSsl({ certificate, key, trusted }: CertificateFiles): string | null {
   try {
     createSecureContext({ cert: certificate, key, ca: trusted });
     return null;

@@ -1,6 +1,6 @@
 import { assert } from "../../utils/assert.ts";
 import { findChainProblem } from "../../tls/chain.ts";
-import { findProblem, readField, type CertificateFiles } from "./inspect.ts";
+import { whyNotUsable, readField, type CertificateFiles } from "./inspect.ts";
 import type { KeyPair } from "./issue.ts";
 import { LAST_RESORT } from "./lifetimes.ts";
 import { readCertificates, writeCertificates, type Certificate } from "../../tls/pem.ts";
@@ -66,7 +66,7 @@ interface Current {
 export function planCertificates(state: CertificateState): CertificateStep {
   const { desired, nowMs } = state;
   const roots = readField("ca.crt", desired.roots);
-  const problem = typeof roots === "string" ? roots : findLeafProblem(desired, nowMs);
+  const problem = typeof roots === "string" ? roots : whyNotUsableLeaf(desired, nowMs);
   if (typeof roots === "string" || problem !== null) {
     return { kind: "wait", for: `a valid certificate: ${problem}` };
   }
@@ -150,17 +150,17 @@ function changeLeaf(
 }
 
 /** Files that do not work are never written, even if the caller has not checked them. */
-function findLeafProblem({ leaf, roots }: DesiredCertificates, nowMs: number): string | null {
+function whyNotUsableLeaf({ leaf, roots }: DesiredCertificates, nowMs: number): string | null {
   return leaf === "issue" || leaf === "keep"
     ? null
-    : findProblem(
+    : whyNotUsable(
         { certificate: leaf.certificate, key: leaf.key, trusted: roots },
         { names: [], nowMs },
       );
 }
 
 function readCurrent({ inForce, nowMs }: CertificateState): Current | null {
-  if (inForce === null || findProblem(inForce, { names: [], nowMs }) !== null) {
+  if (inForce === null || whyNotUsable(inForce, { names: [], nowMs }) !== null) {
     return null;
   }
   const chain = readCertificates(inForce.certificate);

@@ -37,7 +37,7 @@ export class HealthServer {
       readonly readiness: ReadinessProbe;
       readonly logger: Logger;
       /** Null: everybody can read the metrics. */
-      readonly access: Pick<MetricsAccess, "check"> | null;
+      readonly access: Pick<MetricsAccess, "statusFor"> | null;
     },
   ) {
     this.#address = address;
@@ -72,12 +72,12 @@ export class HealthServer {
    * Pages see no headers, so the token is checked before they get the request. Every path except
    * those of probes needs it, so no other spelling of `/metrics` gets around it.
    */
-  #protect(access: Pick<MetricsAccess, "check">): void {
+  #protect(access: Pick<MetricsAccess, "statusFor">): void {
     const server = this.#server;
     const pages = server.listeners("request");
     const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
       const isProbe = PROBES.has(request.url?.split("?")[0] ?? "");
-      const status = isProbe ? 200 : await access.check(request.headers.authorization);
+      const status = isProbe ? 200 : await access.statusFor(request.headers.authorization);
       if (status === 200) {
         pages.forEach((page) => void Reflect.apply(page, server, [request, response]));
         return;

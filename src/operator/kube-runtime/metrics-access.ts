@@ -68,7 +68,7 @@ export class MetricsAccess {
   }
 
   /** Takes the request's header `Authorization`. */
-  async check(authorization: string | undefined): Promise<AccessStatus> {
+  async statusFor(authorization: string | undefined): Promise<AccessStatus> {
     const token = /^Bearer +(\S+)$/i.exec(authorization ?? "")?.[1];
     if (token === undefined) {
       return 401;

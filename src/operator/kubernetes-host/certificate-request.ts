@@ -30,7 +30,7 @@ export async function requestCertificate(
       if (isOurs(cluster, found)) {
         await objects.adopt(cluster, { kind: CERTIFICATES, found }, signal);
       }
-      return problemOf(found);
+      return whyNotIssued(found);
     }
     await objects.apply(cluster, { kind: CERTIFICATES, manifest }, signal);
     return null;
@@ -54,7 +54,7 @@ function isIssuedWithoutCommonName(
   );
 }
 
-function problemOf(certificate: KubeObject): string | null {
+function whyNotIssued(certificate: KubeObject): string | null {
   const ready = conditionOf(certificate, "Ready");
   return ready === undefined || textAt(ready, "status") === "True"
     ? null

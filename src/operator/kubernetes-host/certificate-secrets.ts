@@ -18,7 +18,7 @@ import { authoritySecretName, issuedSecretName, tlsSecretName } from "../crd/nam
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { SECRETS } from "../kube-runtime/kube-kinds.ts";
 import { requestCertificate } from "./certificate-request.ts";
-import { assertUsable, type OwnedObjects } from "./owned-objects.ts";
+import { checkUsable, type OwnedObjects } from "./owned-objects.ts";
 
 /** Keeps certificates in Secrets beside the cluster. */
 export class CertificateSecrets implements CertificateStore {
@@ -113,7 +113,7 @@ export class CertificateSecrets implements CertificateStore {
     const ref = { kind: SECRETS, namespace: cluster.metadata.namespace, name };
     const found = await this.#client.get(ref, signal);
     if (found !== null) {
-      assertUsable(cluster, ref, found);
+      checkUsable(cluster, ref, found);
       await this.#objects.adopt(cluster, { kind: SECRETS, found }, signal);
     }
     return decoded(found);

@@ -81,7 +81,7 @@ const GROWTH_EVENTS: ReadonlySet<string> = new Set([
  * Why a volume does not grow, as its driver says. A condition of the claim has it, or only an event
  * before Kubernetes 1.32.
  */
-export async function findGrowthProblem(
+export async function whyNotGrowing(
   client: KubeClient,
   claim: KubeObject,
   signal: AbortSignal,

@@ -49,7 +49,7 @@ import {
   type ResourceKind,
 } from "../kube-runtime/kube-object.ts";
 import { CertificateSecrets } from "./certificate-secrets.ts";
-import { findGrowthProblem, podsToRemount, resizeClaim } from "./claim-size.ts";
+import { whyNotGrowing, podsToRemount, resizeClaim } from "./claim-size.ts";
 import { listClaims } from "./claims.ts";
 import { evict } from "./eviction.ts";
 import { fieldsSetByHand, undoingPatch } from "./hand-changes.ts";
@@ -62,7 +62,7 @@ import {
   wantedTemplate,
   type AdminDial,
 } from "./observation.ts";
-import { assertOurs, assertUsable, isOurs, isOwned, OwnedObjects } from "./owned-objects.ts";
+import { checkOurs, checkUsable, isOurs, isOwned, OwnedObjects } from "./owned-objects.ts";
 import { toRaftCluster } from "./raft-cluster.ts";
 import { whyPodIsMissing } from "./refused-pods.ts";
 import { writeAll } from "./refused-writes.ts";
@@ -205,7 +205,7 @@ export class KubernetesHost implements Host {
   ): Promise<readonly VolumeObservation[]> {
     const volumes = await Promise.all(
       claims.map(async (claim) => {
-        const growthProblem = await findGrowthProblem(this.#client, claim, signal);
+        const growthProblem = await whyNotGrowing(this.#client, claim, signal);
         return observeVolume(clusterName, claim).map((volume) => ({ ...volume, growthProblem }));
       }),
     );
@@ -346,7 +346,7 @@ export class KubernetesHost implements Host {
       throw new HostError(`${describeRef(ref)} was orphaned meanwhile`, { code: "CONFLICT" });
     }
     if (found !== null && found.metadata.deletionTimestamp === undefined) {
-      assertOurs(cluster, ref, found);
+      checkOurs(cluster, ref, found);
       await this.#deleteExactly(ref, found.metadata.uid, signal);
     }
     // Deleted here, because the garbage collector may be slow, or down together with its Kubernetes
@@ -476,7 +476,7 @@ export class KubernetesHost implements Host {
       await this.#objects.create(cluster, { kind: SECRETS, manifest }, signal);
       return;
     }
-    assertUsable(cluster, ref, found);
+    checkUsable(cluster, ref, found);
     await this.#objects.adopt(cluster, { kind: SECRETS, found }, signal);
   }
 

@@ -51,7 +51,7 @@ export class OwnedObjects {
     for (let attempt = 1; ; attempt += 1) {
       const found = await this.#client.get(ref, signal);
       if (found !== null) {
-        assertUsable(cluster, ref, found);
+        checkUsable(cluster, ref, found);
       }
       check(found);
       await this.#beforeOwning(cluster, found, signal);
@@ -80,7 +80,7 @@ export class OwnedObjects {
   }
 
   /**
-   * Gives an object that `assertUsable` has accepted its owner again, for example after
+   * Gives an object that `checkUsable` has accepted its owner again, for example after
    * `kubectl delete --cascade=orphan`, and changes nothing else. The object works without an owner,
    * so it stays as it is if it has changed meanwhile, or if the write is forbidden. That happens to
    * Secrets under OwnerReferencesPermissionEnforcement, because the operator may not delete them.
@@ -153,8 +153,8 @@ export function isOurs(cluster: RaftCluster, object: KubeObject): boolean {
  * Never touches an object with our name that somebody else created, nor one that goes with a
  * deleted resource of this name.
  */
-export function assertUsable(cluster: RaftCluster, ref: ObjectRef, found: KubeObject): void {
-  assertOurs(cluster, ref, found);
+export function checkUsable(cluster: RaftCluster, ref: ObjectRef, found: KubeObject): void {
+  checkOurs(cluster, ref, found);
   const isAnothers = listAt(found, "metadata", "ownerReferences").some(
     (owner) => (textAt(owner, "kind") ?? KIND) === KIND,
   );
@@ -166,7 +166,7 @@ export function assertUsable(cluster: RaftCluster, ref: ObjectRef, found: KubeOb
   }
 }
 
-export function assertOurs(cluster: RaftCluster, ref: ObjectRef, found: KubeObject): void {
+export function checkOurs(cluster: RaftCluster, ref: ObjectRef, found: KubeObject): void {
   // Somebody may have removed the label. Applying the manifest restores it.
   if (!isOurs(cluster, found) && !isOwned(cluster, found)) {
     throw new HostError(

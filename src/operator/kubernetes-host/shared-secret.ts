@@ -16,7 +16,7 @@ import type { SharedFiles } from "../facts/host.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { RAFT_CLUSTERS, SECRETS } from "../kube-runtime/kube-kinds.ts";
 import { describeRef, type KubeObject, type ObjectRef } from "../kube-runtime/kube-object.ts";
-import { assertUsable } from "./owned-objects.ts";
+import { checkUsable } from "./owned-objects.ts";
 import { toRaftCluster } from "./raft-cluster.ts";
 
 interface ListChange {
@@ -84,7 +84,7 @@ export class SharedSecret {
         what: ref.name,
       });
     }
-    assertUsable(cluster, ref, found);
+    checkUsable(cluster, ref, found);
     return found;
   }
 

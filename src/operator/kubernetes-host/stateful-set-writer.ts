@@ -9,7 +9,7 @@ import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { describeRef, type KubeObject, type ObjectRef } from "../kube-runtime/kube-object.ts";
 import { checkPolicy } from "../crd/spec.ts";
 import { undoingPatch } from "./hand-changes.ts";
-import { assertUsable, type OwnedObjects } from "./owned-objects.ts";
+import { checkUsable, type OwnedObjects } from "./owned-objects.ts";
 import { podRangeOf } from "./pod-range.ts";
 import { templateRefusal } from "./template-refusal.ts";
 
@@ -48,7 +48,7 @@ export class StatefulSetWriter {
       await this.#clearUnusedClaims(cluster, signal);
     } else {
       // Checked first, because the next steps may scale or even delete it.
-      assertUsable(cluster, ref, found);
+      checkUsable(cluster, ref, found);
       if (hasOtherClass(cluster, found) && (await this.#hasNoVolume(cluster, signal))) {
         check(found);
         await this.#deleteForOtherClass(ref, found, signal);
@@ -111,7 +111,7 @@ export class StatefulSetWriter {
     try {
       const found = await this.#client.get(ref, signal);
       if (found !== null) {
-        assertUsable(cluster, ref, found);
+        checkUsable(cluster, ref, found);
       }
       checkSize(ref, found, workload);
       if (found !== null && podRangeOf(found).size !== workload.size) {

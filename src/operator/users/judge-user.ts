@@ -84,22 +84,24 @@ export function whyNotAllowed({ user, cluster, namespaceLabels }: UserFacts): Us
   if (!isGuest(user) || cluster.kind !== "found") {
     return null;
   }
-  const refuse = (message: string): UserVerdict => ({ reason: "NotAllowed", message });
+  const notAllowed = (message: string): UserVerdict => ({ reason: "NotAllowed", message });
   const { access } = user.spec;
   const { metadata, spec } = cluster.observation.cluster;
   if (access !== "Tenant") {
-    return refuse(`spec.access ${access} is only for users in the namespace ${metadata.namespace}`);
+    return notAllowed(
+      `spec.access ${access} is only for users in the namespace ${metadata.namespace}`,
+    );
   }
   if (user.status?.clusterUID === metadata.uid) {
     return null;
   }
   if (typeof namespaceLabels === "string") {
-    return refuse(`the operator cannot read the labels of this namespace: ${namespaceLabels}`);
+    return notAllowed(`the operator cannot read the labels of this namespace: ${namespaceLabels}`);
   }
   const selector = spec.auth?.namespaceSelector;
   return selector !== undefined && matchesLabels(namespaceLabels, selector)
     ? null
-    : refuse(
+    : notAllowed(
         `spec.auth.namespaceSelector of ${clusterText(user)} does not select the namespace ${user.metadata.namespace}`,
       );
 }

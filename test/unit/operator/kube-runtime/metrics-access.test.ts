@@ -65,9 +65,9 @@ describe("access to the metrics", () => {
   it("is for users whom the API server allows to get them", async () => {
     await using world = await startWorld();
 
-    expect(await world.access.check("Bearer t-prometheus")).toBe(200);
-    expect(await world.access.check("Bearer t-stranger")).toBe(403);
-    expect(await world.access.check("Bearer t-unknown")).toBe(401);
+    expect(await world.access.statusFor("Bearer t-prometheus")).toBe(200);
+    expect(await world.access.statusFor("Bearer t-stranger")).toBe(403);
+    expect(await world.access.statusFor("Bearer t-unknown")).toBe(401);
     expect(world.server.requests[1]?.body?.["spec"]).toEqual({
       user: PROMETHEUS.username,
       uid: PROMETHEUS.uid,
@@ -82,7 +82,7 @@ describe("access to the metrics", () => {
     async (authorization) => {
       await using world = await startWorld();
 
-      expect(await world.access.check(authorization)).toBe(401);
+      expect(await world.access.statusFor(authorization)).toBe(401);
       expect(world.server.requests).toEqual([]);
     },
   );
@@ -92,7 +92,7 @@ describe("access to the metrics", () => {
     const { access, clock } = world;
     const reviewsFor = async (token: string): Promise<number> => {
       const before = world.reviews();
-      await access.check(`Bearer ${token}`);
+      await access.statusFor(`Bearer ${token}`);
       return world.reviews() - before;
     };
 
@@ -112,11 +112,11 @@ describe("access to the metrics", () => {
     const { access } = world;
 
     const tokens = ["t-prometheus", "t-prometheus", "t-other"];
-    const together = await Promise.all(tokens.map((token) => access.check(`Bearer ${token}`)));
+    const together = await Promise.all(tokens.map((token) => access.statusFor(`Bearer ${token}`)));
 
     expect(together).toEqual([200, 200, 503]);
     expect(world.reviews()).toBe(1);
-    expect(await access.check("Bearer t-other")).toBe(200);
+    expect(await access.statusFor("Bearer t-other")).toBe(200);
   });
 
   it.each([
@@ -129,8 +129,8 @@ describe("access to the metrics", () => {
       await using world = await startWorld({ timeoutMs: fault.kind === "hang" ? 50 : 5000 });
       world.server.fail(() => true, fault);
 
-      expect(await world.access.check("Bearer t-prometheus")).toBe(503);
-      expect(await world.access.check("Bearer t-prometheus")).toBe(503);
+      expect(await world.access.statusFor("Bearer t-prometheus")).toBe(503);
+      expect(await world.access.statusFor("Bearer t-prometheus")).toBe(503);
 
       expect(world.logged).toEqual([expect.stringContaining(reason)]);
       expect(world.logged.join()).not.toContain("t-prometheus");
