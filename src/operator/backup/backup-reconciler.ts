@@ -124,7 +124,7 @@ export class BackupReconciler implements Reconciler {
       isLate
         ? {
             ...outcome,
-            message: `not done within spec.timeoutSeconds, ${backup.spec.timeoutSeconds}${before === "" ? "" : `; last seen: ${before}`}`,
+            message: `the backup did not finish within spec.timeoutSeconds (${backup.spec.timeoutSeconds} s)${before === "" ? "" : `; last seen: ${before}`}`,
           }
         : outcome,
       startedAt,
@@ -135,7 +135,7 @@ export class BackupReconciler implements Reconciler {
     const { clusterName } = backup.spec;
     const first = await this.#firstInLine(backup, signal);
     if (first !== null) {
-      const message = `waits until ${first} has ended: a cluster has one backup at a time`;
+      const message = `waiting until the backup ${first} has ended, because a cluster runs only one backup at a time`;
       return pendingStatus(backup, { reason: "Waiting", message }, this.#nowMs());
     }
     const ready = await this.#readCluster(backup, signal);

@@ -50,7 +50,7 @@ export function statusOf(
       const { saved, folder } = outcome;
       const message =
         saved === null
-          ? `the snapshot is in ${folder}; its pod was gone before its result was read`
+          ? `the snapshot is in ${folder}; its file name is unknown, because the pod was deleted before its result was read`
           : `revision ${saved.file.revision} is saved in ${saved.file.location}${saved.notPruned === null ? "" : `; not all outdated backups were deleted: ${saved.notPruned}`}`;
       const why = { ended: "Complete", reason: "Saved", message } as const;
       return {

@@ -39,7 +39,7 @@ export async function followJob(
     if (!(error instanceof HostError)) {
       throw error;
     }
-    const problem = `${outcome.problem ?? "it has failed"}; its pod cannot be ended: ${error.message}`;
+    const problem = `${outcome.problem ?? "it has failed"}; the operator cannot stop its pod: ${error.message}`;
     return { ...outcome, problem };
   }
 }

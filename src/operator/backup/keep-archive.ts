@@ -158,7 +158,10 @@ function whySilent(
     (condition) => textAt(condition, "type") === "ReplicaFailure",
   );
   if (failure !== undefined) {
-    return { reason: "Refused", message: textAt(failure, "message") ?? "its pod is refused" };
+    return {
+      reason: "Refused",
+      message: textAt(failure, "message") ?? "the API server refuses to create its pod",
+    };
   }
   const problem = newest === undefined ? null : podProblem(newest);
   const isNew = deployment === null || newest === undefined;

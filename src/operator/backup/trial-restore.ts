@@ -103,7 +103,10 @@ async function endOf(
   }
   return outcome.kind === "failed"
     ? { succeeded: false, message: `${outcome.message}; see the Job ${name}` }
-    : { succeeded: true, message: "the newest backup was restored, and has the cluster's hash" };
+    : {
+        succeeded: true,
+        message: "the newest backup was restored, and its hash matches the cluster's",
+      };
 }
 
 /** Its scratch volume is like a member's, and is deleted with its pod. */

@@ -94,7 +94,7 @@ export async function keepCertificates(
       return await write({ ...step.files, clientAuthorities }, step.why);
     case "issue": {
       if (ca === null) {
-        return keep({ problem: "the source has no certificate" });
+        return keep({ problem: "the Secret or issuer in spec.tls has provided no certificate" });
       }
       const commonName = cluster.metadata.name;
       const leaf = await issueLeaf(ca, { commonName, names, nowMs });

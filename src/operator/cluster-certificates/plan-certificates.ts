@@ -72,7 +72,7 @@ export function planCertificates(state: CertificateState): CertificateStep {
   }
   const current = readCurrent(state);
   if (current === null) {
-    const why = "no valid certificate is in force";
+    const why = "the members have no valid certificate";
     return changeLeaf(desired.leaf, writeCertificates(roots), why);
   }
   const step = nextStep(current, { leaf: desired.leaf, roots }, nowMs);
@@ -123,11 +123,11 @@ function findLeafChange(
     case "keep":
       return findChainProblem(chain, roots, nowMs) === null
         ? null
-        : "the certificate in force is not signed by the current CA";
+        : "the members' certificate is not signed by the current CA";
     default:
       return fingerprintsOf(readCertificates(leaf.certificate)) === fingerprintsOf(chain)
         ? null
-        : "the source has a new certificate";
+        : "the Secret or issuer in spec.tls has a new certificate";
   }
 }
 

@@ -69,7 +69,10 @@ export async function keepUserCertificates(
   const ca = await readPair(cluster, usersSecretName(cluster.metadata.name), store, signal);
   const [root] = ca === null ? [] : readCertificates(ca.certificate);
   if (ca === null || root === undefined || trusted === null) {
-    return { problem: null, waitingFor: "the certificates of the members come first" };
+    return {
+      problem: null,
+      waitingFor: "the certificates of users are issued once the members have their own",
+    };
   }
   const ignorant = reports.find(
     ({ leaf, clientAuthorities }) => leaf !== null && !clientAuthorities.includes(root.fingerprint),
@@ -83,7 +86,7 @@ export async function keepUserCertificates(
       return;
     }
     if (!isValid && ignorant !== undefined) {
-      waitingFor = `${ignorant.name} has not read the CA of users yet`;
+      waitingFor = `${ignorant.name} has not yet loaded the CA that signs user certificates`;
       return;
     }
     const pair = isValid ? found : await issueLeaf(ca, { commonName: user, names: null, nowMs });

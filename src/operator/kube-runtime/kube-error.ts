@@ -60,7 +60,7 @@ function hintOfForbidden(message: string): string {
     return ": the namespace is being deleted, and nothing more can be created in it";
   }
   return message === "" || /\bcannot \w+ (?:resource|path)\b/.test(message)
-    ? ": grant it to the operator's ServiceAccount (the chart and manifests/install.yaml contain the roles; helm upgrade creates missing ones)"
+    ? ": grant this permission to the operator's ServiceAccount (the chart and manifests/install.yaml contain the roles; helm upgrade creates missing ones)"
     : "";
 }
 

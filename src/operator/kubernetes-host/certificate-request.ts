@@ -36,7 +36,7 @@ export async function requestCertificate(
     return null;
   } catch (error) {
     if (error instanceof HostError && error.code === "NOT_FOUND") {
-      return "spec.tls.issuerRef needs cert-manager, which is not installed in this Kubernetes";
+      return "spec.tls.issuerRef needs cert-manager, which is not installed in this Kubernetes cluster";
     }
     throw error;
   }

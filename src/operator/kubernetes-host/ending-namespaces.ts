@@ -90,7 +90,7 @@ export class EndingNamespaces {
       }
       if (!this.#ending.has(name)) {
         this.#ending.add(name);
-        this.#logger.info("namespace is being deleted: its clusters go with it", {
+        this.#logger.info("namespace is being deleted: removing the finalizers of its clusters", {
           namespace: name,
         });
       }

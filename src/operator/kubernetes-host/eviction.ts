@@ -38,7 +38,9 @@ export async function evict(
   const message = textAt(answer.body, "message") ?? "";
   switch (answer.status) {
     case 404:
-      return isObjectNotFound(answer.body) ? null : withoutRight(pod, "the API server has none");
+      return isObjectNotFound(answer.body)
+        ? null
+        : withoutRight(pod, "the API server does not support evictions");
     case 409:
       // Another pod has this name now, and must stay.
       return null;
@@ -52,7 +54,7 @@ export async function evict(
       );
     case 403:
       if (/\bcannot create resource "pods\/eviction"/.test(message)) {
-        return withoutRight(pod, "its role does not allow them");
+        return withoutRight(pod, "its role does not allow that");
       }
       break;
     case 500:
@@ -94,14 +96,14 @@ async function isForNone(
 function withoutRight(pod: ObjectRef, why: string): EvictionObstacle {
   return warning(
     "EvictionNotPermitted",
-    `${pod.name} is deleted, not evicted, so a drain at the same moment can take another member: the operator cannot create pods/eviction (${why}); the roles of this release, in its chart and its manifests/install.yaml, grant it`,
+    `${pod.name} is deleted, not evicted, so a drain at the same moment could stop a second member: the operator cannot create pods/eviction (${why}); the roles of this release, in its chart and its manifests/install.yaml, grant it`,
   );
 }
 
 function ofSeveralBudgets({ name, namespace }: ObjectRef): EvictionObstacle {
   return warning(
     "SeveralDisruptionBudgets",
-    `several PodDisruptionBudgets select ${name}, and then Kubernetes refuses every eviction, so that no drain of its Kubernetes node ends: keep one of those that kubectl get poddisruptionbudgets --namespace ${namespace} lists for it`,
+    `several PodDisruptionBudgets select ${name}, so Kubernetes refuses every eviction, and a drain of its Kubernetes node never finishes: find them with kubectl get poddisruptionbudgets --namespace ${namespace}, and keep only one`,
   );
 }
 

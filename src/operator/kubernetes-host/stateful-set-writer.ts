@@ -170,10 +170,13 @@ export class StatefulSetWriter {
       );
     }
     if (unused.length > 0) {
-      throw new HostError(`waiting until ${unused.length} claims without a volume are gone`, {
-        code: "UNAVAILABLE",
-        retryAfterMs: GONE_RETRY_MS,
-      });
+      throw new HostError(
+        `waiting until ${unused.length} unbound volume claims of an earlier attempt are deleted`,
+        {
+          code: "UNAVAILABLE",
+          retryAfterMs: GONE_RETRY_MS,
+        },
+      );
     }
   }
 

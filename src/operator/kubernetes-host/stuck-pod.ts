@@ -56,13 +56,13 @@ function whatToDo(pod: KubeObject, state: KubernetesNodeState): string {
   }
   switch (state) {
     case "working":
-      return `its Kubernetes node ${node} works, but has not ended it: kubectl describe pod ${where} shows why, such as a volume that cannot be unmounted`;
+      return `its Kubernetes node ${node} is ready, but has not stopped the pod: kubectl describe pod ${where} shows why, such as a volume that cannot be unmounted`;
     case "silent":
-      return `its Kubernetes node ${node} is not ready: it may be dead or cut off, and the pod may still run there and write to its volume: once that node is switched off or fenced for certain, free both with kubectl taint node ${node} ${OUT_OF_SERVICE}; or the pod alone, whose volume may stay attached there for 6 more minutes: ${command}`;
+      return `its Kubernetes node ${node} is not ready: it may be dead or cut off, and the pod may still run there and write to its volume: once that node is switched off or fenced for certain, release the pod and its volume with kubectl taint node ${node} ${OUT_OF_SERVICE}; or delete only the pod, in which case its volume may stay attached there for 6 more minutes: ${command}`;
     case "gone":
-      return `its Kubernetes node ${node} has left Kubernetes, and the pod may still run there and write to its volume: once that node is switched off for certain, ${command}`;
+      return `its Kubernetes node ${node} was removed from the Kubernetes cluster, and the pod may still run there and write to its volume: once that node is switched off for certain, ${command}`;
     case "unknown":
-      return `kubectl get node ${node} shows whether that works, and kubectl describe pod ${where} what it waits for; once that node is switched off or fenced for certain, ${command}`;
+      return `kubectl get node ${node} shows whether its Kubernetes node is ready, and kubectl describe pod ${where} shows what the pod waits for; once that node is switched off or fenced for certain, ${command}`;
     default:
       return assertNever(state);
   }

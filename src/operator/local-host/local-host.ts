@@ -598,7 +598,9 @@ function requireSame(state: LocalState, seen: RaftCluster): RaftCluster {
     throw new HostError(`${seen.metadata.name} is gone`, { code: "NOT_FOUND", what: "resource" });
   }
   if (resource.metadata.uid !== seen.metadata.uid) {
-    throw new HostError(`${seen.metadata.name} is another resource now`, { code: "CONFLICT" });
+    throw new HostError(`${seen.metadata.name} was deleted and created again meanwhile`, {
+      code: "CONFLICT",
+    });
   }
   return resource;
 }

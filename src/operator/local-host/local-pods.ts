@@ -135,7 +135,9 @@ export class LocalPods {
       .flatMap((ordinal) => findByArgument(dataFolderArgument(this.#volumes.dataFolder(ordinal))))
       .filter(({ pid }) => !adopted.has(pid));
     for (const orphan of orphans) {
-      this.#dependencies.logger.warn("process without a pod ended", { pid: orphan.pid });
+      this.#dependencies.logger.warn("stopping a process that belongs to no pod", {
+        pid: orphan.pid,
+      });
     }
     await Promise.all(orphans.map((orphan) => endProcess(orphan, ORPHAN_GRACE_MS)));
   }

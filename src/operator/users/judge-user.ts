@@ -65,7 +65,10 @@ export function reach(facts: UserFacts): ReachResult {
     return blocked("Refused", `${name} cannot be read: ${cluster.why}`);
   }
   if (cluster.observation.cluster.spec.paused) {
-    return blocked("ClusterPaused", `${name} has spec.paused, so its users wait`);
+    return blocked(
+      "ClusterPaused",
+      `${name} is paused: its users are not changed until spec.paused is false`,
+    );
   }
   if (leader.kind === "unsupported") {
     const message = `the release of ${name} does not support RaftUser, or its state machine has no users: use a newer image`;
@@ -141,7 +144,7 @@ export function whyNotIsolated({ user, cluster }: ReachedFacts): UserVerdict | n
   return observation.cluster.spec.auth?.mode === "Require"
     ? {
         reason: "Waiting",
-        message: `waiting until ${name} requires users: see its condition Authenticated`,
+        message: `waiting until ${name} requires authentication: see its condition Authenticated`,
       }
     : {
         reason: "UsersNotRequired",
@@ -158,7 +161,7 @@ export function signerOf({ user, cluster }: ReachedFacts): SignerResult {
     return blocked("NoCertificates", message);
   }
   return usersCa === null
-    ? blocked("Waiting", `waiting for the CA of users of ${name}`)
+    ? blocked("Waiting", `waiting until ${name} has a CA for user certificates`)
     : { kind: "found", ca: usersCa };
 }
 
@@ -173,5 +176,8 @@ export function whyNotTrusted(
   );
   return ignorant === undefined
     ? null
-    : { reason: "Waiting", message: `${ignorant.pod.name} has not read the CA of users yet` };
+    : {
+        reason: "Waiting",
+        message: `${ignorant.pod.name} has not yet loaded the CA that signs user certificates`,
+      };
 }

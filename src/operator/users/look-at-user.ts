@@ -103,7 +103,7 @@ export function usersLeader(observation: ClusterObservation): UsersLeader {
     assignedPods(observation).filter(({ node }) => node.clusterId === cluster.status?.clusterID),
   );
   if (leader === null || adminToken === null) {
-    return { kind: "unavailable", why: "no member leads" };
+    return { kind: "unavailable", why: "it has no leader" };
   }
   if (leader.node.auth?.defaultLimits === undefined) {
     return { kind: "unsupported" };

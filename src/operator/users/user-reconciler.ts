@@ -318,7 +318,7 @@ function verdictOf({ detail, message }: AdminError, user: RaftUser): UserVerdict
   return detail.code === "REFUSED" && detail.grpcCode === ALREADY_EXISTS
     ? {
         reason: "NameTaken",
-        message: `a client has created a user ${userNameOf(user)}: delete it with etcdctl user delete, or give the RaftUser another name`,
+        message: `the user ${userNameOf(user)} already exists, and was created by a client: delete it with etcdctl user delete, or give the RaftUser another name`,
       }
     : { reason: "Refused", message };
 }

@@ -137,7 +137,7 @@ function parseCredential(output: string): ExecCredential {
   const expires = textAt(status, "expirationTimestamp");
   const expiresMs = expires === null ? null : Date.parse(expires);
   if (Number.isNaN(expiresMs)) {
-    throw new Error(`has printed an expirationTimestamp that is no time: ${String(expires)}`);
+    throw new Error(`has printed an invalid expirationTimestamp: ${String(expires)}`);
   }
   return { token, certificate, key, expiresMs };
 }

@@ -185,7 +185,7 @@ function impersonationOf(user: JsonRecord): Readonly<Record<string, string>> {
     if (!Array.isArray(values) || values.length > 1) {
       // The HTTP client joins the values of a repeated header into one.
       throw new TypeError(
-        `${header === "Impersonate-Group" ? "as-groups" : "as-user-extra"} of a kubeconfig's user may have one value here`,
+        `${header === "Impersonate-Group" ? "as-groups" : "as-user-extra"} of a kubeconfig's user may have only one value, because this program cannot send several`,
       );
     }
     if (values.length === 1) {

@@ -127,7 +127,7 @@ describe("a RaftBackup", () => {
       (world: BackupWorld) =>
         world.end("one", { type: "Failed", reason: "DeadlineExceeded" }, null),
       "DeadlineExceeded",
-      "not done within spec.timeoutSeconds, 60; last seen: its pod is starting",
+      "the backup did not finish within spec.timeoutSeconds (60 s); last seen: its pod is starting",
     ],
     [
       "its Job is deleted",
@@ -263,7 +263,10 @@ describe("a RaftBackup", () => {
       expect((await world.backup("two")).status).toMatchObject({ phase: "Running" });
       expect((await world.backup("one")).status).toMatchObject({
         phase: "Pending",
-        conditions: [{ message: expect.stringContaining("waits until two") as string }, {}],
+        conditions: [
+          { message: expect.stringContaining("waiting until the backup two") as string },
+          {},
+        ],
       });
     });
   });

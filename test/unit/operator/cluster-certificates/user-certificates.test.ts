@@ -65,7 +65,7 @@ describe("the certificates of users", () => {
   it("wait until every member that answers has read their CA", async () => {
     expect(await keep("")).toEqual({
       problem: null,
-      waitingFor: "demo-0 has not read the CA of users yet",
+      waitingFor: "demo-0 has not yet loaded the CA that signs user certificates",
     });
     expect(secret("app")).toBeUndefined();
 

@@ -21,7 +21,7 @@ it("says that cert-manager is missing where its kinds are unknown", async () => 
 
   expect(await ask(world)).toEqual({
     kind: "pending",
-    why: "spec.tls.issuerRef needs cert-manager, which is not installed in this Kubernetes",
+    why: "spec.tls.issuerRef needs cert-manager, which is not installed in this Kubernetes cluster",
   });
 });
 

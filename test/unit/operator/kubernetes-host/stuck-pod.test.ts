@@ -56,11 +56,11 @@ describe("what keeps a pod whose grace period is over", () => {
   it.each<[KubernetesNodeState, RegExp, boolean]>([
     [
       "working",
-      /its Kubernetes node m works, but has not ended it: kubectl describe pod demo-0 /,
+      /its Kubernetes node m is ready, but has not stopped the pod: kubectl describe pod demo-0 /,
       false,
     ],
-    ["gone", /its Kubernetes node m has left Kubernetes/, true],
-    ["unknown", /kubectl get node m shows whether that works/, true],
+    ["gone", /its Kubernetes node m was removed from the Kubernetes cluster/, true],
+    ["unknown", /kubectl get node m shows whether its Kubernetes node is ready/, true],
     ["silent", /its Kubernetes node m is not ready: it may be dead or cut off/, true],
   ])("is its machine, which is %s", (state, sentence, isForced) => {
     const text = whatKeeps(makePod({ machine: "m", graceS: 30 }), state);
@@ -102,10 +102,12 @@ describe("a pod that is being deleted", () => {
     });
     world.server.remove("pods", "demo-0");
 
-    expect(await ifOverdue(world)).toContain("its Kubernetes node m has left Kubernetes");
+    expect(await ifOverdue(world)).toContain(
+      "its Kubernetes node m was removed from the Kubernetes cluster",
+    );
     const ready = (status: string): unknown => ({ conditions: [{ type: "Ready", status }] });
     world.server.create("nodes", { metadata: { name: "m" }, status: ready("True") });
-    expect(await ifOverdue(world)).toContain("its Kubernetes node m works");
+    expect(await ifOverdue(world)).toContain("its Kubernetes node m is ready, but");
     world.server.change("nodes", "m", { status: ready("Unknown") }, "status");
     expect(await ifOverdue(world)).toContain("its Kubernetes node m is not ready");
     world.server.fail(({ path }) => path.endsWith("/nodes"), { kind: "status", status: 403 });
