@@ -22,13 +22,19 @@ import type { Destination } from "./raft-backup.ts";
 
 const START_SETTINGS_ANNOTATION = "raft.crabmq.io/start-settings";
 const BUFFER_PATH = "/buffer";
-/** The program buffers 2 GiB at most. The kubelet evicts a pod that passes this. */
+/**
+ * The size limit of the buffer volume. `raftctl archive` buffers at most 2 GiB, and the kubelet
+ * evicts a pod that exceeds this limit.
+ */
 const BUFFER_SIZE = "3Gi";
-/** The schedule makes the snapshots. This is for one that is rare, or whose backups fail. */
+/**
+ * The archive pod saves a snapshot itself when the last one is this old. Normally the backup
+ * schedule makes the snapshots, so this only matters if it runs rarely or its backups fail.
+ */
 const SNAPSHOT_HOURS = 8 * 24;
 /**
- * By default a pod stays on a dead Kubernetes node for five minutes, and a cluster with tenants
- * keeps no more history than that.
+ * Tolerations that move the archive pod off a dead Kubernetes node after 20 seconds. The default is
+ * five minutes, and a cluster with tenants keeps no more history than that.
  */
 const LEAVES_DEAD_NODE = ["unreachable", "not-ready"].map((taint) => ({
   key: `node.kubernetes.io/${taint}`,
@@ -41,13 +47,16 @@ export interface ArchiveDeployment extends Manifest {
   readonly spec: { readonly replicas: number; readonly [field: string]: unknown };
 }
 
-/** The pod that copies every change to the bucket. Two of them at once do no harm. */
+/**
+ * Builds the Deployment of the archive pod, which copies every change of the cluster to the bucket.
+ * It is harmless if two such pods run at once.
+ */
 export function buildArchiveDeployment(
   cluster: RaftCluster,
   facts: {
     readonly destination: Destination;
     readonly encryption: Encryption;
-    /** As raftctl names it. */
+    /** The backup folder, written as an argument of raftctl, such as `s3://bucket/path/`. */
     readonly folder: string;
     readonly days: number;
     readonly image: string;
@@ -88,7 +97,8 @@ export function buildArchiveDeployment(
       command: ["raftctl"],
       resources: { requests: { cpu: "50m", memory: "128Mi" }, limits: { memory: "512Mi" } },
       ports: [{ name: "http", containerPort: HTTP_PORT, protocol: "TCP" }],
-      // A new pod answers only after it has copied the buffer of the old one.
+      // The startup probe is patient, because a new pod responds only after it has copied the
+      // buffer of the old pod.
       startupProbe: { ...alive, periodSeconds: 2, failureThreshold: 900 },
       readinessProbe: { ...alive, periodSeconds: 5 },
       livenessProbe: { ...alive, periodSeconds: 20, failureThreshold: 6 },
@@ -143,7 +153,7 @@ export function buildArchiveService(cluster: RaftCluster): Manifest & { readonly
     metadata: ownedMeta(cluster, archiveName(name)),
     spec: {
       clusterIP: "None",
-      // A pod that is being deleted still has its buffer.
+      // A pod that is being deleted must stay reachable, because it still has its buffer.
       publishNotReadyAddresses: true,
       selector: { [ARCHIVE_LABEL]: name },
       ports: [{ name: "tcp-handover", port: PEER_PORT, protocol: "TCP" }],

@@ -26,13 +26,19 @@ import { judgeLastUploads } from "./last-uploads.ts";
 import { folderOf } from "./raft-backup.ts";
 import { keepTrial, type TrialStatus } from "./trial-restore.ts";
 
-/** Each look at an archive that works changes the status. */
+/**
+ * How often a healthy archive is polled. The interval is long, because each poll updates the
+ * status.
+ */
 const STEADY_MS = 60_000;
 const CHANGING_MS = 5000;
 const TROUBLED_MS = 15_000;
-/** The suspension of the cluster waits for these looks. */
+/**
+ * How often the archive is polled while its cluster is being suspended. The interval is short,
+ * because the suspension waits for the result.
+ */
 const SUSPENDING_MS = 1000;
-/** As in the CRD. */
+/** The most entries that the CRD allows in `status.earlierArchives`. */
 const EARLIER_ARCHIVES_MAX = 20;
 
 export interface ArchiveReconcilerDependencies extends Omit<ArchiveDependencies, "objects"> {
@@ -41,7 +47,7 @@ export interface ArchiveReconcilerDependencies extends Omit<ArchiveDependencies,
   readonly nowMs: () => number;
 }
 
-/** Where the backups of a cluster are, and what runs there. */
+/** Where a cluster's backups are stored, and the schedule and image that are used to make them. */
 interface BackupTarget {
   readonly schedule: Schedule;
   readonly folder: string;
@@ -49,7 +55,10 @@ interface BackupTarget {
   readonly isSuspended: boolean;
 }
 
-/** Keeps the continuous backup and the trial restores of a cluster, and `status.archive`. */
+/**
+ * Runs the continuous backup (the archive) and the trial restores of a cluster, and reports them in
+ * `status.archive`.
+ */
 export class ArchiveReconciler implements Reconciler {
   readonly #dependencies: ArchiveReconcilerDependencies & ArchiveDependencies;
 
@@ -98,7 +107,7 @@ export class ArchiveReconciler implements Reconciler {
     return { requeueAfterMs: isAsked ? nextLookMs({ ...report, ...trial }) : null };
   }
 
-  /** Turns what the pod says into the next status and its events. */
+  /** Computes the next `status.archive` and its events from the archive pod's report. */
   #judge(
     cluster: RaftCluster,
     { before, seen }: { readonly before: ArchiveReport; readonly seen: ArchiveReport },
@@ -106,12 +115,14 @@ export class ArchiveReconciler implements Reconciler {
     const stage = suspensionStage(cluster);
     if (stage !== null && seen.folder === before.folder) {
       const last = judgeLastUploads(cluster, { stage, seen, nowMs: this.#dependencies.nowMs() });
-      // The pod loses its cluster now, which is no reason for a warning. A new gap still is one.
+      // During a suspension, the pod is expected to lose its connection to the cluster, so only a
+      // new gap in the archive causes a warning.
       const gaps = archiveEvents(before, { ...seen, reason: "Archiving" });
       return { report: last.report, events: [...gaps, ...last.events] };
     }
     const { progress: _notInStatus, ...report } = seen;
-    // The message tells how the last uploads have ended.
+    // Keep the earlier report while suspended, because its message tells how the last uploads
+    // ended.
     const stays = before.reason === "Suspended" && report.reason === "Suspended";
     const isSame = stays && before.folder === report.folder;
     return { report: isSame ? before : report, events: archiveEvents(before, report) };
@@ -158,7 +169,10 @@ export class ArchiveReconciler implements Reconciler {
     return await keepTrial(facts, this.#dependencies, signal);
   }
 
-  /** Once its result is recorded. The Job of one that has succeeded only holds a volume. */
+  /**
+   * Records an event for a trial restore whose result has just been written to the status. The Job
+   * of a successful trial is deleted, because it would only occupy a volume.
+   */
   async #endTrial(cluster: RaftCluster, now: TrialStatus, signal: AbortSignal): Promise<void> {
     const { client, events } = this.#dependencies;
     const { trialRestore: before, lastTrialRestore: earlier } = cluster.status?.archive ?? {};
@@ -200,7 +214,10 @@ export class ArchiveReconciler implements Reconciler {
   }
 }
 
-/** Remembers the folder that the archive leaves, if anything in it can be restored. */
+/**
+ * Adds the archive's previous folder to `status.earlierArchives`, if anything in that folder can be
+ * restored.
+ */
 function withEarlier(
   known: readonly EarlierArchive[] | undefined,
   { folder, recoverableFrom, recoverableUntil }: ArchiveStatus,
@@ -214,7 +231,9 @@ function withEarlier(
   return { earlierArchives: all.slice(-EARLIER_ARCHIVES_MAX) };
 }
 
-/** Null until the cluster is made. */
+/**
+ * Returns where and how the cluster is backed up, or null until the cluster has an id and an image.
+ */
 function targetOf(
   { metadata, spec, status }: RaftCluster,
   schedule: Schedule,

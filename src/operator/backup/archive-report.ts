@@ -8,9 +8,15 @@ const ANSWER_BYTES_MAX = 64 * 1024;
 /** The CRD allows this many entries in each list of `status.archive`. */
 const PERIODS_MAX = 20;
 
-/** What the pod of an archive says at `/status`. Fields that it does not know yet are absent. */
+/**
+ * The report that an archive pod serves at `/status`. Fields that the pod does not know yet are
+ * absent.
+ */
 export type ArchiveReport = Omit<ArchiveStatus, "trialRestore" | "lastTrialRestore"> & {
-  /** Only for the decision whether a suspension has to wait. It is not written to the status. */
+  /**
+   * The upload progress, which only decides whether suspending the cluster has to wait. It is not
+   * written to the status.
+   */
   readonly progress?: {
     /** The last revision that can be restored. */
     readonly revision: number;
@@ -54,7 +60,10 @@ export async function askArchive(
   }
 }
 
-/** Keeps only what the CRD accepts, because the pod may run another release than the operator. */
+/**
+ * Parses the archive pod's response, or returns null if it is not a report. Only fields that the
+ * CRD accepts are kept, because the pod may run another release than the operator.
+ */
 export function reportOf(answer: unknown): ArchiveReport | null {
   const [folder, reason] = [textAt(answer, "folder"), textAt(answer, "reason")];
   if (folder === null || reason === null) {

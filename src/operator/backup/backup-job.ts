@@ -12,9 +12,12 @@ import {
 } from "./destination-pod.ts";
 import { folderOf, type RaftBackup } from "./raft-backup.ts";
 
-/** The logs of a backup stay for a day. */
+/** A finished backup Job is kept for a day, so that its logs can be read. */
 const JOB_KEPT_SECONDS = 86_400;
-/** A cluster that does not answer is reported within a minute. */
+/**
+ * The timeout that raftctl gets for the cluster's response, chosen so that an unresponsive cluster
+ * is reported within a minute.
+ */
 const ANSWER_MAX_SECONDS = 40;
 
 /** The Job that saves a cluster's snapshot to the backup's destination. */

@@ -14,8 +14,8 @@ import { BackupReconciler, type BackupReconcilerDependencies } from "./backup-re
 import { ScheduleReconciler } from "./schedule-reconciler.ts";
 
 /**
- * The kinds are optional: the operator works for clusters also where the CRD of backups, or the
- * rights to it, are missing.
+ * Describes a kind that the backup controllers watch. The watch is optional, so that the operator
+ * still manages clusters if the RaftBackup CRD, or the permissions for it, are missing.
  */
 function watched(
   kind: ResourceKind,
@@ -39,7 +39,9 @@ function named(kind: ResourceKind, label: string): WatchedKind {
   });
 }
 
-/** Also while its status still has to be cleared. */
+/**
+ * Whether the cluster has backups in its spec, or still has a backup status that must be cleared.
+ */
 function hasBackups(cluster: KubeObject): boolean {
   return [
     valueAt(cluster, "spec", "backup"),
@@ -48,7 +50,10 @@ function hasBackups(cluster: KubeObject): boolean {
   ].some((field) => (field ?? null) !== null);
 }
 
-/** Clusters without backups are left out, because each look at one costs a request. */
+/**
+ * Watches the specs of RaftClusters. Clusters without backups are left out, because each reconcile
+ * costs a request to the API server.
+ */
 const CLUSTER_SPECS = watched(RAFT_CLUSTERS, {
   primary: true,
   keeps: (cluster) => ({ hasBackups: hasBackups(cluster) }),
@@ -56,14 +61,17 @@ const CLUSTER_SPECS = watched(RAFT_CLUSTERS, {
   versionOf: ({ metadata }) => String(integerAt(metadata, "generation")),
 });
 
-/** One loop for the Jobs of backups, one for schedules, and one for archives. */
+/**
+ * Creates the three backup controllers: one runs the Jobs of RaftBackups, one follows schedules,
+ * and one runs continuous backups (archives).
+ */
 export function createBackupLoops(
   options: Omit<MainLoopOptions, "controller" | "watched" | "workers">,
   dependencies: Omit<MainLoopDependencies, "reconciler" | "onChange"> &
     Pick<BackupReconcilerDependencies, "events"> & { readonly unixMs: () => number },
 ): readonly MainLoop[] {
   const { client, events, unixMs: nowMs } = dependencies;
-  // A backup is a few requests, and its Job does the work.
+  // One worker is enough, because a reconcile is only a few requests and the Job does the work.
   const shared = { ...options, workers: 1 };
   return [
     new MainLoop(
@@ -83,7 +91,8 @@ export function createBackupLoops(
       { ...dependencies, reconciler: new ScheduleReconciler({ client, nowMs }) },
     ),
     new MainLoop(
-      // A pod that does not answer holds up a worker for seconds.
+      // Several workers are needed, because an unresponsive archive pod blocks a worker for
+      // seconds.
       { ...options, workers: 4, controller: "raftarchive", watched: [CLUSTER_SPECS] },
       {
         ...dependencies,

@@ -20,7 +20,10 @@ import { endJob, followJob } from "./follow-job.ts";
 import type { JobOutcome } from "./job-outcome.ts";
 import { hasEnded, type RaftBackup, type RaftBackupStatus, toRaftBackup } from "./raft-backup.ts";
 
-/** Events tell when a Job ends. Why its pod does not start is only seen by looking. */
+/**
+ * How often an unfinished backup is polled. A watch reports when its Job ends, but only polling
+ * shows why the pod does not start.
+ */
 const LOOK_EVERY_MS = 10_000;
 
 export interface BackupReconcilerDependencies {
@@ -37,8 +40,8 @@ interface Ready {
 }
 
 /**
- * Runs one Job for each RaftBackup, once, and reports how it ended. Everything but the start is
- * read from the Job, so that no backup can seem to run for ever.
+ * Runs exactly one Job for each RaftBackup, and reports how it ended. Apart from the start time,
+ * the status is derived from the Job, so that no backup can appear to run forever.
  */
 export class BackupReconciler implements Reconciler {
   readonly #client: KubeClient;
@@ -73,7 +76,10 @@ export class BackupReconciler implements Reconciler {
     return { requeueAfterMs: null };
   }
 
-  /** Its own deadline ends a Job, too, so that only new backups need a look. */
+  /**
+   * Deletes the Job of a completed backup if a sidecar container keeps it running. Only recent
+   * backups are checked, because the Job's own deadline ends older ones.
+   */
   async #endJob(backup: RaftBackup, signal: AbortSignal): Promise<void> {
     const { metadata, spec, status } = backup;
     const endsMs = Date.parse(status?.startedAt ?? "") + spec.timeoutSeconds * 1000;
@@ -116,7 +122,8 @@ export class BackupReconciler implements Reconciler {
       const { namespace } = backup.metadata;
       await forgetDeletedBackups(this.#client, { namespace, oldestKept }, signal);
     }
-    // The deadline deletes the pod, and with it why it did not start.
+    // When the deadline passes, Kubernetes deletes the pod and the reason why it did not start. So
+    // the last known message is kept.
     const isLate = outcome.kind === "failed" && outcome.reason === "DeadlineExceeded";
     const before = messageOf(backup);
     return this.#statusAfter(
@@ -152,7 +159,7 @@ export class BackupReconciler implements Reconciler {
     try {
       await this.#client.create(ref.kind, manifest, signal);
     } catch (error) {
-      // After a conflict the Job exists, which the next look shows.
+      // A conflict means that the Job already exists, and the next reconcile will find it.
       if (!(error instanceof HostError) || error.code === "CONFLICT") {
         throw error;
       }
@@ -161,7 +168,10 @@ export class BackupReconciler implements Reconciler {
     return this.#statusAfter(backup, STARTING, this.#now());
   }
 
-  /** What is in the way may go, but a backup does not wait for that for ever. */
+  /**
+   * Returns the status of a backup whose Job cannot be created. The backup stays pending, because
+   * the obstacle may go away, and fails once `spec.timeoutSeconds` has passed.
+   */
   #statusWithoutJob(
     backup: RaftBackup,
     why: { readonly reason: StuckReason; readonly message: string },
@@ -174,8 +184,8 @@ export class BackupReconciler implements Reconciler {
   }
 
   /**
-   * The name of the backup that must end before this one begins: one of the same cluster that runs,
-   * or the oldest that waits.
+   * Returns the name of the backup that must end before this one begins, or null if this one may
+   * start. That is a running backup of the same cluster, or else the oldest waiting one.
    */
   async #firstInLine(backup: RaftBackup, signal: AbortSignal): Promise<string | null> {
     const { namespace, uid } = backup.metadata;

@@ -5,10 +5,16 @@ import { hasEnded, type RaftBackup, type RaftBackupStatus } from "./raft-backup.
 
 type Condition = NonNullable<RaftBackupStatus["conditions"]>[number];
 
-/** The usual start of a pod, also where its image must be pulled. */
+/**
+ * A backup pod normally starts within this time, even if its image must be pulled. After that, the
+ * backup gets the reason `NotStarted`.
+ */
 const START_MAX_MS = 30_000;
 
-/** Reasons of backups that need help. Others do not wait for them. */
+/**
+ * The condition reasons of a backup that needs human help. Other backups do not queue behind such a
+ * backup.
+ */
 export type StuckReason = "NoCluster" | "Refused" | "NotStarted" | "Retrying";
 const STUCK: ReadonlySet<string | undefined> = new Set<StuckReason>([
   "NoCluster",
@@ -21,7 +27,7 @@ export function isStuck(backup: Pick<RaftBackup, "status">): boolean {
   return !hasEnded(backup) && STUCK.has(backup.status?.conditions?.[0]?.reason);
 }
 
-/** Before there is a Job. `why` says what the backup waits for. */
+/** Returns the status of a backup that has no Job yet. `why` says what the backup waits for. */
 export function pendingStatus(
   backup: RaftBackup,
   why: { readonly reason: string; readonly message: string },
@@ -80,7 +86,10 @@ function runningReason(
   return state === "starting" && ageMs >= START_MAX_MS ? "NotStarted" : "Running";
 }
 
-/** The message of the condition that holds, or else of Complete. */
+/**
+ * Returns the message of the backup's condition that is True, or else that of the condition
+ * Complete.
+ */
 export function messageOf({ status }: Pick<RaftBackup, "status">): string {
   const all = status?.conditions ?? [];
   return (all.find((condition) => condition.status === "True") ?? all[0])?.message ?? "";

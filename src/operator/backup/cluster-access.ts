@@ -18,7 +18,10 @@ export interface ClusterAccess {
   readonly volumes: readonly unknown[];
 }
 
-/** What raftctl needs in a pod to read all of a cluster. */
+/**
+ * Returns the endpoint, variables and volumes that raftctl needs in a pod to read all data of a
+ * cluster.
+ */
 export function clusterAccess(cluster: RaftCluster): ClusterAccess {
   const { name, namespace } = cluster.metadata;
   const secretOf = (secretName: string): Readonly<Record<string, unknown>> => ({
@@ -30,7 +33,7 @@ export function clusterAccess(cluster: RaftCluster): ClusterAccess {
     endpoint: endpointOf(cluster, `${clientServiceName(name)}.${namespace}.svc`),
     env: [
       { name: "RAFT_TLS_DIR", value: TLS_PATH },
-      // With it, other readers of snapshots cannot keep a backup out.
+      // With the admin token, other clients that are reading snapshots cannot block a backup.
       { name: "RAFT_ADMIN_TOKEN_FILE", value: `${TOKEN_PATH}/${TOKEN_KEY}` },
     ],
     mounts: [
@@ -44,14 +47,20 @@ export function clusterAccess(cluster: RaftCluster): ClusterAccess {
   };
 }
 
-/** The voters' own client addresses, for a program that must be able to avoid one of them. */
+/**
+ * Returns the client address of each voter, for a program that must be able to avoid a particular
+ * member.
+ */
 export function voterEndpoints(cluster: RaftCluster): readonly string[] {
   return (cluster.status?.members ?? [])
     .filter(({ role }) => role === "Voter")
     .map(({ ordinal }) => endpointOf(cluster, podHost(cluster.metadata, ordinal)));
 }
 
-/** With the members' certificate, raftctl uses TLS unless it is told otherwise. */
+/**
+ * Formats a client endpoint for raftctl. A plaintext port needs `http://`, because raftctl uses TLS
+ * by default when it has the members' certificate.
+ */
 function endpointOf({ spec, status }: RaftCluster, host: string): string {
   const isPlaintext = (status?.tls?.policy?.client ?? spec.tls?.client?.mode) === "Off";
   return `${isPlaintext ? "http://" : ""}${host}:${CLIENT_PORT}`;

@@ -2,7 +2,10 @@ import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { RAFT_BACKUPS } from "../kube-runtime/kube-kinds.ts";
 import { toRaftBackup } from "./raft-backup.ts";
 
-/** Deletes the resources of backups whose files are deleted: all before the oldest that is kept. */
+/**
+ * Deletes the RaftBackups whose files have been pruned, which are all those in the same folder that
+ * are older than `oldestKept`.
+ */
 export async function forgetDeletedBackups(
   client: KubeClient,
   { namespace, oldestKept }: { readonly namespace: string; readonly oldestKept: string },

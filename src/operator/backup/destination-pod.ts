@@ -7,12 +7,15 @@ import type { Encryption } from "./encryption-secret.ts";
 import type { Destination } from "./raft-backup.ts";
 
 /**
- * Exit codes of a wrong argument or setting (cli/exit-codes.ts): another attempt would end the same
- * way.
+ * The exit codes of raftctl for a wrong argument or setting (cli/exit-codes.ts). They are not
+ * retried, because another attempt would fail in the same way.
  */
 const FINAL_EXIT_CODES = [64, 78];
 
-/** For the spec of a Job with such a pod: three attempts, or one if a setting is wrong. */
+/**
+ * The retry settings of a Job that runs raftctl: three attempts, or only one if an argument or
+ * setting is wrong.
+ */
 export const ATTEMPTS: Readonly<Record<string, unknown>> = {
   backoffLimit: 2,
   podFailurePolicy: {
@@ -25,7 +28,7 @@ export const ATTEMPTS: Readonly<Record<string, unknown>> = {
   },
 };
 
-/** Where the volume of a destination is mounted. */
+/** Where the pod mounts the volume, if the backup destination is a volume and not S3. */
 export const VOLUME_PATH = "/backup";
 const AUTHORITY_PATH = "/etc/raft/s3";
 const CREDENTIALS_PATH = "/etc/raft/s3-credentials";
@@ -38,7 +41,7 @@ const CREDENTIAL_KEYS = ["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESS
  */
 export const ENCRYPTION_OPTION: string = `--encryption-key=${ENCRYPTION_PATH}`;
 
-/** Returns the options for programs that write. Reading needs none. */
+/** Returns raftctl's options for S3 server-side encryption. Only commands that write need them. */
 export function serverSideEncryptionOptions({ s3 }: Destination): readonly string[] {
   return [
     ...(s3?.serverSideEncryption === undefined ? [] : [`--s3-sse=${s3.serverSideEncryption}`]),
@@ -53,12 +56,18 @@ export function withImageAdvice(message: string): string {
     : message;
 }
 
-/** A file or folder in a destination, as raftctl names it in such a pod. */
+/**
+ * Returns the argument by which raftctl in a backup pod refers to `path` in the destination: an
+ * `s3://` URL, or a path in the mounted volume.
+ */
 export function locationIn({ s3 }: Destination, path: string): string {
   return s3 === undefined ? `${VOLUME_PATH}/${path}` : `s3://${s3.bucket}/${path}`;
 }
 
-/** Without the cluster's own label, by which the pod would count as a member. */
+/**
+ * Returns the labels of a backup, restore or archive pod. The cluster label is left out, because it
+ * would make the pod count as a member.
+ */
 export function jobLabels(
   clusterName: string,
   component: string,
@@ -69,7 +78,7 @@ export function jobLabels(
 
 interface Program {
   readonly image: string;
-  /** Of raftctl. */
+  /** The arguments of raftctl. */
   readonly args: readonly string[];
   readonly encryption?: Encryption;
   readonly env?: readonly unknown[];
@@ -80,14 +89,15 @@ interface Program {
 }
 
 /**
- * Its standard output, which is the result in JSON, becomes the termination message: the operator
- * may read that, but no logs. After a failure there is none, and the log's end takes its place.
+ * Runs raftctl so that its standard output, the result in JSON, becomes the pod's termination
+ * message. The operator may read that message, but not the logs. After a failure the output is
+ * empty, and Kubernetes uses the end of the log instead.
  */
 const SHELL_LINE = 'exec raftctl "$@" > /dev/termination-log';
 
 /**
- * The pod of a Job that runs raftctl with access to a destination of backups, where members may
- * run.
+ * Builds the spec of a pod that runs raftctl with access to a backup destination. The pod may be
+ * scheduled on the same Kubernetes nodes as the cluster's members.
  */
 export function buildDestinationPod(
   { s3, volume }: Destination,
@@ -95,7 +105,8 @@ export function buildDestinationPod(
   { image, args, encryption, env = [], mounts, volumes, container }: Program,
 ): Readonly<Record<string, unknown>> {
   const members = buildPodTemplate(cluster, image).spec;
-  // What keeps members apart from each other must not keep this pod away from them.
+  // Only the node affinity is copied. The members' anti-affinity would keep this pod off their
+  // Kubernetes nodes.
   const nodeAffinity = valueAt(members, "affinity", "nodeAffinity");
   const secrets = mountedSecrets(s3, encryption);
   return {
@@ -144,7 +155,10 @@ export function buildDestinationPod(
   };
 }
 
-/** Whole folders are mounted, because the kubelet does not update a file mounted by subPath. */
+/**
+ * Lists the Secrets that the pod mounts. Each is mounted as a whole folder, because the kubelet
+ * does not update a file mounted by subPath.
+ */
 function mountedSecrets(
   s3: Destination["s3"],
   encryption: Encryption,
@@ -162,7 +176,8 @@ function mountedSecrets(
         secretName: s3?.credentialsSecretName,
         defaultMode: 0o400,
         items: CREDENTIAL_KEYS.map((key) => ({ key, path: key })),
-        // There may be no session token. A missing Secret is reported through the variables.
+        // The mount is optional because the Secret may have no session token. A missing Secret is
+        // still reported, since the environment variables refer to it too.
         optional: true,
       },
     },
@@ -178,7 +193,8 @@ const SAME_AS_MEMBERS = [
   "serviceAccountName",
   "automountServiceAccountToken",
   "enableServiceLinks",
-  // Otherwise a save that is stopped early would not end before its grace period does.
+  // Without a shared process namespace, a pod that is stopped just after its start would miss
+  // SIGTERM and run until its grace period ends.
   "shareProcessNamespace",
   "securityContext",
   "imagePullSecrets",
@@ -200,7 +216,8 @@ function s3Environment(s3: Destination["s3"]): readonly unknown[] {
     ...(name === undefined
       ? []
       : [
-          // Images up to 0.3.0 ignore the folder, and read the variables when they start.
+          // The credentials are also passed as variables, because images up to 0.3.0 ignore the
+          // folder.
           { name: "RAFT_S3_CREDENTIALS_DIR", value: CREDENTIALS_PATH },
           fromSecret("AWS_ACCESS_KEY_ID", false),
           fromSecret("AWS_SECRET_ACCESS_KEY", false),

@@ -7,12 +7,15 @@ import { JOBS, PODS } from "../kube-runtime/kube-kinds.ts";
 import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { isHeld, isOver, type JobOutcome, outcomeOf, podsOf } from "./job-outcome.ts";
 
-/** Counted from the pod's start, so a pod that has worked ends at once. */
+/**
+ * The `activeDeadlineSeconds` that is set to stop a pod. It counts from the pod's start, so a pod
+ * that has already been running is stopped at once.
+ */
 const ENDS_AFTER_SECONDS = 1;
 
 /**
- * What became of a Job. A pod whose program has failed, but which another container keeps running,
- * is ended here: the Job then tries again or fails, and the pod's logs stay.
+ * Returns the current outcome of a Job. If raftctl has failed but a sidecar container keeps its pod
+ * running, this also stops the pod. The Job then retries or fails, and the pod's logs are kept.
  */
 export async function followJob(
   client: KubeClient,
@@ -45,8 +48,8 @@ export async function followJob(
 }
 
 /**
- * Deletes a Job that has done its work, but which another container keeps running. Its result must
- * be recorded before.
+ * Deletes a Job that has done its work, but that a sidecar container keeps running. The caller must
+ * record the Job's result first.
  */
 export async function endJob(
   client: KubeClient,

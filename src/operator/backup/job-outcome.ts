@@ -10,25 +10,33 @@ export interface SavedFile {
   readonly file: Required<
     Pick<RaftBackupStatus, "location" | "sizeBytes" | "revision" | "checksum">
   >;
-  /** The oldest backup that was left in the folder; null if none was to be deleted. */
+  /**
+   * The oldest backup that pruning left in the folder, or null if no backups were to be deleted.
+   */
   readonly oldestKept: string | null;
-  /** Why older ones were not deleted. */
+  /** Why outdated backups could not be deleted, or null if there was no such problem. */
   readonly notPruned: string | null;
 }
 
 export type JobOutcome =
   | {
       readonly kind: "running";
-      /** `retrying`: an attempt has failed. */
+      /** The state is `retrying` once an attempt has failed. */
       readonly state: "starting" | "working" | "retrying";
-      /** Why it does not run, if that is known. */
+      /** Why the Job's pod is not running, or null if no reason is known. */
       readonly problem: string | null;
     }
-  /** `saved` is null if the pod is gone, with its result. Then only the folder is known. */
+  /**
+   * The Job has succeeded. `saved` is null if the pod was deleted together with its result, in
+   * which case only the folder is known.
+   */
   | { readonly kind: "complete"; readonly saved: SavedFile | null; readonly folder: string }
   | { readonly kind: "failed"; readonly reason: string; readonly message: string };
 
-/** What became of a Job, by its conditions and by the messages of its pods. Pure. */
+/**
+ * Derives the outcome of a Job from its conditions and the termination messages of its pods. Has no
+ * side effects.
+ */
 export function outcomeOf(job: KubeObject, pods: readonly KubeObject[]): JobOutcome {
   const own = podsOf(job, pods);
   const ends = own.map(endOf).filter((end) => end !== undefined);
@@ -49,7 +57,8 @@ export function outcomeOf(job: KubeObject, pods: readonly KubeObject[]): JobOutc
     };
   }
   const [newest] = own;
-  // Where it has succeeded, the Job soon says so.
+  // A pod that has exited successfully still counts as working, until the Job reports that it is
+  // complete.
   const isWorking =
     valueAt(nodeContainer(newest), "state", "running") !== undefined || ends.length > 0;
   const state = failures.length > 0 ? "retrying" : isWorking ? "working" : "starting";
@@ -57,7 +66,7 @@ export function outcomeOf(job: KubeObject, pods: readonly KubeObject[]): JobOutc
   return { kind: "running", state, problem: why ?? problem };
 }
 
-/** The newest comes first. */
+/** Returns the pods that belong to the Job, newest first. */
 export function podsOf(job: KubeObject, pods: readonly KubeObject[]): readonly KubeObject[] {
   return pods
     .filter((pod) =>
@@ -69,8 +78,8 @@ export function podsOf(job: KubeObject, pods: readonly KubeObject[]): readonly K
 }
 
 /**
- * Whether the pod's program has ended, but the pod cannot: a container that somebody has injected,
- * such as a service mesh's proxy, goes on.
+ * Whether raftctl has exited, but the pod cannot finish because an injected sidecar container, such
+ * as a service mesh's proxy, is still running.
  */
 export function isHeld(pod: KubeObject): boolean {
   return (
@@ -88,19 +97,21 @@ export function isOver(job: KubeObject): boolean {
 }
 
 /**
- * A Job that is out of time or attempts has the first at once, and the second only when its pods
- * are gone.
+ * Returns the condition that says that the Job has failed, or undefined. A Job that is out of time
+ * or attempts gets `FailureTarget` at once, and `Failed` only when its pods are gone.
  */
 function failureOf(job: KubeObject): unknown {
   return trueConditionOf(job, "FailureTarget") ?? trueConditionOf(job, "Failed");
 }
 
-/** How the pod's program ended; undefined if it has not. */
+/**
+ * Returns the `terminated` state of the pod's main container, or undefined if it has not exited.
+ */
 function endOf(pod: KubeObject): unknown {
   return valueAt(nodeContainer(pod), "state", "terminated");
 }
 
-/** What follows `snapshot save`. */
+/** Returns the destination folder of a backup Job, which is the argument after `snapshot save`. */
 function folderIn(job: KubeObject): string {
   const container = listAt(job, "spec", "template", "spec", "containers").find(
     (one) => textAt(one, "name") === CONTAINER_NAME,
@@ -117,7 +128,9 @@ function createdAt(object: KubeObject): string {
   return object.metadata.creationTimestamp ?? "";
 }
 
-/** The last line that the program logged, without its name. */
+/**
+ * Returns why a container failed: the last line that raftctl logged, without the prefix `raftctl:`.
+ */
 function lastWords(terminated: unknown): string {
   if (textAt(terminated, "reason") === "OOMKilled") {
     return "the Job needed more memory than its limit";

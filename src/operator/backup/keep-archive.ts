@@ -15,7 +15,7 @@ import { withImageAdvice } from "./destination-pod.ts";
 import { whyNotUsableKeySecret } from "./encryption-secret.ts";
 import { startSettingsHash } from "./start-settings.ts";
 
-/** Reasons that need no person. */
+/** The values of `status.archive.reason` that need no human action, and so cause no warning. */
 const HARMLESS = new Set(["Archiving", "Starting", "SavingSnapshot", "Suspended"]);
 
 const NO_KEY = "EncryptionKeyMissing";
@@ -29,8 +29,8 @@ export interface ArchiveDependencies {
 type Wanted = Parameters<typeof buildArchiveDeployment>[1];
 
 /**
- * Runs the pod of the archive, and returns what it reports. What the pod does not know, or cannot
- * say, stays as in `before`, which is about the same folder.
+ * Creates or updates the archive's Deployment, and returns what its pod reports. Fields that the
+ * pod cannot report keep their values from `before`, the last report about the same folder.
  */
 export async function keepArchive(
   cluster: RaftCluster,
@@ -91,7 +91,10 @@ async function askPods(
   return { ...before, ...whySilent(pods[0], deployment) };
 }
 
-/** Returns the Deployment as it was; null if it is new or has changed. */
+/**
+ * Applies the archive's Service and Deployment if they are outdated. Returns the existing
+ * Deployment if nothing was written, and null otherwise.
+ */
 async function writeDeployment(
   cluster: RaftCluster,
   wanted: Wanted,
@@ -130,14 +133,18 @@ export async function deleteArchive(
     }
   } catch (error) {
     const wasRefused = cluster.status?.archive?.reason === "Refused";
-    // The roles of an older release could not create it either.
+    // Ignore a refusal if creating the archive was refused too, as with the roles of an older
+    // release. Then there is nothing to delete.
     if (!(wasRefused && error instanceof HostError && error.code === "FORBIDDEN")) {
       throw error;
     }
   }
 }
 
-/** While an older pod still works, the message tells why the newest one does not take over. */
+/**
+ * Adds to the report's message why the newest pod has not taken over from an older pod that still
+ * works.
+ */
 function whyNotReplaced(
   newest: KubeObject | undefined,
   { message = "" }: ArchiveReport,
@@ -177,7 +184,10 @@ function whySilent(
       };
 }
 
-/** What is new in `now`. Pure. */
+/**
+ * Returns warning events for the problems and gaps that are in `now` but not in `before`. Has no
+ * side effects.
+ */
 export function archiveEvents(before: ArchiveReport, now: ArchiveReport): readonly ClusterEvent[] {
   const { reason = "Archiving", message = "", gaps = [] } = now;
   const warn = (why: string, text: string): ClusterEvent => ({

@@ -14,7 +14,7 @@ export interface LastUploads {
 
 interface Facts {
   readonly stage: SuspensionStage;
-  /** What the archive's pod says now, or why it says nothing. */
+  /** The current report of the archive pod, or the reason why it gives none. */
   readonly seen: ArchiveReport;
   readonly nowMs: number;
 }

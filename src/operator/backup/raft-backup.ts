@@ -13,9 +13,10 @@ export interface RaftBackup extends KubeObject {
 }
 
 /**
- * The API server has validated the resource and filled in defaults.
+ * Converts an object from the API server, which has already validated it and filled in defaults.
  *
- * @throws HostError INVALID if it did so with a CRD that this operator does not know.
+ * @throws HostError INVALID if a field is missing, because the installed CRD is not the one that
+ * this operator knows.
  */
 export function toRaftBackup(object: KubeObject): RaftBackup {
   if (!isRaftBackup(object)) {
@@ -38,12 +39,15 @@ function isRaftBackup(object: KubeObject): object is RaftBackup {
   );
 }
 
-/** Whether it has ended, well or not. */
+/** Whether the backup has completed or failed. */
 export function hasEnded({ status }: Pick<RaftBackup, "status">): boolean {
   return status?.phase === "Complete" || status?.phase === "Failed";
 }
 
-/** Ends with a slash. A new cluster of the same name has another id, and so another folder. */
+/**
+ * Returns the cluster's folder in a backup destination, with a slash at the end. It contains the
+ * cluster's id, so a new cluster of the same name gets another folder.
+ */
 export function folderOf(
   { s3, volume }: Destination,
   cluster: { readonly namespace: string; readonly name: string; readonly clusterID: string },

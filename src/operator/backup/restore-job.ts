@@ -10,7 +10,9 @@ import type { Destination } from "./raft-backup.ts";
 /** A snapshot of etcd, or a zip file, is downloaded here before it is read. */
 const SPOOL_PATH = "/spool";
 
-/** A snapshot, and which part of it is wanted. */
+/**
+ * The snapshot or backup folder to restore from, and the point in time or revision to restore to.
+ */
 export interface RestoreSource {
   readonly destination: Destination;
   /** The key of the object, or the path in the volume. A folder ends with a slash. */
@@ -25,8 +27,8 @@ export interface RestoreSource {
 }
 
 /**
- * The Job that fills the volume of a cluster's first member. Its name changes with the request, so
- * that a corrected one gets another Job.
+ * Builds the Job that restores a snapshot to the volume of a cluster's first member. The Job's name
+ * contains a hash of the request, so that a corrected request gets a new Job.
  */
 export function buildRestoreJob(
   cluster: RaftCluster,

@@ -80,8 +80,8 @@ export async function restoreSnapshot(
 }
 
 /**
- * Also those that have ended: their pods would keep the claim from being deleted, and a later
- * restore of the same snapshot would take their result for its own.
+ * Deletes the cluster's Jobs, including finished ones. Their pods would keep the volume claim from
+ * being deleted, and a later restore of the same snapshot would mistake their result for its own.
  */
 async function deleteJobs(
   cluster: RaftCluster,
@@ -156,7 +156,10 @@ async function fillVolume(
 
 const NOT_YET = { code: "UNAVAILABLE", retryAfterMs: LOOK_EVERY_MS } as const;
 
-/** The conditions report this as progress, and not as a failed step. */
+/**
+ * Returns an error that the cluster's conditions report as a restore in progress, and not as a
+ * failed step.
+ */
 function inProgress(message: string): HostError {
   return new HostError(message, NOT_YET, { progress: "Restoring" });
 }

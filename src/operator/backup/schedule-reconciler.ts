@@ -13,9 +13,14 @@ import { toRaftBackup } from "./raft-backup.ts";
 import { planSchedule } from "./schedule.ts";
 import type { Schedule } from "../crd/backup-schedule.ts";
 
-/** A cluster that is not made yet has nothing to save. */
+/**
+ * How often to check a cluster that has not been bootstrapped yet, and so has nothing to back up.
+ */
 const NOT_MADE_EVERY_MS = 60_000;
-/** The longest sleep: the clock may be set meanwhile. */
+/**
+ * The longest wait between two reconciles of a schedule. It is limited because the system clock may
+ * be changed meanwhile.
+ */
 const SLEEP_MAX_MS = 3_600_000;
 
 /** Creates a RaftBackup whenever `spec.backup` of a cluster asks for one. */
@@ -67,11 +72,15 @@ export class ScheduleReconciler implements Reconciler {
     }
     await this.#write(cluster, status, signal);
     const nextMs = Date.parse(status.nextTime ?? "") - nowMs;
-    // One that is due waits for the end of another backup, which is an event.
+    // An overdue backup needs no timer. It waits for another backup to end, and the watch reports
+    // that.
     return { requeueAfterMs: nextMs > 0 ? Math.min(nextMs, SLEEP_MAX_MS) : null };
   }
 
-  /** The name follows from the time, so that no backup is made twice. */
+  /**
+   * Creates the RaftBackup that was due at `dueMs`. Its name is derived from that time, so that no
+   * backup is made twice.
+   */
   async #create(
     { namespace, name }: ClusterKey,
     { schedule, dueMs }: { readonly schedule: Schedule; readonly dueMs: number },
@@ -87,7 +96,8 @@ export class ScheduleReconciler implements Reconciler {
         clusterName: name,
         destination,
         ...(encryption === undefined ? {} : { encryption }),
-        // An archive deletes snapshots itself, together with the changes that need them.
+        // With a continuous backup, `keep` is left out: the archive pod deletes old snapshots
+        // itself, together with the changes that depend on them.
         ...(continuous === undefined ? { keep } : {}),
         ...(keepDays === undefined ? {} : { keepDays }),
       },

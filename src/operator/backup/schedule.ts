@@ -4,28 +4,28 @@ import { rfc3339 } from "../crd/rfc3339.ts";
 import { messageOf } from "./backup-status.ts";
 import { hasEnded, type RaftBackup } from "./raft-backup.ts";
 
-/** Resources of failed backups that stay, to read why they failed. */
+/** How many failed RaftBackups are kept, so that users can read why they failed. */
 const FAILED_KEPT = 3;
 
 export interface SchedulePlan {
-  /** When the backup that is to be made now was due; null if there is none. */
+  /** The scheduled time of the backup to create now, or null if no backup is due. */
   readonly dueMs: number | null;
   readonly status: BackupScheduleStatus;
-  /** Failed backups that nobody needs any more. */
+  /** The failed RaftBackups to delete, because enough newer failed ones are kept. */
   readonly outdated: readonly RaftBackup[];
 }
 
 /**
- * What to do now. The next time is kept in the status, so that a time that was missed is caught up,
- * once. Pure.
+ * Decides whether a scheduled backup is due now. The next time is kept in the status, so if
+ * scheduled backups were missed, one backup is made to catch up. Has no side effects.
  */
 export function planSchedule(
   schedule: Schedule,
   facts: {
     readonly before: BackupScheduleStatus | undefined;
-    /** Those that this schedule has made. */
+    /** The RaftBackups that this schedule has created. */
     readonly backups: readonly RaftBackup[];
-    /** Whether the cluster has no members to save from. */
+    /** Whether the cluster is suspended, so that no member is running that could be backed up. */
     readonly isSuspended: boolean;
     readonly nowMs: number;
   },
@@ -64,7 +64,10 @@ export function planSchedule(
   };
 }
 
-/** Also of backups whose resources are deleted. */
+/**
+ * Returns when a backup last succeeded and last failed. The previous status counts too, because the
+ * RaftBackups may have been deleted since.
+ */
 function lastEnds(
   before: BackupScheduleStatus | undefined,
   backups: readonly RaftBackup[],

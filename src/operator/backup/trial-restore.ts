@@ -13,7 +13,10 @@ import { followJob } from "./follow-job.ts";
 
 const SCRATCH_PATH = "/scratch";
 const TRIAL_MAX_SECONDS = 6 * 3600;
-/** The logs of a failed trial stay for a day, and with its pod the scratch volume. */
+/**
+ * A failed trial's Job is kept for a day, so that its logs can be read. Its pod and scratch volume
+ * stay as long.
+ */
 const JOB_KEPT_SECONDS = 86_400;
 
 export type TrialStatus = Pick<ArchiveStatus, "trialRestore" | "lastTrialRestore">;
@@ -21,10 +24,13 @@ export type TrialStatus = Pick<ArchiveStatus, "trialRestore" | "lastTrialRestore
 export interface TrialFacts {
   readonly cluster: RaftCluster;
   readonly schedule: Schedule;
-  /** As raftctl names it. */
+  /** The backup folder, written as an argument of raftctl, such as `s3://bucket/path/`. */
   readonly folder: string;
   readonly image: string;
-  /** False while there is no backup to try, or none may be made. */
+  /**
+   * False while there is no backup to restore yet, or while the cluster or its backups are
+   * suspended.
+   */
   readonly mayStart: boolean;
   readonly nowMs: number;
 }
@@ -34,7 +40,10 @@ interface Dependencies {
   readonly objects: OwnedObjects;
 }
 
-/** Starts the trial that is due, or follows the one that runs. A missed time is caught up, once. */
+/**
+ * Starts a trial restore if one is due, or checks on the running one, and returns the new status.
+ * If scheduled trials were missed, one trial is run to catch up.
+ */
 export async function keepTrial(
   facts: TrialFacts,
   dependencies: Dependencies,
@@ -77,7 +86,8 @@ export async function keepTrial(
     if (!(error instanceof HostError) || error.code === "UNAVAILABLE") {
       throw error;
     }
-    // After a conflict the Job exists: its name follows from the time.
+    // A conflict is not a failure. The Job's name is derived from the scheduled time, so this
+    // trial's Job already exists.
     if (error.code !== "CONFLICT") {
       return { ...ended(false, error.message), trialRestore };
     }
@@ -85,7 +95,7 @@ export async function keepTrial(
   return { ...last, trialRestore: { ...trialRestore, jobName: manifest.metadata.name } };
 }
 
-/** Null while it runs. */
+/** Returns the result of a trial restore's Job, or null while the Job is running. */
 async function endOf(
   { metadata: { namespace } }: RaftCluster,
   name: string,
@@ -109,7 +119,10 @@ async function endOf(
       };
 }
 
-/** Its scratch volume is like a member's, and is deleted with its pod. */
+/**
+ * Builds the Job of a trial restore. Its scratch volume has the size and storage class of a
+ * member's volume, and is deleted with the pod.
+ */
 function buildTrialJob(
   { cluster, schedule, folder, image }: TrialFacts,
   dueAt: string,

@@ -18,24 +18,35 @@ import { podHost } from "../crd/names.ts";
 
 /** The state of a cluster's certificates, for the status. */
 export interface CertificateState {
-  /** Why they are not as the spec asks, a sentence; null if they are. */
+  /** A sentence that says why the certificates do not match the spec, or null if they do. */
   readonly problem: string | null;
-  /** What the next change waits for, a sentence; null if nothing is due. */
+  /**
+   * A sentence that says what the next certificate change waits for, or null if no change is due.
+   */
   readonly waitingFor: string | null;
-  /** That they expire soon; null if they do not. */
+  /** A warning that the members' certificate expires soon, or null if it does not. */
   readonly warning: string | null;
-  /** Of those of users; absent while the members' own could not be looked at. */
+  /**
+   * The state of the users' certificates. Absent while the members' certificates could not be
+   * checked.
+   */
   readonly users?: UserCertificateState;
 }
 
-/** Certificates are looked at this often while nothing else happens. */
+/** How often a cluster's certificates are checked if nothing else triggers a reconcile. */
 export const CERTIFICATES_EVERY_MS = 600_000;
 
 /** What the running pods of a cluster say about certificates. */
 export interface MemberCertificates {
-  /** The host by which other members reach the first one; null if there is none yet. */
+  /**
+   * The host name or address by which other members reach the first member, or null if there is no
+   * member yet.
+   */
   readonly host: string | null;
-  /** A pod whose image needs root certificates among the trusted ones; null if there is none. */
+  /**
+   * The name of a pod whose older image only accepts root certificates as trusted CAs, or null if
+   * there is no such pod.
+   */
   readonly needsRoot: string | null;
   readonly reports: readonly MemberReport[];
 }
@@ -47,7 +58,7 @@ interface KeptCluster {
 
 interface Kept {
   readonly state: CertificateState;
-  /** What the store holds now; null before the first certificate. */
+  /** The certificates that are now in the store, or null if none has been written yet. */
   readonly files: StoredCertificates | null;
 }
 
@@ -110,7 +121,10 @@ type Source =
   | {
       readonly kind: "found";
       readonly desired: DesiredCertificates;
-      /** Null if the certificates come from elsewhere. */
+      /**
+       * The CA with which the operator issues certificates. Null if they come from the user's
+       * Secret or from cert-manager.
+       */
       readonly ca: KeyPair | null;
       readonly names: CertificateNames;
     };
@@ -153,7 +167,10 @@ async function readSource(
     : await readSecret(kept, { ...facts, names, secretName }, signal);
 }
 
-/** The cluster's own CA, which is created at the first call. */
+/**
+ * Uses the cluster's own CA as the source of certificates. The CA is created if it is missing or
+ * due for renewal.
+ */
 async function readCa(
   cluster: RaftCluster,
   { store, stored, nowMs, names }: SourceFacts & { readonly names: CertificateNames },
@@ -178,7 +195,7 @@ async function readCa(
   };
 }
 
-/** A Secret of the user. */
+/** Uses the Secret named in `spec.tls.secretName` as the source of certificates. */
 async function readSecret(
   kept: KeptCluster,
   facts: SourceFacts & {
@@ -198,7 +215,10 @@ async function readSecret(
     : usableFiles(kept, data, { what, nowMs, names });
 }
 
-/** The data of a Secret with a certificate from elsewhere. */
+/**
+ * Validates the data of a Secret from the user or from cert-manager, and returns either its
+ * certificates or the problem.
+ */
 function usableFiles(
   { cluster, members }: KeptCluster,
   data: Readonly<Record<string, string>>,
@@ -207,7 +227,7 @@ function usableFiles(
     nowMs,
     names,
   }: {
-    /** Begins the sentence if it cannot be used. */
+    /** Names the Secret or issuer, as the subject of an error message. */
     readonly what: string;
     readonly nowMs: number;
     readonly names: CertificateNames;
@@ -243,7 +263,10 @@ function usableFiles(
     : problem(`cannot be used: ${wrong}`);
 }
 
-/** Members of older releases would refuse each other. */
+/**
+ * Returns a problem if `ca.crt` lacks the root certificate while a member runs an older image that
+ * needs it. Such members would refuse each other's connections.
+ */
 function whyNotTrustedByOldImages(
   files: CertificateFiles,
   { members, nowMs }: Pick<KeptCluster, "members"> & { readonly nowMs: number },
@@ -259,7 +282,10 @@ type ClientAuthorities =
   | { readonly kind: "problem"; readonly problem: string }
   | { readonly kind: "found"; readonly text: string | null };
 
-/** Those of the spec, and the cluster's own one for users. */
+/**
+ * Returns the CAs that members trust for client certificates: those named in the spec, and the
+ * cluster's own CA for users.
+ */
 async function readClientAuthorities(
   cluster: RaftCluster,
   facts: SourceFacts,
@@ -299,7 +325,7 @@ function hasCertificate(text: string): boolean {
   try {
     return readCertificates(text).length > 0;
   } catch {
-    // It looks like a certificate and is none.
+    // The text has a PEM block that is not a valid certificate.
     return false;
   }
 }

@@ -3,16 +3,16 @@ import type { CertificateFiles } from "./inspect.ts";
 import type { KeyPair } from "./issue.ts";
 import type { CertificateNames } from "./names.ts";
 
-/** Of the issuer in the cluster's spec. */
+/** The cert-manager issuer that `spec.tls.issuerRef` names. */
 export interface IssuerReference {
   readonly name: string;
   readonly kind: string;
   readonly group: string;
 }
 
-/** What the nodes of a cluster load, all in PEM. */
+/** The certificate, key and CAs that the nodes of a cluster load, all in PEM. */
 export interface StoredCertificates extends CertificateFiles {
-  /** The CAs of clients; null if there are none. */
+  /** The CAs that are trusted for client certificates, or null if there are none. */
   readonly clientAuthorities: string | null;
 }
 
@@ -21,21 +21,27 @@ export interface CertificateRequest {
   readonly names: CertificateNames;
 }
 
-/** The data of a Secret, or why there is none yet, a sentence. */
+/**
+ * The data of the Secret that cert-manager has written, or a sentence that says why there is none
+ * yet.
+ */
 export type IssuedCertificate =
   | { readonly kind: "issued"; readonly data: Readonly<Record<string, string>> }
   | { readonly kind: "pending"; readonly why: string };
 
 /** Keeps the certificates of clusters where their nodes and the operator read them. */
 export interface CertificateStore {
-  /** Null before the first `write`. */
+  /** Returns the members' certificates, or null before the first `write`. */
   read(cluster: RaftCluster, signal: AbortSignal): Promise<StoredCertificates | null>;
-  /** Nodes that run load them soon. */
+  /** Stores the members' certificates. Running nodes load them soon afterwards. */
   write(cluster: RaftCluster, files: StoredCertificates, signal: AbortSignal): Promise<void>;
   /** The cluster's own CA, which nodes never see; null before the first `writeCa`. */
   readCa(cluster: RaftCluster, signal: AbortSignal): Promise<KeyPair | null>;
   writeCa(cluster: RaftCluster, ca: KeyPair, signal: AbortSignal): Promise<void>;
-  /** Other certificates, each in a Secret of the operator's own; null before it is written. */
+  /**
+   * Reads another certificate Secret that the operator owns, such as a user's certificate or the CA
+   * for users. Returns null if it has not been written yet.
+   */
   readOwn(
     cluster: RaftCluster,
     name: string,
@@ -46,13 +52,16 @@ export interface CertificateStore {
     secret: { readonly name: string; readonly files: CertificateFiles },
     signal: AbortSignal,
   ): Promise<void>;
-  /** Asks cert-manager for a certificate, unless that was done already. */
+  /** Returns the certificate that cert-manager has issued, and requests it first if necessary. */
   readIssued(
     cluster: RaftCluster,
     request: CertificateRequest,
     signal: AbortSignal,
   ): Promise<IssuedCertificate>;
-  /** A Secret that the spec names; null if it does not exist. */
+  /**
+   * Reads a Secret that the user has created and named in the spec. Returns null if it does not
+   * exist.
+   */
   readUserSecret(
     cluster: RaftCluster,
     name: string,

@@ -14,13 +14,16 @@ import {
   type Certificate,
 } from "../../tls/pem.ts";
 
-/** What every member's folder holds, in PEM. */
+/** The files in every member's TLS folder: its certificate, its key and the trusted CAs, in PEM. */
 export interface CertificateFiles extends KeyPair {
   /** The CAs whose certificates members accept. */
   readonly trusted: string;
 }
 
-/** Half of what a Secret can hold: while CAs change, it holds the old and the new ones. */
+/**
+ * The longest PEM file that is accepted. It leaves room in the Secret, which holds both the old and
+ * the new CAs during a CA rotation.
+ */
 const FILE_LENGTH_MAX = 256 * 1024;
 const CHAIN_LENGTH_MAX = 10;
 const TRUSTED_MAX = 300;
@@ -67,7 +70,10 @@ export function whyNotUsable(
   );
 }
 
-/** Whether TLS accepts the certificate for this DNS name or IP address; `*.x` must be in it. */
+/**
+ * Whether TLS accepts the certificate for this DNS name or IP address. If `name` is a wildcard such
+ * as `*.x`, the certificate must list exactly that wildcard.
+ */
 export function isFor({ x509 }: Certificate, name: string): boolean {
   if (isIP(name) !== 0) {
     return x509.checkIP(name) !== undefined;
@@ -99,7 +105,7 @@ function whyNotWithinLimits(files: CertificateFiles): string | null {
   return null;
 }
 
-/** The certificates in a key of the Secret, or a sentence if there are none. */
+/** Parses the certificates in one entry of a Secret. Returns an error message if there are none. */
 export function readField(field: "tls.crt" | "ca.crt", text: string): Chain | string {
   try {
     return named(field, () => requireCertificates(text));
@@ -108,7 +114,7 @@ export function readField(field: "tls.crt" | "ca.crt", text: string): Chain | st
   }
 }
 
-/** Of a CertificateError. */
+/** Returns the message of a CertificateError, and rethrows any other error. */
 function sentenceOf(error: unknown): string {
   if (error instanceof CertificateError) {
     return error.message;
@@ -141,9 +147,13 @@ function whyNotValidNow({ notBeforeMs, notAfterMs }: Certificate, nowMs: number)
     : null;
 }
 
-/** Members are servers and each other's clients. A certificate without this list is for both. */
+/**
+ * Returns a problem unless the certificate allows both server and client authentication, since
+ * members are each other's servers and clients. A certificate without an extended key usage allows
+ * both.
+ */
 function whyNotValidUsage({ x509 }: Certificate): string | null {
-  // The types say that it is always there.
+  // Node.js's types say that `keyUsage` is always defined, but it is not.
   const usages: readonly string[] | undefined = x509.keyUsage;
   const missing = USAGES.filter(({ id }) => usages !== undefined && !usages.includes(id));
   return missing.length === 0
@@ -169,7 +179,10 @@ function whyNotTrusted(
     : `the certificate in tls.crt ${problem}; ca.crt must have its CA, and tls.crt the intermediate ones between them`;
 }
 
-/** OpenSSL has rules of its own, for example on the length of keys. */
+/**
+ * Returns the error if OpenSSL refuses the files. It has rules of its own, for example on the
+ * length of keys.
+ */
 function whyNotAcceptedByOpenSsl({ certificate, key, trusted }: CertificateFiles): string | null {
   try {
     createSecureContext({ cert: certificate, key, ca: trusted });

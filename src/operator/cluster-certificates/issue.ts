@@ -13,7 +13,7 @@ const ALGORITHM = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" } as con
 /** The longest common name that X.509 allows. */
 const COMMON_NAME_LENGTH_MAX = 64;
 
-/** A new CA, which signs leaves only. */
+/** Creates a self-signed CA that may sign leaf certificates, but no other CAs. */
 export async function createCa(options: {
   readonly commonName: string;
   readonly nowMs: number;
@@ -39,8 +39,8 @@ export async function createCa(options: {
 }
 
 /**
- * A certificate for servers and clients, signed by `ca`; without names, for clients only. It never
- * outlives the CA.
+ * Issues a certificate signed by `ca`, which never outlives the CA. With `names` it is valid for
+ * servers and clients, and without them only for clients.
  *
  * @throws CertificateError if the CA's key does not belong to its certificate.
  */
@@ -103,7 +103,7 @@ function nameOf(commonName: string): { readonly CN: string[] }[] {
   return [{ CN: [commonName.slice(0, COMMON_NAME_LENGTH_MAX)] }];
 }
 
-/** X.509 has no fractions of a second. */
+/** Rounds a time down to whole seconds, because X.509 has no fractions of a second. */
 function wholeSeconds(timeMs: number): Date {
   return new Date(Math.floor(timeMs / 1000) * 1000);
 }

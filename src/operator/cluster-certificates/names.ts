@@ -2,7 +2,7 @@ import { isIP } from "node:net";
 import { MEMBERS_MAX } from "../crd/api-types.ts";
 import { clientServiceName, peerServiceName, podName } from "../crd/names.ts";
 
-/** Whom a certificate is for. */
+/** The DNS names and IP addresses that a certificate is valid for. */
 export interface CertificateNames {
   readonly dns: readonly string[];
   readonly ips: readonly string[];
@@ -38,8 +38,8 @@ export function certificateNames(
     `${name}.${namespace}`,
     name,
   ]);
-  // OpenSSL and curl ignore a wildcard before a single label. All members that there can ever be,
-  // so that scaling out needs no new certificate.
+  // OpenSSL and curl ignore a wildcard before a single label, so the short pod names are listed one
+  // by one. All possible members are included, so that scaling out needs no new certificate.
   const pods = Array.from(
     { length: MEMBERS_MAX },
     (_, ordinal) => `${podName(clusterName, ordinal)}.${peers}`,
@@ -67,12 +67,18 @@ function isDnsName(name: string): boolean {
   return name.length <= DNS_NAME_LENGTH_MAX && DNS_NAME.test(name.toLowerCase());
 }
 
-/** A zone, as in `fe80::1%eth0`, has a meaning on one machine only. */
+/**
+ * Whether `name` is an IP address without a zone. A zone, as in `fe80::1%eth0`, is only meaningful
+ * on one machine.
+ */
 function isAddress(name: string): boolean {
   return isIP(name) !== 0 && !name.includes("%");
 }
 
-/** One text for each address: `::ffff:10.0.0.1` is also `::FFFF:a00:1`. */
+/**
+ * Normalizes an IP address, so that spellings such as `::ffff:10.0.0.1` and `::FFFF:a00:1` become
+ * equal.
+ */
 function canonicalAddress(address: string): string {
   return isIP(address) === 6 ? new URL(`http://[${address}]`).hostname.slice(1, -1) : address;
 }

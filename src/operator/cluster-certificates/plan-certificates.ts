@@ -10,8 +10,9 @@ export interface DesiredCertificates {
   /** The CAs that members should trust in the end, in PEM. */
   readonly roots: string;
   /**
-   * A leaf from elsewhere, or, if the operator has the key of `roots`: `issue` for a new leaf, and
-   * `keep` if the one in force is good for as long as `roots` sign it.
+   * The certificate that members should use. It is a key pair if it comes from the user or from
+   * cert-manager. If the operator has the key of `roots`, it is `issue` to get a new certificate,
+   * or `keep` to keep the current one as long as `roots` have signed it.
    */
   readonly leaf: KeyPair | "issue" | "keep";
 }
@@ -19,10 +20,10 @@ export interface DesiredCertificates {
 /** The certificates that a running pod has loaded, by their fingerprints. */
 export interface MemberReport {
   readonly name: string;
-  /** Null if the member cannot be reached. */
+  /** The fingerprint of the member's own certificate, or null if the member cannot be reached. */
   readonly leaf: string | null;
   readonly trusted: readonly string[];
-  /** The CAs of clients. */
+  /** The fingerprints of the CAs that the member trusts for client certificates. */
   readonly clientAuthorities: readonly string[];
 }
 
@@ -30,7 +31,7 @@ export interface CertificateState {
   /** What the members' Secret holds; null if it does not exist. */
   readonly inForce: CertificateFiles | null;
   readonly desired: DesiredCertificates;
-  /** Of every pod that runs, whether it is a member already or not. */
+  /** One report for every running pod, whether or not it is a member yet. */
   readonly reports: readonly MemberReport[];
   readonly nowMs: number;
 }
@@ -43,7 +44,7 @@ export type CertificateStep =
   | { readonly kind: "wait"; readonly for: string }
   | { readonly kind: "done"; readonly renewAtMs: number };
 
-/** Files in force that work. */
+/** The certificate files that the members' Secret holds now, parsed and known to be valid. */
 interface Current {
   readonly files: CertificateFiles;
   readonly leaf: Certificate;
@@ -111,7 +112,7 @@ function nextStep(
       };
 }
 
-/** Why the leaf in force is to be replaced; null if it stays. */
+/** Returns why the members' current certificate has to be replaced, or null if it stays. */
 function findLeafChange(
   leaf: DesiredCertificates["leaf"],
   chain: readonly Certificate[],
@@ -149,7 +150,10 @@ function changeLeaf(
   }
 }
 
-/** Files that do not work are never written, even if the caller has not checked them. */
+/**
+ * Returns why the desired certificate is unusable, or null. This ensures that broken files are
+ * never written, even if the caller has not checked them.
+ */
 function whyNotUsableLeaf({ leaf, roots }: DesiredCertificates, nowMs: number): string | null {
   return leaf === "issue" || leaf === "keep"
     ? null
@@ -169,14 +173,18 @@ function readCurrent({ inForce, nowMs }: CertificateState): Current | null {
   return { files: inForce, leaf, chain, trusted: readCertificates(inForce.trusted) };
 }
 
-/** The members that have not loaded the files in force, as text; null if all have. */
+/**
+ * Describes the members that have not yet loaded the current certificate files. Returns null if all
+ * have.
+ */
 function findAwaited(current: Current, { reports, nowMs }: CertificateState): string | null {
   const trusted = new Set(current.trusted.map(({ fingerprint }) => fingerprint));
   const behind = reports.filter(
     ({ leaf, trusted: loaded }) =>
       leaf !== null && (leaf !== current.leaf.fingerprint || !isSame(new Set(loaded), trusted)),
   );
-  // One lost member must not let the certificate of all others expire.
+  // Shortly before expiry, stop waiting for unreachable members. One lost member must not let the
+  // certificate of all the others expire.
   const unreached = isPast(current.leaf, LAST_RESORT, nowMs)
     ? []
     : reports.filter(({ leaf }) => leaf === null);
@@ -203,7 +211,10 @@ function fingerprintsOf(certificates: readonly Certificate[]): string {
   return certificates.map(({ fingerprint }) => fingerprint).join(" ");
 }
 
-/** A bundle may have hundreds. */
+/**
+ * Names the first certificate's subject and only counts the others, because a bundle may have
+ * hundreds.
+ */
 function subjectsOf([first, ...rest]: readonly Certificate[]): string {
   const others = rest.length === 0 ? "" : ` and ${rest.length} more`;
   return `${first?.subject}${others}`;

@@ -16,9 +16,9 @@ interface Dependencies {
 }
 
 /**
- * The cluster's CA for users, which is created when the spec first mentions users. It signs for
- * clients only: no server trusts it for members, and no client for servers. `trusted` also has
- * earlier ones, whose certificates stay valid. Null if there is none.
+ * Returns the CA that signs the certificates of users, or null if there is none. It is created once
+ * the spec has `auth`, and renewed when due. It is only trusted for client certificates, never for
+ * members or servers. `trusted` also contains the earlier CAs, whose certificates stay valid.
  */
 export async function keepUsersCa(
   cluster: RaftCluster,
@@ -33,7 +33,8 @@ export async function keepUsersCa(
   if (cluster.spec.auth === undefined || !isDue) {
     return found;
   }
-  // The beginning differs from the members' CA, because long names are cut off at their end.
+  // The name must differ from that of the members' CA at its beginning, because long names are cut
+  // off at the end.
   const ca = await createCa({ commonName: `users of ${namespace}/${name}`, nowMs });
   const earlier = readCertificates(found?.trusted ?? "").filter((one) => one.notAfterMs > nowMs);
   const trusted = writeCertificates([...readCertificates(ca.certificate), ...earlier]);
@@ -42,11 +43,14 @@ export async function keepUsersCa(
   return files;
 }
 
-/** Of the certificates of users, each a sentence. */
+/**
+ * The state of the certificates of the users in `spec.auth.certificates`, as sentences for the
+ * status.
+ */
 export interface UserCertificateState {
-  /** Why one cannot be written; null if all can. */
+  /** Why a user's certificate cannot be written, or null if all can. */
   readonly problem: string | null;
-  /** What the next ones wait for; null if none is due. */
+  /** What the certificates that are due are waiting for, or null if none is due. */
   readonly waitingFor: string | null;
 }
 
@@ -54,7 +58,9 @@ export interface UserCertificateState {
 export async function keepUserCertificates(
   cluster: RaftCluster,
   members: {
-    /** The CAs of members, for clients. Null if the members have no certificate yet. */
+    /**
+     * The CAs with which clients verify the members. Null if the members have no certificate yet.
+     */
     readonly trusted: string | null;
     readonly reports: readonly MemberReport[];
   },
@@ -110,7 +116,10 @@ export async function keepUserCertificates(
   return { problem: problems.find((problem) => problem !== null) ?? null, waitingFor };
 }
 
-/** Null if there is none, or if somebody has damaged it: then it is replaced. */
+/**
+ * Reads a certificate and its key from a Secret of the operator. Returns null if the Secret is
+ * missing or damaged, so that the caller replaces it.
+ */
 async function readPair(
   cluster: RaftCluster,
   name: string,
@@ -121,7 +130,7 @@ async function readPair(
   return files === null ? null : credentialsOf({ ...files, clientAuthorities: null });
 }
 
-/** Whether the CA has signed it, and its renewal is not due. */
+/** Whether the certificate is signed by `ca` and is not yet due for renewal. */
 export function isValidFor(
   { certificate }: CertificateFiles,
   ca: CertificateFiles,

@@ -11,18 +11,21 @@ import {
 import { UserConfig } from "./kubeconfig/user-config.ts";
 import { errorText } from "../../utils/thrown.ts";
 
-/** No usable configuration for reaching a Kubernetes cluster. */
+/** Thrown if there is no usable configuration for reaching a Kubernetes cluster. */
 export class ClusterConfigError extends Error {
   override readonly name = "ClusterConfigError";
 }
 
 export interface ClusterConfig {
   readonly config: KubeConfig;
-  /** From the pod's ServiceAccount or the current context; `default` if neither names one. */
+  /**
+   * The default namespace, taken from the pod's ServiceAccount or the current context. It is
+   * `default` if neither names one.
+   */
   readonly namespace: string;
 }
 
-/** The options of kubectl that change what its files say. */
+/** The command-line options that override the kubeconfig, with the same meaning as in kubectl. */
 export interface ClusterChoice {
   readonly kubeconfig?: string | undefined;
   readonly context?: string | undefined;
@@ -34,10 +37,11 @@ export interface ClusterChoice {
 const ACCOUNT_TOKEN = "/var/run/secrets/kubernetes.io/serviceaccount/token";
 
 /**
- * Finds the API server and the user as kubectl does: in the given file, or else in the files of
- * KUBECONFIG, or ~/.kube/config. If these choose no cluster, it is the one that the pod runs in.
+ * Finds the API server and the credentials as kubectl does: in the given file, or else in the files
+ * of KUBECONFIG, or in ~/.kube/config. If these select no context and the process runs in a pod,
+ * the pod's own cluster is used.
  *
- * @throws ClusterConfigError if there is none, or if a file or a choice cannot be used.
+ * @throws ClusterConfigError if no cluster is found, or if a file or an option cannot be used.
  */
 export function loadClusterConfig(
   choice: ClusterChoice = {},
@@ -54,7 +58,7 @@ export function loadClusterConfig(
 
 /** The namespace of the pod whose ServiceAccount is used; null for a configuration from a file. */
 export function podNamespaceOf(config: KubeConfig): string | null {
-  // So client-node names the context that it makes of a ServiceAccount.
+  // `inClusterContext` is client-node's name for the context that it builds from a ServiceAccount.
   return config instanceof UserConfig
     ? null
     : config.getContextObject("inClusterContext")?.namespace?.trim() || null;
@@ -106,8 +110,8 @@ function whyNoContext(files: readonly string[]): string {
 }
 
 /**
- * Inside a cluster no proxy is used, because its variables are often meant for other places,
- * without an exception for the API server.
+ * Builds the configuration from the pod's ServiceAccount. Proxy variables are ignored, because in a
+ * pod they are often meant for other destinations and have no exception for the API server.
  */
 function podConfig({ as, server }: ClusterChoice): ClusterConfig {
   const config = new KubeConfig();
@@ -139,7 +143,7 @@ function requireEntry(
   return entry;
 }
 
-/** Like kubectl, for which `host:port` is plain HTTP. */
+/** Adds `http://` to a server that is given as `host:port`, as kubectl does. */
 function withScheme(server: string): string {
   const url = /^https?:\/\//i.test(server) ? server : `http://${server}`;
   if (!URL.canParse(url)) {

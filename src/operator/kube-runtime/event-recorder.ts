@@ -13,9 +13,12 @@ import type { RuntimeMetrics } from "./runtime-metrics.ts";
 export interface EventRecorderOptions {
   /** The reporting controller, a qualified name: `raft.crabmq.io/raft-operator`. */
   readonly controller: string;
-  /** The controller's process. */
+  /** Identifies the controller's process in an event's `reportingInstance`. */
   readonly instance: string;
-  /** Events that may wait to be written; further ones are dropped and counted. */
+  /**
+   * The most events that may wait to be written. Further events are dropped and counted in a
+   * metric.
+   */
   readonly pendingMax: number;
   /**
    * How many kinds of events are remembered, so that a repetition extends a series instead of
@@ -57,9 +60,9 @@ interface Series {
   readonly firstUnixMs: number;
   count: number;
   lastUnixMs: number;
-  /** Null until the object exists. */
+  /** The name of the Event object, or null until it has been created. */
   name: string | null;
-  /** The count that the object shows. */
+  /** The repetition count that was last written to the Event object. */
   writtenCount: number;
   writtenAtMs: number;
   queued: boolean;
@@ -67,7 +70,7 @@ interface Series {
   timer: Disposable | null;
 }
 
-/** The API server refuses longer messages. */
+/** The longest event message that the API server accepts. Longer ones are truncated. */
 const NOTE_BYTES_MAX = 1024;
 const ATTEMPTS_MAX = 3;
 const RETRY_MS = 500;
@@ -84,7 +87,7 @@ export class EventRecorder {
   readonly #unixMs: () => number;
   readonly #logger: Logger;
   readonly #metrics: RuntimeMetrics;
-  /** In the order of their last event. */
+  /** The remembered series of repeated events, ordered by their last occurrence, oldest first. */
   readonly #series = new Map<string, Series>();
   readonly #budgets = new Map<string, { tokens: number; atMs: number }>();
   readonly #pending: Series[] = [];
@@ -147,8 +150,8 @@ export class EventRecorder {
   }
 
   /**
-   * Writes recorded events until the signal aborts, then the remaining ones, until `drainSignal`
-   * aborts.
+   * Writes recorded events until `signal` aborts. It then writes the remaining events, unless
+   * `drainSignal` aborts first.
    */
   async run(signal: AbortSignal, drainSignal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
@@ -250,7 +253,10 @@ export class EventRecorder {
     series.writtenAtMs = this.#clock.now();
   }
 
-  /** Returns false if the object has expired on the server; by default events live an hour. */
+  /**
+   * Updates the repetition count of an existing Event. Returns false if the Event has expired on
+   * the server, which by default happens after an hour.
+   */
   async #writeSeries(series: Series, name: string, signal: AbortSignal): Promise<boolean> {
     try {
       await this.#client.mergePatch(
@@ -296,7 +302,10 @@ export class EventRecorder {
     };
   }
 
-  /** Unique across processes: the time, plus a counter within one millisecond. */
+  /**
+   * Returns a name for a new Event. The name contains the time, to be unique across processes, and
+   * a counter for events in the same millisecond.
+   */
   #nameOf(series: Series): string {
     this.#names = (this.#names + 1) % 4096;
     const suffix = `${this.#unixMs().toString(16)}${this.#names.toString(16).padStart(3, "0")}`;
@@ -343,7 +352,7 @@ interface EventManifest {
   readonly [field: string]: unknown;
 }
 
-/** Cuts a text between characters, never inside one. */
+/** Truncates a text to at most `bytesMax` bytes of UTF-8, without splitting a character. */
 function cutToBytes(text: string, bytesMax: number): string {
   const bytes = Buffer.from(text, "utf8");
   if (bytes.length <= bytesMax) {

@@ -7,7 +7,9 @@ import { type Page, closePageServer, createPageServer, textPage } from "../../ut
 import type { MetricsAccess } from "./metrics-access.ts";
 
 const CONNECTIONS_MAX = 64;
-/** The kubelet sends no token with its probes. */
+/**
+ * The paths of the health probes. They need no authentication, because the kubelet sends no token.
+ */
 const PROBES: ReadonlySet<string> = new Set(["/healthz", "/livez", "/readyz"]);
 const REFUSALS = {
   401: "a bearer token is needed that the API server accepts",
@@ -15,13 +17,19 @@ const REFUSALS = {
   503: "the token cannot be checked now",
 } as const;
 
-/** For `/readyz`: one sentence for each problem; empty if there is none. */
+/**
+ * Returns why the operator is not ready, for `/readyz`: one sentence for each problem, or an empty
+ * list.
+ */
 export type ReadinessProbe = () => readonly string[];
 
 /**
- * `/healthz` answers while the event loop runs. It ignores the API server, because a restart would
- * not bring that back. `/readyz` is 200 once every kind is listed and watched, also on standbys.
- * `/metrics` has Prometheus' text format.
+ * The operator's HTTP server for probes and metrics.
+ *
+ * - `/healthz` succeeds while the event loop runs. It ignores the API server, because restarting
+ *   the operator would not bring that back.
+ * - `/readyz` returns 200 once every kind is listed and watched, also on standby replicas.
+ * - `/metrics` serves Prometheus' text format.
  */
 export class HealthServer {
   readonly #address: HostPort;
@@ -36,7 +44,7 @@ export class HealthServer {
       readonly registry: Registry;
       readonly readiness: ReadinessProbe;
       readonly logger: Logger;
-      /** Null: everybody can read the metrics. */
+      /** Authorizes requests for the metrics. If it is null, everybody can read them. */
       readonly access: Pick<MetricsAccess, "statusFor"> | null;
     },
   ) {
@@ -69,8 +77,9 @@ export class HealthServer {
   }
 
   /**
-   * Pages see no headers, so the token is checked before they get the request. Every path except
-   * those of probes needs it, so no other spelling of `/metrics` gets around it.
+   * Wraps the server's request handlers in a check of the bearer token, since the handlers
+   * themselves see no headers. Every path except the probes needs the token, so that no other
+   * spelling of `/metrics` bypasses the check.
    */
   #protect(access: Pick<MetricsAccess, "statusFor">): void {
     const server = this.#server;

@@ -12,18 +12,24 @@ import type { RuntimeMetrics } from "./runtime-metrics.ts";
 
 export interface InformerOptions {
   readonly kind: ResourceKind;
-  /** Null: all namespaces. */
+  /** The namespace to watch, or null for all namespaces. */
   readonly namespace: string | null;
   readonly labelSelector?: string;
-  /** An update that leaves this as it was is not reported. Default: the object's version. */
+  /**
+   * Returns a value that identifies the relevant state of an object. An update that does not change
+   * this value is not reported. The default is the object's resourceVersion.
+   */
   readonly versionOf?: (object: KubeObject) => string;
   /** What to keep of each object besides its names, labels and version. Default: nothing. */
   readonly keeps?: (object: KubeObject) => Readonly<Record<string, unknown>>;
-  /** True if another informer logs it when the operator has no rights in the namespace. */
+  /**
+   * True if another informer already logs missing permissions in this namespace, so that this one
+   * logs them only at debug level.
+   */
   readonly isLogged?: boolean;
   /**
-   * How often to get a complete list at least, which finds changes that missed watch events would
-   * have reported.
+   * The longest interval between two complete lists. A complete list finds the changes whose watch
+   * events were missed.
    */
   readonly relistMs: number;
   /** The server ends a watch after this time; the next one continues from the same version. */
@@ -35,8 +41,8 @@ export interface InformerOptions {
 
 export const INFORMER_DEFAULTS: Omit<InformerOptions, "kind" | "namespace"> = {
   relistMs: 300_000,
-  // A quiet watch cannot tell a dead connection from a quiet cluster, so the server ends each one
-  // soon, and one that it does not end is dead.
+  // A watch without events cannot tell a dead connection from a quiet cluster. So the server is
+  // asked to end each watch soon, and a watch that outlasts that timeout counts as dead.
   watchTimeoutSeconds: 40,
   silenceMsMax: 45_000,
   backoff: { baseMs: 500, maxMs: 10_000 },
@@ -48,7 +54,10 @@ export const INFORMER_DEFAULTS: Omit<InformerOptions, "kind" | "namespace"> = {
  */
 export interface InformerChange {
   readonly type: "added" | "updated" | "deleted";
-  /** Only its names, labels and version. Decisions need a fresh read. */
+  /**
+   * The changed object, reduced to its names, labels and version. Read it again before deciding
+   * anything.
+   */
   readonly object: KubeObject;
 }
 
@@ -58,7 +67,10 @@ export interface InformerDependencies {
   readonly random: () => number;
   readonly logger: Logger;
   readonly metrics: RuntimeMetrics;
-  /** Must only add to a queue. Its exceptions are logged and have no other effect. */
+  /**
+   * Called for each change. It must only add to a queue. Its exceptions are logged and have no
+   * other effect.
+   */
   readonly onChange: (change: InformerChange) => void;
 }
 
@@ -92,7 +104,10 @@ export class Informer {
   #synced = false;
   #failure: string | null = null;
   #isForbidden = false;
-  /** How many objects it has added to the gauge, which other namespaces of this kind share. */
+  /**
+   * How many objects this informer has added to the object count gauge, which it shares with the
+   * informers of the same kind in other namespaces.
+   */
   #measured = 0;
 
   constructor(options: InformerOptions, dependencies: InformerDependencies) {
@@ -117,7 +132,7 @@ export class Informer {
     return this.#failure;
   }
 
-  /** True while the operator may not list or watch here. */
+  /** True while the operator lacks the permission to list or watch this kind in this namespace. */
   get isForbidden(): boolean {
     return this.#isForbidden;
   }
@@ -130,7 +145,7 @@ export class Informer {
     return [...this.#objects.values()];
   }
 
-  /** Whether an object with these names is known now. */
+  /** Whether the informer currently knows an object with this namespace and name. */
   has(key: ClusterKey): boolean {
     return this.#objects.has(keyText(key));
   }
@@ -170,14 +185,15 @@ export class Informer {
     const scope = {
       namespace,
       ...(labelSelector === undefined ? {} : { labelSelector }),
-      // Never older than what was seen here before.
+      // Ask for a state that is at least as new as the last one that this informer has seen.
       resourceVersion: this.#resourceVersion || "0",
     };
     try {
       return await this.#client.list(kind, scope, signal);
     } catch (error) {
       if (isForbidden(error)) {
-        // Whether they still exist cannot be found out. They are new again once it can.
+        // Without permission, it is unknown whether the objects still exist. Forget them; they are
+        // reported as added once listing works again.
         for (const object of this.objects()) {
           this.#remove(object);
         }
@@ -240,8 +256,8 @@ export class Informer {
 
   #receive(event: WatchEvent): void {
     this.#forgetFailure();
-    // The delay stays, because a server that accepts every watch and drops it at once would
-    // otherwise be called in a tight loop.
+    // Opening a watch does not reset the backoff. A server that accepts every watch and drops it at
+    // once would otherwise be called in a tight loop.
     if (event.type === "OPENED") {
       return;
     }
@@ -356,7 +372,10 @@ function keyOf(object: KubeObject): string {
   return `${object.metadata.namespace ?? ""}/${object.metadata.name}`;
 }
 
-/** By default only this much is kept of each object, because no decision needs the rest. */
+/**
+ * Reduces an object to its kind, names, uid, version and labels. By default the informer keeps only
+ * these, because no decision needs the rest.
+ */
 function identityOf({ apiVersion, kind, metadata }: KubeObject): KubeObject {
   const { name, namespace, uid, resourceVersion, labels } = metadata;
   return {

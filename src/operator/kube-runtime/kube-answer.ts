@@ -28,7 +28,10 @@ export async function readAnswer(response: KubeResponse): Promise<Answer> {
   };
 }
 
-/** Null for anything but JSON, such as a proxy's error page; then only the status code counts. */
+/**
+ * Parses a response body. Returns null if it is not JSON, such as a proxy's error page, in which
+ * case only the status code counts.
+ */
 function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);
@@ -40,7 +43,10 @@ function parseJson(text: string): unknown {
   }
 }
 
-/** Only for values in seconds, the only form that the API server sends. */
+/**
+ * Converts a Retry-After header to milliseconds. Only a number of seconds is understood, because
+ * the API server sends no other form.
+ */
 function toRetryAfterMs(header: string | undefined): number | null {
   return header !== undefined && /^\d{1,6}$/.test(header) ? Number(header) * 1000 : null;
 }
@@ -54,14 +60,15 @@ export function succeed(answer: Answer, call: string, what: string): unknown {
 }
 
 /**
- * A 404 whose Status names an object is about that object. One without a name, or in plain text,
- * means that the kind does not exist.
+ * Whether the body of a 404 response means that the object does not exist, which is so if its
+ * Status names an object. A 404 without a name, or in plain text, means that the kind does not
+ * exist.
  */
 export function isObjectNotFound(body: unknown): boolean {
   return textAt(body, "details", "name") !== null;
 }
 
-/** @throws HostError if the server sent anything else. */
+/** Returns `value` as a Kubernetes object. @throws HostError if it is not one. */
 export function toObject(value: unknown, call: string): KubeObject {
   if (!isKubeObject(value)) {
     throw new HostError(

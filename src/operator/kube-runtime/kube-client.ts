@@ -32,13 +32,16 @@ export interface KubeClientOptions {
   /** Timeout for one whole read, including its body; a watch has its own. */
   readonly callTimeoutMs: number;
   /**
-   * The same for a write. Webhooks may take up to the API server's own limit, 60 s, and a write
-   * that was given up before that would be sent again while the first one is still under way.
+   * Timeout for one whole write. Webhooks may take up to the API server's own limit of 60 s. With a
+   * shorter timeout, a write would be sent again while the first attempt is still in progress.
    */
   readonly writeTimeoutMs: number;
   /** Number of objects in one page of a list. */
   readonly pageItemsMax: number;
-  /** The owner of the fields that are applied. */
+  /**
+   * The field manager name that is sent with writes, which server-side apply records as the owner
+   * of the fields.
+   */
   readonly fieldOwner: string;
 }
 
@@ -50,16 +53,18 @@ export const KUBE_CLIENT_DEFAULTS: KubeClientOptions = {
 };
 
 export interface ListScope {
-  /** Null: all namespaces. */
+  /** The namespace to list, or null for all namespaces. */
   readonly namespace: string | null;
   readonly labelSelector?: string;
   readonly fieldSelector?: string;
-  /** No further page is asked for once there are so many. Default: all. */
+  /**
+   * No further page is requested once this many items have arrived. By default all pages are read.
+   */
   readonly itemsMax?: number;
   /**
-   * A state that is not older than this is good enough, and "0" stands for any. The API server then
-   * answers from its cache, which it does not for the latest one before Kubernetes 1.31. Default:
-   * the latest.
+   * Accepts any state that is at least as new as this version; "0" accepts every state. The API
+   * server then responds from its cache. By default the latest state is requested, which bypasses
+   * the cache before Kubernetes 1.31.
    */
   readonly resourceVersion?: string;
 }
@@ -87,17 +92,20 @@ export interface WatchScope extends ListScope {
 export type WatchEnd = "closed" | "expired";
 
 /**
- * A page token expires after some minutes. A list that loses its token starts again, at most this
- * often.
+ * The most attempts at one list. A list has to start again if its page token expires, which happens
+ * after some minutes.
  */
 const LIST_ATTEMPTS_MAX = 3;
-/** Larger than any object that etcd stores (1.5 MiB by default). */
+/**
+ * The longest line that a watch accepts. It is larger than any object that etcd stores (1.5 MiB by
+ * default).
+ */
 const WATCH_LINE_BYTES_MAX = 16 * 1024 * 1024;
 
 /**
- * The Kubernetes API as plain JSON. Nothing is converted to generated classes, so fields that this
- * program does not know are kept. Every method throws `HostError`, or the abort reason of the
- * caller's signal; none retries.
+ * A client of the Kubernetes API that works with plain JSON. Nothing is converted to generated
+ * classes, so fields that this program does not know are kept. Every method throws `HostError`, or
+ * the abort reason of the caller's signal; none retries.
  */
 export class KubeClient {
   readonly #options: KubeClientOptions;
@@ -120,7 +128,7 @@ export class KubeClient {
   }
 
   /**
-   * Null if the object does not exist.
+   * Reads an object, or returns null if it does not exist.
    *
    * @throws HostError NOT_FOUND if the API server does not know the kind.
    */
@@ -134,9 +142,9 @@ export class KubeClient {
   }
 
   /**
-   * Gets all pages. If a page token expires meanwhile, the list starts again. It gets the latest
-   * state if the API server does not have that of the given version: it may be behind, or restored
-   * from a backup.
+   * Lists objects, reading all pages. If a page token expires meanwhile, the list starts again. If
+   * the API server does not have the requested version, because it is behind or was restored from a
+   * backup, the latest state is listed instead.
    */
   async list(kind: ResourceKind, scope: ListScope, signal: AbortSignal): Promise<ObjectList> {
     const call = `LIST ${qualifiedName(kind)}`;
@@ -287,9 +295,9 @@ export class KubeClient {
   }
 
   /**
-   * Asks for a pod's eviction, which the API server counts in the pod's disruption budget before it
-   * deletes the pod. The answer is returned as it is, because a refusal is no fault: `status` is
-   * 429 where the budget is used up.
+   * Requests the eviction of a pod. The API server checks the pod's disruption budget before it
+   * deletes the pod. A refusal is normal, so the response is returned and not thrown: `status` is
+   * 429 if the budget is used up.
    */
   async evict(
     pod: ObjectRef,
@@ -308,7 +316,8 @@ export class KubeClient {
       `EVICT ${describeRef(pod)}`,
       signal,
     );
-    // Where several budgets match, the failure is in the body of a 201.
+    // If several disruption budgets match the pod, the API server responds with 201 and puts the
+    // failure in the body.
     const code = valueAt(answer.body, "code");
     return textAt(answer.body, "status") === "Failure" && typeof code === "number"
       ? { ...answer, status: code }
@@ -398,7 +407,8 @@ export class KubeClient {
     let token: string | undefined;
     for (;;) {
       const resourceVersion = token === undefined ? scope.resourceVersion : undefined;
-      // The cache takes no limit, and one beside a version would have it passed by.
+      // The API server's cache does not support paging, so a limit together with a specific version
+      // would bypass the cache.
       const isLimited = resourceVersion === undefined || resourceVersion === "0";
       const url = `${collectionPath(kind, scope.namespace)}?${query({
         limit: isLimited ? String(this.#options.pageItemsMax) : undefined,

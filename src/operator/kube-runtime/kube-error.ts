@@ -3,7 +3,7 @@ import { listAt, textAt } from "../../utils/json.ts";
 
 /** An unsuccessful response of the API server. */
 export interface ApiFailure {
-  /** `PATCH statefulsets.apps default/demo`. */
+  /** Describes the request for messages, such as `PATCH statefulsets.apps default/demo`. */
   readonly call: string;
   /** What the call was about, for the error's details. */
   readonly what: string;
@@ -51,7 +51,10 @@ function hintOf(failure: ApiFailure): string {
   return failure.status === 403 ? hintOfForbidden(textAt(failure.body, "message") ?? "") : "";
 }
 
-/** Missing rights are one of many reasons: quotas, policies and webhooks forbid things too. */
+/**
+ * Returns advice for a 403 response, based on its message. Missing permissions are only one
+ * possible cause: quotas, policies and webhooks forbid requests too.
+ */
 function hintOfForbidden(message: string): string {
   if (message.includes("exceeded quota") || message.includes("failed quota")) {
     return ": a ResourceQuota of the namespace does not allow it; raise it, or ask for less";
@@ -65,7 +68,8 @@ function hintOfForbidden(message: string): string {
 }
 
 /**
- * The API server could not be reached, or the connection broke before the response was complete.
+ * Builds the error for a request that could not reach the API server, or whose connection broke
+ * before the response was complete.
  */
 export function errorOfConnection(call: string, cause: unknown): HostError {
   const reason = cause instanceof Error ? rootMessage(cause) : String(cause);

@@ -1,7 +1,9 @@
 import { API_GROUP, API_VERSION, KIND, PLURAL } from "../crd/api-types.ts";
 import type { ResourceKind } from "./kube-object.ts";
 
-/** Every kind that the operator reads or writes; the RBAC rules name exactly these. */
+/**
+ * This file lists every kind that the operator reads or writes. The RBAC rules name exactly these.
+ */
 export const RAFT_CLUSTERS: ResourceKind = {
   group: API_GROUP,
   version: API_VERSION,
@@ -77,7 +79,9 @@ export const POD_DISRUPTION_BUDGETS: ResourceKind = {
   plural: "poddisruptionbudgets",
   kind: "PodDisruptionBudget",
 };
-/** Of cert-manager; unknown to the API server where that is not installed. */
+/**
+ * The Certificate kind of cert-manager. The API server only knows it if cert-manager is installed.
+ */
 export const CERTIFICATES: ResourceKind = {
   group: "cert-manager.io",
   version: "v1",

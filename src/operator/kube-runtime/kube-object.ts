@@ -1,8 +1,10 @@
 import { isRecord, isTextMap, listAt, textAt } from "../../utils/json.ts";
 
-/** The REST collection of an object. */
+/**
+ * Identifies a kind of Kubernetes object, with everything that is needed to build its REST path.
+ */
 export interface ResourceKind {
-  /** Empty for the core group. */
+  /** The API group, which is empty for the core group. */
   readonly group: string;
   readonly version: string;
   readonly plural: string;
@@ -11,7 +13,7 @@ export interface ResourceKind {
 
 export interface ObjectRef {
   readonly kind: ResourceKind;
-  /** Null for an object that is in none. */
+  /** Null for a cluster-scoped object, which has no namespace. */
   readonly namespace: string | null;
   readonly name: string;
 }
@@ -83,18 +85,18 @@ export function conditionOf(object: KubeObject, type: string): unknown {
   );
 }
 
-/** The same, if it is True. */
+/** Returns the object's condition of this type if its status is True, and undefined otherwise. */
 export function trueConditionOf(object: KubeObject, type: string): unknown {
   const condition = conditionOf(object, type);
   return textAt(condition, "status") === "True" ? condition : undefined;
 }
 
-/** `apps/v1`, or `v1` in the core group. */
+/** Returns the `apiVersion` of a kind, such as `apps/v1`, or `v1` in the core group. */
 export function apiVersionOf(kind: ResourceKind): string {
   return kind.group === "" ? kind.version : `${kind.group}/${kind.version}`;
 }
 
-/** `statefulsets.apps`, as kubectl and RBAC name it. */
+/** Returns the name that kubectl and RBAC use for a kind, such as `statefulsets.apps`. */
 export function qualifiedName(kind: ResourceKind): string {
   return kind.group === "" ? kind.plural : `${kind.plural}.${kind.group}`;
 }
@@ -111,7 +113,7 @@ export function objectPath(ref: ObjectRef): string {
   return `${collectionPath(ref.kind, ref.namespace)}/${encodeURIComponent(ref.name)}`;
 }
 
-/** `statefulsets.apps default/demo`, for messages. */
+/** Describes an object for messages, such as `statefulsets.apps default/demo`. */
 export function describeRef(ref: ObjectRef): string {
   const scope = ref.namespace === null ? "" : `${ref.namespace}/`;
   return `${qualifiedName(ref.kind)} ${scope}${ref.name}`;

@@ -18,7 +18,7 @@ export interface KubeRequest {
 
 export interface KubeResponse {
   readonly status: number;
-  /** With names in lower case. */
+  /** The response headers, with names in lower case. */
   readonly headers: Readonly<Record<string, string>>;
   text(): Promise<string>;
   /** The body as it arrives; null if there is none. */
@@ -40,7 +40,10 @@ interface KeptDispatcher {
   readonly sinceMs: number;
 }
 
-/** Certificates may be renewed on disk, so they are read again after this time. */
+/**
+ * The connection pool is replaced after this time, so that certificates that were renewed on disk
+ * are read again.
+ */
 const DISPATCHER_AGE_MAX_MS = 600_000;
 
 /**
@@ -78,10 +81,11 @@ export class ClientNodeTransport implements KubeTransport {
       return response;
     }
     this.#config.renewCredential(credential);
-    // A connection may have been opened with the old certificate.
+    // Drop the pool, because its connections may have been opened with the old client certificate.
     this.#forgetDispatcher(this.#dispatcher);
     await response.text();
-    // The API server does nothing for a user that it does not know, so this is no repetition.
+    // Sending the request again is safe, because the API server does not execute a request that
+    // fails authentication.
     return (await this.#sendOnce(request, signal)).response;
   }
 
@@ -120,9 +124,8 @@ export class ClientNodeTransport implements KubeTransport {
   }
 
   /**
-   * A request without an answer may have gone into a dead connection, and others in the pool may be
-   * as dead, for example after a firewall has forgotten them all. So the next request opens a new
-   * one.
+   * Sends a request, and drops the connection pool if the request times out. Its connection may be
+   * dead, and so may the others in the pool, for example after a firewall has forgotten them all.
    */
   async #sendOrRenew(context: RequestContext, signal: AbortSignal): Promise<ResponseContext> {
     const used = this.#dispatcher;

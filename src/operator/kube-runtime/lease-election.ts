@@ -14,7 +14,7 @@ import type { RuntimeMetrics } from "./runtime-metrics.ts";
 export interface LeaseElectionOptions {
   readonly namespace: string;
   readonly name: string;
-  /** Unique to this process. */
+  /** The name under which this process holds the Lease. It must be unique to the process. */
   readonly identity: string;
   /** Others may take the Lease if they have seen no change of it for this long. */
   readonly leaseDurationMs: number;
@@ -32,7 +32,7 @@ export const LEASE_DEFAULTS: Pick<
   "leaseDurationMs" | "renewDeadlineMs" | "retryPeriodMs"
 > = { leaseDurationMs: 15_000, renewDeadlineMs: 10_000, retryPeriodMs: 2_000 };
 
-/** The reason of the work's signal when the Lease is lost. */
+/** The abort reason that the leader's work gets when this process loses the Lease. */
 export class LeaseLostError extends Error {
   override readonly name = "LeaseLostError";
 }
@@ -52,18 +52,20 @@ interface Sighting {
 type Attempt = "held" | "refused";
 
 /**
- * One request gets this part of the renew deadline, so that a dead connection costs an attempt and
- * not the Lease.
+ * Each request times out after the renew deadline divided by this number, so that a dead connection
+ * costs one attempt and not the Lease.
  */
 const REQUESTS_IN_DEADLINE = 4;
 
 /**
- * Ensures that at most one process works at a time, if every process ends its work within
- * `leaseDurationMs - renewDeadlineMs` after the abort.
+ * Leader election with a Kubernetes Lease. It ensures that at most one process works at a time,
+ * provided that every process ends its work within `leaseDurationMs - renewDeadlineMs` after the
+ * abort.
  *
- *     candidate -- took the Lease --> leader
- *     leader -- not renewed in time, or taken --> work aborted and waited for --> candidate
- *     leader -- signal --> work ends --> Lease released
+ * - A candidate that takes the Lease becomes the leader.
+ * - If the leader does not renew the Lease in time, or another process takes it, the work is
+ *   aborted and awaited, and the process is a candidate again.
+ * - When the leader is told to stop, its work ends and it releases the Lease.
  */
 export class LeaseElection {
   readonly #options: LeaseElectionOptions;
@@ -161,7 +163,10 @@ export class LeaseElection {
     }
   }
 
-  /** Rejects if the work is still running when others may begin. */
+  /**
+   * Rejects if the Lease is lost and the work is still running by the time another process may take
+   * over.
+   */
   async #overdue(fence: AbortSignal, ended: AbortSignal): Promise<void> {
     await untilAborted(fence, ended);
     if (ended.aborted) {
@@ -190,8 +195,8 @@ export class LeaseElection {
       });
       fence.abort(new LeaseLostError(`the lease ${this.#options.name} is lost: ${why}`));
     };
-    // Counted from before the successful request, because the server may have stored it at any time
-    // since.
+    // The deadline counts from before the last successful request, because the server may have
+    // stored the renewal at any time since.
     let renewedMs = term.heldSinceMs;
     const leftMsNow = (): number => renewedMs + renewDeadlineMs - this.#clock.now();
     while (!ended.aborted) {
@@ -307,7 +312,10 @@ export class LeaseElection {
     return this.#failure === null && this.#seen?.holder !== this.#options.identity;
   }
 
-  /** Restarts the Lease's time whenever the Lease has changed, by our own clock. */
+  /**
+   * Records the state of the Lease. Whenever the Lease has changed, its expiry is counted anew from
+   * now, by this process's own clock.
+   */
   #observe(lease: KubeObject): Sighting {
     const { resourceVersion } = lease.metadata;
     if (this.#seen?.resourceVersion !== resourceVersion) {
@@ -336,7 +344,8 @@ export class LeaseElection {
       { parent: new AbortController().signal, clock: this.#clock },
     );
     try {
-      // Read again: the last renewal may have been given up after it was carried out.
+      // Read the Lease again, because the last renewal may have been stored even though its request
+      // was aborted.
       const lease = await this.#client.get(this.#ref, deadline.signal);
       if (lease === null || this.#observe(lease).holder !== this.#options.identity) {
         return;

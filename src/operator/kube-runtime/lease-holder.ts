@@ -3,12 +3,15 @@ import { integerAt, textAt } from "../../utils/json.ts";
 import type { KubeClient } from "./kube-client.ts";
 import { LEASES } from "./kube-kinds.ts";
 
-/** Clocks differ, and a holder may be late. */
+/**
+ * Extra time for which an expired Lease still counts as held, because clocks differ and the holder
+ * may renew late.
+ */
 const PATIENCE_MS = 60_000;
 
 /**
- * Whether somebody holds this Lease (`namespace/name`). True if it cannot be read: then only time
- * shows that its holder is gone.
+ * Whether somebody holds the Lease at `path` (`namespace/name`). A Lease that cannot be read counts
+ * as held, so the caller has to rely on a timeout to tell that its holder is gone.
  */
 export async function isLeaseHeld(
   client: KubeClient,

@@ -28,26 +28,35 @@ export interface Reconciler {
 export interface WatchedKind {
   readonly kind: ResourceKind;
   readonly labelSelector?: string;
-  /** An update that leaves this as it was starts no reconcile. Default: the object's version. */
+  /**
+   * Returns a value that identifies the relevant state of an object. An update that does not change
+   * this value starts no reconcile. The default is the object's resourceVersion.
+   */
   readonly versionOf?: (object: KubeObject) => string;
   readonly keeps?: InformerOptions["keeps"];
   /**
-   * True if the operator works without it: roles of an older release do not allow watching the
-   * kind.
+   * True if the operator can work without this watch, for example because the roles of an older
+   * release do not allow it.
    */
   readonly optional?: boolean;
-  /** True if no reconcile reads these objects, so that only writing them again undoes a change. */
+  /**
+   * True if a reconcile never reads objects of this kind. It then cannot see what was changed, and
+   * has to write them again to undo a change.
+   */
   readonly hidden?: boolean;
   /** True for the resource's own kind, whose objects are also reconciled periodically. */
   readonly primary: boolean;
-  /** Null for an object that does not belong to us. */
+  /**
+   * Returns the resource to reconcile when this object changes, or null if the object belongs to
+   * none.
+   */
   readonly toKey: (object: KubeObject) => ClusterKey | null;
 }
 
 export interface MainLoopOptions {
   /** The `controller` label of its metrics. */
   readonly controller: string;
-  /** Empty: all namespaces. */
+  /** The namespaces to watch. An empty list means all namespaces. */
   readonly namespaces: readonly string[];
   readonly workers: number;
   readonly watched: readonly WatchedKind[];
@@ -72,7 +81,10 @@ export interface MainLoopDependencies {
   readonly onChange?: (key: ClusterKey, watched: WatchedKind) => void;
 }
 
-/** Longest pause before another attempt to watch a kind without having the right. */
+/**
+ * The longest backoff between attempts to watch an optional kind, for which the operator may lack
+ * permission.
+ */
 const OPTIONAL_BACKOFF_MS_MAX = 600_000;
 
 /**
@@ -97,7 +109,10 @@ export class MainLoop {
     readonly toKey: WatchedKind["toKey"];
     readonly informer: Informer;
   }[];
-  /** Events arrive all the time, but only the leader queues them. */
+  /**
+   * Whether this replica is the leader. Watch events arrive in every replica, but only the leader
+   * queues them.
+   */
   #leading = false;
 
   constructor(options: MainLoopOptions, dependencies: MainLoopDependencies) {
@@ -126,9 +141,9 @@ export class MainLoop {
   }
 
   /**
-   * True once every kind was listed completely, except the optional ones and those of namespaces
-   * without rights: a namespace that is deleted takes the operator's Role with it, and the others
-   * must not miss their operator for that.
+   * True once every required kind has been listed completely. Namespaces in which the operator has
+   * no permissions are ignored: deleting a namespace also deletes the operator's Role there, and
+   * that must not stop the work in other namespaces.
    */
   get hasSynced(): boolean {
     return this.#informers.every(
@@ -147,7 +162,10 @@ export class MainLoop {
     );
   }
 
-  /** What does not work now in all namespaces, with one sentence for each kind. */
+  /**
+   * The error messages of the required watches that are failing now. Missing permissions in a
+   * single namespace do not count.
+   */
   get failures(): readonly string[] {
     return this.#informers.flatMap(({ optional, namespace, informer }) =>
       optional || informer.failure === null || (namespace !== null && informer.isForbidden)
@@ -163,7 +181,7 @@ export class MainLoop {
     );
   }
 
-  /** The resources that are known now. */
+  /** The names of the resources of the primary kind that the watches currently know. */
   get resources(): readonly ClusterKey[] {
     return this.objects.map(({ metadata }) => ({
       namespace: metadata.namespace ?? "",
@@ -171,7 +189,10 @@ export class MainLoop {
     }));
   }
 
-  /** The same, with what the watch keeps of them. */
+  /**
+   * The resources of the primary kind that the watches currently know, with the fields that the
+   * watches keep.
+   */
   get objects(): readonly KubeObject[] {
     return this.#informers.flatMap(({ primary, informer }) => (primary ? informer.objects() : []));
   }
@@ -184,7 +205,8 @@ export class MainLoop {
 
   /** Watches all kinds until the signal aborts. */
   async watch(signal: AbortSignal): Promise<void> {
-    // Each informer listens to it with all that it waits for. Node.js warns of more than ten.
+    // Every informer adds several listeners to this signal, and Node.js would warn about more than
+    // ten.
     setMaxListeners(0, signal);
     await Promise.all(this.#informers.map(({ informer }) => informer.run(signal)));
   }
@@ -242,7 +264,7 @@ export class MainLoop {
     }
   }
 
-  /** Queues the resource, if this process leads. */
+  /** Queues the resource for a reconcile, if this process is the leader. */
   look(key: ClusterKey): void {
     this.#enqueue(key);
   }
@@ -366,7 +388,8 @@ export class MainLoop {
       return;
     }
     if (error instanceof HostError && error.code === "FORBIDDEN" && !this.#isKnown(key)) {
-      // It was deleted with its namespace, together with the operator's rights there.
+      // The resource was deleted with its namespace, together with the operator's permissions
+      // there.
       this.#count("success");
       this.#queue.forget(key);
       return;

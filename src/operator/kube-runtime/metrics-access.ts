@@ -7,7 +7,9 @@ import { isRecord, valueAt } from "../../utils/json.ts";
 import type { KubeClient } from "./kube-client.ts";
 import type { ResourceKind } from "./kube-object.ts";
 
-/** The right to create these comes only with the chart's value `metrics.authentication`. */
+/**
+ * The operator may only create TokenReviews if the chart's value `metrics.authentication` is set.
+ */
 const TOKEN_REVIEWS: ResourceKind = {
   group: "authentication.k8s.io",
   version: "v1",
@@ -25,7 +27,10 @@ interface MetricsAccessOptions {
   /** How long a permission is remembered. A token that is revoked still works for this long. */
   readonly rememberMs: number;
   readonly rememberedMax: number;
-  /** Reviews at the same time. While there are so many, other tokens cannot be checked. */
+  /**
+   * The most token reviews that may run at once. While this limit is reached, requests with other
+   * tokens get status 503.
+   */
   readonly reviewsMax: number;
   readonly timeoutMs: number;
 }
@@ -34,11 +39,14 @@ export const METRICS_ACCESS_DEFAULTS: MetricsAccessOptions = {
   rememberMs: 60_000,
   rememberedMax: 100,
   reviewsMax: 8,
-  // Prometheus waits for 10 s by default.
+  // This is shorter than Prometheus' default scrape timeout of 10 s.
   timeoutMs: 5000,
 };
 
-/** The HTTP status for a request: allowed, no valid token, no permission, or not known now. */
+/**
+ * The HTTP status for a metrics request: 200 if it is allowed, 401 without a valid token, 403
+ * without permission, and 503 if the token cannot be checked now.
+ */
 export type AccessStatus = 200 | 401 | 403 | 503;
 
 /** Asks the API server who may read the metrics, as kube-rbac-proxy does. */
@@ -49,7 +57,7 @@ export class MetricsAccess {
   readonly #logger: Logger;
   /** When each permission ends, by the token's hash; the oldest one first. */
   readonly #allowedUntilMs = new Map<string, number>();
-  /** Those that are under way, by the token's hash. */
+  /** The token reviews that are in progress, keyed by the token's hash. */
   readonly #reviews = new Map<string, Promise<AccessStatus>>();
   #failure: string | null = null;
 
@@ -67,7 +75,7 @@ export class MetricsAccess {
     this.#logger = dependencies.logger;
   }
 
-  /** Takes the request's header `Authorization`. */
+  /** Decides from the request's `Authorization` header whether it may read the metrics. */
   async statusFor(authorization: string | undefined): Promise<AccessStatus> {
     const token = /^Bearer +(\S+)$/i.exec(authorization ?? "")?.[1];
     if (token === undefined) {
@@ -107,7 +115,7 @@ export class MetricsAccess {
       if (!(error instanceof HostError) && !signal.aborted) {
         throw error;
       }
-      // The API server may quote what it was sent.
+      // Redact the token, because the API server's error may quote it.
       const failure = errorText(error).replaceAll(token, "[token]");
       if (failure !== this.#failure) {
         this.#logger.warn("access to the metrics cannot be checked", { failure });

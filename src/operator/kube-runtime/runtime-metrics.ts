@@ -196,7 +196,10 @@ export class RuntimeMetrics {
     this.#leftToOthers = count;
   }
 
-  /** At each scrape, asks where the operator is to work and has no rights. */
+  /**
+   * Sets the function that is asked at each scrape for the watched namespaces in which the operator
+   * has no permissions.
+   */
   followClosedNamespaces(names: () => readonly string[]): void {
     this.#closedNamespaces = names;
   }

@@ -2,8 +2,9 @@ import type { Clock } from "../../utils/clock.ts";
 import { onAbort } from "../../utils/on-abort.ts";
 
 /**
- * The signal for running work. It aborts at once with the fence, but only some time after a stop,
- * so that work that is almost done can finish.
+ * The abort signal for running reconciles. It aborts at once when `fence` does, because the Lease
+ * is lost. After `stop` it only aborts after `drainMs`, so that work that is almost done can
+ * finish.
  */
 export class StopSignal implements Disposable {
   readonly #controller = new AbortController();

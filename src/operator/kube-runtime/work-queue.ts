@@ -27,9 +27,12 @@ export class WorkQueue {
   readonly #options: WorkQueueOptions;
   readonly #clock: Clock;
   readonly #metrics: RuntimeMetrics;
-  /** In order of arrival; the value is the time when the key became ready. */
+  /**
+   * The keys that are ready for a worker, in order of arrival, each with the time when it became
+   * ready.
+   */
   readonly #waiting = new Map<string, number>();
-  /** The value is the time when the worker took the key. */
+  /** The keys in progress, each with the time when a worker took it. */
   readonly #taken = new Map<string, number>();
   readonly #dirty = new Set<string>();
   readonly #delayed = new Map<string, { readonly dueMs: number; readonly timer: Disposable }>();
@@ -160,8 +163,8 @@ export class WorkQueue {
   }
 
   /**
-   * Removes all keys that are not in progress, and every backoff; keys may be added again. So a new
-   * leader begins with an empty queue.
+   * Removes all keys that are not in progress and resets every backoff, so that a new leader begins
+   * with an empty queue. Keys may be added again afterwards.
    */
   clear(): void {
     for (const { timer } of this.#delayed.values()) {

@@ -11,8 +11,8 @@ import { conditionOf, type KubeObject } from "../kube-runtime/kube-object.ts";
 import { isOurs, type OwnedObjects } from "./owned-objects.ts";
 
 /**
- * Writes the Certificate that cert-manager acts on, if it differs. Returns why there is no
- * certificate yet, a sentence, or null if there is no reason.
+ * Creates or updates the Certificate that cert-manager acts on. Returns a sentence that says why no
+ * certificate has been issued yet, or null if no problem is known.
  */
 export async function requestCertificate(
   cluster: RaftCluster,
@@ -42,7 +42,10 @@ export async function requestCertificate(
   }
 }
 
-/** As earlier releases asked for it. The issuer's policy may forbid a common name. */
+/**
+ * Whether this issuer has already issued the Certificate without a common name, as earlier releases
+ * requested it. None is added then, because the issuer's policy may forbid it.
+ */
 function isIssuedWithoutCommonName(
   certificate: KubeObject,
   { issuer }: CertificateRequest,

@@ -85,7 +85,8 @@ export class CertificateSecrets implements CertificateStore {
     );
     const secretName = issuedSecretName(cluster.metadata.name);
     const data = await this.readUserSecret(cluster, secretName, signal);
-    // During a renewal, or while one fails, the last certificate is still there.
+    // A problem only matters if there is no Secret. During a renewal, even a failing one, the
+    // previous certificate is still usable.
     return data === null
       ? { kind: "pending", why: problem ?? "cert-manager has not written the certificate yet" }
       : { kind: "issued", data };
@@ -100,10 +101,10 @@ export class CertificateSecrets implements CertificateStore {
   }
 
   /**
-   * A valid certificate is not written for weeks, so a Secret that has lost its owner gets it back
-   * when it is read.
+   * Reads the data of a Secret that the operator owns. A Secret that has lost its owner reference
+   * gets it back here, because a valid certificate is not written again for weeks.
    *
-   * @throws HostError INVALID if somebody else created it.
+   * @throws HostError INVALID if somebody else created the Secret.
    */
   async #readData(
     cluster: RaftCluster,

@@ -12,10 +12,13 @@ import {
 import { quantityValue } from "../crd/schema.ts";
 import { eventsOf } from "./object-events.ts";
 
-/** The kubelet needs about a minute to grow a file system that is in use. */
+/**
+ * How long to wait for the kubelet to grow a mounted file system before its pod is restarted. It
+ * normally takes about a minute.
+ */
 const GROWS_IN_USE_MS = 300_000;
 
-/** How the API server words it. */
+/** Matches the API server's messages for a volume claim that cannot be expanded. */
 const CANNOT_EXPAND = /must support resize|only dynamically provisioned/;
 
 /** @throws HostError INVALID, with what the user can do, if the claim cannot have this size. */
@@ -40,8 +43,9 @@ export async function resizeClaim(
 }
 
 /**
- * The pods whose file system waits for longer than one that can grow in use. It grows when the pod
- * is made anew, so a pod that is younger than the wait is not among them.
+ * Returns the pods that must be recreated so that their file system grows, because the resize has
+ * been pending for longer than an online resize takes. A pod that was created after the resize
+ * became pending is left out.
  */
 export function podsToRemount(
   clusterName: string,
@@ -65,11 +69,17 @@ export function podsToRemount(
   );
 }
 
-/** How drivers that grow only unused volumes word it, and the program that calls them. */
+/**
+ * Matches the messages of storage drivers that can only grow volumes that are not in use, and of
+ * the resizer that calls them.
+ */
 const IN_USE = /FailedPrecondition|offline|in[- ]use|attached|detach|published/i;
-/** Of a driver's message: nine of them have to fit into a condition. */
+/**
+ * A storage driver's message is truncated to this length, because nine of them have to fit into one
+ * condition.
+ */
 const MESSAGE_LENGTH_MAX = 1000;
-/** Events of a claim that say how its growth went on. */
+/** The reasons of the events that report the progress of a volume claim's resize. */
 const GROWTH_EVENTS: ReadonlySet<string> = new Set([
   "VolumeResizeFailed",
   "VolumeResizeSuccessful",
@@ -78,8 +88,8 @@ const GROWTH_EVENTS: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Why a volume does not grow, as its driver says. A condition of the claim has it, or only an event
- * before Kubernetes 1.32.
+ * Returns why a volume does not grow, in the words of its storage driver, or null. The reason is in
+ * a condition of the claim or, before Kubernetes 1.32, only in an event.
  */
 export async function whyNotGrowing(
   client: KubeClient,
@@ -120,7 +130,10 @@ async function lastFailure(
   return last?.reason === "VolumeResizeFailed" ? last.note : null;
 }
 
-/** Whether the volume has grown, and its file system grows where a pod uses it. */
+/**
+ * Whether the volume itself has grown, and its file system still has to be resized on the
+ * Kubernetes node that mounts it.
+ */
 export function isFileSystemPending(claim: KubeObject): boolean {
   return trueConditionOf(claim, "FileSystemResizePending") !== undefined;
 }

@@ -6,8 +6,8 @@ import { VOLUME_CLAIMS } from "../kube-runtime/kube-kinds.ts";
 import type { KubeObject } from "../kube-runtime/kube-object.ts";
 
 /**
- * The claims of this cluster. A StatefulSet takes a claim by its name, whoever made it, so those
- * without our label count too: somebody may have restored them by hand.
+ * Lists the volume claims of a cluster. Claims without the cluster's label count too, because a
+ * StatefulSet uses a claim by its name, and somebody may have restored the claims by hand.
  */
 export async function listClaims(
   client: KubeClient,
@@ -24,7 +24,7 @@ export async function listClaims(
   const others = ordinalsTaken(cluster)
     .map((ordinal) => claimName(name, ordinal))
     .filter((claim) => !known.has(claim));
-  // By a list, because the operator's role does not allow to get a claim.
+  // Use a list request, because the operator's role does not allow `get` on claims.
   const found = await Promise.all(
     others.map((claim) =>
       client.list(VOLUME_CLAIMS, { namespace, fieldSelector: `metadata.name=${claim}` }, signal),

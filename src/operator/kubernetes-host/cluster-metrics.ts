@@ -3,7 +3,10 @@ import { listAt, textAt, valueAt } from "../../utils/json.ts";
 import type { KubeObject } from "../kube-runtime/kube-object.ts";
 
 const CLUSTER_LABELS = ["namespace", "raftcluster"] as const;
-/** `read` gets the status, and returns null if the series is missing. */
+/**
+ * The gauges that are derived from a RaftCluster's status. `read` returns the value, or null to
+ * leave the series out for that cluster.
+ */
 const GAUGES: readonly {
   readonly name: string;
   readonly help: string;
@@ -67,8 +70,8 @@ export function shownStatus(object: KubeObject): Readonly<Record<string, unknown
 }
 
 /**
- * Shows what the status of each RaftCluster says, for alerts. Every replica of the operator does,
- * so that nothing is missing while another one takes over.
+ * Registers metrics that expose the status of each RaftCluster, for alerts. Every replica of the
+ * operator exports them, so that there is no gap during a failover.
  */
 export function registerClusterMetrics(dependencies: {
   readonly registry: Registry;

@@ -9,30 +9,37 @@ import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import type { Reconciler } from "../kube-runtime/main-loop.ts";
 
 /**
- * Kubernetes waits 5 s after a namespace was deleted before it deletes anything in it
- * (`namespaceDeletionGracePeriod`). This leaves time for several attempts.
+ * How often to check whether a namespace is being deleted. Kubernetes waits 5 s before it deletes
+ * anything in the namespace (`namespaceDeletionGracePeriod`), so this leaves time for several
+ * attempts.
  */
 const LOOK_EVERY_MS = 1000;
-/** The same for a namespace that the roles of an older release do not allow to read. */
+/**
+ * How often to retry a namespace that the operator may not read, as with the roles of an older
+ * release.
+ */
 const FORBIDDEN_EVERY_MS = 60_000;
 
 export interface EndingNamespacesDependencies {
   readonly client: KubeClient;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Namespaces with clusters whose deletion may remove the operator's rights there, or itself. */
+  /**
+   * Returns the namespaces to check: those that have clusters, and whose deletion may remove the
+   * operator's permissions there or the operator itself.
+   */
   readonly namespaces: () => readonly string[];
-  /** Does the same for the users of such a namespace. */
+  /** Removes the finalizers of the RaftUsers in a namespace that is being deleted. */
   readonly releaseUsers: (namespace: string, signal: AbortSignal) => Promise<void>;
 }
 
 /**
  * Removes the operator's finalizer from every cluster of a namespace that is being deleted.
  *
- * Kubernetes deletes what is in a namespace in no useful order: the operator's Role, its
+ * Kubernetes deletes the contents of a namespace in no useful order. The operator's Role, its
  * ServiceAccount and its pods may go before the clusters, which would then wait for their finalizer
- * for ever. There is nothing to clean up either, because everything that belongs to them is in the
- * same namespace. Every replica does this, since the leader may be the first to go.
+ * forever. Nothing needs cleaning up, because everything that belongs to a cluster is in the same
+ * namespace. Every replica of the operator does this, since the leader may be deleted first.
  */
 export class EndingNamespaces {
   readonly #client: KubeClient;
@@ -41,7 +48,7 @@ export class EndingNamespaces {
   readonly #namespaces: () => readonly string[];
   readonly #releaseUsers: EndingNamespacesDependencies["releaseUsers"];
   readonly #ending = new Set<string>();
-  /** When to check those again that may not be read. */
+  /** For each namespace that the operator may not read, the time of the next attempt. */
   readonly #forbiddenUntilMs = new Map<string, number>();
 
   constructor(dependencies: EndingNamespacesDependencies) {
@@ -52,7 +59,10 @@ export class EndingNamespaces {
     this.#releaseUsers = dependencies.releaseUsers;
   }
 
-  /** Clusters in such namespaces are not reconciled: they would get their finalizer back. */
+  /**
+   * Wraps a reconciler so that it skips clusters in namespaces that are being deleted. A reconcile
+   * would add their finalizer again.
+   */
   spare(reconciler: Reconciler): Reconciler {
     return {
       reconcile: (key, signal) =>
@@ -117,7 +127,7 @@ export class EndingNamespaces {
         signal,
       );
     } catch (error) {
-      // It has changed or is gone: the next check shows it.
+      // A conflict or a missing cluster is harmless, because the next check sees the new state.
       if (!(error instanceof HostError && ["CONFLICT", "NOT_FOUND"].includes(error.code))) {
         throw error;
       }
@@ -126,13 +136,14 @@ export class EndingNamespaces {
 
   #report(namespace: string, error: unknown): void {
     const isForbidden = error instanceof HostError && error.code === "FORBIDDEN";
-    // The Role of a namespace that is known to end has gone with it.
+    // In a namespace that is being deleted, a refusal only means that the Role is gone already.
     const isOldRole = isForbidden && !this.#ending.has(namespace);
     const isNews = isOldRole && !this.#forbiddenUntilMs.has(namespace);
     if (isOldRole) {
       this.#forbiddenUntilMs.set(namespace, this.#clock.now() + FORBIDDEN_EVERY_MS);
     }
-    // All watches already report an API server that does not answer.
+    // An unreachable API server is only logged at debug level, because all watches report it
+    // already.
     this.#logger[isNews || !(error instanceof HostError) ? "warn" : "debug"](
       "cannot read whether a namespace is being deleted: trying again",
       { namespace, error },

@@ -7,19 +7,19 @@ import { POD_DISRUPTION_BUDGETS } from "../kube-runtime/kube-kinds.ts";
 import { describeRef, type ObjectRef } from "../kube-runtime/kube-object.ts";
 
 /**
- * Why a pod has to be deleted directly, because no eviction of it can ever succeed. `event` tells
- * what the user should correct; null if the budget is as configured.
+ * Says that a pod has to be deleted directly, because evicting it can never succeed. `event` tells
+ * the user what to correct, and is null if the disruption budget is simply configured that way.
  */
 export interface EvictionObstacle {
   readonly event: ClusterEvent | null;
 }
 
 /**
- * Evicts a pod, so that the API server counts it in its disruption budget before deleting it.
- * Returns null if it goes, or is gone already.
+ * Evicts a pod, so that the API server checks its disruption budget before deleting it. Returns
+ * null if the pod is being deleted or is gone, and an obstacle if it has to be deleted directly.
  *
- * A budget that lets no pod go though all are healthy also keeps every drain away. So nobody else
- * can take a pod at the same time, and a deletion is safe.
+ * A budget that allows no eviction even when all pods are healthy also blocks every drain. Nobody
+ * else can then remove a pod at the same time, so a direct deletion is safe.
  *
  * @throws HostError EVICTION_REFUSED if the budget is used up for now.
  */
@@ -28,7 +28,10 @@ export async function evict(
   pod: ObjectRef,
   options: {
     readonly uid: string;
-    /** The budget may have been computed while a pod was missing. */
+    /**
+     * The number of members. It is a lower bound for the budget's pod count, which may have been
+     * computed while a pod was missing.
+     */
     readonly membersMin: number;
     readonly signal: AbortSignal;
   },
@@ -68,7 +71,10 @@ export async function evict(
   return null;
 }
 
-/** What the budget has to say, such as how many healthy pods it needs. */
+/**
+ * Returns the disruption budget's explanation of a refused eviction, such as how many healthy pods
+ * it needs.
+ */
 function causeOf({ body }: Answer): string | null {
   const cause = listAt(body, "details", "causes").find(
     (one) => textAt(one, "reason") === "DisruptionBudget",
@@ -76,7 +82,10 @@ function causeOf({ body }: Answer): string | null {
   return textAt(cause, "message");
 }
 
-/** Whether the budget that refuses would refuse just as well if all of its pods were healthy. */
+/**
+ * Whether the disruption budget that refused the eviction would refuse it even if all of its pods
+ * were healthy.
+ */
 async function isForNone(
   client: KubeClient,
   { namespace }: ObjectRef,

@@ -4,13 +4,13 @@ import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { RESTARTED_AT } from "./observation.ts";
 import { requestedFirstOrdinal } from "./pod-range.ts";
 
-/** A longer list would not help the user. */
+/** The most manually set fields that are reported. A longer list would not help the user. */
 const FIELDS_MAX = 5;
 
 /**
- * Fields of the pod template that somebody else has set and the operator does not. Applying ours
- * leaves them there, and every new pod gets them. `owner` is the operator's name as a field
- * manager.
+ * Returns the fields of the StatefulSet's pod template that somebody else has set and the operator
+ * does not manage. Server-side apply leaves them in place, so every new pod gets them. `owner` is
+ * the operator's field manager name.
  */
 export function fieldsSetByHand(statefulSet: KubeObject, owner: string): readonly string[] {
   const owned = (isOurs: boolean): readonly string[] =>
@@ -27,10 +27,12 @@ export function fieldsSetByHand(statefulSet: KubeObject, owner: string): readonl
 }
 
 /**
- * Undoes what somebody has set beside the pod template, as a merge patch of the spec; null if there
- * is nothing. With these fields Kubernetes restarts members without regard to the quorum, deletes
- * pods below another first ordinal, or volumes. Applying ours is not enough: it leaves fields that
- * it lacks, and is refused while there are rules for a rolling update.
+ * Returns a merge patch that undoes manual changes to the StatefulSet's spec outside the pod
+ * template, or null if there are none. Such changes could make Kubernetes restart members without
+ * regard to the quorum, delete pods below a new first ordinal, or delete volumes.
+ *
+ * Server-side apply is not enough: it keeps fields that the operator's manifest lacks, and it is
+ * refused while `rollingUpdate` is set.
  */
 export function undoingPatch(statefulSet: KubeObject): Readonly<Record<string, unknown>> | null {
   const { spec } = statefulSet;
@@ -51,7 +53,10 @@ export function undoingPatch(statefulSet: KubeObject): Readonly<Record<string, u
   return Object.keys(patch).length === 0 ? null : patch;
 }
 
-/** `{"f:a": {"k:{\"name\":\"x\"}": {"f:b": {}}}}` is `a[x].b`. */
+/**
+ * Converts a `managedFields` tree to a list of field paths. For example, `{"f:a":
+ * {"k:{\"name\":\"x\"}": {"f:b": {}}}}` becomes `a[x].b`.
+ */
 function leaves(fields: unknown, path: string): readonly string[] {
   if (!isRecord(fields)) {
     return [];

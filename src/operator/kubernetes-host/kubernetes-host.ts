@@ -69,7 +69,7 @@ import { writeAll } from "./refused-writes.ts";
 import { SharedSecret, tokenRef } from "./shared-secret.ts";
 import { StatefulSetWriter } from "./stateful-set-writer.ts";
 
-/** Kubernetes adds it for `--cascade=orphan`. */
+/** The finalizer that Kubernetes adds to an object that is deleted with `--cascade=orphan`. */
 const ORPHAN_FINALIZER = "orphan";
 
 export interface KubernetesHostOptions {
@@ -78,7 +78,7 @@ export interface KubernetesHostOptions {
    * an operator outside of it.
    */
   readonly adminDial: AdminDial;
-  /** Where the operator's own pods run; null if it runs outside of the cluster. */
+  /** The namespace of the operator's own pods, or null if it runs outside of Kubernetes. */
   readonly operatorNamespace: string | null;
 }
 
@@ -143,8 +143,8 @@ export class KubernetesHost implements Host {
   }
 
   async observe(key: ClusterKey, signal: AbortSignal): Promise<HostObservation | null> {
-    // Read before the resource. If another operator has since set a new size, for a decision that
-    // is not visible here, the size will not match and nothing is scaled.
+    // Read the StatefulSet before the RaftCluster. If another operator has resized it since, for a
+    // decision that is not visible here, the size will not match and nothing is scaled.
     const statefulSet = await this.#client.get(
       { kind: STATEFUL_SETS, namespace: key.namespace, name: statefulSetName(key.name) },
       signal,
@@ -212,7 +212,11 @@ export class KubernetesHost implements Host {
     return volumes.flat().sort((left, right) => left.ordinal - right.ordinal);
   }
 
-  /** No member is moved if users have set their own preferences for Kubernetes nodes. */
+  /**
+   * Finds the pods that could move to a Kubernetes node with fewer members. Returns null if the
+   * user has set an affinity, or if the cluster is paused or being deleted, because no member is
+   * moved then.
+   */
   async #findBetterNodes(
     { metadata, spec, status }: RaftCluster,
     pods: readonly KubeObject[],
@@ -266,7 +270,8 @@ export class KubernetesHost implements Host {
         : () => this.#applyBudget(cluster, podDisruptionBudget, signal),
       networkPolicy === null
         ? async () => {
-            // Roles of an older release do not even allow reading this kind.
+            // Only delete a NetworkPolicy that a watch has seen, because the roles of an older
+            // release do not even allow reading this kind.
             if (this.#hasSeen(policy)) {
               await this.#deleteIfOurs(cluster, policy, signal);
             }
@@ -278,7 +283,8 @@ export class KubernetesHost implements Host {
     if (workload.observedSize !== null) {
       return writeAll([...writes, writeStatefulSet]);
     }
-    // Nothing exists yet that needs repair, and pods need all objects before them.
+    // This is a new cluster, so stop at the first failure: there are no pods to repair yet, and new
+    // pods need all the other objects.
     for (const write of writes) {
       await write();
     }
@@ -349,8 +355,8 @@ export class KubernetesHost implements Host {
       checkOurs(cluster, ref, found);
       await this.#deleteExactly(ref, found.metadata.uid, signal);
     }
-    // Deleted here, because the garbage collector may be slow, or down together with its Kubernetes
-    // node.
+    // The pods are deleted explicitly, because the garbage collector may be slow, or down together
+    // with its Kubernetes node.
     const pods = await this.#client.list(
       PODS,
       { namespace, labelSelector: selectorText(name) },
@@ -380,7 +386,10 @@ export class KubernetesHost implements Host {
     );
   }
 
-  /** The claim is deleted first, because the next pod would otherwise use it again. */
+  /**
+   * Deletes a member's volume claim and its pod. The claim goes first, because the next pod would
+   * otherwise use it again.
+   */
   async discardVolume(
     cluster: RaftCluster,
     { ordinal, uid, podUid }: Parameters<Host["discardVolume"]>[1],
@@ -445,9 +454,10 @@ export class KubernetesHost implements Host {
   }
 
   /**
-   * Whether the resource is deleted with `--cascade=orphan`, which keeps its pods and volumes. The
-   * garbage collector removes the owner from every object and then its own finalizer. Once that is
-   * gone, the missing owner shows it: during any other deletion, objects keep their owner.
+   * Whether the RaftCluster is being deleted with `--cascade=orphan`, which keeps its pods and
+   * volumes. The garbage collector removes the owner reference from every object, and then its own
+   * finalizer. After that, a missing owner reference is the evidence, since objects keep theirs
+   * during any other deletion.
    */
   async #isOrphaned(cluster: RaftCluster, signal: AbortSignal): Promise<boolean> {
     const { namespace, name, deletionTimestamp, finalizers = [] } = cluster.metadata;
@@ -457,7 +467,8 @@ export class KubernetesHost implements Host {
     if (finalizers.includes(ORPHAN_FINALIZER)) {
       return true;
     }
-    // Read after the resource. If the StatefulSet is already gone, the Service shows it.
+    // These objects must be read after the RaftCluster. If the StatefulSet is already gone, the
+    // peer Service's owner reference is checked instead.
     const witness =
       (await this.#client.get(
         { kind: STATEFUL_SETS, namespace, name: statefulSetName(name) },
@@ -467,7 +478,10 @@ export class KubernetesHost implements Host {
     return witness !== null && !isOwned(cluster, witness);
   }
 
-  /** Created once and never overwritten, because running nodes use it. */
+  /**
+   * Creates the Secret with the admin token if it is missing. An existing token is never
+   * overwritten, because running nodes use it.
+   */
   async #ensureToken(cluster: RaftCluster, signal: AbortSignal): Promise<void> {
     const ref = tokenRef(cluster);
     const found = await this.#client.get(ref, signal);

@@ -13,16 +13,23 @@ import { matchesTerms } from "./selectors.ts";
 import { isReady } from "./pod-problem.ts";
 import type { KubernetesNodeState } from "./stuck-pod.ts";
 
-/** How long the list of Kubernetes nodes is used, by all clusters together. */
+/** How long the list of Kubernetes nodes is cached. All clusters share the cache. */
 const NODES_MS = 60_000;
 /**
- * The same while a member moves, or has just been placed: a Kubernetes node may have been cordoned
- * or uncordoned a moment ago, and the cluster must not be called Ready just before a move.
+ * How long the list of Kubernetes nodes is cached while a member is moving or has just been
+ * scheduled. A Kubernetes node may have been cordoned or uncordoned a moment ago, and the cluster
+ * must not be reported as Ready just before a move.
  */
 const NODES_OF_MOVE_MS = 1000;
-/** How long after its scheduling a pod shows which Kubernetes nodes there were to choose from. */
+/**
+ * For this long after its scheduling, a pod counts as just placed: its placement still reflects
+ * which Kubernetes nodes are available.
+ */
 const JUST_PLACED_MS = 60_000;
-/** One page of Kubernetes nodes. If a pod fits on none of them, it stays where it is. */
+/**
+ * Only this many Kubernetes nodes (one page) are considered. If a pod fits on none of them, it
+ * stays where it is.
+ */
 const NODES_MAX = 500;
 const VOLUMES_MAX = 10_000;
 
@@ -34,10 +41,14 @@ interface KubernetesNodeList {
 }
 
 export interface BetterNodes {
-  /** Null if no member has to move, so that no Kubernetes node was looked for. */
+  /**
+   * The pods that could move to a less crowded Kubernetes node. Null if no member has to move, so
+   * that no search was made.
+   */
   readonly podNames: ReadonlySet<string> | null;
   /**
-   * Whether the Kubernetes nodes would give the same answer now. Left out if they were not asked.
+   * Checks whether the Kubernetes nodes are unchanged, so that the result still holds. Absent if
+   * they were not listed.
    */
   readonly isCurrent?: (signal: AbortSignal) => Promise<boolean>;
 }
@@ -51,7 +62,10 @@ export class KubernetesNodes {
   readonly #nowMs: () => number;
   readonly #unixMs: () => number;
   #kubernetesNodes: KubernetesNodeList | null = null;
-  /** Where volumes can be attached. It never changes, so it is read once. */
+  /**
+   * Caches the node affinity of each PersistentVolume, which says where it can be attached and
+   * never changes.
+   */
   readonly #volumeTerms = new Map<string, unknown>();
 
   constructor(dependencies: {
@@ -65,12 +79,12 @@ export class KubernetesNodes {
   }
 
   /**
-   * Names of the pods for which there is a Kubernetes node with fewer pods of this cluster, which
-   * they and their volumes can go to. Only a try shows whether it has enough memory and CPU left.
+   * Finds the pods that could move, with their volumes, to a Kubernetes node that has fewer pods of
+   * this cluster. Only an attempt shows whether that node has enough memory and CPU left.
    *
-   * Asked while the pod of every member is ready, and as soon as a pod that was moved has a
-   * Kubernetes node again, which shows whether there still was a better one. Pods without a member
-   * never become ready, so they are left out.
+   * The search runs while the pod of every member is ready. A pod that was moved only has to be
+   * scheduled again, which shows whether a better node was still available. Pods without a member
+   * never become ready, so they are ignored.
    */
   async podsWithBetterNode(
     facts: {
@@ -120,7 +134,10 @@ export class KubernetesNodes {
     };
   }
 
-  /** By the names of the Kubernetes nodes whose pods should have ended by now. */
+  /**
+   * Returns the state of each Kubernetes node that has a pod whose deletion is overdue, keyed by
+   * the node's name.
+   */
   async statesOfOverduePods(
     pods: readonly KubeObject[],
     signal: AbortSignal,
@@ -200,7 +217,10 @@ export class KubernetesNodes {
     return this.#volumeTerms.get(name);
   }
 
-  /** Null if it cannot be read, for example if the operator has roles in some namespaces only. */
+  /**
+   * Lists cluster-scoped objects. Returns null if that fails, for example because the operator only
+   * has roles in some namespaces.
+   */
   async #read(
     kind: ResourceKind,
     scope: { readonly fieldSelector?: string; readonly itemsMax?: number },
@@ -218,7 +238,7 @@ export class KubernetesNodes {
   }
 }
 
-/** No Kubernetes node matches it. */
+/** A node selector that matches no Kubernetes node. */
 const NOWHERE = { nodeSelectorTerms: [] };
 
 function stateOf(node: KubeObject | undefined): KubernetesNodeState {
@@ -233,7 +253,10 @@ function isUsable(node: KubeObject): boolean {
   );
 }
 
-/** Whether the scheduler may choose this Kubernetes node for such a pod, as far as the two tell. */
+/**
+ * Whether the pod's node selector, node affinity and tolerations allow it to be scheduled on this
+ * Kubernetes node.
+ */
 function accepts(node: KubeObject, pod: KubeObject): boolean {
   const { labels = {} } = node.metadata;
   const selector = valueAt(pod, "spec", "nodeSelector");

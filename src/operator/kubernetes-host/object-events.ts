@@ -10,8 +10,9 @@ export interface SeenEvent {
 }
 
 /**
- * The events about one object, the oldest first. None if they cannot be read: they only give people
- * a reason, and roles of an older release do not allow reading them.
+ * Returns the events about one object, oldest first. The list is empty if they cannot be read,
+ * since events only serve as explanations, and the roles of an older release do not allow reading
+ * them.
  */
 export async function eventsOf(
   client: KubeClient,
@@ -35,7 +36,10 @@ export async function eventsOf(
   }
 }
 
-/** Most controllers write events in the old form, whose last time has a field of its own. */
+/**
+ * Returns when an event last occurred. Most controllers still write the old event format, which
+ * keeps that time in `deprecatedLastTimestamp`.
+ */
 function timeOf(event: KubeObject): number {
   const text = textAt(event, "deprecatedLastTimestamp") ?? textAt(event, "eventTime") ?? "";
   return Date.parse(text) || 0;

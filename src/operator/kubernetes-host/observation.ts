@@ -30,16 +30,20 @@ import { podRangeOf } from "./pod-range.ts";
 import { isReady, isRunning, podProblem, restartsOf, runsSince } from "./pod-problem.ts";
 import { type KubernetesNodeState, whatKeeps, whatKeepsClaim } from "./stuck-pod.ts";
 
-/** What `kubectl rollout restart` changes in the pod template, and nothing else. */
+/**
+ * The pod template annotation that `kubectl rollout restart` sets. The command changes nothing
+ * else.
+ */
 export const RESTARTED_AT = "kubectl.kubernetes.io/restartedAt";
 const TEMPLATE_ANNOTATIONS = ["spec", "template", "metadata", "annotations"] as const;
 
-/** By the pod's name in DNS, or by its address. */
+/** How the operator reaches a node's admin port: by the pod's DNS name, or by its IP address. */
 export type AdminDial = "podName" | "podAddress";
 
 /**
- * Compares the hashes that were stored with the templates, not the templates themselves: the API
- * server fills in defaults, which would look like a change.
+ * Describes the cluster's StatefulSet. To tell whether it is up to date, this compares the hashes
+ * stored with the pod templates and not the templates themselves, because the defaults that the API
+ * server fills in would look like a change.
  */
 export function observeWorkload(
   cluster: RaftCluster,
@@ -63,13 +67,13 @@ export function observeWorkload(
   };
 }
 
-/** What new pods are created from. */
+/** The image and the hash of the pod template that new pods should have. */
 export interface WantedTemplate {
   readonly image: string;
   readonly hash: string | undefined;
 }
 
-/** Null if no image is known, so that there is nothing to compare a pod with. */
+/** Returns the image and template hash that pods should have, or null if no image is known yet. */
 export function wantedTemplate(
   cluster: RaftCluster,
   workload: WorkloadObservation | null,
@@ -83,18 +87,27 @@ export function wantedTemplate(
       };
 }
 
-/** Returns nothing for a pod that has the label but does not belong to the StatefulSet. */
+/**
+ * Describes a member's pod. The list is empty for a pod that has the cluster's label but does not
+ * belong to the StatefulSet.
+ */
 export function observePod(facts: {
   readonly cluster: RaftCluster;
   readonly pod: KubeObject;
   readonly template: WantedTemplate | null;
   readonly statefulSet: KubeObject | null;
   readonly dial: AdminDial;
-  /** Null if no Kubernetes nodes were looked for. */
+  /**
+   * The names of the pods that could move to a less crowded Kubernetes node, or null if no search
+   * was made.
+   */
   readonly withBetterNode: ReadonlySet<string> | null;
   /** Names of pods whose volume grows only while it is not mounted. */
   readonly mustRemount: ReadonlySet<string>;
-  /** Of the Kubernetes nodes of overdue pods, by name. */
+  /**
+   * The state of each Kubernetes node that has a pod whose deletion is overdue, keyed by the node's
+   * name.
+   */
   readonly nodeStates: ReadonlyMap<string, KubernetesNodeState>;
 }): readonly PodObservation[] {
   const { cluster, pod } = facts;
@@ -162,9 +175,9 @@ function podIp(pod: KubeObject): string | null {
 }
 
 /**
- * The hash that differs tells who changed the pod template: the user, who owns the fields it is
- * built from, or a new version of the operator, which owns the rest. `kubectl rollout restart` asks
- * for new pods too, though their template is the same.
+ * Finds out whether a pod is outdated, and why. If the hash of the template's input differs, the
+ * user has changed the spec. If only the template's hash differs, a new operator version has other
+ * defaults. `kubectl rollout restart` also makes pods outdated, though their template is the same.
  */
 function freshnessOf(facts: {
   readonly cluster: RaftCluster;
@@ -206,7 +219,10 @@ function imageOf(statefulSet: KubeObject): string {
   return textAt(node, "image") ?? "";
 }
 
-/** Returns nothing for a claim that has the label but does not belong to the StatefulSet. */
+/**
+ * Describes a member's volume claim. The list is empty for a claim that has the cluster's label but
+ * does not belong to the StatefulSet.
+ */
 export function observeVolume(
   clusterName: string,
   claim: KubeObject,
@@ -234,8 +250,9 @@ export function observeVolume(
 }
 
 /**
- * A claim that is being deleted may wait for another program. One is also Pending while its first
- * pod waits for a Kubernetes node, so this states the fact without calling it an error.
+ * Returns why a volume claim is not usable, or null. Its deletion may be waiting for another
+ * program's finalizer, or it may be unbound. A claim is also Pending while its first pod waits to
+ * be scheduled, so the text does not call that an error.
  */
 function claimProblem(claim: KubeObject): string | null {
   const kept = whatKeepsClaim(claim);

@@ -12,16 +12,27 @@ import {
   type ResourceKind,
 } from "../kube-runtime/kube-object.ts";
 
-/** Others write these objects too, such as controllers that keep a status in them. */
+/**
+ * How often a write is attempted if it conflicts. Conflicts are normal, because other controllers
+ * write these objects too, for example their status.
+ */
 const APPLY_ATTEMPTS_MAX = 3;
 
-/** After this many, the refused adoptions are forgotten and tried again. */
+/**
+ * The most refused adoptions that are remembered. At this limit, all are forgotten and tried again.
+ */
 const REFUSED_ADOPTIONS_MAX = 10_000;
 
-/** Writes the objects that belong to a cluster, with their owner, and no others. */
+/**
+ * Writes the Kubernetes objects that belong to a cluster and sets their owner reference. It refuses
+ * to touch objects that belong to somebody else.
+ */
 export class OwnedObjects {
   readonly #client: KubeClient;
-  /** The uid of each object that may not get an owner, so that this is not tried at every read. */
+  /**
+   * The uids of the objects for which setting the owner reference was forbidden, so that this is
+   * not tried again at every read.
+   */
   readonly #refusedAdoptions = new Set<string>();
 
   constructor(dependencies: { readonly client: KubeClient }) {
@@ -40,7 +51,10 @@ export class OwnedObjects {
       readonly manifest: Manifest;
       /** Throws if the object must not be changed. */
       readonly check?: (found: KubeObject | null) => void;
-      /** An existing object without our owner is written without it; `adopt` adds the owner. */
+      /**
+       * If true, an existing object that lacks the cluster's owner reference is written without it.
+       * `adopt` adds the reference separately.
+       */
       readonly keepsOwners?: boolean;
     },
     signal: AbortSignal,
@@ -80,7 +94,7 @@ export class OwnedObjects {
   }
 
   /**
-   * Gives an object that `checkUsable` has accepted its owner again, for example after
+   * Restores the owner reference of an object that `checkUsable` has accepted, for example after
    * `kubectl delete --cascade=orphan`, and changes nothing else. The object works without an owner,
    * so it stays as it is if it has changed meanwhile, or if the write is forbidden. That happens to
    * Secrets under OwnerReferencesPermissionEnforcement, because the operator may not delete them.
@@ -116,9 +130,10 @@ export class OwnedObjects {
   }
 
   /**
-   * A deletion that orphans takes the owner from every object. One that was given back to it would
-   * be deleted with it, so an owner is only written while the cluster is there to stay. If it is
-   * taken away after this, the object has another version, and the write is refused.
+   * Throws before an owner reference is added if the cluster is being deleted. A deletion with
+   * `--cascade=orphan` removes the reference from every object, and an object that got it back
+   * would be deleted with the cluster. If the reference is removed after this check, the object has
+   * a new version, and the write is refused.
    */
   async #beforeOwning(
     cluster: RaftCluster,
@@ -138,7 +153,10 @@ export class OwnedObjects {
   }
 }
 
-/** Whether the object is deleted together with this resource. */
+/**
+ * Whether the object has an owner reference to this RaftCluster, and so is deleted together with
+ * it.
+ */
 export function isOwned(cluster: RaftCluster, object: KubeObject): boolean {
   return listAt(object, "metadata", "ownerReferences").some(
     (owner) => textAt(owner, "uid") === cluster.metadata.uid,
@@ -150,8 +168,8 @@ export function isOurs(cluster: RaftCluster, object: KubeObject): boolean {
 }
 
 /**
- * Never touches an object with our name that somebody else created, nor one that goes with a
- * deleted resource of this name.
+ * Throws if an object with the expected name must not be touched, because somebody else created it
+ * or because it still belongs to a deleted RaftCluster of the same name.
  */
 export function checkUsable(cluster: RaftCluster, ref: ObjectRef, found: KubeObject): void {
   checkOurs(cluster, ref, found);
@@ -167,7 +185,8 @@ export function checkUsable(cluster: RaftCluster, ref: ObjectRef, found: KubeObj
 }
 
 export function checkOurs(cluster: RaftCluster, ref: ObjectRef, found: KubeObject): void {
-  // Somebody may have removed the label. Applying the manifest restores it.
+  // The owner reference is enough, because somebody may have removed the label. Applying the
+  // manifest restores the label.
   if (!isOurs(cluster, found) && !isOwned(cluster, found)) {
     throw new HostError(
       `${describeRef(ref)} exists but does not belong to this RaftCluster (it has no label ${CLUSTER_LABEL}=${cluster.metadata.name}): delete or rename it, or give the RaftCluster another name`,

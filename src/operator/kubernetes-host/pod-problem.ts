@@ -17,7 +17,10 @@ export function isReady(pod: KubeObject): boolean {
   return textAt(conditionOf(pod, "Ready"), "status") === "True";
 }
 
-/** Kubernetes counts all restarts of the pod. An exit after a long run does not count as a loop. */
+/**
+ * Returns the container's restart count, or 0 if its last run was long. Kubernetes counts all
+ * restarts of a pod, but an exit after a long run is not a crash loop.
+ */
 export function restartsOf(pod: KubeObject): number {
   const container = nodeContainer(pod);
   const last =
@@ -60,10 +63,13 @@ export function podProblem(pod: KubeObject): string | null {
   );
 }
 
-/** How a container waits for the init containers before it. */
+/** The waiting reason of a container whose init containers have not finished. */
 const INITIALIZING = "PodInitializing";
 
-/** How the process before this one ended, unless the pod has been ready since. */
+/**
+ * Describes how the container's previous process exited. Returns null if it had none, or if the pod
+ * has been ready since.
+ */
 function lastExit(pod: KubeObject): string | null {
   const container = nodeContainer(pod);
   const exit = exitReason(valueAt(container, "lastState", "terminated"));
@@ -72,7 +78,10 @@ function lastExit(pod: KubeObject): string | null {
   return exit === null || unreadyMs > startedMs ? null : `started again after ${exit}`;
 }
 
-/** What is wrong with the pod's other containers, which the node may need. */
+/**
+ * Describes the first problem of the pod's sidecar or init containers, which the Raft node may
+ * depend on. Returns null if there is none.
+ */
 function besideNode(
   pod: KubeObject,
   kind: "containerStatuses" | "initContainerStatuses",
@@ -93,7 +102,8 @@ function containerProblem(container: unknown): string | null {
   if (waiting !== null) {
     const last = exitReason(valueAt(container, "lastState", "terminated"));
     const message = textAt(container, "state", "waiting", "message");
-    // In a back-off the message only repeats its time; how the process ended is more useful.
+    // In CrashLoopBackOff the message only states the delay, so how the process exited is more
+    // useful.
     return sentence(
       waiting,
       waiting === "CrashLoopBackOff" ? (last ?? message) : (message ?? last),
@@ -102,7 +112,10 @@ function containerProblem(container: unknown): string | null {
   return exitReason(valueAt(container, "state", "terminated"));
 }
 
-/** Its status. Others may have been put before it, such as a service mesh's proxy. */
+/**
+ * Returns the status of the pod's main container. It is found by name, because a sidecar such as a
+ * service mesh's proxy may come first.
+ */
 export function nodeContainer(pod: KubeObject | undefined): unknown {
   return listAt(pod, "status", "containerStatuses").find(
     (container) => textAt(container, "name") === CONTAINER_NAME,

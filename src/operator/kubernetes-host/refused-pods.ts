@@ -4,7 +4,9 @@ import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { eventsOf, type SeenEvent } from "./object-events.ts";
 import { podRangeOf } from "./pod-range.ts";
 
-/** The reasons of a controller's events for a pod that was created, and one that was not. */
+/**
+ * The event reasons with which a controller reports that it has created a pod, or has failed to.
+ */
 const MADE = "SuccessfulCreate";
 const REFUSED = "FailedCreate";
 
@@ -36,7 +38,10 @@ export async function whyPodIsMissing(
   return lastRefusal(events.filter(({ note }) => note.includes(about)));
 }
 
-/** The same for a Job that has no pod. */
+/**
+ * Returns why the API server refuses to create a Job's pod, according to the Job's events, or null
+ * if no reason is known.
+ */
 export async function whyJobHasNoPod(
   client: KubeClient,
   job: KubeObject,
@@ -45,7 +50,10 @@ export async function whyJobHasNoPod(
   return lastRefusal(await eventsOf(client, job, signal));
 }
 
-/** Null if a pod was created after it. */
+/**
+ * Returns the message of the last failure to create a pod, or null if there was none or a pod was
+ * created afterwards.
+ */
 function lastRefusal(events: readonly SeenEvent[]): string | null {
   const last = events.findLast(({ reason }) => reason === MADE || reason === REFUSED);
   return last?.reason === REFUSED ? last.note : null;

@@ -1,6 +1,8 @@
 import { HostError } from "../crd/host-error.ts";
 
-/** Errors that need human action come first, then those that end by themselves. */
+/**
+ * The error codes by priority: those that need human action come first, and transient ones last.
+ */
 const CODES: readonly HostError["code"][] = ["INVALID", "FORBIDDEN", "NOT_FOUND", "UNAVAILABLE"];
 
 /**

@@ -56,9 +56,11 @@ export class SharedSecret {
   }
 
   /**
-   * A recovery is recorded in the status before its entry is written to the Secret. So a recovery
-   * that is missing from a status read after the Secret has not written the Secret yet, and if it
-   * does so before this write, this write fails.
+   * Removes a cluster id that was wrongly listed as abandoned, and returns whether it did.
+   *
+   * The Secret is read before the status. A recovery is recorded in the status before it writes its
+   * entry to the Secret. So a recovery that is missing from the status has not written the Secret
+   * yet, and if it does so before this write, this write fails with a conflict.
    */
   async clearWrongAbandonment(
     cluster: RaftCluster,

@@ -30,9 +30,11 @@ export class StatefulSetWriter {
   }
 
   /**
+   * Creates or updates the StatefulSet.
+   *
    * @throws HostError CONFLICT if the StatefulSet has neither the observed nor the requested size,
-   * or would shrink though it was changed since;
-   * INVALID with the field of the spec that it does not accept.
+   * or would shrink although it has changed since it was observed.
+   * @throws HostError INVALID with the field of the spec that the API server does not accept.
    */
   async write(
     cluster: RaftCluster,
@@ -47,7 +49,7 @@ export class StatefulSetWriter {
     if (found === null) {
       await this.#clearUnusedClaims(cluster, signal);
     } else {
-      // Checked first, because the next steps may scale or even delete it.
+      // Check the ownership first, because the next steps may scale or even delete the StatefulSet.
       checkUsable(cluster, ref, found);
       if (hasOtherClass(cluster, found) && (await this.#hasNoVolume(cluster, signal))) {
         check(found);
@@ -76,7 +78,10 @@ export class StatefulSetWriter {
     }
   }
 
-  /** Returns the reason if the spec or the API server does not allow it. */
+  /**
+   * Applies the whole manifest. Returns the error if the spec is invalid or the API server refuses
+   * it, and null on success.
+   */
   async #applyWhole(
     cluster: RaftCluster,
     wanted: {
@@ -132,7 +137,10 @@ export class StatefulSetWriter {
     }
   }
 
-  /** A StatefulSet cannot change its storage class, so another one has to be made. */
+  /**
+   * Deletes the StatefulSet so that it is recreated with the new storage class, which cannot be
+   * changed in place. Always throws, to make the caller retry.
+   */
   async #deleteForOtherClass(
     ref: ObjectRef,
     found: KubeObject,
@@ -152,8 +160,8 @@ export class StatefulSetWriter {
   }
 
   /**
-   * Claims that wait for a volume since an earlier attempt would keep the storage class of that
-   * attempt.
+   * Deletes the unbound volume claims that an earlier attempt to create the cluster has left,
+   * because they would keep that attempt's storage class.
    */
   async #clearUnusedClaims(cluster: RaftCluster, signal: AbortSignal): Promise<void> {
     if (cluster.status?.clusterID !== undefined) {
@@ -164,7 +172,7 @@ export class StatefulSetWriter {
       const { namespace = "default", name, uid, resourceVersion } = metadata;
       await this.#client.delete(
         { kind: VOLUME_CLAIMS, namespace, name },
-        // Exactly this version: it may get its volume at any moment.
+        // Delete only this version of the claim, because it may be bound to a volume at any moment.
         { uid, resourceVersion, propagation: "Background" },
         signal,
       );
@@ -188,7 +196,10 @@ export class StatefulSetWriter {
   }
 }
 
-/** A claim that waits for an empty volume. A claim with a data source was created by a user. */
+/**
+ * Whether the claim is still waiting for a new, empty volume. A claim with a data source does not
+ * count, because a user has created it.
+ */
 function isUnused(claim: KubeObject): boolean {
   const { spec } = claim;
   return (
@@ -199,7 +210,10 @@ function isUnused(claim: KubeObject): boolean {
   );
 }
 
-/** The claims of a StatefulSet cannot change. New ones are resized once they have their volume. */
+/**
+ * Keeps the existing StatefulSet's claim size in the manifest, because claim templates cannot be
+ * changed. New claims are resized once they are bound.
+ */
 function withClaimsOf(found: KubeObject, manifest: StatefulSetManifest): StatefulSetManifest {
   const [claim] = listAt(found, "spec", "volumeClaimTemplates");
   const storage = textAt(claim, "spec", "resources", "requests", "storage");

@@ -3,21 +3,25 @@ import { integerAt, textAt } from "../../utils/json.ts";
 import type { KubeMetadata, KubeObject } from "../kube-runtime/kube-object.ts";
 
 /**
- * Kubernetes then deletes the Kubernetes node's pods and detaches their volumes without waiting for
- * it.
+ * The taint that makes Kubernetes delete a dead Kubernetes node's pods and detach their volumes
+ * without waiting for its kubelet.
  */
 const OUT_OF_SERVICE = "node.kubernetes.io/out-of-service=nodeshutdown:NoExecute";
-/** Kubernetes sets and removes it automatically. */
+/**
+ * The finalizer that protects a volume claim while a pod uses it. Kubernetes sets and removes it
+ * automatically.
+ */
 const CLAIM_IN_USE = "kubernetes.io/pvc-protection";
 
 /**
- * `silent`: its kubelet does not report. `unknown`: the operator may not read Kubernetes nodes.
+ * The state of a Kubernetes node. It is `silent` if its kubelet does not report, and `unknown` if
+ * the operator may not read Kubernetes nodes.
  */
 export type KubernetesNodeState = "working" | "silent" | "gone" | "unknown";
 
 /**
- * What keeps a pod whose grace period is over, and what to do about it. Commands that concern more
- * than this pod are given only for a Kubernetes node that does not answer.
+ * Explains why a deleted pod still exists after its grace period, and what to do about it. Commands
+ * that affect more than this pod are only suggested for a Kubernetes node that does not respond.
  */
 export function whatKeeps(pod: KubeObject, state: KubernetesNodeState): string {
   const held = whatHolds("pod", pod.metadata);
@@ -30,7 +34,10 @@ export function whatKeeps(pod: KubeObject, state: KubernetesNodeState): string {
   return held === null ? sentence : `${sentence}; after that, ${held}`;
 }
 
-/** What keeps a claim that is being deleted, unless Kubernetes itself frees it. */
+/**
+ * Explains which finalizers block the deletion of a volume claim. Returns null if the claim is not
+ * being deleted, or if Kubernetes will release it by itself.
+ */
 export function whatKeepsClaim({ metadata }: KubeObject): string | null {
   return metadata.deletionTimestamp === undefined
     ? null

@@ -1,7 +1,10 @@
 import { HostError } from "../crd/host-error.ts";
 import { describeRef, type ObjectRef } from "../kube-runtime/kube-object.ts";
 
-/** `spec.template.spec.tolerations[0].operator`, as the API server writes it. */
+/**
+ * Finds the path of a pod template field in an error of the API server, such as
+ * `spec.template.spec.tolerations[0].operator`.
+ */
 const TEMPLATE_FIELD = /\bspec\.template\.((?:metadata|spec)(?:\.\w+(?:\[[^\]]*\])*)+)/;
 /** Fields of the pod template that have their own field in the spec. */
 const OWN_FIELDS: readonly (readonly [RegExp, string])[] = [
@@ -10,9 +13,9 @@ const OWN_FIELDS: readonly (readonly [RegExp, string])[] = [
 ];
 
 /**
- * Names the field of the RaftCluster that the API server refuses in the StatefulSet. It reports
- * some refusals as an internal error, such as two entries with one key in a list, but these need
- * human action too.
+ * Rewrites the API server's refusal of a StatefulSet so that it names the responsible field of the
+ * RaftCluster. The API server reports some refusals as an internal error, such as a duplicate key
+ * in a list. These become INVALID too, because they need human action.
  */
 export function templateRefusal(ref: ObjectRef, error: HostError): HostError {
   const [, found] = TEMPLATE_FIELD.exec(error.message) ?? [];

@@ -22,7 +22,7 @@ export const WATCHED_KINDS: readonly WatchedKind[] = [
   {
     kind: RAFT_CLUSTERS,
     primary: true,
-    // Not the status: only the operator writes it.
+    // Status changes trigger no reconcile, because only the operator writes the status.
     versionOf: ({ metadata }) =>
       JSON.stringify([
         integerAt(metadata, "generation"),
@@ -43,7 +43,8 @@ export const WATCHED_KINDS: readonly WatchedKind[] = [
     ...owned(POD_DISRUPTION_BUDGETS),
     optional: true,
     hidden: true,
-    // Not the status: its controller writes it whenever a pod becomes ready or ceases to be.
+    // Status changes are ignored, because Kubernetes updates a budget's status whenever a pod's
+    // readiness changes.
     versionOf: ({ metadata }) =>
       JSON.stringify([
         integerAt(metadata, "generation"),

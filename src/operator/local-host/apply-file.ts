@@ -46,8 +46,8 @@ export function mergeFile(before: RaftCluster | null, written: JsonObject): Raft
 }
 
 /**
- * Whether volumes of removed members are kept: always, unless a file said otherwise. A default that
- * another version has written does not count.
+ * Whether the volumes of removed members are kept. They always are, unless an applied file said
+ * otherwise. A default that another version has written to the resource does not count.
  */
 export function keepsVolumes(resource: RaftCluster): boolean {
   const isAsked = resource.metadata.annotations?.[LAST_APPLIED] !== undefined;
@@ -55,8 +55,8 @@ export function keepsVolumes(resource: RaftCluster): boolean {
 }
 
 /**
- * Resources without the annotation were written by a version that replaced the whole spec with the
- * file's.
+ * Returns the file that was last applied. A resource without the annotation counts as that file
+ * itself, because the version that wrote it replaced the whole spec with the file's.
  */
 function lastApplied(resource: RaftCluster): JsonObject {
   const text = resource.metadata.annotations?.[LAST_APPLIED];

@@ -2,12 +2,15 @@ import { statfsSync } from "node:fs";
 import { isDiskFull } from "../../utils/thrown.ts";
 import { HostError } from "../crd/host-error.ts";
 
-/** With less, a write of a few kilobytes may fail, such as that of a log line or a state file. */
+/**
+ * A disk with less free space counts as full, because even a small write, such as a log line or a
+ * state file, may fail.
+ */
 const FREE_BYTES_MIN = 1024 * 1024;
 
 /**
- * Says that a folder's disk is full, with the remedy; null if it is not. A process that ends for
- * this reason cannot write the reason to its log.
+ * Returns a message with the remedy if the folder's disk is full, and null otherwise. This explains
+ * the exit of a process that could not write the reason to its log.
  */
 export function diskProblem(folder: string): string | null {
   const { bavail, bsize } = statfsSync(folder);
@@ -15,9 +18,10 @@ export function diskProblem(folder: string): string | null {
 }
 
 /**
- * Does something that writes to a folder.
+ * Runs `write`, which writes to the folder, and explains a failure that is caused by a full disk.
  *
- * @throws HostError UNAVAILABLE if its disk is full, since it can be repeated once there is space.
+ * @throws HostError UNAVAILABLE if the disk is full, since the write can be repeated once there is
+ * space.
  */
 export async function writingTo<T>(folder: string, write: () => Promise<T>): Promise<T> {
   try {

@@ -7,7 +7,7 @@ import { identify, isRunning } from "./process-identity.ts";
 import type { ProcessIdentity } from "./process-identity.ts";
 import { errorCode } from "../../utils/thrown.ts";
 
-/** The content of a file, which is empty once the lock is released. */
+/** The content of a lock file. The file is empty once the lock is released. */
 interface LockFile {
   readonly holder: ProcessIdentity | null;
 }
@@ -63,7 +63,10 @@ export class FileLock {
     }
   }
 
-  /** Idempotent. Needs no space, or a full disk would keep the lock for ever. */
+  /**
+   * Releases the lock, and is idempotent. It only truncates a file, so that a full disk cannot keep
+   * the lock held forever.
+   */
   async release(): Promise<void> {
     const held = this.#held;
     if (held === null) {
@@ -73,7 +76,8 @@ export class FileLock {
     try {
       await truncate(this.#path(held));
     } catch (error) {
-      // Whoever ran the cluster before may only now have removed its folder.
+      // The lock file may be gone, because the program that ran the cluster before may just have
+      // removed the folder.
       if (errorCode(error) !== "ENOENT") {
         throw error;
       }
@@ -100,7 +104,10 @@ export class FileLock {
     return mine;
   }
 
-  /** Returns false if another process has linked this number. */
+  /**
+   * Tries to create the lock file with this number, naming this process as its holder. Returns
+   * false if another process was first.
+   */
   async #linkOwn(number: number): Promise<boolean> {
     const temporary = join(this.#folder, `candidate.${randomUUID()}`);
     try {
@@ -157,9 +164,9 @@ export class FileLock {
 }
 
 /**
- * Null for a released lock. Files are linked when complete, so other invalid JSON means that a
- * power failure damaged the file, and its holder is gone too. Earlier versions release a lock by a
- * holder of null.
+ * Returns the holder that a lock file names, or null if the lock is released. Lock files are only
+ * linked once complete, so invalid JSON means that a power failure damaged the file, and its holder
+ * is gone too. Earlier versions released a lock by writing a holder of null.
  */
 function parseHolder(text: string): ProcessIdentity | null {
   let value: unknown;

@@ -4,7 +4,7 @@ import { loggedReason } from "../facts/logged-reason.ts";
 
 const TAIL_BYTES = 16 * 1024;
 
-/** Where the next line of a log begins. */
+/** Returns the offset at which the next line of a log file will begin. */
 export function logEnd(logFile: string): number {
   return statSync(logFile, { throwIfNoEntry: false })?.size ?? 0;
 }
@@ -26,12 +26,13 @@ function readTail(path: string, from: number): string {
   }
   try {
     const { size } = fstatSync(file);
-    // A log that has become shorter was emptied meanwhile.
+    // If the log is shorter than `from`, it was truncated meanwhile, so all of it is new.
     const start = Math.max(size - TAIL_BYTES, from > size ? 0 : from);
     const buffer = Buffer.alloc(size - start);
     const read = readSync(file, buffer, 0, buffer.length, start);
     const text = buffer.toString("utf8", 0, read);
-    // The tail begins anywhere in a line.
+    // Drop the first line if the read began in the middle of the new output, because it may be
+    // incomplete.
     return start > from ? text.slice(text.indexOf("\n") + 1) : text;
   } finally {
     closeSync(file);

@@ -25,15 +25,21 @@ import { HostError } from "../crd/host-error.ts";
 import { writingTo } from "./disk-space.ts";
 import { replaceFolder } from "./replace-folder.ts";
 
-/** As Kubernetes demands of the name of a Secret, which becomes part of a path here. */
+/**
+ * The names that Kubernetes allows for a Secret. They are enforced here too, because the name
+ * becomes part of a path.
+ */
 const SECRET_NAME = /^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/;
 
-/** What the nodes of the cluster in this folder load. */
+/** Returns the folder from which the nodes of a local cluster load their certificates. */
 export function certificateFolder(folder: string): string {
   return join(folder, "tls");
 }
 
-/** The folders that stand for the Secrets of the user. */
+/**
+ * Returns the folder that holds a local cluster's equivalent of Secrets, with one subfolder for
+ * each.
+ */
 export function secretsFolder(folder: string): string {
   return join(folder, "secrets");
 }
@@ -102,13 +108,20 @@ export class LocalCertificates implements CertificateStore {
     await this.#replace(path, filesOf({ ...files, clientAuthorities: null }));
   }
 
-  /** `local up` refuses manifests that need it. */
+  /**
+   * Always reports that cert-manager is unavailable. `raftctl local up` already refuses manifests
+   * that need it.
+   */
   readIssued(): Promise<IssuedCertificate> {
     const why = "spec.tls.issuerRef needs cert-manager, which only runs on Kubernetes";
     return Promise.resolve({ kind: "pending", why });
   }
 
-  /** @throws HostError that says where its files belong, if they are missing. */
+  /**
+   * Reads the folder that stands for a Secret named in the spec.
+   *
+   * @throws HostError that says where to put the files, if any are missing.
+   */
   async readUserSecret(
     { spec }: RaftCluster,
     name: string,
@@ -139,9 +152,9 @@ export class LocalCertificates implements CertificateStore {
 }
 
 /**
- * Those of the files that exist.
+ * Reads the named files from a folder, and leaves out those that do not exist.
  *
- * @throws HostError if one cannot be read.
+ * @throws HostError if a file exists but cannot be read.
  */
 async function readFiles(
   folder: string,

@@ -62,8 +62,8 @@ export interface LocalHostDependencies {
 
 const READY_REASON = "MembersReady";
 /**
- * Not reported, because every cluster is in this state while its processes start. A process that
- * fails to start is reported when it exits.
+ * Events with these reasons are suppressed during startup, because every cluster goes through these
+ * states while its processes start. A process that fails to start is reported when it exits.
  */
 const STARTING_REASONS: ReadonlySet<string> = new Set([
   "AdminUnreachable",
@@ -137,8 +137,8 @@ export class LocalHost implements Host {
   }
 
   /**
-   * `stop` first stops every process; `leave` lets them run, for the next instance to adopt.
-   * Idempotent.
+   * Releases the cluster, and is idempotent. With `stop`, every node process is stopped first. With
+   * `leave`, the processes keep running for the next instance to adopt.
    */
   async close(options: {
     readonly processes: "stop" | "leave";
@@ -148,19 +148,19 @@ export class LocalHost implements Host {
     await this.#runLock.release();
   }
 
-  /** True if there is a resource. */
+  /** Whether the state file contains a RaftCluster resource. */
   async exists(): Promise<boolean> {
     return (await this.#store.read()).resource !== null;
   }
 
-  /** True if any data is left. */
+  /** Whether the cluster still has any volumes with data. */
   async hasVolumes(): Promise<boolean> {
     return hasVolumes(this.#folder, this.#options.key);
   }
 
   async observe(key: ClusterKey, signal: AbortSignal): Promise<HostObservation | null> {
-    // Read before the state; otherwise a pod that ends in between would look as if nobody had
-    // stopped it.
+    // Get the pods that are being stopped before reading the state. Otherwise a pod that exits in
+    // between would look as if nobody had stopped it.
     const leaving = this.#pods.leaving();
     const state = await this.#store.read();
     const { resource } = state;
@@ -175,7 +175,7 @@ export class LocalHost implements Host {
     );
     return {
       cluster: resource,
-      // The resource is deleted together with what it runs on.
+      // A local cluster is always deleted together with its processes, so it is never orphaned.
       orphaned: false,
       isCurrent: null,
       encryptsByDefault: false,
@@ -242,7 +242,10 @@ export class LocalHost implements Host {
     await writeDurably(path, changeAbandoned(before, abandoned), 0o600);
   }
 
-  /** Only the holder of the run lock writes the list, so it cannot change meanwhile. */
+  /**
+   * Removes a cluster id that was wrongly listed as abandoned, and returns whether it did. Only the
+   * holder of the run lock writes the list, so it cannot change meanwhile.
+   */
   async clearWrongAbandonment(cluster: RaftCluster, clusterId: string): Promise<boolean> {
     const { abandonedClusterIds } = await this.sharedFiles();
     const fresh = requireSame(await this.#store.read(), cluster);
@@ -306,12 +309,18 @@ export class LocalHost implements Host {
     }
   }
 
-  /** Backups of a local cluster are made with raftctl, and nothing records them. */
+  /**
+   * Always returns null, because backups of a local cluster are made with raftctl and are not
+   * recorded anywhere.
+   */
   latestBackup(): Promise<null> {
     return Promise.resolve(null);
   }
 
-  /** Never asked: a folder has no size, and a node learns its limit when it starts. */
+  /**
+   * Always rejects, and the operator never calls it. A local volume is a folder without a size, and
+   * a node gets its disk limit when it starts.
+   */
   resizeVolume(_cluster: RaftCluster, { ordinal }: { readonly ordinal: number }): Promise<void> {
     return Promise.reject(
       new HostError(`the volume ${ordinal} is a folder, which has no size`, {
@@ -372,7 +381,10 @@ export class LocalHost implements Host {
     return claimedPorts(this.#options.root, this.#folder);
   }
 
-  /** Returns the same object if every ordinal has its ports already. */
+  /**
+   * Chooses ports for the ordinals below `size` that have none. Returns the same object if all have
+   * their ports already.
+   */
   async #addPorts(before: LocalState["ports"], size: number): Promise<LocalState["ports"]> {
     const missing = Array.from({ length: size }, (_, ordinal) => ordinal).filter(
       (ordinal) => before[ordinal] === undefined,
@@ -404,8 +416,8 @@ export class LocalHost implements Host {
   }
 
   /**
-   * Renames the volume of a removed member, which never comes back. The next member with this
-   * ordinal needs an empty volume.
+   * Renames the retained volume of a removed member before a new member is added at its ordinal.
+   * The removed member never comes back, and the new one needs an empty volume.
    */
   async #setAside({ spec, status }: RaftCluster, pods: readonly PodRecord[]): Promise<void> {
     const operation = status?.operation;
@@ -446,7 +458,8 @@ export class LocalHost implements Host {
       ? null
       : {
           size: workload.size,
-          // Client ports follow from the ordinals, so the survivor of a recovery keeps its own.
+          // Local clusters do not move members to other ordinals. Client ports follow from the
+          // ordinals, and the survivor of a recovery keeps its port this way.
           firstOrdinal: null,
           image: workload.image,
           upToDate: workload.template.hash === buildTemplate(resource).hash,
@@ -545,7 +558,7 @@ export class LocalHost implements Host {
   }
 }
 
-/** What the nodes of the cluster in this folder print, one file for each. */
+/** Returns the folder with the logs of a local cluster's nodes, one file for each node. */
 export function logFolder(folder: string): string {
   return join(folder, "logs");
 }
@@ -572,7 +585,7 @@ function volumesFolder(folder: string): string {
   return join(folder, "volumes");
 }
 
-/** The token of the cluster in this folder; null if there is none yet. */
+/** Returns the admin token of the local cluster in this folder, or null if there is none yet. */
 export async function readToken(folder: string): Promise<string | null> {
   return (await readIfThere(join(folder, "admin-token")))?.trim() ?? null;
 }
@@ -589,6 +602,8 @@ async function readIfThere(path: string): Promise<string | null> {
 }
 
 /**
+ * Returns the stored resource, after checking that it is still the one that the caller has seen.
+ *
  * @throws HostError NOT_FOUND if the resource is gone, CONFLICT if another resource has its name
  * now.
  */

@@ -46,7 +46,7 @@ export class LocalPods {
   readonly #dependencies: LocalPodsDependencies;
   readonly #store: LocalStore;
   readonly #volumes: LocalVolumes;
-  /** By pod uid. */
+  /** The process of each pod, keyed by the pod's uid. */
   readonly #processes = new Map<string, PodProcess>();
   /**
    * Uids of pods that are being stopped on purpose. A pod stays here until its record is deleted,
@@ -54,7 +54,10 @@ export class LocalPods {
    */
   readonly #leaving = new Set<string>();
   readonly #closing = new AbortController();
-  /** Tasks that nobody awaits directly: at most one stop and one record for each pod. */
+  /**
+   * Background tasks, which `close` waits for. Each pod has at most one that stops it and one that
+   * writes its record.
+   */
   readonly #background = new Set<Promise<void>>();
   #trimming: Disposable | null = null;
 
@@ -87,7 +90,7 @@ export class LocalPods {
     }
   }
 
-  /** Null if this instance runs no process for that pod. */
+  /** Returns the process of the pod with this uid, or null if this instance runs none for it. */
   processOf(uid: string): PodProcess | null {
     return this.#processes.get(uid) ?? null;
   }
@@ -120,8 +123,8 @@ export class LocalPods {
   }
 
   /**
-   * Ends all other processes that have a volume of this cluster open. Either the program that
-   * started them was killed before it recorded the pid, or the pod is not wanted any more.
+   * Stops the processes that use a volume of this cluster but were not adopted. Either the program
+   * that started them was killed before it recorded the pid, or their pod is no longer wanted.
    */
   async #endOrphans(state: LocalState, kept: ReadonlySet<string>): Promise<void> {
     const adopted = new Set(
@@ -186,8 +189,8 @@ export class LocalPods {
   ): Promise<readonly [string, ...string[]]> {
     const { resource, ...state } = await this.#store.read();
     const { stateMachine = state.stateMachine } = record;
-    // If a new resource finds volumes whose members know other ports than this folder records, they
-    // are copies.
+    // Until the resource has a cluster id, nodes refuse volumes whose members know other ports than
+    // this folder records, because such volumes are copies from elsewhere.
     const isKnown = resource?.status?.clusterID !== undefined;
     const ports = await this.#findPorts(record.ordinal, start);
     const location = {
@@ -209,7 +212,10 @@ export class LocalPods {
     ];
   }
 
-  /** The recorded ports, except those that another program uses now. */
+  /**
+   * Returns the recorded ports of a pod, after replacing and recording those that another program
+   * now uses.
+   */
   async #findPorts(
     ordinal: number,
     { podName, isFirst }: { readonly podName: string; readonly isFirst: boolean },
@@ -243,8 +249,8 @@ export class LocalPods {
   }
 
   /**
-   * A process that is not recorded can still be found by its data folder. So a failure is only
-   * reported, and nothing waits for the write.
+   * Writes a pod's record to the state file in the background. A failure is only logged, because an
+   * unrecorded process can still be found by its data folder.
    */
   #record(record: PodRecord): void {
     const recording = this.#store.change(
@@ -313,7 +319,7 @@ export class LocalPods {
     this.#background.add(recording);
   }
 
-  /** Starts no more processes. Idempotent. */
+  /** Stops or abandons all node processes, and starts no new ones afterwards. Idempotent. */
   async close(options: {
     readonly processes: "stop" | "leave";
     readonly graceMs: number;

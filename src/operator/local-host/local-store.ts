@@ -17,7 +17,7 @@ import { errorCode } from "../../utils/thrown.ts";
 /** The part of a node's command line that does not depend on where its files are. */
 export interface LocalTemplate {
   readonly args: readonly string[];
-  /** True if the node gets the folder with certificates. Absent without. */
+  /** True if the node is given the certificate folder, and absent otherwise. */
   readonly hasCertificates?: boolean;
   /** Hash of the spec's fields that the arguments are built from. */
   readonly inputHash: string;
@@ -28,22 +28,28 @@ export interface PodRecord {
   readonly ordinal: number;
   readonly uid: string;
   readonly template: LocalTemplate;
-  /** The uid of the volume that its process uses. */
+  /** The uid of the volume that the pod's process uses. */
   readonly volumeUid: string;
-  /** Null if none was started yet, or if the last one ended by itself. */
+  /** The pod's process. Null if none was started yet, or if the last one exited on its own. */
   readonly process: ProcessIdentity | null;
   readonly restarts: number;
-  /** Null if its process runs well. Absent from files of earlier versions. */
+  /**
+   * The last failure of the pod's process, or null if it runs well. State files of earlier versions
+   * lack this field.
+   */
   readonly failure?: PodFailure | null;
-  /** The state machine that it runs if another one was chosen since. */
+  /**
+   * The state machine module that this pod still runs. Only set if another module was chosen for
+   * the cluster since the pod started.
+   */
   readonly stateMachine?: string;
 }
 
-/** The last time that a pod's process ended by itself. */
+/** Describes the last time that a pod's process exited without being asked to. */
 export interface PodFailure {
-  /** Continues a sentence after the pod's name. */
+  /** What happened, worded to follow the pod's name, such as "exited with code 1". */
   readonly problem: string;
-  /** Null if a signal ended it, or if it could not be started. */
+  /** Null if a signal killed the process, or if the process could not be started. */
   readonly exitCode: number | null;
   /** Failures in a row, without a long run between them. */
   readonly times: number;
@@ -53,8 +59,8 @@ export interface PodFailure {
 export interface LocalState {
   readonly formatVersion: 1;
   /**
-   * Null once deleted. The ports are kept, because members on retained volumes know each other by
-   * them.
+   * The RaftCluster, or null once it is deleted. `ports` is kept even then, because members on
+   * retained volumes know each other by these ports.
    */
   readonly resource: RaftCluster | null;
   readonly workload: {
@@ -62,7 +68,7 @@ export interface LocalState {
     readonly image: string;
     readonly template: LocalTemplate;
   } | null;
-  /** By ordinal. */
+  /** The ports of each pod, keyed by its ordinal. */
   readonly ports: Readonly<Record<string, PortSet>>;
   readonly pods: readonly PodRecord[];
   /**
@@ -75,7 +81,10 @@ export interface LocalState {
   readonly deleted?: RaftCluster;
 }
 
-/** Members that run go on with their present state machine until they are restarted. */
+/**
+ * Returns the state with another state machine module. If the cluster is running, its members keep
+ * their present module until they are restarted.
+ */
 export function withStateMachine(
   state: LocalState,
   { stateMachine, isRun }: { readonly stateMachine: string; readonly isRun: boolean },
@@ -95,9 +104,7 @@ const EMPTY: LocalState = {
   pods: [],
 };
 
-/**
- * How long to wait for another process that uses the file; it reads and writes only some kilobytes.
- */
+/** How long to wait for the state file's lock. Its holder only reads and writes a few kilobytes. */
 const LOCK_WAIT_MS = 5000;
 
 /**
@@ -109,7 +116,10 @@ export class LocalStore {
   readonly #folder: string;
   readonly #path: string;
   readonly #lock: FileLock;
-  /** Changes made by this process, one after the other. */
+  /**
+   * The most recent change of this process. The next change waits for it, so that changes run one
+   * at a time.
+   */
   #last: Promise<unknown> = Promise.resolve();
 
   constructor(options: { readonly folder: string }) {
@@ -282,7 +292,7 @@ function parseState(text: string, path: string): LocalState {
       `has format version ${String(value.formatVersion)}, but this program only understands 1`,
     );
   }
-  // The one gate from the file to the type: nobody but this class writes it, whole or not at all.
+  // The cast is safe, because only this class writes the file, and does so atomically.
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion
   return value as unknown as LocalState;
 }

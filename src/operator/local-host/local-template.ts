@@ -8,7 +8,7 @@ import type { LocalTemplate } from "./local-store.ts";
 import { MIB } from "../../utils/byte-units.ts";
 
 const DISK_LIMIT = "--disk-limit-mb=";
-/** Nodes refuse a smaller disk limit. */
+/** The smallest disk limit that a node accepts. */
 const DISK_LIMIT_MIB_MIN = 64;
 
 /**
@@ -43,7 +43,10 @@ export function buildTemplate(cluster: Pick<RaftCluster, "spec" | "status">): Lo
   };
 }
 
-/** A folder has no size of its own, so the node gets a limit instead. */
+/**
+ * Returns the argument that limits a node's disk use to `spec.storage.size`, because a folder has
+ * no size of its own.
+ */
 function diskLimit({ storage }: RaftClusterSpec): readonly string[] {
   const mib = Math.floor((quantityValue(storage.size) ?? 0) / MIB);
   return mib < DISK_LIMIT_MIB_MIN ? [] : [`${DISK_LIMIT}${mib}`];

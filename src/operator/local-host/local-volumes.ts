@@ -9,7 +9,10 @@ const UID_FILE = "volume-uid";
 const DOOMED_PREFIX = "deleting-";
 const KEPT_PREFIX = "kept-";
 
-/** The node itself keeps to its size. */
+/**
+ * The fields that are the same for every local volume. A folder has no size, so the node enforces
+ * its own disk limit.
+ */
 const FOLDER = {
   terminating: false,
   bytes: null,
@@ -46,7 +49,7 @@ export class LocalVolumes {
     return (await Promise.all(volumes)).flat();
   }
 
-  /** Null if there is no such volume. */
+  /** Returns the uid of the volume at this ordinal, or null if there is no such volume. */
   async uid(ordinal: number): Promise<string | null> {
     try {
       const text = await readFile(join(this.#folder, String(ordinal), UID_FILE), "utf8");
@@ -67,7 +70,8 @@ export class LocalVolumes {
     }
     const uid = randomUUID();
     await mkdir(this.dataFolder(ordinal), { recursive: true, mode: 0o700 });
-    // Written last and atomically: a folder without it is not a volume yet.
+    // The uid file is written last and atomically, because a folder only counts as a volume once it
+    // has one.
     await writeDurably(join(this.#folder, String(ordinal), UID_FILE), `${uid}\n`);
     await syncFolder(this.#folder);
     return uid;

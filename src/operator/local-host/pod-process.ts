@@ -17,7 +17,7 @@ import type { ProcessIdentity } from "./process-identity.ts";
 export interface PodProcessOptions {
   readonly podName: string;
   readonly environment: Readonly<Record<string, string>>;
-  /** The file that its standard output and error are appended to. */
+  /** The file to which the process's standard output and standard error are appended. */
   readonly logFile: string;
 }
 
@@ -32,11 +32,11 @@ export interface PodProcessDependencies {
   /** Reports to the user what happened to the process. */
   readonly event: (event: ClusterEvent) => void;
   /**
-   * A process has started, or has ended by itself. It must be recorded so that other programs can
-   * find it, or the reason.
+   * Called when a process has started or has exited on its own. The caller must persist this, so
+   * that other programs can find the process or the reason for its exit.
    */
   readonly record: (run: Pick<PodRecord, "process" | "restarts" | "failure">) => void;
-  /** Called when the next observation would be different. */
+  /** Called when the process's state has changed, so that the cluster is reconciled again. */
   readonly changed: () => void;
 }
 
@@ -72,10 +72,13 @@ export class PodProcess {
   readonly #dependencies: PodProcessDependencies;
   #state: State = { kind: "idle" };
   #restarts = 0;
-  /** Null once a process has run well. */
+  /** The last failure. It is reset to null once a process has run for `RAN_WELL_MS`. */
   #failure: PodFailure | null = null;
   #isPreparing = false;
-  /** Of the process that runs: looks whether it still does, or waits until it has run well. */
+  /**
+   * The timer for the running process. It polls whether an adopted process is still alive, or
+   * clears the last failure once a restarted process has run long enough.
+   */
   #watch: Disposable | null = null;
 
   constructor(options: PodProcessOptions, dependencies: PodProcessDependencies) {
@@ -96,7 +99,7 @@ export class PodProcess {
     return this.#state.kind === "running" ? this.#state.process : null;
   }
 
-  /** Why it does not run; null if it does. */
+  /** Why the process is not running, or null if it is. */
   get problem(): string | null {
     switch (this.#state.kind) {
       case "running":
@@ -296,7 +299,7 @@ function describeExit(exit: {
   readonly code: number | null;
   readonly signal: string | null;
   readonly logFile: string;
-  /** Where its part of the log begins. */
+  /** The offset in the log file at which this process's output begins. */
   readonly from: number;
 }): Omit<PodFailure, "times"> {
   const { code, signal, logFile, from } = exit;
@@ -307,7 +310,10 @@ function describeExit(exit: {
   return { problem, exitCode: code };
 }
 
-/** Continues a sentence about the end of a process. */
+/**
+ * Returns the suffix for a message about a process's exit: the reason from its log, or else a
+ * pointer to the log file.
+ */
 function reasonIn(logFile: string, from: number): string {
   const words = lastWords(logFile, from) ?? diskProblem(dirname(logFile));
   return words === null ? ` (see ${logFile})` : `: ${words}`;

@@ -25,8 +25,8 @@ export async function claimedPorts(
 }
 
 /**
- * For a deleted cluster, only the ports by which the members on its retained volumes know each
- * other.
+ * Returns the ports that the cluster in this folder reserves. A deleted cluster only reserves its
+ * peer ports, by which the members on its retained volumes know each other.
  */
 async function portsOf(folder: string): Promise<readonly number[]> {
   try {
@@ -35,7 +35,7 @@ async function portsOf(folder: string): Promise<readonly number[]> {
       resource === null ? [set.peer] : Object.values(set),
     );
   } catch (error) {
-    // Problems of another cluster are reported to its own users.
+    // Ignore an unreadable state file of another cluster, whose own users are told about it.
     if (error instanceof HostError) {
       return [];
     }

@@ -1,16 +1,19 @@
 import { createSocket, type Socket } from "node:dgram";
 import { errorCode } from "../../utils/thrown.ts";
 
-/** Referenced, because a socket releases its port when it is garbage-collected. */
+/**
+ * The sockets that reserve ports. They must stay referenced, because a socket releases its port
+ * when it is garbage-collected.
+ */
 const held = new Map<number, Socket>();
 
 /**
- * Keeps a port for the members that this process runs, also while none of them listens there: at
- * their start and at each restart. Another program cannot listen on it for them, so this process
- * takes the UDP port of the same number, which every other local cluster tries to take too. The
- * system releases it when the process ends, however it ends.
+ * Reserves a TCP port for a member that this process runs, even while the member is not listening,
+ * such as during its start and restarts. This process cannot listen on the port in the member's
+ * place, so it binds the UDP port of the same number, which every other local cluster also tries to
+ * bind. The system releases it however the process ends.
  *
- * @returns false if another process keeps it.
+ * @returns false if another process has reserved the port.
  */
 export function holdPort(port: number): Promise<boolean> {
   if (held.has(port)) {
@@ -20,7 +23,8 @@ export function holdPort(port: number): Promise<boolean> {
     const socket = createSocket("udp4");
     socket.once("error", (error) => {
       socket.close();
-      // Without UDP no process can hold a port, and the first one to listen gets it.
+      // Any other error means that UDP is unavailable. No process can reserve the port then, and
+      // the first one to listen gets it.
       resolve(errorCode(error) !== "EADDRINUSE");
     });
     socket.bind({ port, address: "127.0.0.1", exclusive: true }, () => {

@@ -28,8 +28,8 @@ export interface PortRequest {
 }
 
 /**
- * Below the range that the system uses for outgoing connections. One of those could take a node's
- * port while the node restarts.
+ * The range for random ports. It is below the system's range for outgoing connections, one of which
+ * could take a node's port while the node restarts.
  */
 const FIRST = 20_000;
 const LAST = 29_999;
@@ -90,7 +90,7 @@ async function chooseRandomPort(taken: ReadonlySet<number>): Promise<number> {
   });
 }
 
-/** True if a member may use this port from now on. */
+/** Reserves a port if it is free, and returns whether a member may use it from now on. */
 async function take(port: number): Promise<boolean> {
   return (await isFree(port)) && (await holdPort(port));
 }

@@ -9,7 +9,9 @@ export interface ProcessIdentity {
   readonly startTime: string;
 }
 
-/** Null if there is no such process; a zombie does not count. */
+/**
+ * Returns the identity of the process with this pid, or null if there is none or it is a zombie.
+ */
 export function identify(pid: number): ProcessIdentity | null {
   const startTime = process.platform === "linux" ? linuxStartTime(pid) : psStartTime(pid);
   return startTime === null ? null : { pid, startTime };
@@ -46,8 +48,9 @@ export function findByArgument(argument: string): readonly ProcessIdentity[] {
 }
 
 /**
- * Clock ticks since boot plus the id of the boot, because after a reboot another process can have
- * the same pid and ticks.
+ * Returns a process's start time as the boot id plus the clock ticks since boot, or null if the
+ * process is gone. The boot id is needed because another process can have the same pid and ticks
+ * after a reboot.
  */
 function linuxStartTime(pid: number): string | null {
   const stat = readOrNull(`/proc/${pid}/stat`);
@@ -75,7 +78,7 @@ function linuxPidsWith(argument: string): readonly number[] {
     .map(Number);
 }
 
-/** Null if the process has ended in the meantime. */
+/** Reads a file in /proc, or returns null if its process has exited or may not be inspected. */
 function readOrNull(path: string): string | null {
   try {
     return readFileSync(path, "utf8");
@@ -100,7 +103,10 @@ function psPidsWith(argument: string): readonly number[] {
     .map((line) => Number(line.trim().split(/\s/)[0]));
 }
 
-/** `ps` exits with status 1 if no process matches. */
+/**
+ * Runs `ps` and returns its output. Exit status 1 only means that no process matches, so it gives
+ * an empty text.
+ */
 function ps(args: readonly string[]): string {
   try {
     return execFileSync("ps", args, { encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] });

@@ -27,14 +27,17 @@ export async function replaceFolder(
   }
   await rename(link, path);
   await syncFolder(parent);
-  // Also what an interrupted replacement has left.
+  // Remove the old version, and anything that an interrupted replacement has left behind.
   const others = (await readdir(parent)).filter((one) => one.startsWith(prefix) && one !== name);
   for (const other of others) {
     await rm(join(parent, other), { recursive: true, force: true });
   }
 }
 
-/** As in a copy that was made without links. */
+/**
+ * Whether the path is a directory and not a symbolic link, as in a copy that did not preserve
+ * links.
+ */
 async function isRealFolder(path: string): Promise<boolean> {
   try {
     return (await lstat(path)).isDirectory();

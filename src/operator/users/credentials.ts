@@ -12,7 +12,7 @@ import type { UserFacts } from "./look-at-user.ts";
 import { type CredentialsRecord, type RaftUser, userNameOf } from "./raft-user.ts";
 import { ownerOf, recordIn, textIn } from "./user-secret.ts";
 
-/** bcrypt ignores the rest. */
+/** The longest password that is accepted, because bcrypt ignores further bytes. */
 export const PASSWORD_BYTES_MAX = 72;
 
 /** The user's Secret; null if there is none, or if it is somebody else's. */
@@ -21,9 +21,10 @@ export function ownSecret({ user, secret }: UserFacts): KubeObject | null {
 }
 
 /**
- * Which credentials are valid from now on. A new generation begins after all certificates so far,
- * and so does a new user, because an earlier one may have had its name. A restored namespace has
- * lost the status, but its Secret still has the record.
+ * Returns the record that says from when on the user's credentials are valid. For a new credentials
+ * generation, that time is after the start of all certificates issued so far, which revokes them.
+ * The same holds for a new user, because an earlier one may have had its name. If a restore of the
+ * namespace has lost the status, the record is taken from the Secret.
  */
 export function recordOf(facts: UserFacts, nowMs: number): CredentialsRecord {
   const { user, leader } = facts;
@@ -35,22 +36,27 @@ export function recordOf(facts: UserFacts, nowMs: number): CredentialsRecord {
   const knownMs = known === null ? 0 : Date.parse(known.validFrom);
   const inForceMs = leader.kind === "answered" ? leader.stored.validFromMs : 0;
   if (known?.generation === generation) {
-    // An older copy of the resource does not bring revoked credentials back.
+    // Never move `validFrom` back, so that an older copy of the resource cannot revive revoked
+    // credentials.
     return { generation, validFrom: rfc3339(Math.max(knownMs, inForceMs)) };
   }
   const latestMs = Math.max(nowMs - BACKDATED_MS, knownMs, inForceMs);
   return { generation, validFrom: rfc3339(latestMs + 1000) };
 }
 
-/** Empty unless the Secret has one that can be used. `echo` and editors add a line end. */
+/**
+ * Returns the password in a Secret, or an empty text if it is missing or too long. A trailing
+ * newline is removed, because `echo` and editors add one.
+ */
 export function passwordIn(secret: KubeObject | null): string {
   const password = textIn(secret, "password").replace(/\r?\n$/, "");
   return Buffer.byteLength(password) <= PASSWORD_BYTES_MAX ? password : "";
 }
 
 /**
- * Null for a user with a certificate. A new password is derived from the cluster's token, so a
- * deleted Secret gets the same one again, and so does an operator that died before it wrote it.
+ * Returns the user's password, or null if the user has a certificate instead. A new password is
+ * derived from the cluster's admin token, so the result is the same if the Secret is deleted, or if
+ * the operator dies before writing it.
  */
 export function passwordOf(
   facts: UserFacts,

@@ -14,7 +14,7 @@ import { ownerOf, trustedByClients } from "./user-secret.ts";
 export interface UserVerdict {
   readonly reason:
     | "Ready"
-    /** Ends by itself. */
+    /** The user waits for something that resolves without human action. */
     | "Waiting"
     | "ClusterUnavailable"
     | "ClusterNotFound"
@@ -30,7 +30,7 @@ export interface UserVerdict {
   readonly message: string;
 }
 
-/** The facts of a user whose cluster answers. */
+/** The facts about a user whose cluster exists and whose leader has responded. */
 export interface ReachedFacts extends UserFacts {
   readonly cluster: FoundCluster;
   readonly leader: Extract<LeaderAnswer, { kind: "answered" }>;
@@ -54,7 +54,10 @@ function clusterText(user: RaftUser): string {
   return `RaftCluster ${keyText(clusterKeyOf(user))}`;
 }
 
-/** The facts if the cluster can be changed now, else why not. */
+/**
+ * Checks that the user's cluster can be changed now. Returns the facts with the cluster and its
+ * leader, or the verdict that says why not.
+ */
 export function reach(facts: UserFacts): ReachResult {
   const { user, cluster, leader } = facts;
   const name = clusterText(user);
@@ -80,8 +83,9 @@ export function reach(facts: UserFacts): ReachResult {
 }
 
 /**
- * Why this namespace may not have the user. The selector decides once: a mistyped label must not
- * stop a control plane, nor the renewal of its certificate.
+ * Returns why a user from another namespace may not use the cluster, or null if it may. The
+ * namespace selector is only checked until the user is first admitted, because a mistyped label
+ * must not lock out a running control plane or stop the renewal of its certificate.
  */
 export function whyNotAllowed({ user, cluster, namespaceLabels }: UserFacts): UserVerdict | null {
   if (!isGuest(user) || cluster.kind !== "found") {
@@ -133,7 +137,10 @@ export function whySecretIsTaken({ user, secret }: UserFacts): UserVerdict | nul
   return owner === "own" ? null : { reason: "Waiting", message };
 }
 
-/** Under another mode, any client that leaves out its credentials sees the keys of all tenants. */
+/**
+ * Returns a verdict if the user is a tenant but the cluster's authentication mode is not `Require`.
+ * In other modes, any client that sends no credentials sees the keys of all tenants.
+ */
 export function whyNotIsolated({ user, cluster }: ReachedFacts): UserVerdict | null {
   const { observation } = cluster;
   const mode = leaderOf(assignedPods(observation))?.node.auth?.mode;
@@ -152,7 +159,7 @@ export function whyNotIsolated({ user, cluster }: ReachedFacts): UserVerdict | n
       };
 }
 
-/** The CA that signs for the user, or why there is none. */
+/** Returns the CA that signs the user's certificate, or the verdict that says why there is none. */
 export function signerOf({ user, cluster }: ReachedFacts): SignerResult {
   const { observation, usersCa } = cluster;
   const name = clusterText(user);
@@ -165,7 +172,10 @@ export function signerOf({ user, cluster }: ReachedFacts): SignerResult {
     : { kind: "found", ca: usersCa };
 }
 
-/** A member that has not read the CA yet would refuse a new certificate. */
+/**
+ * Returns a verdict to wait if a member has not yet loaded the CA for users, because that member
+ * would refuse a new certificate.
+ */
 export function whyNotTrusted(
   observation: ClusterObservation,
   ca: CertificateFiles,

@@ -28,11 +28,17 @@ export type LeaderAnswer =
 /** All facts that the plan for a user is based on. */
 export interface UserFacts {
   readonly user: RaftUser;
-  /** The Secret with the name that the user's has; null if there is none. */
+  /**
+   * The Secret with the name that the user's credentials are written to, whoever owns it. Null if
+   * it does not exist.
+   */
   readonly secret: KubeObject | null;
-  /** That of `passwordSecretName`; null if there is none. */
+  /** The Secret named in `spec.authentication.passwordSecretName`, or null if there is none. */
   readonly passwordSecret: KubeObject | null;
-  /** The labels of a guest's namespace, or why they cannot be read. */
+  /**
+   * The labels of the user's namespace, or a text that says why they cannot be read. They are only
+   * read if the user is in another namespace than its cluster.
+   */
   readonly namespaceLabels: Readonly<Record<string, string>> | string;
   readonly cluster: ClusterOfUser;
   readonly leader: LeaderAnswer;
@@ -44,7 +50,10 @@ export interface LookDependencies {
   readonly users: UserAdmin;
 }
 
-/** Look and ask. Null if the resource does not exist. */
+/**
+ * Gathers the facts about a RaftUser from the API server and from its cluster's leader. Returns
+ * null if the RaftUser does not exist.
+ */
 export async function lookAtUser(
   key: ClusterKey,
   dependencies: LookDependencies,

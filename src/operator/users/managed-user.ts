@@ -11,10 +11,13 @@ import {
   userNameOf,
 } from "./raft-user.ts";
 
-/** As the first key of a range, and as its end, it means "without a bound". */
+/** A single zero byte, which means "unbounded" as the first key or the end of an etcd key range. */
 const UNBOUNDED = Uint8Array.of(0);
 
-/** The user's own, else the cluster's defaults. Those of a guest are capped. */
+/**
+ * Returns the limits that apply to a user: its own, or else the cluster's defaults. For a tenant
+ * from another namespace, they are capped by `spec.auth.maxLimits`.
+ */
 export function limitsInForce(user: RaftUser, { spec: { auth } }: RaftCluster): SpecLimits {
   const { access, limits } = user.spec;
   const asked = { ...auth?.defaultLimits, ...limits };
@@ -25,7 +28,7 @@ export function limitsInForce(user: RaftUser, { spec: { auth } }: RaftCluster): 
   return access === "Root" ? {} : others;
 }
 
-/** The user as its cluster must have it. */
+/** Converts a RaftUser to the user definition that is sent to its cluster. */
 export function managedUserOf(
   user: RaftUser,
   facts: {
@@ -60,7 +63,8 @@ function rangeOf({
   if (prefix === "") {
     return { key: UNBOUNDED, rangeEnd: UNBOUNDED, ...rights };
   }
-  // No byte of UTF-8 is 0xff, so the last one can always be raised.
+  // A prefix's range ends at the prefix with its last byte incremented. That cannot overflow,
+  // because UTF-8 never contains 0xff.
   const rangeEnd = Buffer.from(prefix).map((byte, at, all) =>
     at === all.length - 1 ? byte + 1 : byte,
   );

@@ -38,30 +38,39 @@ import { reportedBytes } from "./user-status.ts";
 
 export type UserStep =
   | { readonly kind: "addFinalizer" }
-  /** Decisions that cannot be observed again, before anything follows from them. */
+  /**
+   * Writes decisions that could not be observed again to the status, before any step relies on
+   * them.
+   */
   | { readonly kind: "record"; readonly fields: RaftUserStatus }
   | { readonly kind: "putUser"; readonly target: AdminTarget; readonly user: ManagedUser }
   | { readonly kind: "writeSecret"; readonly source: SecretSource; readonly login: Login }
   | { readonly kind: "issue"; readonly source: SecretSource; readonly ca: CertificateFiles }
   /** Deletes the user, then the keys below the prefix if there is one, then the finalizer. */
   | { readonly kind: "remove"; readonly target: AdminTarget; readonly keyPrefix: string | null }
-  /** Only the finalizer. `problem`: why the user may still be in its cluster. */
+  /** Removes only the finalizer. `problem` says why the user may still exist in its cluster. */
   | { readonly kind: "release"; readonly problem: string | null }
-  /** The last step of a reconcile. */
+  /** Writes the verdict to the status, which is the last step of a reconcile. */
   | { readonly kind: "report"; readonly verdict: UserVerdict; readonly fields?: RaftUserStatus }
   | { readonly kind: "nothing" };
 
 export interface UserPlanContext {
   readonly nowMs: number;
-  /** Whether the cluster was recently given exactly this user. Passwords cannot be read back. */
+  /**
+   * Whether exactly this user definition was recently sent to the cluster. It has to be remembered,
+   * because passwords cannot be read back.
+   */
   readonly wasPut: (user: ManagedUser) => boolean;
-  /** True if the API server has forbidden to give the user's present Secret its owner back. */
+  /**
+   * True if the API server has forbidden the operator to restore the owner reference of the user's
+   * Secret.
+   */
   readonly isOwnerRefused: boolean;
   /** True if the namespace is being deleted, and the operator is about to lose its rights there. */
   readonly isLastChance: boolean;
 }
 
-/** The next step for a user. Pure. */
+/** Decides the next step for a RaftUser. Has no side effects. */
 export function planUser(facts: UserFacts, context: UserPlanContext): UserStep {
   const { user } = facts;
   if (user.metadata.deletionTimestamp !== undefined || context.isLastChance) {
@@ -102,7 +111,10 @@ function report(verdict: UserVerdict): UserStep {
   return { kind: "report", verdict };
 }
 
-/** An election or an outage is the cluster's news, not that of each of its hundreds of users. */
+/**
+ * Whether a ready user should keep its status while its cluster is unavailable or paused. An
+ * election or outage is reported on the cluster, and not on each of its hundreds of users.
+ */
 function isOnlyUnavailable(facts: UserFacts, { reason }: UserVerdict, nowMs: number): boolean {
   const { metadata, status } = facts.user;
   const expiresSoon = Date.parse(status?.certificateExpiresAt ?? "") - nowMs < WARNING.leftMs;
@@ -126,7 +138,8 @@ function planSecret(
 ): UserStep {
   const { record, password, nowMs, isOwnerRefused } = known;
   const { user, secret, cluster } = facts;
-  // A tenant that began under another mode would write its keys without its prefix.
+  // A tenant gets its first credentials only once the cluster requires authentication. In another
+  // mode, it would write its keys without its prefix.
   const isFirst = user.status?.secretName === undefined && secret === null;
   const obstacle = whySecretIsTaken(facts) ?? (isFirst ? whyNotIsolated(facts) : null);
   if (obstacle !== null) {
@@ -180,7 +193,7 @@ function planDeletion(facts: UserFacts, { isLastChance }: UserPlanContext): User
   if (user.metadata.finalizers?.includes(FINALIZER) !== true) {
     return { kind: "nothing" };
   }
-  // Without a record, the cluster was never told of this resource.
+  // If the status has no credentials record, the user was never created in the cluster.
   if (user.status?.credentials === undefined || cluster.kind === "missing") {
     return { kind: "release", problem: null };
   }

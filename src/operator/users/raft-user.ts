@@ -6,7 +6,9 @@ import { type ClusterKey, keyText } from "../crd/names.ts";
 import type { KubeObject } from "../kube-runtime/kube-object.ts";
 
 export type { RaftUserSpec, RaftUserStatus };
-/** Which credentials of a user are valid. */
+/**
+ * Says which credentials of a user are valid: their generation, and the time from which they count.
+ */
 export type CredentialsRecord = NonNullable<RaftUserStatus["credentials"]>;
 
 export interface RaftUser extends KubeObject {
@@ -17,13 +19,17 @@ export interface RaftUser extends KubeObject {
 
 /** The longest common name that X.509 allows. */
 const USER_NAME_LENGTH_MAX = 64;
-/** Enough that nobody finds a second name with the same hash. */
+/**
+ * How many hex digits of a hash end a shortened user name. They are enough that nobody can find a
+ * second name with the same hash.
+ */
 const HASH_DIGITS = 24;
 
 /**
- * The API server has validated the resource and filled in defaults.
+ * Converts an object from the API server, which has already validated it and filled in defaults.
  *
- * @throws HostError INVALID if it did so with a CRD that this operator does not know.
+ * @throws HostError INVALID if a field is missing, because the installed CRD is not the one that
+ * this operator knows.
  */
 export function toRaftUser(object: KubeObject): RaftUser {
   if (!isRaftUser(object)) {
@@ -51,12 +57,15 @@ export function clusterKeyOf({ metadata, spec }: RaftUser): ClusterKey {
   return { namespace: spec.clusterNamespace ?? metadata.namespace, name: spec.clusterName };
 }
 
-/** Whether it is in another namespace than its cluster. */
+/** Whether the RaftUser is in another namespace than its cluster. */
 export function isGuest(user: RaftUser): boolean {
   return clusterKeyOf(user).namespace !== user.metadata.namespace;
 }
 
-/** `NAMESPACE/NAME`. If that is too long, its end is a hash, after a sign that no name has. */
+/**
+ * Returns the user's name in the cluster, `NAMESPACE/NAME`. A name that is too long is cut and ends
+ * with a hash, after an underscore, which no Kubernetes name contains.
+ */
 export function userNameOf({ metadata }: { readonly metadata: ClusterKey }): string {
   const name = keyText(metadata);
   if (name.length <= USER_NAME_LENGTH_MAX) {
@@ -66,7 +75,9 @@ export function userNameOf({ metadata }: { readonly metadata: ClusterKey }): str
   return `${name.slice(0, USER_NAME_LENGTH_MAX - HASH_DIGITS - 1)}_${hash}`;
 }
 
-/** Null unless it is a tenant. */
+/**
+ * Returns the prefix under which a tenant's keys are stored, or null if the user is not a tenant.
+ */
 export function keyPrefixOf({ metadata, spec }: RaftUser): string | null {
   return spec.access === "Tenant" ? `tenants/${keyText(metadata)}/` : null;
 }

@@ -9,20 +9,23 @@ import { look } from "../facts/look.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { RAFT_CLUSTERS } from "../kube-runtime/kube-kinds.ts";
 
-/** How long the users of one cluster share a look at it, while its resource does not change. */
+/**
+ * How long an observation of a cluster is cached for all of its users, unless the RaftCluster
+ * changes.
+ */
 const SHARED_MS = 10_000;
 const STATUS_DEADLINE_MS = 2000;
 
 export interface FoundCluster {
   readonly kind: "found";
   readonly observation: ClusterObservation;
-  /** Null before the cluster has one. */
+  /** The CA that signs the certificates of users, or null if the cluster has none yet. */
   readonly usersCa: CertificateFiles | null;
 }
 
 export type ClusterOfUser =
   | FoundCluster
-  /** It does not exist, or is being deleted. */
+  /** The RaftCluster does not exist, or is being deleted. */
   | { readonly kind: "missing" }
   | { readonly kind: "unreadable"; readonly why: string };
 
@@ -33,7 +36,10 @@ export interface SharedClustersDependencies {
   readonly nowMs: () => number;
 }
 
-/** Looks at the clusters of users and asks their nodes, once for all users of a cluster. */
+/**
+ * Observes the clusters that RaftUsers refer to, and caches the result, so that all users of a
+ * cluster share one observation.
+ */
 export class SharedClusters {
   readonly #dependencies: SharedClustersDependencies;
   readonly #known = new Map<string, { readonly atMs: number; readonly found: FoundCluster }>();
@@ -53,7 +59,7 @@ export class SharedClusters {
     }
   }
 
-  /** The next `read` asks the nodes again. */
+  /** Drops the cached observation of a cluster, so that the next `read` asks its nodes again. */
   forget(key: ClusterKey): void {
     this.#known.delete(keyText(key));
   }
@@ -87,7 +93,8 @@ export class SharedClusters {
     if (seen === null) {
       return null;
     }
-    // Without settings: only the cluster's own reconcile knows the newest ones.
+    // Send no settings with the status request, because only the cluster's own reconcile knows the
+    // latest ones.
     const status: AdminApi["status"] = (target, { deadlineMs }) =>
       admin.status(target, { deadlineMs, signal });
     const [observation, files] = await Promise.all([

@@ -7,7 +7,10 @@ import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { usersLeader } from "./look-at-user.ts";
 import { userNameOf } from "./raft-user.ts";
 
-/** The answer only feeds a condition, so it must not delay a repair for long. */
+/**
+ * The timeout for listing a cluster's users. The result is only used for a condition, so it must
+ * not delay a repair for long.
+ */
 const DEADLINE_MS = 2000;
 
 export interface UndeclaredUsersDependencies {
@@ -35,7 +38,8 @@ export async function findUndeclaredUsers(
   const { metadata, status } = observation.cluster;
   const version = `${status?.clusterID} ${leader.appliedIndex}`;
   const known = memory.managedUsers;
-  // A user is only reported from a new list, since it may have been deleted a moment ago.
+  // The cached list is only trusted if it shows no undeclared user, since such a user may have been
+  // deleted a moment ago.
   if (known?.version === version && undeclared(known.names, metadata, before).length === 0) {
     return [];
   }

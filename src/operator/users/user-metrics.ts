@@ -11,7 +11,10 @@ export function shownUser(object: KubeObject): Readonly<Record<string, unknown>>
   };
 }
 
-/** Shows for alerts whether each RaftUser is ready. `users` have what `shownUser` returns. */
+/**
+ * Registers the metric that shows whether each RaftUser is ready, for alerts. `users` returns the
+ * objects as `shownUser` has reduced them.
+ */
 export function registerUserMetrics(dependencies: {
   readonly registry: Registry;
   readonly users: () => readonly KubeObject[];

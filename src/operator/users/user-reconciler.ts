@@ -38,15 +38,24 @@ import {
 } from "./user-secret.ts";
 import { eventOf, statusWith } from "./user-status.ts";
 
-/** The operator may not watch Secrets, so this is also how long a deleted one stays away. */
+/**
+ * How often a ready user is reconciled. The operator may not watch Secrets, so a deleted Secret can
+ * be missing for this long.
+ */
 const STEADY_MS = 60_000;
 const WAITING_MS = 3000;
-/** After a user has not been ready for `PATIENCE_MS`. */
+/** How often a user is reconciled once it has not been ready for `PATIENCE_MS`. */
 const BLOCKED_MS = 20_000;
 const PATIENCE_MS = 300_000;
-/** A user is sent again this often, in case the cluster was set back. */
+/**
+ * How often an unchanged user is sent to its cluster again, in case the cluster was restored to an
+ * earlier state.
+ */
 const PUT_EVERY_MS = 600_000;
-/** Time for programs to read a new password. */
+/**
+ * How long the previous password stays valid after a change, so that programs have time to read the
+ * new one.
+ */
 const PASSWORD_OVERLAP_MS = 24 * 3_600_000;
 const STEPS_MAX = 10;
 const ALREADY_EXISTS: number = RPC_CODE.ALREADY_EXISTS;
@@ -56,19 +65,31 @@ export interface UserReconcilerDependencies extends LookDependencies {
   readonly logger: Logger;
   /** Unix time in milliseconds. */
   readonly nowMs: () => number;
-  /** Called when a cluster has got a new user, which its mode may have waited for. */
+  /**
+   * Called when a user has been created in a cluster, because a change of its authentication mode
+   * may be waiting for that.
+   */
   readonly onCreated: (cluster: ClusterKey) => void;
 }
 
 type Report = Extract<UserStep, { kind: "report" }>;
 type Change = Exclude<UserStep, { kind: "report" | "nothing" }>;
 
-/** Keeps a user of a cluster and its Secret as a RaftUser says: one step, then another look. */
+/**
+ * Makes a cluster's user and its Secret match a RaftUser. It executes one step at a time, and
+ * gathers the facts again after each.
+ */
 export class UserReconciler implements Reconciler {
   readonly #dependencies: UserReconcilerDependencies;
-  /** What was last sent for each resource, as a hash. Losing it costs one call. */
+  /**
+   * For each RaftUser, a hash of the definition that was last sent to its cluster. Losing an entry
+   * only costs one more call.
+   */
   readonly #put = new Map<string, { readonly digest: string; readonly atMs: number }>();
-  /** For each resource, the uid of its Secret if that may not get its owner back. */
+  /**
+   * For each RaftUser, the uid of its Secret if the API server has forbidden restoring that
+   * Secret's owner reference.
+   */
   readonly #refusedOwners = new Map<string, string>();
 
   constructor(dependencies: UserReconcilerDependencies) {
@@ -100,8 +121,9 @@ export class UserReconciler implements Reconciler {
   }
 
   /**
-   * For a namespace whose deletion ends the operator's rights there: deletes its users if their
-   * clusters answer now, and removes their finalizers in any case.
+   * Releases the RaftUsers of a namespace that is being deleted, before the operator loses its
+   * permissions there. Each user is deleted from its cluster if that responds now, and its
+   * finalizer is removed in any case.
    */
   async releaseAll(namespace: string, signal: AbortSignal): Promise<void> {
     const { items } = await this.#dependencies.client.list(RAFT_USERS, { namespace }, signal);
@@ -134,7 +156,7 @@ export class UserReconciler implements Reconciler {
     return secret !== null && !hasController(secret) && secret.metadata.uid === refused;
   }
 
-  /** Null if the step is done; else what to report. */
+  /** Executes a step. Returns null on success, or the report that describes the failure. */
   async #attempt(facts: UserFacts, step: Change, signal: AbortSignal): Promise<Report | null> {
     try {
       await this.#act(facts, step, signal);
@@ -194,7 +216,7 @@ export class UserReconciler implements Reconciler {
     const { users, nowMs, onCreated } = this.#dependencies;
     const put = { user, previousUntilMs: nowMs() + PASSWORD_OVERLAP_MS };
     const key = keyText(facts.user.metadata);
-    // A call without an answer may have taken effect.
+    // Forget what was sent before, because a call that gets no response may still take effect.
     this.#put.delete(key);
     await users.putUser(target, put, { deadlineMs: CALL_DEADLINE_MS, signal });
     this.#put.set(key, { digest: digestOf(facts, user), atMs: nowMs() });
@@ -255,7 +277,10 @@ export class UserReconciler implements Reconciler {
     this.#tell(user, "UserDeleted", message);
   }
 
-  /** Returns when to look again. */
+  /**
+   * Writes the verdict to the user's status and records its event. Returns the delay in
+   * milliseconds until the next reconcile.
+   */
   async #report(user: RaftUser, report: Report, signal: AbortSignal): Promise<number> {
     const nowMs = this.#dependencies.nowMs();
     const status = statusWith(user, report, nowMs);
@@ -302,7 +327,10 @@ function refOf({ metadata: { namespace, name } }: RaftUser): ObjectRef {
   return { kind: RAFT_USERS, namespace, name };
 }
 
-/** With the cluster's id, because a restored or recovered cluster may have an older user. */
+/**
+ * Hashes a user definition together with the cluster's id, because a restored or recovered cluster
+ * may hold an older version of the user.
+ */
 function digestOf({ cluster }: UserFacts, user: ManagedUser): string {
   const id = cluster.kind === "found" ? cluster.observation.cluster.status?.clusterID : null;
   return createHash("sha256")
@@ -310,7 +338,10 @@ function digestOf({ cluster }: UserFacts, user: ManagedUser): string {
     .digest("hex");
 }
 
-/** Without the details of an unanswered call: they differ each time, and each is a write. */
+/**
+ * Converts a failed admin call to a verdict. The details of an unreachable leader are left out,
+ * because they differ each time and each change would be a status write.
+ */
 function verdictOf({ detail, message }: AdminError, user: RaftUser): UserVerdict {
   if (detail.code === "UNREACHABLE") {
     return { reason: "ClusterUnavailable", message: "the cluster's leader does not answer" };

@@ -21,7 +21,7 @@ export interface UserSecret extends Manifest {
   readonly data: Readonly<Record<string, string>>;
 }
 
-/** All that a Secret is made of, except for what the user logs in with. */
+/** Everything that a user's Secret is built from, except for the password or certificate. */
 export interface SecretSource {
   readonly user: RaftUser;
   readonly record: CredentialsRecord;
@@ -29,7 +29,7 @@ export interface SecretSource {
   readonly usersCa: CertificateFiles | null;
 }
 
-/** The CAs by which clients know the members; null if clients cannot use TLS. */
+/** Returns the CAs with which clients verify the members, or null if clients cannot use TLS. */
 export function trustedByClients({
   cluster,
   certificates,
@@ -83,12 +83,13 @@ function textsOf(
 ): Readonly<Record<string, string>> {
   const { namespace, name } = observation.cluster.metadata;
   const trusted = trustedByClients(observation);
-  // The Service alone, because etcd's client connects to every endpoint that it is given.
+  // Only the Service is given, because etcd's client connects to every endpoint that it gets.
   const address = `${clientServiceName(name)}.${namespace}.svc:${CLIENT_PORT}`;
   const signer = user.spec.secret?.authorityKey === true ? usersCa : null;
   return {
     endpoint: `${trusted === null ? "http" : "https"}://${address}`,
-    // Kamaji signs with the first certificate, and trusts all.
+    // The signing CA comes first, because Kamaji signs with the first certificate in `ca.crt` and
+    // trusts all of them.
     ...(trusted === null ? {} : { "ca.crt": `${signer?.certificate ?? ""}${trusted}` }),
     ...(signer === null ? {} : { "ca.key": signer.key }),
     ...("password" in login
@@ -97,7 +98,7 @@ function textsOf(
   };
 }
 
-/** Returns the same Secret without an owner, for one that may not get its owner back. */
+/** Returns the Secret without owner references, for when the API server forbids restoring them. */
 export function withoutOwner(secret: UserSecret): UserSecret {
   return { ...secret, metadata: { ...secret.metadata, ownerReferences: [] } };
 }
@@ -124,7 +125,10 @@ export function isWritten(wanted: UserSecret, found: KubeObject): boolean {
   );
 }
 
-/** The keys that the operator has written. The API server removes those that it leaves out. */
+/**
+ * Returns the keys of the Secret that the operator has written. Server-side apply removes those
+ * that the next write leaves out.
+ */
 function appliedKeys(secret: KubeObject): readonly string[] {
   return listAt(secret, "metadata", "managedFields")
     .filter((entry) => textAt(entry, "manager") === OPERATOR_NAME)
@@ -139,8 +143,9 @@ function controllersOf(secret: KubeObject): readonly (string | null)[] {
 }
 
 /**
- * A Secret is also the user's `own` if it has lost its owner, as in a restore of the namespace. It
- * is `leftOver` if it belongs to a deleted user of this name, and will soon be garbage collected.
+ * Tells whom a Secret belongs to. It is the user's `own` even if it has lost its owner reference,
+ * as in a restore of the namespace. It is `leftOver` if it belongs to a deleted RaftUser of the
+ * same name, and will soon be garbage-collected.
  */
 export function ownerOf(user: RaftUser, secret: KubeObject): "own" | "leftOver" | "foreign" {
   const controllers = controllersOf(secret);
@@ -153,7 +158,10 @@ export function ownerOf(user: RaftUser, secret: KubeObject): "own" | "leftOver" 
   return controllers.length === 0 ? "own" : "leftOver";
 }
 
-/** The record that the Secret was written for; null if it does not say. */
+/**
+ * Returns the credentials generation and start time from the Secret's annotation, or null if that
+ * is missing or invalid.
+ */
 export function recordIn(secret: KubeObject): CredentialsRecord | null {
   const text = secret.metadata.annotations?.[CREDENTIALS_ANNOTATION] ?? "";
   const [, generation, validFrom = ""] = /^(\d{1,10}) ([-\d]{10}T[:\d]{8}Z)$/.exec(text) ?? [];

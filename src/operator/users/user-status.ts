@@ -4,7 +4,10 @@ import { type SpecLimits, toUserLimits } from "../crd/user-limits.ts";
 import type { UserVerdict } from "./judge-user.ts";
 import type { RaftUser, RaftUserStatus } from "./raft-user.ts";
 
-/** The number for the status. Small changes are left out: each would be a write to Kubernetes. */
+/**
+ * Returns the value for `status.storedBytes`. Small changes keep the previous value, because each
+ * change would be a write to the API server.
+ */
 export function reportedBytes(
   before: number | undefined,
   counted: number | null,
@@ -18,7 +21,10 @@ export function reportedBytes(
   return Math.abs(counted - before) > step ? counted : before;
 }
 
-/** The status with this verdict. What is not known at the moment stays as it was. */
+/**
+ * Returns the user's status with this verdict as its Ready condition. Fields that are not given
+ * keep their values.
+ */
 export function statusWith(
   { metadata, status }: RaftUser,
   { verdict, fields }: { readonly verdict: UserVerdict; readonly fields?: RaftUserStatus },
@@ -39,7 +45,10 @@ export function statusWith(
   };
 }
 
-/** Null if the reason is as before, or if it ends by itself. */
+/**
+ * Returns the event for a new verdict. Returns null if the reason is unchanged, or if it is one
+ * that resolves without human action.
+ */
 export function eventOf(
   { status }: RaftUser,
   { reason, message }: UserVerdict,

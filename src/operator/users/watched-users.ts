@@ -2,12 +2,15 @@ import { RAFT_USERS } from "../kube-runtime/kube-kinds.ts";
 import type { WatchedKind } from "../kube-runtime/main-loop.ts";
 import { shownUser } from "./user-metrics.ts";
 
-/** Optional: the operator also works where this CRD, or the rights to it, are missing. */
+/**
+ * The watch on RaftUsers. It is optional, so that the operator also works if this CRD, or the
+ * permissions for it, are missing.
+ */
 export const WATCHED_USERS: WatchedKind = {
   kind: RAFT_USERS,
   primary: true,
   optional: true,
-  // Not the status: only the operator writes it.
+  // Status changes trigger no reconcile, because only the operator writes the status.
   versionOf: ({ metadata }) =>
     JSON.stringify([metadata.generation, metadata.deletionTimestamp, metadata.finalizers]),
   keeps: shownUser,

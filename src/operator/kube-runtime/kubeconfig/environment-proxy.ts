@@ -1,9 +1,9 @@
 import { BlockList, isIP } from "node:net";
 
 /**
- * The proxy for requests to a server, by the variables and rules of Go's programs, such as kubectl:
- * HTTPS_PROXY or HTTP_PROXY, by the server's scheme, and NO_PROXY, each also in lower case. Null:
- * connect directly.
+ * Returns the proxy for requests to a server, or null to connect directly. It follows the rules of
+ * Go programs such as kubectl: HTTPS_PROXY or HTTP_PROXY applies depending on the server's scheme,
+ * and NO_PROXY lists exceptions. Each variable may also be in lower case.
  *
  * @throws TypeError if the variable does not hold an address.
  */
@@ -41,7 +41,10 @@ function isLoopback(host: string): boolean {
   return host === "localhost" || isWithin(host, "127.0.0.0/8") || isWithin(host, "::1/128");
 }
 
-/** A rule is `*`, an address, a network, or a domain with its subdomains; `.domain` only those. */
+/**
+ * Whether one entry of NO_PROXY matches the target. An entry is `*`, an address, a network, or a
+ * domain including its subdomains. `.domain` matches only the subdomains.
+ */
 function covers(rule: string, target: Target): boolean {
   const text = rule.trim().toLowerCase();
   if (text === "*" || text.includes("/")) {
@@ -64,7 +67,7 @@ function splitPort(text: string): { readonly host: string; readonly port: string
   return { host, port: port ?? null };
 }
 
-/** Whether an address is in a network such as 10.0.0.0/8; false if either is none. */
+/** Whether an address is in a network such as 10.0.0.0/8. Returns false if either is malformed. */
 function isWithin(address: string, network: string): boolean {
   const [base = "", length = ""] = network.split("/");
   const type = isIP(base) === 6 ? "ipv6" : "ipv4";

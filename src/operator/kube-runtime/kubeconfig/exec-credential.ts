@@ -8,10 +8,13 @@ import { textField } from "./merged-files.ts";
 /** What a credential plugin has printed. */
 export interface ExecCredential {
   readonly token: string | null;
-  /** PEM; both or none. */
+  /** A client certificate in PEM. It and `key` are either both set or both null. */
   readonly certificate: string | null;
   readonly key: string | null;
-  /** Null: it is used until the API server refuses it. */
+  /**
+   * When the credential expires, in Unix milliseconds. If null, it is used until the API server
+   * refuses it.
+   */
   readonly expiresMs: number | null;
 }
 
@@ -20,11 +23,11 @@ const OUTPUT_MAX = 1 << 20;
 const PLUGIN_SETTINGS = "client.authentication.k8s.io/exec";
 
 /**
- * Runs the credential plugin of a user's entry, with what kubectl passes to it. Its standard error,
- * and its standard input if there is a person, are those of this process, because it may ask for a
- * login.
+ * Runs the credential plugin of a kubeconfig user, with the same input that kubectl gives it. The
+ * plugin may prompt for a login, so it inherits standard error, and also standard input if that is
+ * a terminal.
  *
- * @throws Error that says what to do if it prints no credential.
+ * @throws Error that says what to do, if the plugin prints no credential.
  */
 export async function runCredentialPlugin(
   exec: JsonRecord,

@@ -5,11 +5,11 @@ import { parse } from "yaml";
 import { errorCode, errorText } from "../../../utils/thrown.ts";
 import { isRecord, type JsonRecord } from "../../../utils/json.ts";
 
-/** What the files say together, with absolute paths. */
+/** The merged contents of all kubeconfig files, with relative paths made absolute. */
 export interface MergedKubeconfig {
-  /** Null if no file sets one. */
+  /** The `current-context`, or null if no file sets one. */
   readonly currentContext: string | null;
-  /** By name, as they are in the files. */
+  /** The entries of the kubeconfig files, keyed by their names. */
   readonly contexts: ReadonlyMap<string, JsonRecord>;
   readonly clusters: ReadonlyMap<string, JsonRecord>;
   readonly users: ReadonlyMap<string, JsonRecord>;
@@ -55,7 +55,8 @@ export function mergeKubeconfigFiles(
     }
   });
   const merge = (kind: "contexts" | "clusters" | "users"): ReadonlyMap<string, JsonRecord> =>
-    // A map keeps the last value of a key.
+    // The files are reversed so that the first one wins, because a Map keeps the last value of a
+    // key.
     new Map(read.toReversed().flatMap((file) => [...file[kind]]));
   return {
     currentContext: read.find((file) => file.currentContext !== null)?.currentContext ?? null,
@@ -115,7 +116,7 @@ function withAbsolutePaths(
   }
   const { exec } = entry;
   const command = isRecord(exec) ? textField(exec, "command") : undefined;
-  // A plain name is searched for in PATH.
+  // Only a command with a path is made absolute. A plain name is looked up in PATH.
   if (isRecord(exec) && command?.includes(sep) === true) {
     absolute["exec"] = { ...exec, command: absolutePath(folder, command) };
   }
@@ -126,7 +127,11 @@ function absolutePath(folder: string, path: string): string {
   return isAbsolute(path) ? path : join(folder, path);
 }
 
-/** Undefined if it is absent, null or empty. @throws TypeError for anything but a string. */
+/**
+ * Returns a string field of a kubeconfig entry, or undefined if it is absent, null or empty.
+ *
+ * @throws TypeError if the field has another type.
+ */
 export function textField(entry: JsonRecord, field: string): string | undefined {
   const value = entry[field] ?? "";
   if (typeof value !== "string") {

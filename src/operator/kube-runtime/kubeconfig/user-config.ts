@@ -6,13 +6,16 @@ import { type ExecCredential, runCredentialPlugin } from "./exec-credential.ts";
 import { textField } from "./merged-files.ts";
 
 export interface UserConfigEntries {
-  /** For messages, and the name of the context. */
+  /** The name of the kubeconfig context, which also appears in messages. */
   readonly context: string;
   readonly namespace: string | undefined;
-  /** As in the kubeconfig, with absolute paths and a `server`. */
+  /** The kubeconfig's cluster entry. Its paths are absolute, and it always has a `server`. */
   readonly cluster: JsonRecord;
   readonly user: JsonRecord;
-  /** From the environment, for a cluster without a proxy of its own. */
+  /**
+   * The proxy from the environment variables, which is used if the cluster entry has no
+   * `proxy-url`.
+   */
   readonly proxy: string | null;
 }
 
@@ -30,7 +33,10 @@ export class UserConfig extends KubeConfig {
   readonly #user: JsonRecord;
   readonly #impersonation: Readonly<Record<string, string>>;
   #credential: Promise<ExecCredential> | null = null;
-  /** Used if the file cannot be read at the moment, because it is being replaced. */
+  /**
+   * The last known bearer token. It is used if `tokenFile` cannot be read for a moment because it
+   * is being replaced.
+   */
   #token: string | undefined;
 
   /** @throws TypeError for a field of the wrong type. */
@@ -38,7 +44,7 @@ export class UserConfig extends KubeConfig {
     super();
     const server = textField(cluster, "server") ?? "";
     const isPlaintext = /^http:/i.test(server);
-    // Like kubectl, which sends no credentials in plaintext. `kubectl proxy` has its own.
+    // Like kubectl, send no credentials over plain HTTP. `kubectl proxy` adds its own.
     const user = isPlaintext ? {} : entry;
     this.#cluster = cluster;
     this.#user = user;
@@ -51,11 +57,12 @@ export class UserConfig extends KubeConfig {
         {
           name: "cluster",
           server,
-          // Data goes before files; client-node does it the other way round.
+          // As in kubectl, inline data takes precedence over a file. client-node would prefer the
+          // file.
           caData,
           caFile: caData === undefined ? textField(cluster, "certificate-authority") : undefined,
           tlsServerName: textField(cluster, "tls-server-name"),
-          // client-node refuses plain HTTP without it.
+          // client-node refuses plain HTTP unless `skipTLSVerify` is set.
           skipTLSVerify: isPlaintext || cluster["insecure-skip-tls-verify"] === true,
           proxyUrl: textField(cluster, "proxy-url") ?? proxy ?? undefined,
         },
@@ -82,12 +89,18 @@ export class UserConfig extends KubeConfig {
     });
   }
 
-  /** What the user's plugin has printed last; null without a plugin. */
+  /**
+   * The latest result of the credential plugin, to be passed to `renewCredential`. Null if there is
+   * no plugin.
+   */
   get credential(): object | null {
     return this.#credential;
   }
 
-  /** The API server has refused this credential, so the next request gets another one. */
+  /**
+   * Discards a credential that the API server has refused, so that the next request runs the plugin
+   * again.
+   */
   renewCredential(refused: object): void {
     if (this.#credential === refused) {
       this.#credential = null;
@@ -120,7 +133,10 @@ export class UserConfig extends KubeConfig {
     }
   }
 
-  /** Runs the plugin once for all requests that wait. */
+  /**
+   * Returns the plugin's credential, and runs the plugin if the credential is missing or expired.
+   * Concurrent requests share one run.
+   */
   async #currentCredential(): Promise<ExecCredential | null> {
     const { exec } = this.#user;
     if (!isRecord(exec)) {
@@ -131,7 +147,7 @@ export class UserConfig extends KubeConfig {
     if (credential !== null && !hasExpired(credential)) {
       return credential;
     }
-    // Another request may have replaced it meanwhile.
+    // Run the plugin only if no other request has replaced the credential meanwhile.
     if (this.#credential === kept) {
       const fresh = runCredentialPlugin(exec, this.#cluster);
       this.#credential = fresh;
@@ -142,7 +158,10 @@ export class UserConfig extends KubeConfig {
     return await this.#credential;
   }
 
-  /** The file goes before the token. It is read each time, because it may be renewed. */
+  /**
+   * Returns the bearer token. `tokenFile` takes precedence over `token`, and is read each time,
+   * because it may be renewed.
+   */
   #currentToken(): string | undefined {
     const file = textField(this.#user, "tokenFile");
     if (file !== undefined) {
@@ -162,7 +181,11 @@ function hasExpired({ expiresMs }: ExecCredential): boolean {
   return expiresMs !== null && expiresMs <= Date.now();
 }
 
-/** @throws TypeError for what cannot be sent. */
+/**
+ * Returns the impersonation headers for a kubeconfig user.
+ *
+ * @throws TypeError if a header would need several values, which cannot be sent.
+ */
 function impersonationOf(user: JsonRecord): Readonly<Record<string, string>> {
   const extra = user["as-user-extra"] ?? {};
   const lists: readonly (readonly [string, unknown])[] = [

@@ -1,7 +1,7 @@
 import { repositoryOf, USUAL_ARCHITECTURES } from "../../crd/node-images.ts";
 import type { ImageRecord } from "../../crd/node-images.ts";
 
-/** The label that every Kubernetes node has. */
+/** The label in which every Kubernetes node states its CPU architecture. */
 const LABEL = "kubernetes.io/arch";
 
 interface Scheduling {
@@ -18,11 +18,12 @@ interface NodeAffinity {
 }
 
 /**
- * Keeps pods on Kubernetes nodes that the image runs on. On others they would always fail, and a
- * volume that was created for them there would keep them there. A user who names the label decides
- * alone.
+ * Restricts pods to Kubernetes nodes with a CPU architecture that the image supports. Elsewhere a
+ * pod would always fail, and a volume created there would keep it there. Nothing is added if the
+ * user's own settings mention the architecture label.
  *
- * @param recorded of the cluster's status, so that an upgrade of the operator changes no template.
+ * @param recorded the image's architectures from the cluster's status, so that an upgrade of the
+ * operator changes no pod template.
  */
 export function onlyWhereImageRuns(
   given: Scheduling,
@@ -45,7 +46,10 @@ export function onlyWhereImageRuns(
   return { ...given, affinity: { ...rest, nodeAffinity: limitedTo(architectures, nodeAffinity) } };
 }
 
-/** One term of them is enough, so each gets the condition. */
+/**
+ * Adds the architecture requirement to every term of a node affinity, because a Kubernetes node
+ * only has to match one of the terms.
+ */
 function limitedTo(architectures: readonly string[], given: NodeAffinity = {}): NodeAffinity {
   const expression = { key: LABEL, operator: "In", values: architectures };
   const { nodeSelectorTerms = [{}] } = given.requiredDuringSchedulingIgnoredDuringExecution ?? {};

@@ -31,7 +31,8 @@ export function buildCertificate(
     spec: {
       secretName: issuedSecretName(name),
       issuerRef: { name: issuer.name, kind: issuer.kind, group: issuer.group },
-      // Vault demands one by default, and accepts only a name that it also accepts as a DNS name.
+      // Vault requires a common name by default, and only accepts one that it also accepts as a DNS
+      // name.
       ...(hasCommonName ? { commonName: clientServiceName(name) } : {}),
       dnsNames: names.dns,
       ipAddresses: names.ips,

@@ -29,7 +29,9 @@ export function buildCaSecret(
   });
 }
 
-/** For the cluster's clients, or for those who sign for them. */
+/**
+ * Builds the Secret for a user's client certificate, or for the CA that signs such certificates.
+ */
 export function buildCertificateSecret(
   cluster: RaftCluster,
   name: string,

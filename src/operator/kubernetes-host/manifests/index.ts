@@ -13,9 +13,9 @@ export interface ClusterResources {
   readonly serviceAccount: ServiceAccountManifest;
   readonly peerService: ServiceManifest;
   readonly clientService: ServiceManifest;
-  /** Null if the spec does not want one; an existing one must then be deleted. */
+  /** Null if the spec asks for no PodDisruptionBudget. An existing one must then be deleted. */
   readonly podDisruptionBudget: PodDisruptionBudgetManifest | null;
-  /** The same. */
+  /** Null if the spec asks for no NetworkPolicy. An existing one must then be deleted. */
   readonly networkPolicy: NetworkPolicyManifest | null;
   readonly statefulSet: StatefulSetManifest;
 }

@@ -1,10 +1,11 @@
 /**
- * Text for `args`, `command` or `env` of a container, where Kubernetes replaces `$(NAME)` by the
- * value of a variable, which may be a password. The container gets the text as it is here.
+ * Escapes a text for a container's `args`, `command` or `env`, so that the container gets it
+ * unchanged. Kubernetes would otherwise replace `$(NAME)` by the value of a variable, which may be
+ * a password.
  *
- * Not for `spec.env` of a cluster, whose variables work as in any container.
+ * Do not use this for a cluster's `spec.env`, whose variables work as in any container.
  */
 export function literalText(text: string): string {
-  // In a replacement, `$$` is one `$`.
+  // This doubles each `$`, since `$$` in a replacement string stands for one `$`.
   return text.replaceAll("$", "$$$$");
 }

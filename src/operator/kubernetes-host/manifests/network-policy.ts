@@ -13,7 +13,7 @@ type PolicySpec = NonNullable<RaftClusterSpec["networkPolicy"]>;
 
 interface IngressRule {
   readonly ports: readonly { readonly port: number; readonly protocol: "TCP" }[];
-  /** Absent: everybody. An empty list would mean the same. */
+  /** The sources that may connect. If it is absent or empty, everybody may. */
   readonly from?: NonNullable<PolicySpec["clients"]>;
 }
 
@@ -29,8 +29,8 @@ export function networkPolicyName(clusterName: string): string {
 }
 
 /**
- * If the namespace of the operator's pods is not known, nobody can be excluded from the admin port:
- * there only the token and certificates protect the cluster.
+ * Builds the NetworkPolicy of a cluster's pods. If the operator's namespace is unknown, the admin
+ * port has to stay open to everybody, and only the token and certificates protect it.
  */
 export function buildNetworkPolicy(
   cluster: RaftCluster,
@@ -64,7 +64,8 @@ export function buildNetworkPolicy(
       ingress: [
         { ports: tcp(CLIENT_PORT, PEER_PORT, ADMIN_PORT), from: [members] },
         ...(operators.length === 0 ? [] : [{ ports: tcp(ADMIN_PORT), from: operators }]),
-        // A rule without ports would open all of them.
+        // Leave the rule out if there are no open ports, because a rule without ports would open
+        // all of them.
         ...(openPorts.length === 0 ? [] : [{ ports: tcp(...openPorts) }]),
         ...(metrics === undefined ? [] : [{ ports: tcp(HTTP_PORT), from: [...metrics, members] }]),
         ...(clients === undefined

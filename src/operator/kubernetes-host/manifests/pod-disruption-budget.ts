@@ -11,8 +11,9 @@ export interface PodDisruptionBudgetManifest extends Manifest {
 }
 
 /**
- * Lets a drain remove as many pods as the quorum can spare; in clusters of one or two that is none,
- * by design. The number comes from the plan, which knows the members.
+ * Builds the budget that lets a drain evict as many pods as the quorum can spare. In clusters of
+ * one or two members that is none, by design. `minAvailable` comes from the operator's plan, which
+ * knows the members.
  */
 export function buildPodDisruptionBudget(
   cluster: RaftCluster,
@@ -24,7 +25,8 @@ export function buildPodDisruptionBudget(
     metadata: ownedMeta(cluster, podDisruptionBudgetName(cluster.metadata.name)),
     spec: {
       minAvailable,
-      // A pod that is not ready may still vote. It may go while enough ready ones are left.
+      // A pod that is not ready may still vote, so it may only be evicted while enough ready pods
+      // remain.
       unhealthyPodEvictionPolicy: "IfHealthyBudget",
       selector: { matchLabels: selectorLabels(cluster.metadata.name) },
     },

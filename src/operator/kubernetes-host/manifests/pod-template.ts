@@ -96,18 +96,20 @@ function podSpec(cluster: RaftCluster, image: string): PodSpec {
   return {
     serviceAccountName: serviceAccountName(name),
     automountServiceAccountToken: false,
-    // Otherwise a Service named `raft-...` would add RAFT_* variables to the node's environment.
+    // With service links, a Service named `raft-...` would add RAFT_* variables to the node's
+    // environment.
     enableServiceLinks: false,
-    // Otherwise the node is the first process of its namespace, and the kernel drops SIGTERM until
-    // Node.js has a listener. A pod that is deleted in its first second would then stay for its
-    // whole grace period.
+    // Without a shared process namespace the node is PID 1, for which the kernel drops SIGTERM
+    // until Node.js has a listener. A pod that is deleted in its first second would then stay for
+    // its whole grace period.
     shareProcessNamespace: true,
     terminationGracePeriodSeconds: spec.terminationGracePeriodSeconds,
     securityContext: {
       runAsNonRoot: true,
       ...userAndGroups(scheduling?.securityContext),
-      // Changing the owner of all files on a large volume at every start would take longer than the
-      // start itself. But another user needs it: the group may only read what the last one wrote.
+      // Changing the owner of all files on a large volume would take longer than the start itself,
+      // so it is normally skipped. A custom user needs it, because the group may only read the
+      // files that the previous user wrote.
       fsGroupChangePolicy: scheduling?.securityContext === undefined ? "OnRootMismatch" : "Always",
       seccompProfile: { type: "RuntimeDefault" },
     },
@@ -130,7 +132,8 @@ function podSpec(cluster: RaftCluster, image: string): PodSpec {
         ? [
             {
               name: "tls",
-              // Optional: an operator that may not write it must still be able to create clusters.
+              // The Secret is optional, so that an operator that may not write it can still create
+              // clusters.
               secret: { secretName: tlsSecretName(name), defaultMode: 0o400, optional: true },
             },
           ]
@@ -144,8 +147,9 @@ type UserAndGroups = NonNullable<
 >;
 
 /**
- * The user must be in the group that owns the volume, or it could not write there. Ids that are not
- * set stay unset: OpenShift refuses ids outside of the namespace's range, and fills in its own.
+ * Returns the user and group ids of the pod. The user must be in the group that owns the volume, or
+ * it could not write there. Ids that are not set stay unset, because OpenShift refuses ids outside
+ * of the namespace's range and fills in its own.
  */
 function userAndGroups(given: UserAndGroups = { runAsUser: USER_ID }): UserAndGroups {
   const { runAsUser, runAsGroup = runAsUser, fsGroup = runAsGroup } = given;
@@ -156,7 +160,10 @@ function userAndGroups(given: UserAndGroups = { runAsUser: USER_ID }): UserAndGr
   };
 }
 
-/** An empty list or mapping means the same as none, so it must not change the template. */
+/**
+ * Drops the fields that are undefined or empty. An empty list or mapping means the same as none, so
+ * it must not change the pod template.
+ */
 function filled(fields: Readonly<Record<string, object | string | undefined>>): object {
   return Object.fromEntries(
     Object.entries(fields).filter(
@@ -176,8 +183,8 @@ function nodeContainer(cluster: RaftCluster, image: string): Container {
     name: CONTAINER_NAME,
     image,
     imagePullPolicy: spec.imagePullPolicy,
-    // Only arguments: the image's entrypoint is `raft-node`, to which an image built FROM ours may
-    // add options (`--state-machine`).
+    // Set `args` but not `command`. The image's entrypoint is `raft-node`, to which an image built
+    // FROM ours may add options (`--state-machine`).
     args: nodeArguments(
       {
         dataFolder: DATA_PATH,
@@ -192,7 +199,8 @@ function nodeContainer(cluster: RaftCluster, image: string): Container {
     env: [
       { name: "POD_NAME", valueFrom: { fieldRef: { fieldPath: "metadata.name" } } },
       { name: "POD_NAMESPACE", valueFrom: { fieldRef: { fieldPath: "metadata.namespace" } } },
-      // Not an argument: nodes of versions without TLS refuse unknown ones.
+      // The TLS folder is passed as a variable, because releases without TLS refuse unknown
+      // arguments.
       ...(hasCertificates(cluster) ? [{ name: "RAFT_TLS_DIR", value: TLS_PATH }] : []),
       ...(spec.env ?? []),
     ],
@@ -203,7 +211,8 @@ function nodeContainer(cluster: RaftCluster, image: string): Container {
       { name: "admin", containerPort: ADMIN_PORT, protocol: "TCP" },
     ],
     resources: spec.resources,
-    // For reasons that the node cannot write itself: it ran out of heap, or did not even start.
+    // The end of the log explains failures that the node cannot report itself, such as running out
+    // of heap or not starting at all.
     terminationMessagePolicy: "FallbackToLogsOnError",
     securityContext: {
       allowPrivilegeEscalation: false,
@@ -211,7 +220,8 @@ function nodeContainer(cluster: RaftCluster, image: string): Container {
       capabilities: { drop: ["ALL"] },
     },
     ...probes(),
-    // Kubernetes nodes send clients to the pod until they have noticed that it is being deleted.
+    // Delay the shutdown, because Kubernetes nodes route clients to the pod until they notice that
+    // it is being deleted.
     lifecycle: { preStop: { exec: { command: ["sleep", String(STOP_DELAY_SECONDS)] } } },
     volumeMounts: [
       { name: DATA_VOLUME_NAME, mountPath: DATA_PATH },

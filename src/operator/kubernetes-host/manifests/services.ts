@@ -73,7 +73,7 @@ export function buildClientService(cluster: RaftCluster): ServiceManifest {
           port: CLIENT_PORT,
           targetPort: "client",
           protocol: "TCP",
-          // For gateways and meshes, which have to speak the same.
+          // Tells gateways and service meshes which protocol to use for this port.
           appProtocol: isSecured ? "https" : "kubernetes.io/h2c",
         },
       ],
@@ -82,9 +82,10 @@ export function buildClientService(cluster: RaftCluster): ServiceManifest {
 }
 
 /**
- * Azure's load balancers take `appProtocol: https` for a web server: they would request `/`, which
- * no member has, and drop them all. Its annotation for one port counts more than `appProtocol`,
- * which counts more than the annotation for all ports.
+ * Returns the annotation that makes an Azure load balancer use a TCP health probe, unless the user
+ * has configured the probe. With `appProtocol: https`, Azure would request `/`, which no member
+ * serves, and consider all members down. Azure's annotation for one port overrides `appProtocol`,
+ * which overrides its annotation for all ports.
  */
 function azureProbe(
   given: Readonly<Record<string, string>> = {},

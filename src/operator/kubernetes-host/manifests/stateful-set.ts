@@ -82,7 +82,10 @@ export function withClaimSize(manifest: StatefulSetManifest, storage: string): S
   return { ...manifest, spec: { ...manifest.spec, volumeClaimTemplates } };
 }
 
-/** Immutable in the API. It has no owner, because it may have to outlive the cluster. */
+/**
+ * Builds the volume claim template of the members, which cannot be changed in an existing
+ * StatefulSet. Claims have no owner, because they may have to outlive the cluster.
+ */
 export function dataClaim(cluster: RaftCluster): ClaimTemplate {
   const { storage } = cluster.spec;
   return {

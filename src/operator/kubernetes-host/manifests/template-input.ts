@@ -51,9 +51,9 @@ export function isHashOfInput(hash: string | null, input: JsonObject): boolean {
 }
 
 /**
- * Fields of the first release, whose pods carry a hash of them even with their defaults. Never add
- * one: every other field counts only with another value than its default, so that a CRD with a new
- * field changes no hash.
+ * The spec fields of the first release, which are part of a pod's input hash even when they have
+ * their default. Never add a field here. Every other field is only hashed when it differs from its
+ * default, so that a CRD with a new field changes no hash.
  */
 const HASHED_WITH_DEFAULT: ReadonlySet<string> = new Set([
   "spec.imagePullPolicy",
@@ -66,7 +66,10 @@ const HASHED_WITH_DEFAULT: ReadonlySet<string> = new Set([
   "spec.logLevel",
 ]);
 
-/** The value without what the API server filled in for fields that the first release lacked. */
+/**
+ * Removes the fields that have their default value, except those that the first release already had
+ * (`HASHED_WITH_DEFAULT`).
+ */
 function withoutNewDefaults(
   schema: Schema | undefined,
   value: JsonObject,
@@ -120,7 +123,10 @@ function withoutEmpty(input: JsonObject): JsonObject {
   );
 }
 
-/** The same input with every choice of empty fields that a user may have left in it. */
+/**
+ * Returns all equivalent variants of the input, one for each combination of empty fields that a
+ * user may have left in the spec.
+ */
 function spellings(input: JsonObject): readonly JsonObject[] {
   return MAY_BE_EMPTY.reduce<readonly JsonObject[]>(
     (found, [path, empty]) =>
@@ -133,7 +139,10 @@ function spellings(input: JsonObject): readonly JsonObject[] {
   );
 }
 
-/** Removes the field if `by` is undefined. */
+/**
+ * Returns a copy of `value` with the field at the path set to `by`, or removed if `by` is
+ * undefined.
+ */
 function replaced(value: JsonObject, [name, ...rest]: Path, by: unknown): JsonObject {
   const inner = value[name];
   const [next, ...deeper] = rest;
