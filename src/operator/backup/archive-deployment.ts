@@ -63,9 +63,9 @@ export function buildArchiveDeployment(
     readonly isSuspended: boolean;
   },
   present: {
-    /** The result of `startSettingsHash`. */
+    /** A hash of the settings that a pod only reads at its start, from `startSettingsHash`. */
     readonly startSettings: string;
-    /** The Deployment that is to be replaced, or null. */
+    /** The existing Deployment that the new manifest replaces, or null if there is none. */
     readonly found: unknown;
   },
 ): ArchiveDeployment {
@@ -117,8 +117,8 @@ export function buildArchiveDeployment(
     },
     spec: { ...pod, restartPolicy: "Always", tolerations },
   };
-  // The old pod normally works until the new one is ready. But once encryption is asked for, a pod
-  // that writes plaintext must stop, even if the new one cannot start.
+  // The old pod normally keeps working until the new one is ready. But once encryption is turned
+  // on, a pod that writes plaintext must stop, even if the new one cannot start.
   const endsPlaintext = facts.encryption !== undefined && writesPlaintext(present.found);
   const rollingUpdate = { maxSurge: 1, maxUnavailable: endsPlaintext ? 1 : 0 };
   return {

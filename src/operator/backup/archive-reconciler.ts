@@ -101,7 +101,8 @@ export class ArchiveReconciler implements Reconciler {
     }
     await this.#endTrial(cluster, trial, signal);
     if (suspensionStage(cluster) !== null) {
-      // The last stage is requeued too, because only the next reconcile stops the pod.
+      // The last stage of a suspension is requeued too, because only the next reconcile stops the
+      // archive pod.
       return { requeueAfterMs: SUSPENDING_MS };
     }
     return { requeueAfterMs: isAsked ? nextLookMs({ ...report, ...trial }) : null };
@@ -141,7 +142,8 @@ export class ArchiveReconciler implements Reconciler {
       await deleteArchive(cluster, this.#dependencies.client, signal);
       return {};
     }
-    // The folder is recorded first, because only the status shows that a Deployment may exist.
+    // A new folder is written to the status before the Deployment is created, because only the
+    // status shows that a Deployment may exist.
     if (before.folder !== target.folder) {
       const state = target.isSuspended
         ? { reason: "Suspended", message: "the cluster or its backups are suspended" }

@@ -84,7 +84,7 @@ interface Program {
   readonly env?: readonly unknown[];
   readonly mounts: readonly unknown[];
   readonly volumes: readonly unknown[];
-  /** Fields of the container that are added or replaced. */
+  /** Fields that are added to the container's spec, or that replace its defaults. */
   readonly container?: Readonly<Record<string, unknown>>;
 }
 

@@ -196,7 +196,7 @@ export function archiveEvents(before: ArchiveReport, now: ArchiveReport): readon
     action: "Archive",
     message: text,
   });
-  // A pod that has just started does not answer at once.
+  // It is no problem if a pod that has just started does not respond yet.
   const isProblem =
     !HARMLESS.has(reason) && !(reason === "NoAnswer" && before.reason === "Starting");
   const known = new Set(before.gaps?.map(({ from }) => from));

@@ -41,7 +41,8 @@ export function judgeLastUploads(cluster: RaftCluster, facts: Facts): LastUpload
   if (stage === "Finishing") {
     return { report: { ...known, ...FINISHING }, events: [] };
   }
-  // The target stays fixed, so that clients that continue to write cannot move it out of reach.
+  // The target revision stays fixed, so that clients that continue to write cannot keep the archive
+  // from ever reaching it.
   const target = targetRevision ?? (isConnected ? progress?.clusterRevision : undefined);
   const trouble = isConnected ? "" : `; ${seen.message ?? ""}`;
   const message = `the members stop once the archive has their last changes${trouble}`;

@@ -78,7 +78,8 @@ export function isFor({ x509 }: Certificate, name: string): boolean {
   if (isIP(name) !== 0) {
     return x509.checkIP(name) !== undefined;
   }
-  // Only short wildcards such as `*.demo-peers` need the first test: OpenSSL ignores them.
+  // The exact comparison is only needed for short wildcards such as `*.demo-peers`, which OpenSSL
+  // ignores.
   return (
     dnsNamesOf(x509.subjectAltName).includes(name) ||
     x509.checkHost(name, { subject: "never" }) !== undefined

@@ -38,9 +38,11 @@ export interface CertificateState {
 
 export type CertificateStep =
   | { readonly kind: "write"; readonly files: CertificateFiles; readonly why: string }
-  /** Issue a leaf from the desired root, and write it together with `trusted`. */
+  /**
+   * Issue a new certificate from the desired CA, and write it together with the CAs in `trusted`.
+   */
   | { readonly kind: "issue"; readonly trusted: string; readonly why: string }
-  /** `for` continues the sentence "waiting for ...". */
+  /** Nothing can be done yet. `for` continues the sentence "waiting for ...". */
   | { readonly kind: "wait"; readonly for: string }
   | { readonly kind: "done"; readonly renewAtMs: number };
 

@@ -66,7 +66,7 @@ interface Series {
   writtenCount: number;
   writtenAtMs: number;
   queued: boolean;
-  /** Set while a repetition waits for `seriesWriteMs`. */
+  /** The timer that delays the write of a repetition until `seriesWriteMs` has passed, or null. */
   timer: Disposable | null;
 }
 

@@ -150,7 +150,10 @@ export class Informer {
     return this.#objects.has(keyText(key));
   }
 
-  /** Runs until the signal aborts; never rejects before. */
+  /**
+   * Lists and watches until the signal aborts. Failures are retried, so this never rejects before
+   * then.
+   */
   async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       try {
@@ -202,13 +205,13 @@ export class Informer {
     }
   }
 
-  /** Returns when a new list is due. */
+  /** Watches for changes, and returns when the next complete list is due. */
   async #watchUntilRelistDue(signal: AbortSignal): Promise<void> {
     // Spread randomly, so that not all operators list at the same moment after a restart of the API
     // server.
     const relistMs = this.#options.relistMs * (0.8 + 0.2 * this.#random());
-    // Uses our own clock, because a server or proxy that never ends a watch must not prevent the
-    // list.
+    // The deadline uses this process's clock, because a server or proxy that never ends a watch
+    // must not prevent the next list.
     const due = new CallDeadline({ timeoutMs: relistMs }, { parent: signal, clock: this.#clock });
     const relistAtMs = this.#clock.now() + relistMs;
     try {

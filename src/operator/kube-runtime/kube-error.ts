@@ -5,7 +5,7 @@ import { listAt, textAt } from "../../utils/json.ts";
 export interface ApiFailure {
   /** Describes the request for messages, such as `PATCH statefulsets.apps default/demo`. */
   readonly call: string;
-  /** What the call was about, for the error's details. */
+  /** The object or kind that the request was about, for the error's details. */
   readonly what: string;
   readonly status: number;
   /** The body, parsed if it is JSON; usually a `Status` object. */

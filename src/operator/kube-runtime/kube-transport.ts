@@ -10,7 +10,7 @@ import { UserConfig } from "./kubeconfig/user-config.ts";
 
 export interface KubeRequest {
   readonly method: HttpMethod;
-  /** Path and query. */
+  /** The path and query of the request, without the server's address. */
   readonly url: string;
   readonly body?: string;
   readonly contentType?: string;

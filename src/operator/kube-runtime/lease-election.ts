@@ -322,7 +322,8 @@ export class LeaseElection {
       this.#seen = {
         resourceVersion,
         holder: textAt(lease, "spec", "holderIdentity") ?? "",
-        // The duration that its holder promised, if that is longer than ours.
+        // Use the lease duration that the holder has stated, if that is longer than this process's
+        // own.
         durationMs: Math.max(
           this.#options.leaseDurationMs,
           (integerAt(lease, "spec", "leaseDurationSeconds") ?? 0) * 1000,

@@ -54,7 +54,7 @@ export interface WatchedKind {
 }
 
 export interface MainLoopOptions {
-  /** The `controller` label of its metrics. */
+  /** The value of the label `controller` in this loop's metrics. */
   readonly controller: string;
   /** The namespaces to watch. An empty list means all namespaces. */
   readonly namespaces: readonly string[];

@@ -4,7 +4,7 @@ import { onAbort } from "../../utils/on-abort.ts";
 import type { RuntimeMetrics } from "./runtime-metrics.ts";
 
 export interface WorkQueueOptions {
-  /** The `name` label of its metrics. */
+  /** The value of the label `name` in this queue's metrics. */
   readonly name: string;
   /** The delay of a key's first retry, and the longest delay. */
   readonly backoff: BackoffOptions;

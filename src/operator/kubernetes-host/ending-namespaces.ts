@@ -72,7 +72,7 @@ export class EndingNamespaces {
     };
   }
 
-  /** Runs until the signal aborts; never rejects before. */
+  /** Checks the namespaces periodically until the signal aborts, and never rejects before then. */
   async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       const names = new Set(this.#namespaces());

@@ -229,7 +229,8 @@ export class KubernetesNodes {
     try {
       return (await this.#client.list(kind, { namespace: null, ...scope }, signal)).items;
     } catch (error) {
-      // Members then stay where they are, and everything else continues.
+      // Without this information, members stay where they are and the rest of the reconcile
+      // continues.
       if (error instanceof HostError) {
         return null;
       }

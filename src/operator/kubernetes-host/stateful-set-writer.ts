@@ -13,7 +13,7 @@ import { checkUsable, type OwnedObjects } from "./owned-objects.ts";
 import { podRangeOf } from "./pod-range.ts";
 import { templateRefusal } from "./template-refusal.ts";
 
-/** Retry interval while waiting for deletions. */
+/** How soon to retry while waiting for a StatefulSet or volume claims to be deleted. */
 const GONE_RETRY_MS = 1000;
 
 /**

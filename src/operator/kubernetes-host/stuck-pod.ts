@@ -25,7 +25,7 @@ export type KubernetesNodeState = "working" | "silent" | "gone" | "unknown";
  */
 export function whatKeeps(pod: KubeObject, state: KubernetesNodeState): string {
   const held = whatHolds("pod", pod.metadata);
-  // Only a finalizer can keep an object without a grace period.
+  // Once no grace period is left, only a finalizer can keep the pod from being deleted.
   const isOver = (integerAt(pod, "metadata", "deletionGracePeriodSeconds") ?? 0) === 0;
   if (held !== null && isOver) {
     return held;

@@ -39,7 +39,9 @@ export class FileLock {
   }
 
   /**
-   * @throws HostError UNAVAILABLE with the holder's pid if the lock is not free within `waitMs`.
+   * Takes the lock, waiting up to `waitMs` for it.
+   *
+   * @throws HostError UNAVAILABLE with the holder's pid if the lock is not free by then.
    */
   async acquire(options: { readonly waitMs: number; readonly signal: AbortSignal }): Promise<void> {
     await mkdir(this.#folder, { recursive: true, mode: 0o700 });

@@ -69,7 +69,7 @@ export class LocalCertificates implements CertificateStore {
     this.#ca = join(options.folder, "authority");
   }
 
-  /** Whether nodes have ever had a certificate. */
+  /** Whether the nodes of this cluster have ever had a certificate. */
   exist(): boolean {
     return existsSync(certificateFolder(this.#folder));
   }

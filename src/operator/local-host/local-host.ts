@@ -463,7 +463,8 @@ export class LocalHost implements Host {
           firstOrdinal: null,
           image: workload.image,
           upToDate: workload.template.hash === buildTemplate(resource).hash,
-          // Volumes of a deleted cluster may belong to nodes that still require TLS.
+          // Leftover certificates count too, because the volumes of a deleted cluster may belong to
+          // nodes that still require TLS.
           hasCertificates: workload.template.hasCertificates === true || this.certificates.exist(),
           version: null,
           nodeImages: null,

@@ -131,7 +131,11 @@ export class LocalStore {
     });
   }
 
-  /** @throws HostError INVALID if the file is damaged or was written by a newer version. */
+  /**
+   * Reads the state file, and returns an empty state if there is none.
+   *
+   * @throws HostError INVALID if the file is damaged or was written by a newer version.
+   */
   async read(): Promise<LocalState> {
     try {
       return parseState(await readFile(this.#path, "utf8"), this.#path);
@@ -144,9 +148,11 @@ export class LocalStore {
   }
 
   /**
-   * The change is durable when this returns; `change` may throw to write nothing.
+   * Changes the state file under its lock. The change is durable when this returns. If `change`
+   * throws, nothing is written.
    *
-   * @throws HostError UNAVAILABLE if the disk is full, or if others use the file all the time.
+   * @throws HostError UNAVAILABLE if the disk is full, or if other processes keep the lock too
+   * long.
    */
   change(
     change: (state: LocalState) => LocalState | Promise<LocalState>,

@@ -35,7 +35,11 @@ const FIRST = 20_000;
 const LAST = 29_999;
 const TRIES_MAX = 200;
 
-/** @throws HostError UNAVAILABLE if no free ports are found. */
+/**
+ * Chooses and reserves four free ports for a new member.
+ *
+ * @throws HostError UNAVAILABLE if no free ports are found.
+ */
 export async function choosePorts({ taken, client }: PortRequest): Promise<PortSet> {
   const chosen = new Set<number>();
   if (client !== null && !taken.has(client) && (await take(client))) {

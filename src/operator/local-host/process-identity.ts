@@ -5,7 +5,9 @@ import { errorCode } from "../../utils/thrown.ts";
 /** Identifies a process by more than its pid, which the system soon reuses. */
 export interface ProcessIdentity {
   readonly pid: number;
-  /** Its start time as the operating system prints it; only compared, never parsed. */
+  /**
+   * The process's start time as the operating system prints it. It is only compared, never parsed.
+   */
   readonly startTime: string;
 }
 

@@ -39,7 +39,9 @@ export class UserConfig extends KubeConfig {
    */
   #token: string | undefined;
 
-  /** @throws TypeError for a field of the wrong type. */
+  /**
+   * Builds the client's configuration. @throws TypeError if a kubeconfig field has the wrong type.
+   */
   constructor({ context, namespace, cluster, user: entry, proxy }: UserConfigEntries) {
     super();
     const server = textField(cluster, "server") ?? "";

@@ -28,7 +28,7 @@ export interface ClusterResources {
 export function buildResources(
   cluster: RaftCluster,
   workload: Pick<WorkloadRequest, "size" | "firstOrdinal" | "image" | "minAvailable">,
-  /** Null if the operator runs outside of Kubernetes. */
+  /** The namespace of the operator's pods, or null if the operator runs outside of Kubernetes. */
   operatorNamespace: string | null = null,
 ): ClusterResources {
   const { networkPolicy } = cluster.spec;
