@@ -24,7 +24,7 @@ const REFUSAL =
   "this program contains no node and no RocksDB: install the package with npm for this command";
 
 /** A module whose one function refuses the command that it would run. */
-const refusing = (name) => `import { CliError } from "./cli-error.ts";
+const refusing = (name) => `import { CliError } from "../shell/cli-error.ts";
 export function ${name}() { throw new CliError(${JSON.stringify(REFUSAL)}, 78); }`;
 
 /** Instead of modules that look for files of the package. */
