@@ -7,7 +7,7 @@ import {
   type SourceConnection,
   SourceError,
 } from "../../../backup/archive/change-source.ts";
-import { etcdserverpb, raft } from "../../../gen/proto.js";
+import { raft } from "../../../gen/proto.js";
 import { RPC_CODE } from "../../../grpc/rpc-error.ts";
 import { clientMethod, isCallError } from "../../../grpc/unary-client.ts";
 import { HostError } from "../../../operator/crd/host-error.ts";
@@ -21,6 +21,7 @@ import { clientTarget } from "../connect/client-target.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { isInKubernetes } from "../shell/in-kubernetes.ts";
 import { KvClient, type KvClientOptions } from "../connect/kv-client.ts";
+import { LEASES } from "../connect/etcd-methods.ts";
 import type { PinnedConnection } from "../connect/pinned-connection.ts";
 import { askHash, saveBackup } from "../snapshot/save-backup.ts";
 import { clusterOfSnapshot } from "../snapshot/snapshot-cluster.ts";
@@ -30,13 +31,6 @@ const OBSERVE = clientMethod<raft.v1.ObserveRequest.$Shape, raft.v1.ObserveRespo
   "Observe",
   { request: raft.v1.ObserveRequest, response: raft.v1.ObserveResponse },
 );
-const LEASES = clientMethod<
-  etcdserverpb.LeaseLeasesRequest.$Shape,
-  etcdserverpb.LeaseLeasesResponse
->("etcdserverpb.Lease", "LeaseLeases", {
-  request: etcdserverpb.LeaseLeasesRequest,
-  response: etcdserverpb.LeaseLeasesResponse,
-});
 /** Enough for a list of millions of leases. */
 const LEASES_MAX_MS = 30_000;
 /** A member that takes longer is left for another one, well before ten seconds are lost. */

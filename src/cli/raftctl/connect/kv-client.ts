@@ -3,7 +3,6 @@ import { etcdserverpb } from "../../../gen/proto.js";
 import {
   type ClientMethod,
   callUnary,
-  clientMethod,
   isCallError,
   tokenMetadata,
   type ChannelSecurity,
@@ -14,6 +13,7 @@ import { EXIT_CODE } from "../../exit-codes.ts";
 import { callFailed, isOtherMachine, mayAskAnother } from "./call-failure.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { connectionProblem } from "./connection-problem.ts";
+import { ALARM, AUTHENTICATE, COMPACT, DELETE, PUT, RANGE, TXN } from "./etcd-methods.ts";
 import type { Login } from "./login.ts";
 import { PinnedConnection } from "./pinned-connection.ts";
 import { onAbort } from "../../../utils/on-abort.ts";
@@ -55,67 +55,8 @@ const ANSWER_BYTES_MAX = 256 * 1024 * 1024;
 /** The keepalive pings are half as far apart; etcd accepts one every 5 seconds. */
 const SILENCE_MAX_MS = 10_000;
 
-interface Method<Request, Response> extends ClientMethod<Request, Response> {
-  readonly writes: boolean;
-}
-
-function kvMethod<Request, Response>(
-  name: string,
-  facts: Parameters<typeof clientMethod<Request, Response>>[2] & { readonly writes: boolean },
-): Method<Request, Response> {
-  return { ...clientMethod("etcdserverpb.KV", name, facts), writes: facts.writes };
-}
-
-const PUT: Method<etcdserverpb.IPutRequest, etcdserverpb.PutResponse> = kvMethod("Put", {
-  request: etcdserverpb.PutRequest,
-  response: etcdserverpb.PutResponse,
-  writes: true,
-});
-const RANGE: Method<etcdserverpb.IRangeRequest, etcdserverpb.RangeResponse> = kvMethod("Range", {
-  request: etcdserverpb.RangeRequest,
-  response: etcdserverpb.RangeResponse,
-  writes: false,
-});
-const DELETE: Method<etcdserverpb.IDeleteRangeRequest, etcdserverpb.DeleteRangeResponse> = kvMethod(
-  "DeleteRange",
-  {
-    request: etcdserverpb.DeleteRangeRequest,
-    response: etcdserverpb.DeleteRangeResponse,
-    writes: true,
-  },
-);
-const TXN: Method<etcdserverpb.ITxnRequest, etcdserverpb.TxnResponse> = kvMethod("Txn", {
-  request: etcdserverpb.TxnRequest,
-  response: etcdserverpb.TxnResponse,
-  writes: true,
-});
-const COMPACT: Method<etcdserverpb.ICompactionRequest, etcdserverpb.CompactionResponse> = kvMethod(
-  "Compact",
-  {
-    request: etcdserverpb.CompactionRequest,
-    response: etcdserverpb.CompactionResponse,
-    writes: true,
-  },
-);
-
-const ALARM: Method<etcdserverpb.IAlarmRequest, etcdserverpb.AlarmResponse> = {
-  ...clientMethod("etcdserverpb.Maintenance", "Alarm", {
-    request: etcdserverpb.AlarmRequest,
-    response: etcdserverpb.AlarmResponse,
-  }),
-  writes: false,
-};
-
-const AUTHENTICATE: Method<
-  etcdserverpb.AuthenticateRequest.$Shape,
-  etcdserverpb.AuthenticateResponse
-> = {
-  ...clientMethod("etcdserverpb.Auth", "Authenticate", {
-    request: etcdserverpb.AuthenticateRequest,
-    response: etcdserverpb.AuthenticateResponse,
-  }),
-  writes: false,
-};
+/** The methods that change data. They are never retried if their response is lost. */
+const WRITES: ReadonlySet<unknown> = new Set([PUT, DELETE, TXN, COMPACT]);
 
 /**
  * A client for the parts of the etcd v3 key-value API that the commands need. A write is sent to
@@ -263,7 +204,7 @@ export class KvClient {
   }
 
   async #call<Request, Response>(
-    method: Method<Request, Response>,
+    method: ClientMethod<Request, Response>,
     request: Request,
   ): Promise<Response> {
     const deadline = Date.now() + this.#options.timeoutMs;
@@ -276,10 +217,10 @@ export class KvClient {
         throw failure ?? (await this.unreachable());
       }
       const { client, endpoint } = connection;
-      let step: { readonly name: string; readonly writes: boolean } = AUTHENTICATE;
+      let step = { name: AUTHENTICATE.name, writes: false };
       try {
         const metadata = await this.#logIn(client, deadline);
-        step = method;
+        step = { name: method.name, writes: WRITES.has(method) };
         return await callUnary(client, { method, request, deadline, signal, metadata });
       } catch (error) {
         if (!isCallError(error)) {

@@ -1,22 +1,10 @@
-import { etcdserverpb } from "../../../gen/proto.js";
-import { clientMethod } from "../../../grpc/unary-client.ts";
 import { ConfigurationError } from "../../../process/process-outcome.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import { type LongRead, readFromAnyMember, UnusableDataError } from "../connect/any-member.ts";
 import { isOtherMachine } from "../connect/call-failure.ts";
 import { CliError } from "../shell/cli-error.ts";
+import { RANGE, SNAPSHOT } from "../connect/etcd-methods.ts";
 import type { PinnedConnection } from "../connect/pinned-connection.ts";
-
-const RANGE = clientMethod<etcdserverpb.IRangeRequest, etcdserverpb.RangeResponse>(
-  "etcdserverpb.KV",
-  "Range",
-  { request: etcdserverpb.RangeRequest, response: etcdserverpb.RangeResponse },
-);
-const SNAPSHOT = clientMethod<etcdserverpb.SnapshotRequest.$Shape, etcdserverpb.SnapshotResponse>(
-  "etcdserverpb.Maintenance",
-  "Snapshot",
-  { request: etcdserverpb.SnapshotRequest, response: etcdserverpb.SnapshotResponse },
-);
 
 export interface SnapshotRequest
   extends Pick<LongRead<unknown, unknown>, "options" | "note" | "roundPausesMs"> {

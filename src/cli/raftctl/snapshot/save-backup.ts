@@ -3,8 +3,6 @@ import { onePiece } from "../../../backup/backup-destination.ts";
 import { BackupError } from "../../../backup/backup-error.ts";
 import { writeHash } from "../../../backup/snapshot-hash.ts";
 import { REWOUND_SUFFIX, snapshotName, storedNames } from "../../../backup/snapshot-names.ts";
-import { etcdserverpb } from "../../../gen/proto.js";
-import { clientMethod } from "../../../grpc/unary-client.ts";
 import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
 import {
   readSnapshotStream,
@@ -12,16 +10,12 @@ import {
 } from "../../../snapshot-files/snapshot-stream.ts";
 import { errorText } from "../../../utils/thrown.ts";
 import { CliError } from "../shell/cli-error.ts";
+import { HASH_KV } from "../connect/etcd-methods.ts";
 import type { PinnedConnection } from "../connect/pinned-connection.ts";
 import { currentRevision, saveFromAnyMember, type SnapshotRequest } from "./member-snapshot.ts";
 import { type SnapshotObject, writeChecked } from "./snapshot-destination.ts";
 import { readObject } from "./snapshot-status.ts";
 
-const HASH_KV = clientMethod<etcdserverpb.HashKVRequest.$Shape, etcdserverpb.HashKVResponse>(
-  "etcdserverpb.Maintenance",
-  "HashKV",
-  { request: etcdserverpb.HashKVRequest, response: etcdserverpb.HashKVResponse },
-);
 /** The member reads all keys, as for the snapshot. */
 const HASH_MAX_MS = 3_600_000;
 

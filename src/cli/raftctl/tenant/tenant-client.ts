@@ -4,9 +4,9 @@ import {
   RESTORE_FACTS_TRAILER,
   type RestoreFacts,
 } from "../../../api/tenants/restore-facts.ts";
-import { etcdserverpb as pb, mvccpb } from "../../../gen/proto.js";
+import { type etcdserverpb as pb, mvccpb } from "../../../gen/proto.js";
 import { RPC_CODE } from "../../../grpc/rpc-error.ts";
-import { clientMethod, isCallError } from "../../../grpc/unary-client.ts";
+import { isCallError } from "../../../grpc/unary-client.ts";
 import type { TenantState } from "../../../snapshot-files/tenant-snapshot.ts";
 import type { Int64 } from "../../../utils/bytes.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
@@ -16,56 +16,21 @@ import { clientTarget } from "../connect/client-target.ts";
 import { usage } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { KvClient } from "../connect/kv-client.ts";
+import {
+  DELETE,
+  GRANT,
+  KEEP_ALIVE,
+  LEASES,
+  PUT,
+  RANGE,
+  RANGE_STREAM,
+  REVOKE,
+  STATUS,
+  TIME_TO_LIVE,
+  TXN,
+} from "../connect/etcd-methods.ts";
 import type { PinnedConnection } from "../connect/pinned-connection.ts";
 import type { TenantChange } from "./tenant-difference.ts";
-
-const [KV, LEASE] = ["etcdserverpb.KV", "etcdserverpb.Lease"];
-const RANGE = clientMethod<pb.IRangeRequest, pb.RangeResponse>(KV, "Range", {
-  request: pb.RangeRequest,
-  response: pb.RangeResponse,
-});
-const RANGE_STREAM = clientMethod<pb.IRangeRequest, pb.RangeStreamResponse>(KV, "RangeStream", {
-  request: pb.RangeRequest,
-  response: pb.RangeStreamResponse,
-});
-const DELETE = clientMethod<pb.IDeleteRangeRequest, pb.DeleteRangeResponse>(KV, "DeleteRange", {
-  request: pb.DeleteRangeRequest,
-  response: pb.DeleteRangeResponse,
-});
-const PUT = clientMethod<pb.IPutRequest, pb.PutResponse>(KV, "Put", {
-  request: pb.PutRequest,
-  response: pb.PutResponse,
-});
-const STATUS = clientMethod<object, pb.StatusResponse>("etcdserverpb.Maintenance", "Status", {
-  request: pb.StatusRequest,
-  response: pb.StatusResponse,
-});
-const KEEP_ALIVE = clientMethod<pb.ILeaseKeepAliveRequest, pb.LeaseKeepAliveResponse>(
-  LEASE,
-  "LeaseKeepAlive",
-  { request: pb.LeaseKeepAliveRequest, response: pb.LeaseKeepAliveResponse },
-);
-const TXN = clientMethod<pb.ITxnRequest, pb.TxnResponse>(KV, "Txn", {
-  request: pb.TxnRequest,
-  response: pb.TxnResponse,
-});
-const LEASES = clientMethod<object, pb.LeaseLeasesResponse>(LEASE, "LeaseLeases", {
-  request: pb.LeaseLeasesRequest,
-  response: pb.LeaseLeasesResponse,
-});
-const TIME_TO_LIVE = clientMethod<pb.ILeaseTimeToLiveRequest, pb.LeaseTimeToLiveResponse>(
-  LEASE,
-  "LeaseTimeToLive",
-  { request: pb.LeaseTimeToLiveRequest, response: pb.LeaseTimeToLiveResponse },
-);
-const GRANT = clientMethod<pb.ILeaseGrantRequest, pb.LeaseGrantResponse>(LEASE, "LeaseGrant", {
-  request: pb.LeaseGrantRequest,
-  response: pb.LeaseGrantResponse,
-});
-const REVOKE = clientMethod<pb.ILeaseRevokeRequest, pb.LeaseRevokeResponse>(LEASE, "LeaseRevoke", {
-  request: pb.LeaseRevokeRequest,
-  response: pb.LeaseRevokeResponse,
-});
 
 const ALL = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
 /** Only this many lease calls run at once, so that other tenants are not delayed. */
