@@ -12,9 +12,8 @@ const WRONG = "?";
 
 register();
 const { NODE_OPTION_SPECS, parseNodeOptions } = await import("../src/process/options.ts");
-const { ALIASES, COMMAND_NAMES, COMMANDS, KUBECTL_OPTIONS, OPTIONS } = await import(
-  "../src/cli/raftctl/shell/commands.ts"
-);
+const { COMMANDS } = await import("../src/cli/raftctl/commands.ts");
+const { KUBECTL_OPTIONS, OPTIONS } = await import("../src/cli/raftctl/shell/options.ts");
 const { environmentName } = await import("../src/process/option-reader.ts");
 const { createEtcdRegistry } = await import("../src/api/gateway/etcd-metrics.ts");
 const { CallMetrics } = await import("../src/grpc/call-metrics.ts");
@@ -61,8 +60,8 @@ function optionsPage() {
 
 /** Options that many commands share, and that the page lists once. */
 const OPTION_SETS = Object.entries({
-  client: COMMANDS["kv put"].options,
-  admin: COMMANDS["member list"].options,
+  client: COMMANDS.find(({ name }) => name === "kv put").options,
+  admin: COMMANDS.find(({ name }) => name === "member list").options,
   kubectl: KUBECTL_OPTIONS,
 });
 
@@ -73,8 +72,7 @@ function optionNames(options, sets) {
 }
 
 function raftctlPart() {
-  const commands = COMMAND_NAMES.map((name) => {
-    const { usage, options, summary } = COMMANDS[name];
+  const commands = COMMANDS.map(({ name, usage, options, summary }) => {
     return listItem(`${name} ${usage}`.trimEnd(), [optionNames(options, OPTION_SETS)], summary);
   });
   const sets = OPTION_SETS.map(
@@ -86,7 +84,9 @@ function raftctlPart() {
       const { short, placeholder = "", help } = OPTIONS[name];
       return listItem(`--${name} ${placeholder}`.trimEnd(), [short && `\`-${short}\``], help);
     });
-  const aliases = Object.entries(ALIASES).map(([alias, name]) => `\`${alias}\` is \`${name}\``);
+  const aliases = COMMANDS.filter(({ alias }) => alias !== undefined).map(
+    ({ alias, name }) => `\`${alias}\` is \`${name}\``,
+  );
   return [
     commands.join("\n"),
     `As in etcdctl, ${aliases.join(", ")}. [Exit codes](../using/errors.md#exit-codes). Shared options:`,

@@ -3,7 +3,7 @@ import {
   loadClusterConfig,
 } from "../../../operator/kube-runtime/cluster-config.ts";
 import type { Command } from "../shell/command-line.ts";
-import { KUBECTL_OPTIONS } from "../shell/commands.ts";
+import { KUBECTL_OPTIONS } from "../shell/options.ts";
 
 /**
  * How to reach Kubernetes, by the same options as kubectl. Without one it is what kubectl would

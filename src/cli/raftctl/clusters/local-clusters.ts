@@ -19,7 +19,6 @@ import { EXIT_CODE } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import type { Command } from "../shell/command-line.ts";
 import { usage } from "../shell/command-line.ts";
-import { COMMANDS } from "../shell/commands.ts";
 import { hintLine } from "../shell/context.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { quoteWord } from "../shell/invocation.ts";
@@ -190,12 +189,12 @@ async function choose(
 
 /** What to do for a command that needs a cluster; nothing for one that ends a cluster. */
 function noneAdvice(context: ChoiceContext): string {
-  const { name } = context.command;
+  const { name, spec } = context.command;
   if (name === "local stop") {
     return ": there is nothing to stop";
   }
   const place = (["endpoint", "admin-endpoint"] as const).find((option) =>
-    COMMANDS[name].options.includes(option),
+    spec.options.includes(option),
   );
   if (context.environment["KUBERNETES_SERVICE_HOST"] !== undefined && place !== undefined) {
     const [suffix, port] =

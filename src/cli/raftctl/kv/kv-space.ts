@@ -2,7 +2,7 @@ import { RPC_CODE } from "../../../grpc/rpc-error.ts";
 import { isCallError } from "../../../grpc/unary-client.ts";
 import { CliError } from "../shell/cli-error.ts";
 import type { Command } from "../shell/command-line.ts";
-import { KUBECTL_OPTIONS } from "../shell/commands.ts";
+import { KUBECTL_OPTIONS } from "../shell/options.ts";
 import { givenOptions, hintLine } from "../shell/context.ts";
 import type { CommandContext } from "../shell/context.ts";
 import type { KvClient } from "../connect/kv-client.ts";

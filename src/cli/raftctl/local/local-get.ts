@@ -1,14 +1,8 @@
-import { setTimeout as sleep } from "node:timers/promises";
-import { AdminClient } from "../../../operator/facts/admin-client.ts";
 import type { ConditionType, RaftCluster } from "../../../operator/crd/api-types.ts";
 import type { ClusterKey } from "../../../operator/crd/names.ts";
-import { clusterFolder, hasVolumes, runLock } from "../../../operator/local-host/local-host.ts";
-import { LocalOperator } from "../../../operator/local-operator.ts";
-import { LocalStore } from "../../../operator/local-host/local-store.ts";
-import { SILENT_LOGGER } from "../../../utils/logger.ts";
+import { clusterFolder } from "../../../operator/local-host/local-host.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
-import { timeoutSeconds } from "../shell/command-line.ts";
 import { hintLine } from "../shell/context.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { quoteWord } from "../shell/invocation.ts";
@@ -24,10 +18,8 @@ import {
 } from "../clusters/local-clusters.ts";
 import type { LocalCluster } from "../clusters/local-clusters.ts";
 import { findTroubles, troubleSentence } from "../status/local-trouble.ts";
-import { nodeEnvironment } from "../shell/node-command.ts";
 import { table } from "../shell/terminal.ts";
 
-const POLL_MS = 100;
 const HEAD = [
   "NAME",
   "READY",
@@ -125,7 +117,7 @@ function isUnsupervised({ unsupervisedPids }: LocalCluster): boolean {
 }
 
 /** Says where the kept data is, and the two ways to continue. */
-function keptSentence(
+export function keptSentence(
   context: CommandContext,
   { root, key }: { readonly root: string; readonly key: ClusterKey },
 ): string {
@@ -138,72 +130,7 @@ export function conditionStatus(resource: RaftCluster, type: ConditionType): str
   return resource.status?.conditions?.find((one) => one.type === type)?.status ?? "Unknown";
 }
 
-export async function localDelete(context: CommandContext): Promise<ExitCode> {
-  const { command, terminal, environment, signal } = context;
-  const root = rootFolder(command, environment);
-  const [name = ""] = command.arguments;
-  const key = { namespace: namespaceOf(command), name };
-  const { resource } = await requireCluster(context, { root, key });
-  const timeout = timeoutSeconds(command);
-  const store = new LocalStore({ folder: clusterFolder(root, key) });
-  await store.requestDeletion(Date.now(), signal);
-  if (!command.flags.has("no-wait")) {
-    await finishDeletion(context, { root, key, timeoutMs: timeout * 1000 });
-  }
-  const retains = resource.spec.storage.retentionPolicy.whenDeleted === "Retain";
-  // A cluster that never ran has no data to keep.
-  const keeps = retains && (await hasVolumes(clusterFolder(root, key), key));
-  const verb = command.flags.has("no-wait") ? "is being deleted" : "deleted";
-  terminal.out(
-    keeps
-      ? `${name} ${verb}; ${keptSentence(context, { root, key })}`
-      : `${name} ${verb}${retains ? "" : ", with its volumes"}`,
-  );
-  return EXIT_CODE.ok;
-}
-
-/** Waits for the program that runs the cluster to delete it, or does so itself if there is none. */
-async function finishDeletion(
-  context: CommandContext,
-  request: { readonly root: string; readonly key: ClusterKey; readonly timeoutMs: number },
-): Promise<void> {
-  const { root, key, timeoutMs } = request;
-  const deadline = AbortSignal.timeout(timeoutMs);
-  const signal = AbortSignal.any([context.signal, deadline]);
-  while (!signal.aborted && (await readCluster(root, key)) !== null) {
-    if ((await runLock(clusterFolder(root, key)).holder()) === null) {
-      await deletingOperator(context, { root, key }).run(signal);
-    } else {
-      await sleep(POLL_MS);
-    }
-  }
-  if ((await readCluster(root, key)) !== null) {
-    context.signal.throwIfAborted();
-    throw new CliError(
-      `${key.name} is not deleted after ${timeoutMs / 1000} seconds: run the command again to continue`,
-      EXIT_CODE.unavailable,
-    );
-  }
-}
-
-function deletingOperator(
-  context: CommandContext,
-  place: { readonly root: string; readonly key: ClusterKey },
-): LocalOperator {
-  const { nodeCommand, clock, environment } = context;
-  return new LocalOperator(
-    { ...place, nodeCommand, nodeEnvironment: nodeEnvironment(environment), stopGraceMs: 10_000 },
-    {
-      admin: new AdminClient(),
-      clock,
-      logger: SILENT_LOGGER,
-      now: Date.now,
-      event: () => undefined,
-    },
-  );
-}
-
-async function requireCluster(
+export async function requireCluster(
   context: CommandContext,
   { root, key }: { readonly root: string; readonly key: ClusterKey },
 ): Promise<LocalCluster> {

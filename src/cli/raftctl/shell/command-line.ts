@@ -2,25 +2,32 @@ import { parseArgs } from "node:util";
 import { closestWord } from "../../../utils/closest-word.ts";
 import { EXIT_CODE } from "../../exit-codes.ts";
 import { CliError } from "./cli-error.ts";
-import { commandHelp, helpText, isIn } from "./command-help.ts";
+import { commandHelp, helpText } from "./command-help.ts";
 import { unknownCommand } from "./unknown-command.ts";
-import { ALIASES, COMMAND_NAMES, COMMANDS, KUBECTL_OPTIONS, OPTIONS } from "./commands.ts";
-import type { CommandName, CommandSpec, OptionName } from "./commands.ts";
+import { type CommandSpec, commandsIn, type Program } from "./command-spec.ts";
+import { KUBECTL_OPTIONS, type OptionName, OPTIONS } from "./options.ts";
 
-export interface Command {
-  readonly name: CommandName;
+const DEFAULT_TIMEOUT_SECONDS = 10;
+
+/** A command with the arguments and options that the user gave. */
+export interface Command<Spec extends CommandSpec = CommandSpec> {
+  readonly name: string;
+  readonly spec: Spec;
   readonly arguments: readonly string[];
   readonly flags: ReadonlySet<OptionName>;
   readonly values: ReadonlyMap<OptionName, string>;
 }
 
-export type CommandLine =
+export type CommandLine<Spec extends CommandSpec> =
   | { readonly kind: "help"; readonly text: string }
   | { readonly kind: "version" }
-  | { readonly kind: "command"; readonly command: Command };
+  | { readonly kind: "command"; readonly command: Command<Spec> };
 
 /** @throws CliError with a sentence for each invalid argument. */
-export function parseCommandLine(args: readonly string[], program: string): CommandLine {
+export function parseCommandLine<Spec extends CommandSpec>(
+  args: readonly string[],
+  program: Program<Spec>,
+): CommandLine<Spec> {
   const { leading, rest: words } = splitLeadingOptions(args);
   const isHelp = HELP.has(words[0] ?? "--help") || leading.some((option) => HELP.has(option));
   if (isHelp) {
@@ -35,31 +42,26 @@ export function parseCommandLine(args: readonly string[], program: string): Comm
   if (words[0] === "--version" || words[0] === "version") {
     return { kind: "version" };
   }
-  const found = findCommand(words);
+  const found = findCommand(words, program);
   if (found === null) {
     const [group = "", next = ""] = words;
-    if (isGroup(group) && HELP.has(next)) {
+    if (isGroup(group, program) && HELP.has(next)) {
       return { kind: "help", text: helpText(program, group) };
     }
-    throw unknownCommand(words, { program, usage });
+    throw unknownCommand(words, { ...program, usage });
   }
-  const { name, rest } = found;
-  const spec = COMMANDS[name];
-  const { values, positionals } = parseOptions({
-    name,
-    spec,
-    rest: [...leading, ...rest],
-    program,
-  });
+  const { spec, rest } = found;
+  const { values, positionals } = parseOptions([...leading, ...rest], spec, program);
   if (values["help"] === true) {
-    return { kind: "help", text: commandHelp(name, program) };
+    return { kind: "help", text: commandHelp(spec, program.invocation) };
   }
-  requireArguments({ name, positionals, program });
+  checkArguments(positionals, spec, program);
   const names = spec.options;
   return {
     kind: "command",
     command: {
-      name,
+      name: spec.name,
+      spec,
       arguments: positionals,
       flags: new Set(names.filter((option) => values[option] === true)),
       values: new Map(
@@ -93,52 +95,46 @@ function splitLeadingOptions(args: readonly string[]): {
   return { leading: args.slice(0, at), rest: args.slice(at) };
 }
 
-function findCommand(
+function findCommand<Spec extends CommandSpec>(
   words: readonly string[],
-): { readonly name: CommandName; readonly rest: readonly string[] } | null {
-  const [first = ""] = words;
-  const alias = Object.hasOwn(ALIASES, first) ? ALIASES[first] : undefined;
-  if (alias !== undefined) {
-    return { name: alias, rest: words.slice(1) };
+  { commands }: Program<Spec>,
+): { readonly spec: Spec; readonly rest: readonly string[] } | null {
+  for (const spec of commands) {
+    const name = spec.alias !== undefined && spec.alias === words[0] ? spec.alias : spec.name;
+    const parts = name.split(" ");
+    if (parts.every((word, at) => words[at] === word)) {
+      return { spec, rest: words.slice(parts.length) };
+    }
   }
-  const name = COMMAND_NAMES.find((candidate) =>
-    candidate.split(" ").every((word, at) => words[at] === word),
-  );
-  return name === undefined ? null : { name, rest: words.slice(name.split(" ").length) };
+  return null;
 }
 
-function isGroup(word: string): boolean {
-  return COMMAND_NAMES.some((name) => isIn(name, word));
+function isGroup(word: string, { commands }: Program): boolean {
+  return commandsIn(commands, word).length > 0;
 }
 
 /** `help`, `help kv` and `help kv put`. */
-function helpOn(words: readonly string[], program: string): string {
+function helpOn(words: readonly string[], program: Program): string {
   const [group = ""] = words;
-  const found = findCommand(words);
+  const found = findCommand(words, program);
   if (found !== null) {
-    return commandHelp(found.name, program);
+    return commandHelp(found.spec, program.invocation);
   }
-  if (words.length > 0 && !isGroup(group)) {
-    throw unknownCommand(words, { program, usage });
+  if (words.length > 0 && !isGroup(group, program)) {
+    throw unknownCommand(words, { ...program, usage });
   }
   return helpText(program, words.length === 0 ? undefined : group);
 }
 
-function requireArguments(given: {
-  readonly name: CommandName;
-  readonly positionals: readonly string[];
-  readonly program: string;
-}): void {
-  const { name, positionals, program } = given;
-  const spec = COMMANDS[name];
+function checkArguments(positionals: readonly string[], spec: CommandSpec, program: Program): void {
   const { min, max } = spec.arguments;
   if (positionals.length >= min && positionals.length <= max) {
     return;
   }
   const count = positionals.length;
-  const hint = name === "kv put" && count > max ? ": write a value with spaces in quotes" : "";
+  const hint = spec.name === "kv put" && count > max ? ": write a value with spaces in quotes" : "";
   throw usage(
-    `${program} ${name} takes ${spec.usage === "" ? "no argument" : spec.usage}, found ${count} argument${count === 1 ? "" : "s"}${hint}`,
+    `${program.invocation} ${spec.name} takes ${spec.usage === "" ? "no argument" : spec.usage}, found ${count} argument${count === 1 ? "" : "s"}${hint}`,
   );
 }
 
@@ -163,8 +159,7 @@ export function integerOption(
 
 /** The value of `--timeout`; commands that wait for processes have a longer default. */
 export function timeoutSeconds(command: Command): number {
-  const isSlow = command.name === "check" || command.name.startsWith("local ");
-  const otherwise = command.name === "recover" ? 600 : isSlow ? 120 : 10;
+  const otherwise = command.spec.timeoutSeconds ?? DEFAULT_TIMEOUT_SECONDS;
   return integerOption(command, "timeout", { min: 1, max: 3600, otherwise });
 }
 
@@ -187,16 +182,14 @@ export function usage(message: string): CliError {
   return new CliError(message, EXIT_CODE.usage);
 }
 
-function parseOptions(request: {
-  readonly name: CommandName;
-  readonly spec: CommandSpec;
-  readonly rest: readonly string[];
-  readonly program: string;
-}): {
+function parseOptions(
+  rest: readonly string[],
+  spec: CommandSpec,
+  program: Program,
+): {
   readonly values: Readonly<Record<string, unknown>>;
   readonly positionals: readonly string[];
 } {
-  const { name, spec, rest, program } = request;
   const options = Object.fromEntries(
     spec.options.map((option) => {
       const { type, short } = OPTIONS[option];
@@ -223,12 +216,14 @@ function parseOptions(request: {
     if (error instanceof TypeError) {
       const unknown = /^Unknown option '([^']*)'/.exec(error.message)?.[1];
       const message =
-        unknown === undefined
-          ? invalidValue(error.message)
-          : unknownOption(unknown, { name, options: spec.options });
-      throw new CliError(`${message}; see ${program} ${name} --help`, EXIT_CODE.usage, {
-        cause: error,
-      });
+        unknown === undefined ? invalidValue(error.message) : unknownOption(unknown, spec, program);
+      throw new CliError(
+        `${message}; see ${program.invocation} ${spec.name} --help`,
+        EXIT_CODE.usage,
+        {
+          cause: error,
+        },
+      );
     }
     throw error;
   }
@@ -279,7 +274,8 @@ const ETCDCTL_OPTIONS: Readonly<Record<string, OptionName>> = {
 
 function unknownOption(
   typed: string,
-  { name, options }: { readonly name: CommandName; readonly options: readonly OptionName[] },
+  { name, options }: CommandSpec,
+  { commands }: Program,
 ): string {
   if (/^-\d/.test(typed)) {
     return `unknown option ${typed}: write -- before arguments that begin with a dash`;
@@ -291,11 +287,11 @@ function unknownOption(
   if (KUBECTL_OPTIONS.some((option) => option === word || typed === `-${OPTIONS[option].short}`)) {
     return `${name} does not connect to Kubernetes, so it has no option ${typed}`;
   }
-  const [owner, anotherOwner] = COMMAND_NAMES.filter((name) =>
-    COMMANDS[name].options.some((option) => option === word),
+  const [owner, anotherOwner] = commands.filter((spec) =>
+    spec.options.some((option) => option === word),
   );
   if (owner !== undefined && anotherOwner === undefined) {
-    return `unknown option ${typed}: it belongs to ${owner}`;
+    return `unknown option ${typed}: it belongs to ${owner.name}`;
   }
   const other = Object.hasOwn(ETCDCTL_OPTIONS, typed) ? ETCDCTL_OPTIONS[typed] : undefined;
   const meant = other !== undefined && options.includes(other) ? other : closestWord(word, options);

@@ -1,6 +1,6 @@
 import type { Clock } from "../../../utils/clock.ts";
 import type { Command } from "./command-line.ts";
-import { KUBECTL_OPTIONS, type OptionName } from "./commands.ts";
+import { KUBECTL_OPTIONS, type OptionName } from "./options.ts";
 import { quoteWord } from "./invocation.ts";
 import type { OwnNode } from "./own-node.ts";
 import type { Terminal } from "./terminal.ts";

@@ -1,5 +1,5 @@
 import { usage } from "./command-line.ts";
-import { KUBECTL_OPTIONS } from "./commands.ts";
+import { KUBECTL_OPTIONS } from "./options.ts";
 import type { CommandContext } from "./context.ts";
 
 /** With one of these options the user does not mean a cluster in Kubernetes. */

@@ -1,7 +1,7 @@
 import { assertNever } from "../../../utils/assert.ts";
 import type { ClusterView } from "./cluster-view.ts";
 import { type CommandContext, givenOptions } from "../shell/context.ts";
-import { KUBECTL_OPTIONS } from "../shell/commands.ts";
+import { KUBECTL_OPTIONS } from "../shell/options.ts";
 import { isInKubernetes } from "../shell/in-kubernetes.ts";
 import { quotedBytes } from "../shell/printable.ts";
 import { differenceSentence, newestComparison, stillDiffers } from "./differences.ts";

@@ -26,28 +26,8 @@ export async function tenantSave(context: CommandContext): Promise<ExitCode> {
   }
 }
 
-export async function tenantExport(context: CommandContext): Promise<ExitCode> {
-  const { command } = context;
-  const [name = "", path = ""] = command.arguments;
-  try {
-    using output = await SnapshotOutput.open(context, path, { replaces: false });
-    const revision = await withSnapshotOf(context, name, async (snapshot) => {
-      await output.export(snapshot);
-      return snapshot.revision;
-    });
-    output.print(
-      command.flags.has("json")
-        ? JSON.stringify({ path, revision })
-        : `${path} is a snapshot of an etcd with the keys of ${name} at revision ${revision}`,
-    );
-    return EXIT_CODE.ok;
-  } catch (error) {
-    throw asCliError(error, path);
-  }
-}
-
 /** If the member fails while `save` reads the snapshot, `save` gets one of another member. */
-async function withSnapshotOf<Result>(
+export async function withSnapshotOf<Result>(
   context: CommandContext,
   name: string,
   save: (snapshot: Snapshot) => Promise<Result>,

@@ -3,8 +3,8 @@ import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { COMMANDS } from "../../../../src/cli/raftctl/commands.ts";
 import { parseCommandLine } from "../../../../src/cli/raftctl/shell/command-line.ts";
-import { COMMAND_NAMES } from "../../../../src/cli/raftctl/shell/commands.ts";
 import { prefixRange } from "../../../../src/cli/raftctl/connect/kv-client.ts";
 import { invocationOf } from "../../../../src/cli/raftctl/shell/invocation.ts";
 import { servingSentence } from "../../../../src/cli/raftctl/local/local-ready.ts";
@@ -198,12 +198,12 @@ describe("help", () => {
     const ran = await raftctl(args);
 
     expect(ran.code).toBe(0);
-    for (const name of COMMAND_NAMES) {
+    for (const name of COMMANDS.map((command) => command.name)) {
       expect(ran.out).toContain(`raftctl ${name}`);
     }
   });
 
-  it.each(COMMAND_NAMES)("of %s shows its options", async (name) => {
+  it.each(COMMANDS.map((command) => command.name))("of %s shows its options", async (name) => {
     const ran = await raftctl([...name.split(" "), "--help"]);
 
     expect([ran.code, ran.notes]).toEqual([0, ""]);
@@ -211,7 +211,7 @@ describe("help", () => {
   });
 
   it("calls the program by the name that the person typed", () => {
-    const line = parseCommandLine([], "kubectl raft");
+    const line = parseCommandLine([], { invocation: "kubectl raft", commands: COMMANDS });
 
     expect(line).toMatchObject({
       kind: "help",

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { COMMANDS } from "../../../../../src/cli/raftctl/commands.ts";
 import { parseCommandLine } from "../../../../../src/cli/raftctl/shell/command-line.ts";
 import { givenLogin, type Login } from "../../../../../src/cli/raftctl/connect/login.ts";
 
@@ -6,7 +7,10 @@ function login(
   options: readonly string[],
   environment: Readonly<Record<string, string>> = {},
 ): Login | null {
-  const line = parseCommandLine(["get", "a", ...options], "raftctl");
+  const line = parseCommandLine(["get", "a", ...options], {
+    invocation: "raftctl",
+    commands: COMMANDS,
+  });
   if (line.kind !== "command") {
     throw new Error(`read as ${line.kind}`);
   }

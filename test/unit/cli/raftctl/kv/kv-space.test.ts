@@ -1,13 +1,20 @@
 import { expect, it } from "vitest";
 import { CliError } from "../../../../../src/cli/raftctl/shell/cli-error.ts";
-import { parseCommandLine } from "../../../../../src/cli/raftctl/shell/command-line.ts";
+import { COMMANDS } from "../../../../../src/cli/raftctl/commands.ts";
+import {
+  type Command,
+  parseCommandLine,
+} from "../../../../../src/cli/raftctl/shell/command-line.ts";
 import type { CommandContext } from "../../../../../src/cli/raftctl/shell/context.ts";
 import type { KvClient } from "../../../../../src/cli/raftctl/connect/kv-client.ts";
 import { explainingSpace } from "../../../../../src/cli/raftctl/kv/kv-space.ts";
 
 /** What a put with these options prints if the volume of member 3 is full. */
 async function refusalOf(options: string): Promise<string> {
-  const line = parseCommandLine(["kv", "put", "a", "1", ...options.split(" ")], "raftctl");
+  const line = parseCommandLine(["kv", "put", "a", "1", ...options.split(" ")], {
+    invocation: "raftctl",
+    commands: COMMANDS,
+  });
   if (line.kind !== "command") {
     throw new Error(`no command: ${options}`);
   }
@@ -16,7 +23,8 @@ async function refusalOf(options: string): Promise<string> {
     details: "etcdserver: mvcc: database space exceeded",
     metadata: {},
   });
-  const context = { command: line.command, invocation: "raftctl" } as CommandContext;
+  const command: Command = line.command;
+  const context = { command, invocation: "raftctl" } as CommandContext;
   const client = { shortMembers: async () => [3] } as unknown as KvClient;
   const refused = explainingSpace(context, { client, cluster: null }, async () => {
     throw new CliError("refused", 1, { cause });

@@ -2,6 +2,7 @@ import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { ServerCredentials, status } from "@grpc/grpc-js";
 import { expect, it, onTestFinished, vi } from "vitest";
+import { COMMANDS } from "../../../../../src/cli/raftctl/commands.ts";
 import { parseCommandLine } from "../../../../../src/cli/raftctl/shell/command-line.ts";
 import type { CommandContext } from "../../../../../src/cli/raftctl/shell/context.ts";
 import { kubernetesSource } from "../../../../../src/cli/raftctl/live/kubernetes-source.ts";
@@ -68,7 +69,7 @@ async function start(): Promise<{
 }
 
 function contextOf(args: readonly string[]): CommandContext {
-  const line = parseCommandLine(args, "kubectl raft");
+  const line = parseCommandLine(args, { invocation: "kubectl raft", commands: COMMANDS });
   if (line.kind !== "command") {
     throw new Error("not a command");
   }

@@ -1,11 +1,15 @@
 import { describe, expect, it } from "vitest";
 import { CliError } from "../../../../../src/cli/raftctl/shell/cli-error.ts";
+import { COMMANDS } from "../../../../../src/cli/raftctl/commands.ts";
 import { parseCommandLine } from "../../../../../src/cli/raftctl/shell/command-line.ts";
 import type { Command } from "../../../../../src/cli/raftctl/shell/command-line.ts";
 
 function parse(line: string): Command | string {
   try {
-    const parsed = parseCommandLine(line === "" ? [] : line.split(" "), "raftctl");
+    const parsed = parseCommandLine(line === "" ? [] : line.split(" "), {
+      invocation: "raftctl",
+      commands: COMMANDS,
+    });
     return parsed.kind === "command" ? parsed.command : parsed.kind;
   } catch (error) {
     if (error instanceof CliError) {
@@ -16,7 +20,7 @@ function parse(line: string): Command | string {
 }
 
 function helpOf(line: string): string {
-  const parsed = parseCommandLine(line.split(" "), "raftctl");
+  const parsed = parseCommandLine(line.split(" "), { invocation: "raftctl", commands: COMMANDS });
   return parsed.kind === "help" ? parsed.text : parsed.kind;
 }
 

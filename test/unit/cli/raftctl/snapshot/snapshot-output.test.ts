@@ -4,6 +4,8 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { joinPieces, onePiece } from "../../../../../src/backup/backup-destination.ts";
 import { FolderDestination } from "../../../../../src/backup/folder-destination.ts";
+import { COMMANDS } from "../../../../../src/cli/raftctl/commands.ts";
+import { parseCommandLine } from "../../../../../src/cli/raftctl/shell/command-line.ts";
 import { SnapshotOutput } from "../../../../../src/cli/raftctl/snapshot/snapshot-output.ts";
 import { processTerminal } from "../../../../../src/cli/raftctl/shell/terminal.ts";
 import { largeSnapshot } from "../../../../support/large-snapshot.ts";
@@ -20,13 +22,13 @@ afterEach(async () => {
 
 async function outputTo(name: string): Promise<SnapshotOutput> {
   const path = join(root, name);
+  const program = { invocation: "raftctl", commands: COMMANDS };
+  const line = parseCommandLine(["snapshot", "save", path], program);
+  if (line.kind !== "command") {
+    throw new Error(`no command for ${path}`);
+  }
   const context = {
-    command: {
-      name: "snapshot save",
-      arguments: [path],
-      values: new Map(),
-      flags: new Set<never>(),
-    },
+    command: line.command,
     environment: {},
     terminal: processTerminal({}),
     signal: new AbortController().signal,

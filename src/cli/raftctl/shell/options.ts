@@ -1,0 +1,293 @@
+/** The options of raftctl's commands, with their help texts. */
+export type OptionName =
+  | "file"
+  | "data-dir"
+  | "bump-revision"
+  | "to-revision"
+  | "to-time"
+  | "timeline"
+  | "from-tenant"
+  | "skip-hash-check"
+  | "detach"
+  | "state-machine"
+  | "dir"
+  | "namespace"
+  | "cluster"
+  | "endpoint"
+  | "endpoints"
+  | "cacert"
+  | "cert"
+  | "key"
+  | "insecure-skip-tls-verify"
+  | "login"
+  | "password"
+  | "admin-endpoint"
+  | "admin-token-file"
+  | "prefix"
+  | "keys-only"
+  | "print-value-only"
+  | "raw"
+  | "limit"
+  | "serializable"
+  | "encryption-key"
+  | "recipient"
+  | "s3-endpoint"
+  | "s3-virtual-host"
+  | "s3-sse"
+  | "s3-kms-key-id"
+  | "keep"
+  | "keep-days"
+  | "snapshot-hours"
+  | "buffer-dir"
+  | "buffer-mib"
+  | "listen"
+  | "timeout"
+  | "no-wait"
+  | "yes"
+  | "from"
+  | "replicas"
+  | "watch"
+  | "interval"
+  | "port"
+  | "no-open"
+  | "kubernetes"
+  | "kubeconfig"
+  | "context"
+  | "user"
+  | "as"
+  | "server"
+  | "json";
+
+export interface OptionSpec {
+  readonly type: "string" | "boolean";
+  readonly short?: string;
+  readonly placeholder?: string;
+  readonly help: string;
+}
+
+export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
+  file: {
+    type: "string",
+    short: "f",
+    placeholder: "FILE",
+    help: "the file to read, or - for standard input",
+  },
+  "data-dir": {
+    type: "string",
+    placeholder: "DIR",
+    help: "the folder of one node's volume, instead of a local cluster; for verify and tenant, a scratch folder",
+  },
+  "to-revision": {
+    type: "string",
+    placeholder: "N",
+    help: "the state at this revision, as far back as the history in the file or the folder",
+  },
+  "to-time": {
+    type: "string",
+    placeholder: "TIME",
+    help: "from FOLDER/, the state at this second, such as 2026-03-10T14:31:59Z",
+  },
+  timeline: {
+    type: "string",
+    placeholder: "NAME",
+    help: "from FOLDER/, use this timeline of those that backups shows, instead of the newest",
+  },
+  "from-tenant": {
+    type: "string",
+    placeholder: "TENANT",
+    help: "take the keys of this tenant from a cluster's backup (default: the same one)",
+  },
+  "bump-revision": {
+    type: "string",
+    placeholder: "N",
+    help: "start N revisions later, so that clients that saw newer revisions reload",
+  },
+  "skip-hash-check": {
+    type: "boolean",
+    help: "the file was copied from an etcd's member/snap/db, so it has no digest",
+  },
+  detach: {
+    type: "boolean",
+    help: "run it in the background, and return once it is ready",
+  },
+  "state-machine": {
+    type: "string",
+    placeholder: "MODULE",
+    help: "a JavaScript module with your own state machine, instead of keys and values",
+  },
+  dir: {
+    type: "string",
+    placeholder: "DIR",
+    help: "the folder of all local clusters (default $RAFTCTL_DIR, else ~/.raftctl)",
+  },
+  namespace: {
+    type: "string",
+    short: "n",
+    placeholder: "NAME",
+    help: "the cluster's namespace (default: default; in Kubernetes, that of the context)",
+  },
+  cluster: {
+    type: "string",
+    placeholder: "NAME",
+    help: "the cluster's name, if there are several (default: the one that is running)",
+  },
+  endpoint: {
+    type: "string",
+    placeholder: "HOST:PORT",
+    help: "the client address of a member, instead of a local cluster; several separated by commas",
+  },
+  endpoints: {
+    type: "string",
+    placeholder: "HOST:PORT",
+    help: "the same as --endpoint, as in etcdctl (default $ETCDCTL_ENDPOINTS if there is no local cluster)",
+  },
+  cacert: {
+    type: "string",
+    placeholder: "FILE",
+    help: "use TLS, and trust the CAs in this file (default $ETCDCTL_CACERT, or for a local cluster its own)",
+  },
+  cert: {
+    type: "string",
+    placeholder: "FILE",
+    help: "use TLS with this client certificate (default $ETCDCTL_CERT)",
+  },
+  key: { type: "string", placeholder: "FILE", help: "the key of --cert (default $ETCDCTL_KEY)" },
+  "insecure-skip-tls-verify": {
+    type: "boolean",
+    help: "use TLS, and accept any certificate of the server",
+  },
+  login: {
+    type: "string",
+    placeholder: "NAME[:PASSWORD]",
+    help: "the user to log in as (default $ETCDCTL_USER, or for a local cluster or one in Kubernetes its owner)",
+  },
+  password: {
+    type: "string",
+    placeholder: "PASSWORD",
+    help: "the password of --login (default $ETCDCTL_PASSWORD, which other users of the machine cannot see)",
+  },
+  "admin-endpoint": {
+    type: "string",
+    placeholder: "HOST:PORT",
+    help: "the admin address of a member, instead of a local cluster; several separated by commas",
+  },
+  "admin-token-file": {
+    type: "string",
+    placeholder: "FILE",
+    help: "the file with the token for --admin-endpoint",
+  },
+  prefix: { type: "boolean", help: "all keys that begin with KEY" },
+  "keys-only": { type: "boolean", help: "print only the keys" },
+  "print-value-only": { type: "boolean", help: "print only the values" },
+  raw: { type: "boolean", help: "print the bytes of the value unchanged, without a line end" },
+  limit: { type: "string", placeholder: "N", help: "the maximum number of keys with --prefix" },
+  serializable: {
+    type: "boolean",
+    help: "read the member's own state, which may be outdated",
+  },
+  "encryption-key": {
+    type: "string",
+    placeholder: "PATH",
+    help: "encrypt and decrypt backups with this age identity file, or folder of keys (default $RAFT_ENCRYPTION_KEY)",
+  },
+  recipient: {
+    type: "string",
+    placeholder: "AGE1...",
+    help: "encrypt new files to this age public key, too; several separated by commas",
+  },
+  "s3-endpoint": {
+    type: "string",
+    placeholder: "URL",
+    help: "the server of s3://BUCKET/KEY (default $AWS_ENDPOINT_URL, else AWS)",
+  },
+  "s3-virtual-host": {
+    type: "boolean",
+    help: "with --s3-endpoint, connect to BUCKET.HOST instead of HOST/BUCKET",
+  },
+  "s3-sse": {
+    type: "string",
+    placeholder: "KIND",
+    help: "have the S3 server encrypt new objects: AES256, aws:kms or aws:kms:dsse",
+  },
+  "s3-kms-key-id": {
+    type: "string",
+    placeholder: "KEY",
+    help: "the ID, ARN or alias of the KMS key for new objects (implies --s3-sse aws:kms)",
+  },
+  keep: {
+    type: "string",
+    placeholder: "N",
+    help: "then delete all but the N newest snapshots in FOLDER/",
+  },
+  "keep-days": {
+    type: "string",
+    placeholder: "N",
+    help: "delete backups in FOLDER/ that are older than N days, but never the newest",
+  },
+  "snapshot-hours": {
+    type: "string",
+    placeholder: "N",
+    help: "save a snapshot once the newest one in FOLDER/ is N hours old (default 24)",
+  },
+  "buffer-dir": {
+    type: "string",
+    placeholder: "DIR",
+    help: "where changes wait while FOLDER/ cannot be reached (default: a temporary folder)",
+  },
+  "buffer-mib": {
+    type: "string",
+    placeholder: "N",
+    help: "the size of that buffer (default 2048)",
+  },
+  listen: {
+    type: "string",
+    placeholder: "[HOST]:PORT",
+    help: "serve /status, /metrics and /healthz there",
+  },
+  timeout: {
+    type: "string",
+    placeholder: "SECONDS",
+    help: "time limit for the whole command (default 10; local up, stop, scale and delete 120; recover 600); for check, how long to wait for a member without progress (default 120)",
+  },
+  "no-wait": { type: "boolean", help: "return at once, without waiting until it is done" },
+  from: { type: "string", placeholder: "POD", help: "the survivor, whose data the cluster keeps" },
+  yes: { type: "boolean", help: "do it without asking" },
+  replicas: { type: "string", placeholder: "N", help: "the number of members, from 1 to 9" },
+  watch: { type: "boolean", short: "w", help: "keep the output up to date until Ctrl-C" },
+  interval: {
+    type: "string",
+    placeholder: "SECONDS",
+    help: "time between two updates with --watch (default 1; in Kubernetes 2)",
+  },
+  port: {
+    type: "string",
+    placeholder: "N",
+    help: "the port of the page on this machine (default: any free one)",
+  },
+  "no-open": { type: "boolean", help: "only print the address, and open no browser" },
+  kubernetes: {
+    type: "boolean",
+    help: "a cluster in Kubernetes, with the settings of kubectl (default for kubectl raft)",
+  },
+  kubeconfig: {
+    type: "string",
+    placeholder: "FILE",
+    help: "the kubeconfig to use (default $KUBECONFIG, else ~/.kube/config)",
+  },
+  context: { type: "string", placeholder: "NAME", help: "the kubeconfig's context to use" },
+  user: { type: "string", placeholder: "NAME", help: "the kubeconfig's user to use" },
+  as: { type: "string", placeholder: "USER", help: "the Kubernetes user to impersonate" },
+  server: {
+    type: "string",
+    short: "s",
+    placeholder: "URL",
+    help: "the address of the Kubernetes API server",
+  },
+  json: {
+    type: "boolean",
+    help: "print JSON for programs: one document, or with --watch one on each line",
+  },
+};
+
+/** They mean the same as for kubectl, and select a cluster in Kubernetes. */
+export const KUBECTL_OPTIONS = ["kubeconfig", "context", "user", "as", "server"] as const;
