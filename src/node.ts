@@ -189,7 +189,7 @@ export class RaftNode {
    */
   async compactLog(): Promise<EntryId> {
     this.#checkRunning();
-    return await this.#runBetweenTurns(() => this.#parts.compactor.compactAll());
+    return await this.#runLoopTask(() => this.#parts.compactor.compactAll());
   }
 
   /**
@@ -200,7 +200,7 @@ export class RaftNode {
   async reclaimSpace(): Promise<void> {
     this.#checkRunning();
     const { storage } = this.#dependencies;
-    await this.#runBetweenTurns(async () => {
+    await this.#runLoopTask(async () => {
       await storage.reclaim?.({ isAsked: true });
     });
   }
@@ -215,7 +215,7 @@ export class RaftNode {
     this.#checkServing();
     const { storage, stateMachine } = this.#dependencies;
     // Between two turns no batch is half written, so index and state belong together.
-    const { index, chunks } = await this.#runBetweenTurns(() => ({
+    const { index, chunks } = await this.#runLoopTask(() => ({
       index: storage.appliedIndex(),
       chunks: openState(stateMachine, options),
     }));
@@ -239,7 +239,7 @@ export class RaftNode {
       stateMachine,
       appliedIndex: () => storage.appliedIndex(),
       marks: this.#parts.marks,
-      loopTasks: (task) => this.#runBetweenTurns(task),
+      loopTasks: (task) => this.#runLoopTask(task),
     });
   }
 
@@ -390,13 +390,13 @@ export class RaftNode {
       await this.#parts.incoming.receive(snapshot, options);
     } catch (error) {
       if (error instanceof StorageError && error.code !== "CLOSED") {
-        await this.#runBetweenTurns(() => Promise.reject(error));
+        await this.#runLoopTask(() => Promise.reject(error));
       }
       throw error;
     }
   }
 
-  async #runBetweenTurns<T>(task: () => T | Promise<T>): Promise<T> {
+  async #runLoopTask<T>(task: () => T | Promise<T>): Promise<T> {
     const result = this.#parts.loopTasks.add(task);
     this.#parts.router.wake();
     return await result;

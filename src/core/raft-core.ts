@@ -61,7 +61,7 @@ export class RaftCore {
   constructor(options: RaftCoreOptions, dependencies: RaftCoreDependencies) {
     const problems = [
       ...whyNotValidRaftConfig(options.config),
-      ...findUnsafeOptions(options.config),
+      ...whyNotSafeConfig(options.config),
     ];
     if (problems.length > 0) {
       throw new RangeError(`the raft options cannot be used: ${problems.join("; ")}`);
@@ -339,7 +339,7 @@ export class RaftCore {
 }
 
 /** Options that test scripts may set on the algorithm but a node may not. */
-function findUnsafeOptions(config: RaftConfig): readonly string[] {
+function whyNotSafeConfig(config: RaftConfig): readonly string[] {
   const problems: string[] = [];
   if (config.readOnly !== "safe") {
     problems.push(

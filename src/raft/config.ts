@@ -242,10 +242,10 @@ export function whyNotValidRaftConfig(config: RaftConfig): readonly string[] {
     }
   }
   // Rules for several options together are checked only if each option is valid.
-  return problems.length > 0 ? problems : checkTogether(config);
+  return problems.length > 0 ? problems : whyNotValidTogether(config);
 }
 
-function checkTogether(config: RaftConfig): readonly string[] {
+function whyNotValidTogether(config: RaftConfig): readonly string[] {
   const problems: string[] = [];
   if (config.heartbeatTicks >= config.electionTicks) {
     problems.push(

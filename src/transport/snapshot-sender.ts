@@ -151,7 +151,7 @@ class OutgoingTransfer {
         ended: (error) => this.#end(error),
       },
     );
-    this.#watch = clock.every(options.silenceMaxMs / 4, () => this.#checkProgress());
+    this.#watch = clock.every(options.silenceMaxMs / 4, () => this.#failIfSilent());
     this.#call.write([encodeSnapshotHello(createHello(options.peer))], () => undefined);
   }
 
@@ -200,7 +200,7 @@ class OutgoingTransfer {
     this.fail(error);
   }
 
-  #checkProgress(): void {
+  #failIfSilent(): void {
     const silenceMs = this.#dependencies.clock.now() - this.#movedAtMs;
     if (silenceMs >= this.#silenceMaxMs) {
       this.fail(

@@ -8,7 +8,7 @@ import type { RaftCore } from "../raft-core.ts";
 /** Elections that must have failed before a member may leave its cluster for a new one. */
 export const RECOVERY_ELECTIONS_MIN = 10;
 /** Fewer, because a survivor may have lost the leader earlier than this member. */
-const ABSENT_ELECTIONS = 5;
+const LEADERLESS_ELECTIONS = 5;
 /** How long members that are not reached are waited for, at least. */
 const WAIT_ELECTIONS = 5;
 const WAIT_ATTEMPTS = 2;
@@ -55,7 +55,7 @@ export interface ElectionGuardDependencies {
 export class ElectionGuard {
   readonly #options: ElectionGuardOptions;
   readonly #dependencies: ElectionGuardDependencies;
-  readonly #absentMs: number;
+  readonly #leaderlessMs: number;
   readonly #waitMs: number;
   #observedAtMs: number;
   /** When a leader was last known. */
@@ -70,7 +70,7 @@ export class ElectionGuard {
     const electionMs = options.electionTicks * options.tickMs;
     this.#options = options;
     this.#dependencies = dependencies;
-    this.#absentMs = ABSENT_ELECTIONS * electionMs;
+    this.#leaderlessMs = LEADERLESS_ELECTIONS * electionMs;
     this.#waitMs = Math.max(
       WAIT_ELECTIONS * electionMs,
       WAIT_ATTEMPTS * (dependencies.transport.attemptMs ?? 0),
@@ -96,7 +96,7 @@ export class ElectionGuard {
     const nowMs = clock.now();
     const pausedMs = nowMs - this.#observedAtMs;
     this.#observedAtMs = nowMs;
-    if (pausedMs < this.#absentMs || transport.contactOf === undefined) {
+    if (pausedMs < this.#leaderlessMs || transport.contactOf === undefined) {
       return;
     }
     logger.warn("this node stood still, and looks for its cluster again", { pausedMs });
@@ -140,7 +140,7 @@ export class ElectionGuard {
     if (core.status().leader !== null) {
       this.#leaderAtMs = nowMs;
     }
-    if (nowMs - this.#leaderAtMs < this.#absentMs || transport.contactOf === undefined) {
+    if (nowMs - this.#leaderAtMs < this.#leaderlessMs || transport.contactOf === undefined) {
       this.#isHeld = false;
       this.#quorumSinceMs = null;
       return;
@@ -168,7 +168,7 @@ export class ElectionGuard {
     const { storage, transport } = this.#dependencies;
     const isHere = (nodeId: NodeId): boolean =>
       nodeId === this.#options.nodeId || contacts.get(nodeId) === "member";
-    const isAsked = nowMs - this.#askedAtMs < this.#absentMs;
+    const isAsked = nowMs - this.#askedAtMs < this.#leaderlessMs;
     if (!isAsked && !hasQuorum(storage.initialState().confState, isHere)) {
       this.#quorumSinceMs = null;
       return false;

@@ -114,8 +114,8 @@ function planAddLearner(
   { status, memberBook }: MembershipFacts,
 ): MembershipPlan {
   const { members, highestNodeId } = memberBook;
-  assertReachable(member);
-  assertNoConflict(member, { status, members });
+  checkReachable(member);
+  checkNoConflict(member, { status, members });
   const isPresent = members.some(
     ({ nodeId, storeId }) => nodeId === member.nodeId && storeId === member.storeId,
   );
@@ -140,7 +140,7 @@ function planAddLearner(
  * Peers need the address to connect and the volume's id to identify the member. Without either, the
  * member would be in the configuration but never be contacted.
  */
-function assertReachable({ nodeId, address, storeId }: MemberAddress): void {
+function checkReachable({ nodeId, address, storeId }: MemberAddress): void {
   for (const [field, value] of [
     ["address", address],
     ["storeId", storeId],
@@ -159,7 +159,7 @@ function assertReachable({ nodeId, address, storeId }: MemberAddress): void {
  * only one can be reached. But a replacement gets the address of the member that lost its volume,
  * because it runs in the same pod. So an address is free if its member is not connected.
  */
-function assertNoConflict(
+function checkNoConflict(
   member: MemberAddress,
   { status, members }: { readonly status: RaftStatus; readonly members: readonly MemberAddress[] },
 ): void {
@@ -207,7 +207,7 @@ function planAddPeer(
     );
   }
   if (replacesNodeId === null) {
-    assertQuorum(status, [...status.confState.voters, nodeId]);
+    checkQuorumRemains(status, [...status.confState.voters, nodeId]);
     return {
       kind: "propose",
       change: { version: "v1", change: { type: "addNode", nodeId }, context: EMPTY_BYTES },
@@ -216,7 +216,7 @@ function planAddPeer(
   if (!hasPart(status.confState, replacesNodeId)) {
     throw createRefused("notAMember", `node ${replacesNodeId}, to be replaced, is not a member`);
   }
-  assertQuorum(
+  checkQuorumRemains(
     status,
     status.confState.voters.filter((id) => id !== replacesNodeId).concat(nodeId),
   );
@@ -238,7 +238,7 @@ function planRemovePeer(nodeId: NodeId, { status }: MembershipFacts): Membership
   if (!hasPart(status.confState, nodeId)) {
     throw createRefused("notAMember", `node ${nodeId} was never a member: nothing to remove`);
   }
-  assertQuorum(
+  checkQuorumRemains(
     status,
     status.confState.voters.filter((id) => id !== nodeId),
   );
@@ -249,7 +249,7 @@ function planRemovePeer(nodeId: NodeId, { status }: MembershipFacts): Membership
 }
 
 /** A majority of the new voters must be connected, or nothing could ever be committed again. */
-function assertQuorum(status: RaftStatus, voters: readonly NodeId[]): void {
+function checkQuorumRemains(status: RaftStatus, voters: readonly NodeId[]): void {
   const active = voters.filter((id) => isHeardFrom(status, id));
   const needed = Math.floor(voters.length / 2) + 1;
   if (active.length < needed) {

@@ -50,7 +50,7 @@ export class ClusterSpace {
   }
 
   /** Null if a proposal may be appended. */
-  refuse(request: SpaceRequest): SpaceRefusal | null {
+  whyNotWrite(request: SpaceRequest): SpaceRefusal | null {
     const space = this.#storage.space?.();
     const reason = space === undefined ? null : whyNotEnoughSpace(space, request);
     return space === undefined || reason === null

@@ -14,7 +14,7 @@ const IDLE_CHECKS_MAX = 8;
 const WAITERS_MAX = 16;
 
 interface SpaceGateDependencies {
-  readonly space: Pick<ClusterSpace, "refuse" | "tightest">;
+  readonly space: Pick<ClusterSpace, "whyNotWrite" | "tightest">;
   readonly stateMachine: Pick<StateMachine, "freesSpace" | "compacts">;
   /** Those that were accepted and have no answer yet. */
   readonly proposals: { readonly pendingBytes: number };
@@ -36,7 +36,7 @@ export class SpaceGate {
 
   /** True if a proposal may pass at once, whatever it does. */
   isOpen(data: Uint8Array): boolean {
-    return this.#refuse(data, "grow") === null;
+    return this.#whyNotPass(data, "grow") === null;
   }
 
   /**
@@ -58,7 +58,7 @@ export class SpaceGate {
     this.#waiting[use] += 1;
     try {
       for (let idle = 0; ; ) {
-        const refusal = this.#refuse(data, use);
+        const refusal = this.#whyNotPass(data, use);
         const isOthersTurn = refusal === null && use === "growSlightly" && !this.#take(small, data);
         if (refusal === null && !isOthersTurn) {
           return;
@@ -71,7 +71,7 @@ export class SpaceGate {
           clock.now() >= untilMs ||
           options.signal?.aborted === true
         ) {
-          throw toError(refusal ?? this.#refuse(data, "grow"));
+          throw toError(refusal ?? this.#whyNotPass(data, "grow"));
         }
         await new Promise<void>((resolve) => {
           clock.after(CHECK_MS, resolve);
@@ -93,9 +93,9 @@ export class SpaceGate {
     return data.length <= SMALL_BYTES_MAX ? "growSlightly" : "grow";
   }
 
-  #refuse(data: Uint8Array, use: SpaceUse): SpaceRefusal | null {
+  #whyNotPass(data: Uint8Array, use: SpaceUse): SpaceRefusal | null {
     const { space, proposals } = this.#dependencies;
-    return space.refuse({ bytes: data.length, waitingBytes: proposals.pendingBytes, use });
+    return space.whyNotWrite({ bytes: data.length, waitingBytes: proposals.pendingBytes, use });
   }
 
   /** A small write needs no turn while there is space for larger ones. */

@@ -53,24 +53,24 @@ function setup(options: { readonly leader?: NodeId | null } = {}) {
     clock: { now: () => world.nowMs },
     logger: SILENT_LOGGER,
   } as unknown as ElectionGuardDependencies;
-  const absence = new ElectionGuard(
+  const guard = new ElectionGuard(
     { nodeId: 1, electionTicks: ELECTION_TICKS, tickMs: TICK_MS },
     dependencies,
   );
-  absence.start();
+  guard.start();
   /** True if it may take part in an election at the end. */
   const pass = (ms: number): boolean => {
     let mayElect = false;
     for (const endMs = world.nowMs + ms; world.nowMs < endMs; ) {
       world.nowMs += TICK_MS;
-      absence.observe();
-      mayElect = absence.tick();
+      guard.observe();
+      mayElect = guard.tick();
     }
-    expect(absence.admits(VOTE)).toBe(mayElect);
-    expect(absence.admits(APPEND)).toBe(true);
+    expect(guard.admits(VOTE)).toBe(mayElect);
+    expect(guard.admits(APPEND)).toBe(true);
     return mayElect;
   };
-  return { world, absence, pass };
+  return { world, guard, pass };
 }
 
 describe("a member that has just started", () => {
@@ -109,9 +109,9 @@ describe("a member that has just started", () => {
     ["votes for a candidate that may know of other members, after the same wait", 1, true],
     ["does not vote without a quorum for one that knows no more than itself", 0, false],
   ])("%s", (_name, ahead, mayElect) => {
-    const { absence, pass } = setup();
+    const { guard, pass } = setup();
     const asked = (): boolean => {
-      absence.admits({ type: "requestPreVote", index: APPLIED + ahead } as Message);
+      guard.admits({ type: "requestPreVote", index: APPLIED + ahead } as Message);
       return pass(2 * ELECTION_MS);
     };
 
@@ -139,14 +139,14 @@ describe("a member that had a leader", () => {
   });
 
   it("no longer believes in it after its machine stood still", () => {
-    const { world, absence } = setup({ leader: 1 });
+    const { world, guard } = setup({ leader: 1 });
     world.contacts.set(2, "member").set(3, "member");
     world.nowMs += 60 * ELECTION_MS;
 
-    absence.observe();
+    guard.observe();
 
     expect(world.leader).toBeNull();
     expect(world.redialled).toEqual([1, 2, 3]);
-    expect(absence.admits(VOTE)).toBe(false);
+    expect(guard.admits(VOTE)).toBe(false);
   });
 });

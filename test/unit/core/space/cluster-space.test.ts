@@ -57,33 +57,33 @@ function createSpace(parts: {
 
 describe("space in the cluster", () => {
   it("is there while all members have some", () => {
-    expect(createSpace({}).refuse(PUT)).toBeNull();
+    expect(createSpace({}).whyNotWrite(PUT)).toBeNull();
   });
 
   it("is not there for new values while another member is short of space", () => {
     const space = createSpace({ volumeReports: [{ from: 2, volumes: [volume(2, 40)] }] });
 
-    expect(space.refuse(PUT)).toEqual({
+    expect(space.whyNotWrite(PUT)).toEqual({
       reason:
         "node 2: the volume is nearly full, 40 of 512 MiB are free: delete keys and compact, or enlarge the volume",
       isSettling: false,
       isCrowded: false,
     });
-    expect(space.refuse(DELETE)).toBeNull();
+    expect(space.whyNotWrite(DELETE)).toBeNull();
     expect(space.isShort()).toBe(true);
   });
 
   it("is not there for deletions either once half of that member's margin is used", () => {
     const space = createSpace({ volumeReports: [{ from: 2, volumes: [volume(2, 31)] }] });
 
-    expect(space.refuse(DELETE)?.reason).toMatch(/^node 2: .*too full even for deletes/);
+    expect(space.whyNotWrite(DELETE)?.reason).toMatch(/^node 2: .*too full even for deletes/);
   });
 
   it("counts the proposals under way before another member is short", () => {
     const space = createSpace({ volumeReports: [{ from: 2, volumes: [volume(2, 100)] }] });
 
-    expect(space.refuse(PUT)).toBeNull();
-    expect(space.refuse({ ...PUT, waitingBytes: 10 * MIB })).toMatchObject({
+    expect(space.whyNotWrite(PUT)).toBeNull();
+    expect(space.whyNotWrite({ ...PUT, waitingBytes: 10 * MIB })).toMatchObject({
       isSettling: true,
       isCrowded: true,
     });
@@ -94,28 +94,30 @@ describe("space in the cluster", () => {
     const behind = volume(2, 100, { lastIndex: LAST_INDEX - 12 });
     const space = createSpace({ volumeReports: [{ from: 2, volumes: [behind] }] });
 
-    expect(space.refuse(PUT)).toMatchObject({ isSettling: true, isCrowded: true });
-    expect(space.refuse(DELETE)).toBeNull();
+    expect(space.whyNotWrite(PUT)).toMatchObject({ isSettling: true, isCrowded: true });
+    expect(space.whyNotWrite(DELETE)).toBeNull();
     const near = volume(2, 100, { lastIndex: LAST_INDEX - 6 });
-    expect(createSpace({ volumeReports: [{ from: 2, volumes: [near] }] }).refuse(PUT)).toBeNull();
+    expect(
+      createSpace({ volumeReports: [{ from: 2, volumes: [near] }] }).whyNotWrite(PUT),
+    ).toBeNull();
   });
 
   it("says whether the member that is short will soon have more", () => {
     const volumeReports = [{ from: 2, volumes: [volume(2, 40, { isSettling: true })] }];
 
-    expect(createSpace({ volumeReports }).refuse(PUT)?.isSettling).toBe(true);
+    expect(createSpace({ volumeReports }).whyNotWrite(PUT)?.isSettling).toBe(true);
   });
 
   it("is judged by what a third member heard of one that this node does not reach", () => {
     const space = createSpace({ volumeReports: [{ from: 3, volumes: [volume(2, 40)] }] });
 
-    expect(space.refuse(PUT)?.reason).toMatch(/^node 2: /);
+    expect(space.whyNotWrite(PUT)?.reason).toMatch(/^node 2: /);
   });
 
   it("does not depend on nodes that are no members, nor on what others say of this one", () => {
     const volumes = [volume(3, 200), volume(4, 1), volume(1, 1)];
 
-    expect(createSpace({ volumeReports: [{ from: 3, volumes }] }).refuse(PUT)).toBeNull();
+    expect(createSpace({ volumeReports: [{ from: 3, volumes }] }).whyNotWrite(PUT)).toBeNull();
   });
 });
 

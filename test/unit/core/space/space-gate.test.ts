@@ -20,7 +20,7 @@ class Gate {
   readonly #volume: TightestVolume = { freeBytes: 60 * MIB, marginBytes: 64 * MIB, members: 3 };
   readonly gate = new SpaceGate({
     space: {
-      refuse: ({ use }: SpaceRequest) => {
+      whyNotWrite: ({ use }: SpaceRequest) => {
         this.asked.push(use);
         return this.refusals[use] ?? null;
       },
