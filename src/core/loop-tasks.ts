@@ -29,7 +29,7 @@ export class LoopTasks {
     }
     if (this.#waiting.length >= TASKS_WAITING_MAX) {
       throw new RaftError(
-        `${TASKS_WAITING_MAX} requests are already waiting for the end of the run loop's turn: try again later`,
+        `${TASKS_WAITING_MAX} maintenance requests are already waiting on this node: try again later`,
         { code: "PROPOSAL_DROPPED", reason: "queueFull" },
       );
     }

@@ -240,7 +240,7 @@ export class OutputProcessor {
       const read = storage.entries(next, appliedIndex + 1, REPLAY_BYTES_MAX);
       if (read.kind !== "entries") {
         throw new RaftError(
-          `the state machine stands at index ${next - 1} and the log begins at ${storage.firstIndex()}: restore the machine's own store or replace this member`,
+          `the state machine has applied only up to index ${next - 1}, but the log begins at ${storage.firstIndex()}: restore the machine's own store or replace this member`,
           { code: "STATE_MACHINE", rejection: "log compacted" },
         );
       }

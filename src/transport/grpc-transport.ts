@@ -533,7 +533,7 @@ export class GrpcTransport implements Transport {
   }
 
   #logChunksError(error: unknown): void {
-    this.#dependencies.logger.warn("snapshot's source not closed", { error });
+    this.#dependencies.logger.warn("the chunks of a snapshot could not be closed", { error });
   }
 }
 

@@ -214,7 +214,11 @@ export class PeerLink {
   redial(): void {
     if (this.#state.name === "opening" || this.#state.name === "open") {
       this.#state.call.cancel();
-      this.#lose(new TransportError("this node connects anew", { code: "SUPERSEDED" }));
+      this.#lose(
+        new TransportError("this node closed the connection to open a new one", {
+          code: "SUPERSEDED",
+        }),
+      );
     }
     this.retryNow();
   }

@@ -186,7 +186,7 @@ class OutgoingTransfer {
 
   #end(error: TransportError | null): void {
     if (error === null) {
-      const early = new TransportError("the peer ended the call before it had all", {
+      const early = new TransportError("the peer ended the call before it had the whole snapshot", {
         code: "SNAPSHOT_FAILED",
       });
       this.#accepted.reject(early);

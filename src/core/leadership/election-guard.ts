@@ -99,7 +99,10 @@ export class ElectionGuard {
     if (pausedMs < this.#leaderlessMs || transport.contactOf === undefined) {
       return;
     }
-    logger.warn("this node stood still, and looks for its cluster again", { pausedMs });
+    logger.warn(
+      "this node was paused or blocked for several election timeouts, and reconnects to its peers",
+      { pausedMs },
+    );
     // As if they had passed in time: a leader without its quorum steps down.
     for (let left = 3 * this.#options.electionTicks; left > 0; left -= 1) {
       if (core.status().leader === null) {
@@ -157,8 +160,8 @@ export class ElectionGuard {
     if (this.#isHeld !== wasHeld) {
       logger.info(
         this.#isHeld
-          ? "no election before the other members were looked for: the cluster may have been replaced"
-          : "elections may be held",
+          ? "elections are suspended while this node tries to reach the other members, because a recovery may have replaced the cluster"
+          : "elections are no longer suspended",
         { missing: missing.map(([nodeId]) => nodeId) },
       );
     }

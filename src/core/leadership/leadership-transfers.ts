@@ -131,7 +131,7 @@ function createLate(target: NodeId | null): RaftError {
     return createNotBegun("expired");
   }
   return new RaftError(
-    `leadership has not arrived at node ${target} in time: it may still, read the status`,
+    `node ${target} did not become the leader in time, but may still do so: read the status to find out`,
     { code: "OUTCOME_UNKNOWN", index: null },
   );
 }

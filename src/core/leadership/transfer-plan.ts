@@ -30,7 +30,7 @@ export function planTransfer(
   }
   if (configurationIndex !== null && configurationIndex !== memberBook.configurationIndex) {
     throw new RaftError(
-      `the transfer was planned on the configuration of index ${configurationIndex}, in force is that of ${memberBook.configurationIndex}: read it again`,
+      `the transfer was planned on the configuration of index ${configurationIndex}, but the current one has index ${memberBook.configurationIndex}: read the configuration again and retry`,
       { code: "RAFT", reason: "configurationChanged" },
     );
   }

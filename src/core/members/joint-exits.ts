@@ -64,7 +64,7 @@ export class JointExits {
     this.#waiters.delete(waiter);
     waiter.caller.reject(
       new RaftError(
-        `the membership change at index ${waiter.index} is in force as a joint configuration, and it is not known when that ends, because ${why}: read Status`,
+        `the membership change at index ${waiter.index} is in force as a joint configuration, and the wait for its completion ended because ${why}: read Status to see when it is complete`,
         { code: "OUTCOME_UNKNOWN", index: waiter.index },
         options,
       ),

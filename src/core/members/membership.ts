@@ -64,7 +64,7 @@ export function planMembershipChange(
   if (facts.configurationIndex !== memberBook.configurationIndex) {
     throw createRefused(
       "configurationChanged",
-      `the change was planned on the configuration of index ${facts.configurationIndex}, in force is that of ${memberBook.configurationIndex}: read it again`,
+      `the change was planned on the configuration of index ${facts.configurationIndex}, but the current one has index ${memberBook.configurationIndex}: read the configuration again and retry`,
     );
   }
   switch (request.kind) {

@@ -414,7 +414,10 @@ export class Proposals {
       const dropReason = reason === "expired" ? this.#heldReason : reason;
       this.#fail(
         waiter,
-        this.#createDropped(dropReason, `the proposal was not appended in its time: ${dropReason}`),
+        this.#createDropped(
+          dropReason,
+          `the proposal was given up before it was appended: ${dropReason}`,
+        ),
         "dropped",
       );
       return;
@@ -479,7 +482,7 @@ function createOutcomeUnknown(
 ): RaftError {
   const place = index === null ? "" : ` at index ${index}`;
   return new RaftError(
-    `the outcome of the proposal${place} is not known, because ${why}: it may still commit, read it back`,
+    `the outcome of the proposal${place} is not known, because ${why}: it may still commit, so read the data to find out`,
     { code: "OUTCOME_UNKNOWN", index },
     options,
   );

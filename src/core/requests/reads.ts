@@ -194,7 +194,7 @@ function createTimedOut(readIndex: LogIndex | null): RaftError {
     );
   }
   return new RaftError(
-    `this node did not apply the read point ${readIndex} before the read's deadline: try again later, or another node`,
+    `this node did not apply the log up to index ${readIndex} before the read's deadline: try again later, or ask another node`,
     { code: "PROPOSAL_DROPPED", reason: "expired" },
   );
 }

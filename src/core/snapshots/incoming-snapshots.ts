@@ -168,7 +168,7 @@ export class IncomingSnapshots {
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#receiving?.abort.abort(
-      new RaftError("the node stops: it receives no snapshot", { code: "STOPPED" }),
+      new RaftError("the node is stopping and accepts no snapshot", { code: "STOPPED" }),
     );
     await this.#receiving?.ended;
   }
@@ -180,7 +180,7 @@ export class IncomingSnapshots {
    */
   #takePlace(receiving: Receiving): Promise<void> {
     if (this.#isClosed) {
-      throw new RaftError("the node stops: it receives no snapshot", { code: "STOPPED" });
+      throw new RaftError("the node is stopping and accepts no snapshot", { code: "STOPPED" });
     }
     const before = this.#receiving;
     if (before !== null) {

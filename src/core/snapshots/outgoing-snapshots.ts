@@ -162,7 +162,7 @@ export class OutgoingSnapshots {
 
   /** Stops reading the state for all transfers. */
   close(): void {
-    this.#closing.abort(new Error("the node stops: it sends no more of its snapshot"));
+    this.#closing.abort(new Error("the node is stopping, so its snapshot transfer is cancelled"));
     for (const { pause } of this.#failures.values()) {
       pause?.[Symbol.dispose]();
     }

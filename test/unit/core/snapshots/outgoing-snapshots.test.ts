@@ -112,7 +112,7 @@ it("a stop ends what is being read of the state", async () => {
   outgoing.close();
 
   expect(await rejection(chunks.next())).toMatchObject({
-    message: expect.stringContaining("the node stops"),
+    message: expect.stringContaining("the node is stopping"),
   });
   expect(state.released).toBe(1);
 });
