@@ -39,7 +39,7 @@ export class RaftNode {
   readonly #parts: NodeParts;
   #running: Promise<void> | null = null;
   #isStopped = false;
-  /** True while this node asks the leader for the use of a format version. */
+  /** True while this node's request to switch the cluster to a new format version is pending. */
   #isBeginningFormat = false;
   #fatal: Error | null = null;
 
@@ -193,7 +193,8 @@ export class RaftNode {
   }
 
   /**
-   * Frees the disk space of deleted data soon, which would otherwise happen after more writes.
+   * Asks the storage to free the disk space of deleted data soon. Otherwise that happens only after
+   * more writes.
    *
    * @throws RaftError STOPPED | PROPOSAL_DROPPED (queueFull).
    */
@@ -214,7 +215,7 @@ export class RaftNode {
   async hashState(options: { readonly signal: AbortSignal }): Promise<StateHash> {
     this.#checkServing();
     const { storage, stateMachine } = this.#dependencies;
-    // Between two turns no batch is half written, so index and state belong together.
+    // Between two turns of the run loop no batch is half written, so the index matches the state.
     const { index, chunks } = await this.#runLoopTask(() => ({
       index: storage.appliedIndex(),
       chunks: openState(stateMachine, options),
@@ -256,8 +257,8 @@ export class RaftNode {
       ...this.appliedState(),
       firstIndex: status.firstIndex,
       lastIndex: status.lastIndex,
-      // The configuration on disk, with its index. A crash could undo one that is only in memory,
-      // so nobody may rely on that.
+      // Report the configuration that is on disk, with its index. A crash could undo one that is
+      // only in memory, so nobody may rely on it.
       confState: storage.initialState().confState,
       memberBook: storage.memberBook(),
       progress: status.progress,
@@ -275,7 +276,10 @@ export class RaftNode {
     };
   }
 
-  /** What says whether there is a state to serve. Like `position`, it is cheap. */
+  /**
+   * Returns the applied index and whether the state is missing, which tell whether this node can
+   * serve. It is much cheaper than `status`.
+   */
   appliedState(): Pick<NodeStatus, "applied" | "isStateMissing"> {
     const { storage } = this.#dependencies;
     return {
@@ -294,8 +298,8 @@ export class RaftNode {
   }
 
   /**
-   * False before a leader has sent this node a configuration, and after its removal from the
-   * cluster. It can serve no client then.
+   * Returns true if this node is a member of the cluster. It is not one before a leader has sent it
+   * a configuration, or after its removal, and can then serve no client.
    */
   isMember(): boolean {
     const { members } = this.#dependencies.storage.memberBook();
@@ -306,7 +310,7 @@ export class RaftNode {
     );
   }
 
-  /** False after the node has stopped. */
+  /** Returns true if this node is the leader and has not stopped. */
   isLeader(): boolean {
     return !this.#isStopped && this.#parts.core.isLeader();
   }
@@ -338,7 +342,8 @@ export class RaftNode {
       logger.error("the node stops after a fatal error", { err: fatal });
     }
     this.#stop(fatal);
-    // After this the caller may close the storage, so nothing may be written any more.
+    // Wait for any snapshot transfer to stop writing, because the caller may close the storage as
+    // soon as `run` has settled.
     await this.#parts.incoming.close();
     try {
       await transport.close();
@@ -379,8 +384,8 @@ export class RaftNode {
   }
 
   /**
-   * An invalid snapshot does not stop the node. A disk that cannot be written does, as with any
-   * other write.
+   * Receives a peer's snapshot. An invalid snapshot does not stop the node, but a failed write to
+   * the disk does, as with any other write.
    */
   async #receiveSnapshot(
     snapshot: SnapshotTransfer,
@@ -424,14 +429,14 @@ export class RaftNode {
   }
 
   /**
-   * Begins the use of a format version if all members support it.
+   * Switches the cluster to a format version, if all members support it.
    *
    * @throws RaftError STATE_MACHINE with the members that do not support it, and the errors of
    * `read`.
    */
   async useFormat(version: number, options: RequestOptions): Promise<void> {
     for (;;) {
-      // Another member may have begun it without this node knowing yet.
+      // Catch up first, because another member may already have switched to this version.
       await this.read(options);
       if (this.#parts.formats.used >= version) {
         return;
@@ -444,9 +449,13 @@ export class RaftNode {
     }
   }
 
-  /** False if another change of the configuration must end first. */
+  /**
+   * Proposes the switch to a format version. Returns false if another configuration change must
+   * finish first.
+   */
   async #beginFormat(version: number, options: RequestOptions): Promise<boolean> {
-    // Clients may send any number of commands that need it, and few such changes may wait.
+    // Allow only one such proposal at a time. Clients may send any number of commands that need the
+    // new format, but only a few configuration changes may be pending.
     this.#isBeginningFormat = true;
     try {
       const proposal = this.#parts.proposals.open({
@@ -475,8 +484,8 @@ export class RaftNode {
   }
 
   /**
-   * A replacement creates a joint configuration at `index`, and is complete only when that has been
-   * left.
+   * Waits until the joint configuration at `index` has been left, because only then is the
+   * replacement of a voter complete. Resolves with the index of the final configuration.
    */
   async #leaveJoint(index: LogIndex, call: MembershipCall): Promise<LogIndex> {
     const { configurationIndex } = this.#dependencies.storage.memberBook();
@@ -515,8 +524,8 @@ export class RaftNode {
       );
     }
     if (data.length === 0) {
-      // In the log an entry without data is the leader's own and never reaches the state machine,
-      // so the proposer would never get a result.
+      // An entry without data is a new leader's no-op and never reaches the state machine, so the
+      // proposer would never get a result.
       throw new RaftError("a proposal needs at least one byte of data", {
         code: "STATE_MACHINE",
         rejection: "INVALID_ARGUMENT",
@@ -537,7 +546,10 @@ function isOtherChangePending(error: unknown): boolean {
   );
 }
 
-/** Whatever happened to the format change before, the command itself was certainly not proposed. */
+/**
+ * Turns an unknown outcome of the format switch into PROPOSAL_DROPPED. Whatever happened to the
+ * switch, the command that needed it was certainly not proposed.
+ */
 function toNotProposed(error: unknown): unknown {
   return error instanceof RaftError && error.code === "OUTCOME_UNKNOWN"
     ? new RaftError(

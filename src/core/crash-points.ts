@@ -14,10 +14,11 @@ export const NODE_CRASH_POINTS = [
   "node-before-answer",
   "node-before-compact",
   "node-after-compact",
-  // Passed while a peer's snapshot arrives, independently of Readies.
+  // These two points are passed while a peer's snapshot arrives, independently of Readies.
   "node-before-stage",
   "node-after-stage",
-  // Passed only by a member whose volume has no space for a second copy of the state.
+  // These two points are passed only by a member whose volume has no space for a second copy of the
+  // state.
   "node-before-give-up",
   "node-after-give-up",
 ] as const;

@@ -13,8 +13,8 @@ export interface DefaultNodeDependencies {
 }
 
 /**
- * Real time and randomness, no log output, and a metrics registry of its own. Call it once for each
- * node, because nodes must not share metrics.
+ * Creates dependencies with real time and randomness, no log output, and a new metrics registry.
+ * Call it once for each node, because nodes must not share metrics.
  */
 export function defaultNodeDependencies(): DefaultNodeDependencies {
   return {

@@ -20,8 +20,8 @@ export type RaftErrorDetail =
         /** The address or the volume belongs to another member. */
         | "memberConflict"
         /**
-         * The request is invalid in any configuration: it has a member without an address or a
-         * volume.
+         * The request is invalid in any configuration, because it names a member without an address
+         * or without a volume id.
          */
         | "invalidMember"
         | "transferRefused";
@@ -30,9 +30,9 @@ export type RaftErrorDetail =
   | { readonly code: "STATE_MACHINE"; readonly rejection: string }
   | { readonly code: "NOT_LEADER"; readonly leader: NodeId | null }
   /**
-   * The proposal was never appended, or another entry took its place, so it is safe to propose
-   * again. `expired` and `cancelled`: the deadline passed or the caller's signal fired before it
-   * was appended.
+   * The proposal was never appended, or another entry replaced it, so it is safe to propose again.
+   * The reasons `expired` and `cancelled` mean that the deadline passed, or the caller's signal
+   * fired, before the proposal was appended.
    */
   | {
       readonly code: "PROPOSAL_DROPPED";
@@ -49,7 +49,7 @@ export type ProposalDropReason =
   | "noLeader"
   | "queueFull"
   | "tooLarge"
-  /** Refused until disk space is freed. */
+  /** Proposals are refused until disk space is freed. */
   | "noSpace"
   | "transferring"
   | "overwritten"

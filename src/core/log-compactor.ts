@@ -5,8 +5,8 @@ import type { CrashPointHook } from "../utils/crash-point.ts";
 import type { NodeCrashPoint } from "./crash-points.ts";
 
 /**
- * The smallest compaction, as a share of what is retained. Each compaction writes one range
- * tombstone, whatever its length.
+ * A compaction must remove at least this share of the retained log to be worth doing, because each
+ * compaction writes one range tombstone, however little it removes.
  */
 const STRIDE_SHARE = 0.1;
 const STRIDE_ENTRIES_MIN = 64;
@@ -17,8 +17,8 @@ const STRIDE_ENTRIES_MIN = 64;
 const FOLLOWER_RETAIN_FACTOR = 4;
 
 /**
- * On a nearly full volume only this share is retained. Members that lag behind get a snapshot
- * instead.
+ * On a nearly full volume, the log keeps only this share of `retainBytes`. Members that lag further
+ * behind get a snapshot instead.
  */
 const SHORT_RETAIN_SHARE = 1 / 8;
 
@@ -38,11 +38,11 @@ export interface CompactionFacts extends LogRetention {
   readonly machineAppliedIndex: LogIndex;
   readonly sizes: LogSizesView;
   /**
-   * Replication progress of the members; null unless this node leads. Called only when a compaction
-   * is due.
+   * Returns the replication progress of the members, or null unless this node leads. It is called
+   * only when a compaction is due.
    */
   readonly progress: () => readonly ProgressStatus[] | null;
-  /** Bytes of this member's last snapshot that were sent so far; 0 if there was none. */
+  /** Returns how many bytes of its latest snapshot a member has been sent; 0 if it got none. */
   readonly snapshotBytesSent: (nodeId: NodeId) => number;
 }
 
@@ -80,10 +80,11 @@ function isWorthACut(index: LogIndex, facts: CompactionFacts): boolean {
 }
 
 /**
- * The highest index up to which this member allows a compaction: below the next entry that it will
- * be sent, also after a snapshot in progress. Infinity for a member that already needs more than
- * the log has, or is not connected. A member that is receiving a snapshot always counts; the
- * transport gives up on one that does not read it.
+ * Returns the highest index up to which the log may be compacted for the sake of one member: just
+ * below the next entry that the member will be sent, counting a snapshot in progress. Returns
+ * Infinity for a member that is not connected, or already needs entries that the log no longer has.
+ * A member that is receiving a snapshot always counts as connected, because the transport cancels a
+ * snapshot that is not being read.
  */
 function findFloor(peer: ProgressStatus, facts: CompactionFacts): LogIndex {
   const { firstIndex, retainBytes, sizes } = facts;
@@ -99,9 +100,10 @@ function findFloor(peer: ProgressStatus, facts: CompactionFacts): LogIndex {
 }
 
 /**
- * The next entry that this member will be sent. When a snapshot has arrived it is no longer
- * pending, but `match` changes only with the member's next response. Until then only `next`
- * includes the snapshot, and a compaction beyond it would cost the member another snapshot.
+ * Returns the index of the next entry that a member will be sent. When a snapshot has arrived it is
+ * no longer pending, but `match` changes only with the member's next response. Until then only
+ * `next` includes the snapshot, and a compaction beyond `next` would cost the member another
+ * snapshot.
  */
 function findNext(
   { match, next, pendingSnapshot }: ProgressStatus,
@@ -114,15 +116,20 @@ function findNext(
 export interface LogCompactorDependencies {
   readonly storage: Storage;
   readonly stateMachine: Pick<StateMachine, "appliedIndex">;
-  /** The leader's view of the members; null on other nodes. */
+  /** Returns the replication progress of the members, or null unless this node leads. */
   readonly progress: () => readonly ProgressStatus[] | null;
   readonly snapshotBytesSent: (nodeId: NodeId) => number;
-  /** True while a member's volume is short of space, so that none accepts writes. */
+  /**
+   * Returns true while any member's volume is short of space, so that the cluster refuses writes.
+   */
   readonly isClusterShort: () => boolean;
   readonly crashPoint: CrashPointHook<NodeCrashPoint>;
 }
 
-/** Keeps the log short. It writes between two Readies, never at the same time. */
+/**
+ * Removes old entries from the Raft log. It writes only between two Readies, so never at the same
+ * time as the run loop's other writes.
+ */
 export class LogCompactor {
   readonly #options: LogRetention;
   readonly #dependencies: LogCompactorDependencies;
@@ -132,7 +139,11 @@ export class LogCompactor {
     this.#dependencies = dependencies;
   }
 
-  /** @throws StorageError, which is fatal. */
+  /**
+   * Compacts the log if enough of it can be removed, and lets the storage reclaim disk space.
+   *
+   * @throws StorageError, which is fatal.
+   */
   async compactIfDue(): Promise<void> {
     const { storage, stateMachine, progress, snapshotBytesSent } = this.#dependencies;
     const share = storage.space?.().isShort === true ? SHORT_RETAIN_SHARE : 1;
@@ -149,13 +160,14 @@ export class LogCompactor {
     if (index !== null) {
       await this.#compact(index);
     }
-    // Members on equal volumes have about as little space left, and would be the next to be short.
+    // Reclaim space here when any member is short of it: members with volumes of the same size have
+    // about as little left, and would run short next.
     await storage.reclaim?.({ isAsked: this.#dependencies.isClusterShort() });
   }
 
   /**
-   * Removes all applied entries, even those that members still need. Returns the log's new first
-   * index.
+   * Removes all applied entries, even those that members still need. Returns the index and term of
+   * the last entry before the remaining log.
    *
    * @throws StorageError, which is fatal.
    */

@@ -10,16 +10,17 @@ interface Task {
 }
 
 /**
- * Work for the run loop that is not part of a Ready. It runs between two turns, when nothing is
- * being written and everything applied is visible.
+ * A queue of tasks that must not overlap with the node's writes, such as opening the state for a
+ * hash. The run loop runs them between two of its turns, when nothing is being written and
+ * everything applied is visible.
  */
 export class LoopTasks {
   #waiting: Task[] = [];
   #stopped: RaftError | null = null;
 
   /**
-   * Runs the task and returns its result. The task must be short. Any error that is not a RaftError
-   * is fatal to the node.
+   * Queues a task for the run loop, and resolves with its result. The task must be short. Any error
+   * that is not a RaftError is fatal to the node.
    *
    * @throws RaftError PROPOSAL_DROPPED (queueFull) if too many tasks wait, STOPPED.
    */
@@ -43,7 +44,11 @@ export class LoopTasks {
     return await promise;
   }
 
-  /** @throws a task's error, unless it is a RaftError. */
+  /**
+   * Runs all queued tasks, one after the other.
+   *
+   * @throws a task's error, unless it is a RaftError.
+   */
   async run(): Promise<void> {
     for (let task = this.#waiting.shift(); task !== undefined; task = this.#waiting.shift()) {
       try {

@@ -12,20 +12,21 @@ export interface RaftNodeDependencies {
   readonly stateMachine: StateMachine;
   readonly transport: Transport;
   readonly clock: Clock;
-  /** A uniform integer in [0, bound). */
+  /** Returns a uniformly random integer in [0, bound). */
   readonly random: (bound: number) => number;
-  /** The time of day, in milliseconds since 1970; `Date.now` where it is left out. */
+  /** Returns the wall-clock time in milliseconds since 1970. The default is `Date.now`. */
   readonly unixMs?: () => number;
   readonly logger: Logger;
   readonly metrics: NodeMetrics;
   readonly crashPoint?: CrashPointHook<NodeCrashPoint>;
   /**
-   * The run loop awaits it between two turns. A simulation uses it to decide which node runs next.
+   * The run loop awaits this function between two turns, to let I/O proceed. A simulation uses it
+   * to decide which node runs next.
    */
   readonly yieldToIo?: () => Promise<void>;
   /**
-   * Asked before the results of the state machine are written. If it returns an error, the results
-   * are dropped and the node stops with that error.
+   * Called before the state machine's results are written. If it returns an error, the results are
+   * discarded and the node stops with that error.
    */
   readonly whyUntrusted?: () => Error | null;
 }

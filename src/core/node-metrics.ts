@@ -1,7 +1,10 @@
 import { Counter, Gauge, Histogram, type Registry } from "prom-client";
 import { TalliedCounter } from "../utils/tallied-counter.ts";
 
-/** From a batch that stays in the page cache to a disk that hangs. */
+/**
+ * The buckets for write durations range from a write that stays in the page cache to a disk that
+ * hangs.
+ */
 const DURATION_BUCKETS_SECONDS = [
   0.000_1, 0.000_25, 0.000_5, 0.001, 0.002_5, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5,
 ];
@@ -14,9 +17,9 @@ export type ProposalOutcome = "applied" | "rejected" | "dropped" | "failed" | "u
  * registered globally.
  */
 export class NodeMetrics {
-  /** Label `outcome`: how the proposal ended. */
+  /** Counts proposals. The label `outcome` says how each one ended. */
   readonly proposalsTotal: TalliedCounter<"outcome">;
-  /** Label `type`: the type of the protocol message. */
+  /** Counts sent protocol messages. The label `type` is the type of the message. */
   readonly messagesSentTotal: TalliedCounter<"type">;
   readonly messagesReceivedTotal: TalliedCounter<"type">;
   readonly persistDurationSeconds: Histogram;
@@ -31,7 +34,7 @@ export class NodeMetrics {
   /** Snapshots that peers began to send; label `outcome`: arrived (verified) or failed. */
   readonly snapshotsReceivedTotal: Counter<"outcome">;
   readonly snapshotBytesReceivedTotal: Counter;
-  /** Requested read indexes; label `outcome`. */
+  /** Counts linearizable reads. The label `outcome` says how each one ended. */
   readonly readsTotal: TalliedCounter<"outcome">;
   /** Ticks that were missed while the event loop was blocked; they are not repeated. */
   readonly ticksMissedTotal: Counter;
@@ -154,7 +157,10 @@ export class NodeMetrics {
     this.hasLeader = gauge("raft_has_leader", "1 while this node knows a leader, else 0");
   }
 
-  /** `observe` sets the gauges whenever somebody reads them, in place of the one before. */
+  /**
+   * Registers the function that sets the gauges whenever they are scraped. It replaces any function
+   * registered before.
+   */
   observeWith(observe: () => void): void {
     this.#observe = observe;
   }

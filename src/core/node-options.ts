@@ -4,31 +4,33 @@ import type { Storage } from "../storage/types.ts";
 import { RaftError } from "./errors.ts";
 
 /**
- * Beyond any of these limits a request fails with its own error, so nothing grows without bound.
+ * The limits on a node's queues and batches. A request beyond a limit fails with an error of its
+ * own, so nothing grows without bound.
  */
 export interface RaftNodeLimits {
-  /** Protocol messages that may wait for the run loop. */
+  /** The most protocol messages that may wait for the run loop. */
   readonly inboxMessagesMax: number;
   readonly inboxBytesMax: number;
-  /** Unanswered proposals, both queued and appended. */
+  /** The most proposals that may be unanswered at once, whether queued or already appended. */
   readonly proposalsPendingMax: number;
   readonly proposalsPendingBytesMax: number;
   /** The largest proposal, in bytes. */
   readonly proposalBytesMax: number;
   readonly readsPendingMax: number;
-  /** Unanswered membership changes. */
+  /** The most membership changes that may be unanswered at once. */
   readonly configChangesPendingMax: number;
-  /** Proposals that are appended in one turn, and so share one sync. */
+  /** The most proposals that are appended in one turn of the run loop, and so share one fsync. */
   readonly batchEntriesMax: number;
   readonly batchBytesMax: number;
 }
 
 /**
- * `raft-node` uses these defaults too, but also limits the memory of proposals by its memory plan.
+ * The default limits. The program `raft-node` uses them too, but its memory plan also limits the
+ * bytes of pending proposals.
  */
 export const DEFAULT_RAFT_NODE_LIMITS: RaftNodeLimits = {
   inboxMessagesMax: 4096,
-  // Together with the proposals' share this stays below what the memory plan leaves free in a
+  // Together with the memory for proposals, this stays below what the memory plan leaves free in a
   // container of 256 MiB.
   inboxBytesMax: 32 * 1024 * 1024,
   proposalsPendingMax: 5000,
@@ -36,7 +38,7 @@ export const DEFAULT_RAFT_NODE_LIMITS: RaftNodeLimits = {
   proposalBytesMax: 1.5 * 1024 * 1024,
   readsPendingMax: 10_000,
   configChangesPendingMax: 16,
-  // The entries of one turn share one sync; a larger batch only increases its latency.
+  // The entries of a batch already share one fsync. A larger batch would only take longer.
   batchEntriesMax: 2048,
   batchBytesMax: 4 * 1024 * 1024,
 };
@@ -47,7 +49,7 @@ export interface RaftNodeOptions {
   readonly tickMs: number;
   readonly raft: Partial<Omit<RaftConfig, "nodeId" | "applied">>;
   readonly limits: RaftNodeLimits;
-  /** Applied entries that stay in the log for members that are slightly behind. */
+  /** How many applied entries stay in the log for members that are slightly behind. */
   readonly logRetainEntries: number;
   /**
    * Approximate maximum size of the retained log. It may reach four times as much if a follower
@@ -62,7 +64,7 @@ export interface RaftNodeOptions {
   readonly mayGiveUpState?: boolean;
 }
 
-/** The default options, for `raft-node` as well. */
+/** The default options of a node. The program `raft-node` uses them too. */
 export const DEFAULT_RAFT_NODE_OPTIONS: Omit<RaftNodeOptions, "nodeId" | "clusterId"> = {
   tickMs: 100,
   raft: {},

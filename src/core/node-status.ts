@@ -7,7 +7,8 @@ import type { IncomingSnapshot } from "./snapshots/incoming-snapshots.ts";
 export type NodePosition = Pick<NodeStatus, "nodeId" | "clusterId" | "term">;
 
 /**
- * The state of one node at one moment. Everything except `memberBook` and `applied` is volatile.
+ * The status of one node at one moment. Only `memberBook` and `applied` are sure to survive a
+ * restart.
  */
 export interface NodeStatus {
   readonly nodeId: NodeId;
@@ -16,13 +17,13 @@ export interface NodeStatus {
   readonly leader: NodeId | null;
   readonly term: Term;
   readonly commit: LogIndex;
-  /** Applied to the state machine and on disk. */
+  /** The last index that is applied to the state machine and on disk. */
   readonly applied: LogIndex;
   readonly firstIndex: LogIndex;
   readonly lastIndex: LogIndex;
   readonly confState: ConfState;
   readonly memberBook: MemberBook;
-  /** Null unless this node leads. */
+  /** The replication progress of each member; null unless this node leads. */
   readonly progress: readonly ProgressStatus[] | null;
   readonly leadTransferee: NodeId | null;
   /**
@@ -32,9 +33,15 @@ export interface NodeStatus {
   readonly isChangePending: boolean;
   /** The snapshot that a peer is sending to this node; null if there is none. */
   readonly incomingSnapshot: IncomingSnapshot | null;
-  /** This node has given up its applied state and waits for a snapshot: it serves nothing. */
+  /**
+   * True if this node has deleted its applied state and waits for a snapshot. It serves nothing
+   * meanwhile.
+   */
   readonly isStateMissing: boolean;
-  /** Which peer refuses this node, and why. Null if none does, or while there is a leader. */
+  /**
+   * Says which peer refuses this node's connection, and why. It is null if no peer does, or while a
+   * leader is known.
+   */
   readonly refusal: string | null;
   readonly formats: FormatStatus;
   readonly pendingProposals: number;
@@ -43,8 +50,8 @@ export interface NodeStatus {
   readonly inboxMessages: number;
   readonly missedTicks: number;
   /**
-   * How long the current turn has been writing. Meanwhile this node answers nobody and, as a
-   * leader, sends no heartbeats.
+   * How long the run loop's current turn has lasted, which is mostly time spent writing. Meanwhile
+   * this node answers nobody and, as a leader, sends no heartbeats.
    */
   readonly turnMs: number;
 }

@@ -27,7 +27,7 @@ import { isPersistEmpty, type RaftOutput } from "./raft-output.ts";
 import { SpareHeartbeats } from "./leadership/spare-heartbeats.ts";
 import type { StateMarks } from "./state-marks.ts";
 
-/** Learns which entries were applied, once they are on disk. */
+/** Is notified of applied entries and installed snapshots, once they are on disk. */
 export interface AppliedListener {
   applied(entries: readonly AppliedEntry[]): void;
   installed(index: LogIndex): void;
@@ -38,13 +38,16 @@ export interface OutputProcessorDependencies {
   readonly stateMachine: StateMachine;
   readonly transport: Transport;
   readonly peers: PeerDirectory;
-  /** Where the state of an accepted snapshot is staged. */
+  /** Provides the staged state of a snapshot that the algorithm has accepted. */
   readonly incoming: Pick<IncomingSnapshots, "take">;
   readonly outgoing: Pick<OutgoingSnapshots, "send">;
   /** Applies a configuration change in the algorithm. */
   readonly configuration: { applyConfChange(change: ConfChangeRequest): ConfState };
   readonly listener: AppliedListener;
-  /** Indexes at which a batch of committed entries must end. */
+  /**
+   * The log indexes at which a batch of committed entries must end, so that the state at exactly
+   * that index can be read.
+   */
   readonly marks?: Pick<StateMarks, "next" | "applied">;
   readonly whyUntrusted?: (() => Error | null) | undefined;
   readonly clock: Clock;
@@ -59,7 +62,7 @@ export interface OutputProcessorDependencies {
 interface ApplySlice {
   readonly entries: readonly Entry[];
   readonly commands: readonly Command[];
-  /** One for each command. */
+  /** The state machine's result for each of `commands`, in the same order. */
   readonly results: readonly CommandResult[];
   readonly stateWrites: readonly KeyValueWrite[];
   /** When the commands were passed to the state machine. */
@@ -72,14 +75,14 @@ interface AppliedConfiguration {
 }
 
 /**
- * Carries out one output, in the only safe order. Every error is fatal to the node: it is unknown
- * what was written, so nothing is retried.
+ * Carries out one output of the Raft algorithm (sending, persisting and applying) in the only safe
+ * order. Every error is fatal to the node: it is unknown what was written, so nothing is retried.
  */
 export class OutputProcessor {
   readonly #dependencies: OutputProcessorDependencies;
   /**
-   * The state machine has already applied the commands up to here. With a store of its own it can
-   * be ahead of the node.
+   * Commands up to this index are skipped, because the state machine had already applied them at
+   * startup. A state machine with its own store can be ahead of the node.
    */
   readonly #machineSkipThrough: LogIndex;
   readonly #spare: SpareHeartbeats;
@@ -108,7 +111,8 @@ export class OutputProcessor {
   }
 
   /**
-   * Step 1. The transport has a queue for each peer and never waits, so a dead peer delays nobody.
+   * Step 1: sends the messages that need not wait for the disk. The transport has a queue for each
+   * peer and never waits, so a dead peer delays nobody.
    */
   sendImmediateMessages(output: RaftOutput): void {
     const immediate = output.outboundMessages.filter((message) => !message.requirePersistence);
@@ -127,15 +131,16 @@ export class OutputProcessor {
       this.#send(message);
     }
     if (output.persistOps.entries.length > 0) {
-      // The peers should write the entries at the same time as this node. Waking the writing thread
-      // can take this thread's processor away for longer than a message takes to reach them.
+      // Flush now, so that the peers write the entries at the same time as this node. Waking the
+      // writer thread can take the CPU away from this thread for longer than a message needs to
+      // reach the peers.
       this.#dependencies.transport.flush?.();
     }
   }
 
   /**
-   * Step 2. The snapshot was staged and verified while it arrived. Step 3's batch makes it the
-   * current state, or it never becomes that.
+   * Step 2: takes the snapshot that was staged and verified while it arrived. It becomes the
+   * current state only with the atomic batch of step 3.
    */
   applySnapshot(snapshot: Snapshot): StagedSnapshot {
     const { incoming, crashPoint } = this.#dependencies;
@@ -172,7 +177,7 @@ export class OutputProcessor {
     }
   }
 
-  /** Step 4. Sends them in order. */
+  /** Step 4: sends, in order, the messages that had to wait until the output was durable. */
   sendPersistedMessages(output: RaftOutput): void {
     const persisted = output.outboundMessages.filter((message) => message.requirePersistence);
     if (persisted.length === 0) {
@@ -185,9 +190,10 @@ export class OutputProcessor {
   }
 
   /**
-   * Step 5. Writes one batch, or several in a row if the state machine stops early. That bounds the
-   * memory for committed entries; otherwise a node that ran out of memory once would do so again at
-   * each start. After a crash between two batches, the applied index is that of the first.
+   * Step 5: applies the committed entries and writes the results in one batch, or in several if the
+   * state machine stops early. Stopping early bounds the memory for committed entries; otherwise a
+   * node that ran out of memory once would do so again at each start. After a crash between two
+   * batches, the applied index is that of the first batch.
    */
   async applyCommittedEntries(entries: readonly Entry[]): Promise<void> {
     const { marks } = this.#dependencies;
@@ -211,7 +217,8 @@ export class OutputProcessor {
       const stateWrites: KeyValueWrite[] = [];
       const results = await this.#applyCommands(commands, stateWrites);
       const next = commands[results.length];
-      // Entries before the next command need no batch of their own.
+      // The batch also takes the entries up to the next unapplied command, so that they need no
+      // batch of their own.
       const length =
         next === undefined ? rest.length : rest.findIndex(({ index }) => index === next.index);
       await this.#writeSlice({
@@ -413,7 +420,10 @@ function isCommand(entry: Entry): boolean {
   return entry.type === "normal" && entry.data.length > 0;
 }
 
-/** Both lists are in log order, so one pass matches them. */
+/**
+ * Pairs each entry with its command's result. Entries and commands are both in log order, so one
+ * pass is enough.
+ */
 function listApplied({ entries, commands, results }: ApplySlice): readonly AppliedEntry[] {
   let at = 0;
   return entries.map((entry) => {

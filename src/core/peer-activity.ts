@@ -6,21 +6,21 @@ interface Sign {
 }
 
 /**
- * When each member last answered this leader. The algorithm resets this information at every quorum
- * check, so right after one it would consider everyone gone; decisions on the configuration must
- * not be based on that. If quorum checks are off the algorithm never resets it, and its information
- * is useless.
+ * Tracks when each member last responded to this leader. The algorithm resets its own
+ * `recentActive` flags at every quorum check, so right after a check every member seems to be gone.
+ * Membership decisions must not be based on that. If quorum checks are off, the algorithm never
+ * resets the flags, which makes them useless.
  */
 export class PeerActivity {
   readonly #recentTicks: number;
   readonly #isForgotten: boolean;
-  /** By sender; the transport has checked that it is a member. */
+  /** The last response of each sender. The transport has checked that the sender is a member. */
   readonly #signs = new Map<NodeId, Sign>();
   #tick = 0;
 
   /**
-   * `recentTicks`: how long an answer counts. `isForgotten`: true if the algorithm checks the
-   * quorum, and so resets its own information.
+   * `recentTicks` is how many ticks a response counts as recent. `isForgotten` is true if the
+   * algorithm checks the quorum, and so resets its own `recentActive` flags.
    */
   constructor(options: { readonly recentTicks: number; readonly isForgotten: boolean }) {
     this.#recentTicks = options.recentTicks;
@@ -37,7 +37,10 @@ export class PeerActivity {
     }
   }
 
-  /** Returns the progress with the activity known here. Members that have left are removed. */
+  /**
+   * Returns `progress` with `recentActive` corrected by the responses recorded here. It also
+   * forgets members that have left.
+   */
   amend(progress: readonly ProgressStatus[], term: Term): readonly ProgressStatus[] {
     const ids = new Set(progress.map(({ id }) => id));
     for (const id of this.#signs.keys()) {

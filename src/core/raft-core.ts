@@ -28,7 +28,10 @@ import type { OutboundMessage, RaftOutput } from "./raft-output.ts";
 
 export interface RaftCoreOptions {
   readonly config: RaftConfig;
-  /** This node has given up its applied state before it was started. */
+  /**
+   * True if this node had deleted its applied state, to make space for a snapshot, before this
+   * start.
+   */
   readonly isStateMissing?: boolean;
 }
 
@@ -151,15 +154,18 @@ export class RaftCore {
     return this.#rawNode.transferLeader(to);
   }
 
-  /** The applied state is about to be deleted. Ignored unless this node follows. */
+  /**
+   * Tells the algorithm that the applied state is about to be deleted. The call is ignored unless
+   * this node is a follower.
+   */
   giveUpState(): StepResult {
     this.#assertStepping("giving up the state");
     return this.#rawNode.giveUpState();
   }
 
   /**
-   * If the applied state is missing: asks the leader for a snapshot, or, as the leader, hands over
-   * to a voter that can send one.
+   * Does nothing unless this node's applied state is missing. Then a follower asks the leader for a
+   * snapshot, and a leader transfers leadership to a voter that can send one.
    */
   seekMissingState(): void {
     this.#assertStepping("a request for the state");
@@ -230,8 +236,8 @@ export class RaftCore {
   }
 
   /**
-   * The output is durable. Returns a second output with what this has committed; the same rules
-   * apply to it.
+   * Tells the algorithm that the current output is durable. Returns a second, light output with the
+   * entries that are committed as a result. It must be processed in the same way as the first.
    */
   advanceAppend(): RaftOutput {
     const ready = this.#ready;
@@ -243,13 +249,13 @@ export class RaftCore {
     return this.#lightOutput(ready, this.#rawNode.advanceAppend(ready));
   }
 
-  /** Everything up to `index` is applied and on disk. */
+  /** Tells the algorithm that everything up to `index` is applied and on disk. */
   advanceApply(index: LogIndex): void {
     assert(this.#isLight, "advanceApply must follow advanceAppend");
     this.#rawNode.advanceApplyTo(index);
   }
 
-  /** The second output is done too: the algorithm may be stepped again. */
+  /** Marks the light output as processed too, so that the algorithm may be stepped again. */
   finish(): void {
     assert(this.#isLight, "an output ends with its light output");
     this.#ready = null;
@@ -262,8 +268,8 @@ export class RaftCore {
   }
 
   /**
-   * `recentActive` means a response within the last election timeout or, if the algorithm checks
-   * the quorum, since its last check.
+   * Returns the algorithm's status. In it, `recentActive` means that the member has responded
+   * within the last election timeout or, if the algorithm checks the quorum, since the last check.
    */
   status(): RaftStatus {
     const status = this.#rawNode.status();
@@ -272,22 +278,25 @@ export class RaftCore {
       : { ...status, progress: this.#activity.amend(status.progress, status.term) };
   }
 
-  /** As of the last output. A leader whose term is not durable yet does not count. */
+  /**
+   * Returns true if this node was the leader in the last output. A leader whose term is not durable
+   * yet does not count.
+   */
   isLeader(): boolean {
     return this.#softState.role === "leader";
   }
 
-  /** As of the last output. */
+  /** Returns the leader that was known in the last output, or null if none was. */
   leader(): NodeId | null {
     return this.#softState.leader;
   }
 
-  /** As of the last output. */
+  /** Returns the term as of the last output. */
   term(): Term {
     return this.#hardState.term;
   }
 
-  /** As of the last output. */
+  /** Returns the commit index as of the last output. */
   commit(): LogIndex {
     return this.#commit;
   }
@@ -338,7 +347,10 @@ export class RaftCore {
   }
 }
 
-/** Options that test scripts may set on the algorithm but a node may not. */
+/**
+ * Returns a sentence for each option that test scripts may set on the algorithm, but that is unsafe
+ * for a real node.
+ */
 function whyNotSafeConfig(config: RaftConfig): readonly string[] {
   const problems: string[] = [];
   if (config.readOnly !== "safe") {

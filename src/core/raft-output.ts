@@ -7,7 +7,7 @@ import type { PersistOperations } from "../storage/types.ts";
 export interface OutboundMessage {
   readonly to: NodeId;
   readonly message: Message;
-  /** True: it may be sent only after this output and all earlier ones are durable. */
+  /** True if the message may be sent only after its output and all earlier outputs are durable. */
   readonly requirePersistence: boolean;
 }
 
@@ -17,15 +17,15 @@ export interface OutboundMessage {
  */
 export interface RaftOutput {
   readonly kind: "ready" | "light";
-  /** The number of the Ready; its light Ready has the same. */
+  /** The sequence number of the Ready. Its light Ready has the same number. */
   readonly number: number;
   /** The node's role as of this output. */
   readonly role: RoleName;
   readonly term: Term;
   readonly outboundMessages: readonly OutboundMessage[];
   /**
-   * One atomic batch. `snapshot` is null here, because only the data staged in step 2 can be
-   * persisted.
+   * The writes that must be made in one atomic batch. Their `snapshot` is always null here: the
+   * output processor fills it in from the staged snapshot data.
    */
   readonly persistOps: PersistOperations;
   readonly committedEntries: readonly Entry[];
@@ -34,8 +34,8 @@ export interface RaftOutput {
 }
 
 /**
- * True if there is nothing to write. A new commit index counts as something: without it the applied
- * index could be above the commit index after a restart.
+ * Returns true if there is nothing to write. A new commit index alone must be written too, because
+ * otherwise the applied index could be above the commit index after a restart.
  */
 export function isPersistEmpty(operations: PersistOperations): boolean {
   return (

@@ -86,7 +86,7 @@ export async function openStateAt(
 }
 
 /**
- * SHA-256 of all chunks in order.
+ * Returns the SHA-256 of all chunks in order.
  *
  * @throws the reason of the signal's abort; StorageError READER_ENDED or VALUE_DAMAGED; RaftError
  * STATE_MACHINE if a chunk cannot be read for another reason.

@@ -1,6 +1,9 @@
 import type { LogIndex } from "../raft/index.ts";
 
-/** The applied index has passed an index before the state at that index could be opened. */
+/**
+ * The result when the state at a requested index cannot be opened, because later entries are
+ * already applied.
+ */
 export interface PassedIndex {
   readonly kind: "passed";
   readonly appliedIndex: LogIndex;
@@ -12,8 +15,9 @@ interface Mark {
 }
 
 /**
- * Log indexes at which somebody wants to see the applied state. A batch of committed entries ends
- * at each of them, so that all members can look at the same state without an entry in the log.
+ * Holds the log indexes ("marks") at which a caller wants to read the applied state. A batch of
+ * committed entries ends at each mark, so that all members can read the same state without an extra
+ * entry in the log.
  */
 export class StateMarks {
   readonly #marks = new Set<Mark>();
@@ -28,16 +32,17 @@ export class StateMarks {
   }
 
   /**
-   * Must be called between two turns, with an index that is not applied yet. `reached` is called
-   * once, between two batches, and must not throw. Its applied index is above `index` only if a
-   * snapshot was installed.
+   * Adds a mark, which is removed by disposing the result. It must be called between two turns of
+   * the run loop, with an index that is not applied yet. `reached` is called once, between two
+   * batches, and must not throw. The applied index that it gets is above `index` only if a snapshot
+   * was installed.
    */
   add(mark: Mark): Disposable {
     this.#marks.add(mark);
     return { [Symbol.dispose]: () => void this.#marks.delete(mark) };
   }
 
-  /** The state has reached this index. */
+  /** Notifies and removes the marks that the applied index has now reached. */
   applied(appliedIndex: LogIndex): void {
     for (const mark of this.#marks) {
       if (mark.index <= appliedIndex) {

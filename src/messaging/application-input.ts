@@ -5,13 +5,17 @@ import type { LogIndex, Message, MessageOf } from "../raft/index.ts";
 import type { PeerAddress } from "../transport/types.ts";
 
 /**
- * What reaches a node from outside and waits in its router. Proposals, reads, transfers and staged
- * snapshots wait in the objects that opened them, where they can also expire.
+ * An input from outside that waits in the MessageRouter for the run loop. Proposals, reads,
+ * leadership transfers and staged snapshots are not among them: they wait in their own classes,
+ * where they can also expire.
  */
 export type ApplicationInput =
-  /** From a peer whose identity the transport has checked. */
+  /** A Raft message from a peer whose identity the transport has checked. */
   | { readonly kind: "raftProtocol"; readonly message: Message }
-  /** A membership change. It is decided when its turn comes, on the configuration in force then. */
+  /**
+   * A membership change. It is validated when the run loop handles it, against the configuration in
+   * force at that time.
+   */
   | {
       readonly kind: "configChange";
       readonly proposal: PendingProposal;

@@ -17,11 +17,11 @@ export interface ForwardedProposalsDependencies {
 }
 
 /**
- * Proposals that other members forward to this leader. Raft has no response for a proposal that the
- * leader cannot append yet, so it waits here, in order, until the log accepts it or leadership has
- * been transferred. A proposal for another term than the current one is dropped; its proposer
- * notices that with the first entry of a higher term. One beyond the limits is dropped too, and its
- * proposer waits until its deadline.
+ * Queues the proposals that other members forward to this leader. Raft has no response for a
+ * proposal that the leader cannot append yet, so it waits here, in order, until the log accepts it
+ * or leadership has been transferred. A proposal for a term other than the current one is dropped,
+ * and its proposer notices that with the first entry of a higher term. A proposal beyond the
+ * queue's limits is dropped too, and its proposer waits until its deadline.
  */
 export class ForwardedProposals {
   readonly #core: Pick<RaftCore, "receiveForwarded">;
@@ -38,12 +38,15 @@ export class ForwardedProposals {
     });
   }
 
-  /** True if the next turn can append a proposal. */
+  /** True if a forwarded proposal waits and the run loop should try to append it. */
   get hasWork(): boolean {
     return !this.#isHeld && this.#waiting.size > 0;
   }
 
-  /** Something has changed: waiting proposals are tried again. */
+  /**
+   * Unblocks the queue after the algorithm's state has changed, so that waiting proposals are tried
+   * again.
+   */
   release(): void {
     this.#isHeld = false;
   }
@@ -57,8 +60,8 @@ export class ForwardedProposals {
   }
 
   /**
-   * Appends as many as the log accepts. Blocked proposals are not tried, because each refusal would
-   * be logged.
+   * Appends as many waiting proposals as the log accepts. Nothing is tried while the queue is
+   * blocked, because each refusal would be logged.
    */
   routeWaiting(): void {
     if (this.#isHeld) {
@@ -72,7 +75,10 @@ export class ForwardedProposals {
     }
   }
 
-  /** Returns false if the proposal may be appended later. */
+  /**
+   * Passes a forwarded proposal to the algorithm. Returns false if it cannot be appended yet and
+   * must be tried again later.
+   */
   #step(message: Forwarded): boolean {
     const result = this.#core.receiveForwarded(message);
     this.#isHeld =

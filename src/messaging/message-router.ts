@@ -33,7 +33,7 @@ export interface MessageRouterOptions {
   readonly tickMs: number;
   readonly inboxMessagesMax: number;
   readonly inboxBytesMax: number;
-  /** Proposals that are appended in one turn. */
+  /** The most proposals that are appended in one turn of the run loop. */
   readonly batchEntriesMax: number;
   readonly batchBytesMax: number;
   /** How many entries a learner may lack when it becomes a voter. */
@@ -60,10 +60,16 @@ export interface MessageRouterDependencies {
   readonly crashPoint: CrashPointHook<NodeCrashPoint>;
 }
 
-/** Peers that may introduce themselves in one turn; no cluster has more. */
+/**
+ * The most peer introductions that are queued for one turn of the run loop. No cluster has more
+ * peers.
+ */
 const DISCOVERIES_MAX = 64;
 
-/** How often a turn waits for more proposals, as long as more have come each time. */
+/**
+ * How many times the run loop yields to collect more proposals before a turn. It stops earlier if
+ * no new proposal has arrived.
+ */
 const GATHERINGS_MAX = 8;
 
 /**
@@ -79,7 +85,7 @@ export class MessageRouter {
   readonly #inbox: BoundedQueue<Message>;
   readonly #proposalRouter: ProposalRouter;
   readonly #forwarded: ForwardedProposals;
-  /** Limited by Proposals. */
+  /** The membership changes that wait for the next turn. `Proposals` limits their number. */
   #configChanges: ConfigChangeInput[] = [];
   readonly #discoveries = new Map<NodeId, PeerAddress>();
   readonly #unreachable = new Set<NodeId>();
@@ -92,7 +98,8 @@ export class MessageRouter {
   #observedLeader: NodeId | null = null;
   #observedMissedTicks = 0;
   /**
-   * True if no leader could be asked for a read index. Reads are tried again after the next change.
+   * True if no leader could be asked for a read index. Reads are tried again after the algorithm's
+   * next output.
    */
   #areReadsHeld = false;
 
@@ -124,8 +131,8 @@ export class MessageRouter {
   }
 
   /**
-   * How long the current turn has lasted; 0 between turns. A turn ends when its writes are done,
-   * and no heartbeat is sent before.
+   * How long the run loop's current turn has lasted; 0 between turns. A turn ends when its writes
+   * are done, and no heartbeat is sent until then.
    */
   get turnMs(): number {
     return this.#turnSinceMs === null ? 0 : this.#dependencies.clock.now() - this.#turnSinceMs;
@@ -155,7 +162,9 @@ export class MessageRouter {
     this.wake();
   }
 
-  /** Something waits for a turn: a proposal, a read, a transfer, a snapshot or a task. */
+  /**
+   * Wakes the run loop, because a proposal, a read, a transfer, a snapshot or a task is waiting.
+   */
   wake(): void {
     this.#wakeUp.ring();
   }
@@ -177,8 +186,8 @@ export class MessageRouter {
   }
 
   /**
-   * Resolves after `stop`. Rejects with the first error of a turn; the algorithm is never stepped
-   * again after that.
+   * Runs the loop, and resolves after `stop`. Rejects with the first error of a turn, after which
+   * the algorithm is never stepped again.
    */
   async run(): Promise<void> {
     const { electionGuard, yieldToIo, processor, snapshots, compactor, loopTasks } =
@@ -215,7 +224,8 @@ export class MessageRouter {
   routeWaiting(): void {
     const { electionGuard, core, reads, transfers, snapshots } = this.#dependencies;
     electionGuard.observe();
-    // Rare, and even an empty map gets a new table when it is cleared.
+    // Reports are rare, so skip this if there are none: even clearing an empty map allocates a new
+    // table.
     if (this.#discoveries.size + this.#unreachable.size + this.#snapshotReports.size > 0) {
       this.#routeReports();
     }
@@ -313,8 +323,9 @@ export class MessageRouter {
   }
 
   /**
-   * Proposals of one turn share a sync on each member. Many clients send within a moment, as they
-   * were all answered by the last turn. So the next one begins when no more come in.
+   * Yields to the event loop for as long as new proposals keep arriving, so that they share one
+   * fsync on each member. Many clients send at almost the same moment, because the last turn
+   * answered all of them at once.
    */
   async #gatherProposals(): Promise<void> {
     const { proposals, yieldToIo } = this.#dependencies;
@@ -325,7 +336,10 @@ export class MessageRouter {
     }
   }
 
-  /** Missed ticks are counted here, because no turn ends while a write hangs. */
+  /**
+   * Wakes the run loop for a tick. The metric of missed ticks is updated here and not in the loop,
+   * because the loop stands still while a write hangs.
+   */
   #passTick(): void {
     const { metrics } = this.#dependencies;
     if (this.#ticks.missedCount > this.#observedMissedTicks) {
@@ -345,7 +359,7 @@ export class MessageRouter {
 
   #receiveConfigChange(input: ConfigChangeInput): void {
     const { proposals } = this.#dependencies;
-    // Expired changes are removed now, because there is no next turn while a batch hangs.
+    // Drop expired changes here, because the run loop cannot do so while a write hangs.
     this.#configChanges = this.#configChanges.filter(({ proposal }) =>
       proposals.isPending(proposal),
     );
@@ -403,7 +417,7 @@ export class MessageRouter {
       metrics.leadersFoundTotal.inc();
     }
     logger.info("the leader changed", { leader, term: core.term() });
-    // The round may have been lost with the old leader.
+    // The pending ReadIndex round may have been lost with the old leader.
     reads.abandonRound();
   }
 

@@ -30,15 +30,15 @@ import { MessageRouter } from "./message-router.ts";
  */
 const LEARNER_LAG_ENTRIES_MAX = 1000;
 /**
- * Where the clock is behind the terms, the first campaign after a start skips a random number of
- * them below this one, so that two histories that began with the same copy of a volume rarely share
- * a term. 2^53 terms are still enough for any cluster.
+ * If the wall clock in seconds is behind the node's term, the first election after a start skips a
+ * random number of terms below this bound. So two histories that began with the same copy of a
+ * volume rarely share a term. 2^53 terms are still enough for any cluster.
  */
 const TERMS_SKIPPED_MAX = 65_536;
-/** How late deadlines may fire. */
+/** The resolution of request deadlines: a deadline may fire up to this much late. */
 const DEADLINE_STEP_MS = 10;
 
-/** The connected layers of one node; the node itself starts and stops them. */
+/** The parts of one node, already connected to each other. `RaftNode` starts and stops them. */
 export interface NodeParts {
   readonly core: RaftCore;
   readonly proposals: Proposals;
@@ -58,7 +58,7 @@ export interface NodeParts {
   readonly router: MessageRouter;
 }
 
-/** Waiting callers, by what they wait for. */
+/** The parts of a node that hold pending requests, one for each kind, and their deadline timers. */
 type Requests = Pick<
   NodeParts,
   "deadlines" | "proposals" | "reads" | "transfers" | "jointExits" | "loopTasks"
@@ -96,7 +96,7 @@ export function createNodeParts(
   const spaceGate = new SpaceGate({ space, stateMachine, proposals, clock });
   const snapshotDependencies = { storage, stateMachine, transport, clock, logger, metrics };
   const snapshotSpace = new SnapshotSpace(
-    // A machine with a store of its own has nothing to give up here.
+    // A state machine with its own store keeps no state in this storage, so none can be deleted.
     {
       mayGiveUpState: options.mayGiveUpState === true && stateMachine.keepsOwnStore !== true,
     },

@@ -37,8 +37,8 @@ export class ProposalRouter {
   readonly #dependencies: ProposalRouterDependencies;
   #isHeld = false;
   /**
-   * True if the leader cannot be reached now. The next attempt waits for a tick, because one in
-   * each turn would be a busy loop.
+   * True if the leader could not be reached, so that forwarding pauses until the next tick.
+   * Retrying in every turn would be a busy loop.
    */
   #isUntilTick = false;
 
@@ -52,14 +52,17 @@ export class ProposalRouter {
     return !this.#isHeld && !this.#isUntilTick && this.#dependencies.proposals.queuedCount > 0;
   }
 
-  /** Something has changed: blocked proposals are tried again. */
+  /**
+   * Unblocks the queue after the algorithm's state has changed, so that waiting proposals are tried
+   * again.
+   */
   release(): void {
     this.#isHeld = false;
   }
 
   /**
-   * Forwarded proposals did not leave this node. They wait for the next tick, when another leader
-   * may be known.
+   * Requeues forwarded proposals that the transport could not send. They wait for the next tick,
+   * when another leader may be known.
    */
   receiveUnsent(entries: readonly Entry[]): void {
     this.#dependencies.proposals.unsent(entries);
@@ -72,8 +75,9 @@ export class ProposalRouter {
   }
 
   /**
-   * Appends one batch, which takes one append message to each peer and one sync. Blocked proposals
-   * are not tried, because each refusal would be logged.
+   * Appends or forwards one batch of queued proposals, which costs one append message to each peer
+   * and one fsync. Nothing is tried while the queue is blocked, because each refusal would be
+   * logged.
    */
   routeProposals(): void {
     const { core, proposals } = this.#dependencies;
@@ -106,8 +110,8 @@ export class ProposalRouter {
   }
 
   /**
-   * Decides on the change with the current configuration and progress, and proposes it in the same
-   * step.
+   * Validates a configuration change against the current configuration and replication progress,
+   * and proposes it in the same synchronous step.
    */
   routeConfigChange({ proposal, request, configurationIndex }: ConfigChangeInput): void {
     const { core, proposals, storage, formats } = this.#dependencies;
@@ -156,7 +160,7 @@ export class ProposalRouter {
   }
 
   /**
-   * Returns the node that leadership is transferred to.
+   * Starts a leadership transfer, and returns the node that is to lead.
    *
    * @throws RaftError NOT_LEADER | RAFT if the transfer cannot begin.
    */

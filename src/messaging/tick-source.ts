@@ -23,7 +23,7 @@ export class TickSource {
     this.#due = dependencies.due;
   }
 
-  /** Since the node started. */
+  /** The number of ticks that were missed since the node started. */
   get missedCount(): number {
     return this.#missedCount;
   }
@@ -43,7 +43,7 @@ export class TickSource {
     this.#isDue = false;
   }
 
-  /** Returns true once for each pending tick. */
+  /** Consumes the pending tick. Returns false if no tick is pending. */
   take(): boolean {
     const isDue = this.#isDue;
     this.#isDue = false;

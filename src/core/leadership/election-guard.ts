@@ -5,17 +5,27 @@ import type { Clock } from "../../utils/clock.ts";
 import type { Logger } from "../../utils/logger.ts";
 import type { RaftCore } from "../raft-core.ts";
 
-/** Elections that must have failed before a member may leave its cluster for a new one. */
+/**
+ * How many election timeouts a member must have been without a leader before a recovery may move it
+ * to a new cluster.
+ */
 export const RECOVERY_ELECTIONS_MIN = 10;
-/** Fewer, because a survivor may have lost the leader earlier than this member. */
+/**
+ * After this many election timeouts without a leader, the guard suspects that the cluster has been
+ * replaced. It is below RECOVERY_ELECTIONS_MIN, because the member that is being recovered may have
+ * lost the leader earlier than this one.
+ */
 const LEADERLESS_ELECTIONS = 5;
-/** How long members that are not reached are waited for, at least. */
+/**
+ * The guard waits for unreachable members for at least this many election timeouts, and for at
+ * least WAIT_ATTEMPTS connection attempts.
+ */
 const WAIT_ELECTIONS = 5;
 const WAIT_ATTEMPTS = 2;
 /**
- * How long a member that belongs to another cluster is waited for. If a release without
- * `raft-abandoned` runs there, only the list of abandoned clusters tells what that means, which
- * takes Kubernetes up to 100 seconds to renew.
+ * How long the guard waits for a member that now belongs to another cluster. If that member runs a
+ * release that does not send the `raft-abandoned` trailer, only the list of abandoned clusters
+ * tells whether this cluster was replaced. Kubernetes takes up to 100 seconds to update that list.
  */
 const WAIT_ELSEWHERE_MS = 120_000;
 
@@ -42,15 +52,17 @@ export interface ElectionGuardDependencies {
 }
 
 /**
- * Keeps members of a replaced cluster from serving when they return. While a member was without a
- * leader, or did not run, a new cluster may have begun with a survivor of its own. So it takes part
- * in an election only after all other members were reached, or could not be for some time although
- * a quorum was. A survivor that is reached refuses it and says why, and this node withdraws.
+ * Keeps the members of a replaced cluster from electing a leader and serving when they return.
+ * While a member was without a leader, or was not running, a recovery may have started a new
+ * cluster from one of the other members.
  *
- * A leader that is heard from ends this at once: the cluster has gone on.
+ * So the node takes part in an election only after it has reached all other members, or has reached
+ * a quorum and waited some time for the rest. A recovered member that is reached refuses the
+ * connection and says why, and this node then withdraws. Hearing from a leader ends the wait at
+ * once, because it shows that the cluster is still running.
  *
- * The node may have missed a change of the members, and see no quorum where there is one. So the
- * requests of a candidate that is ahead of it count as a quorum that is reached.
+ * The node may have missed a membership change, and then sees no quorum although there is one. So
+ * vote requests from a candidate that is ahead of this node count as having reached a quorum.
  */
 export class ElectionGuard {
   readonly #options: ElectionGuardOptions;
@@ -58,11 +70,11 @@ export class ElectionGuard {
   readonly #leaderlessMs: number;
   readonly #waitMs: number;
   #observedAtMs: number;
-  /** When a leader was last known. */
+  /** When this node last knew a leader. */
   #leaderAtMs = Number.NEGATIVE_INFINITY;
-  /** Since when a quorum is connected; null if none is. */
+  /** Since when this node has been connected to a quorum; null while it is not. */
   #quorumSinceMs: number | null = null;
-  /** When a candidate that is ahead last asked for a vote. */
+  /** When a candidate whose log is ahead of this node's applied index last asked for a vote. */
   #askedAtMs = Number.NEGATIVE_INFINITY;
   #isHeld = false;
 
@@ -78,7 +90,7 @@ export class ElectionGuard {
     this.#observedAtMs = dependencies.clock.now();
   }
 
-  /** Called once before the first turn. */
+  /** Starts the guard. It is called once, before the run loop's first turn. */
   start(): void {
     this.#observedAtMs = this.#dependencies.clock.now();
     this.#decide();
@@ -88,8 +100,9 @@ export class ElectionGuard {
   }
 
   /**
-   * Called at the start of each turn, before anything is stepped. If the process, its machine or
-   * its disk stood still for so long, what a leader or its followers believe is outdated.
+   * Detects that the process, its machine or its disk was paused for several election timeouts. The
+   * node's belief about the leader is then outdated, so it drops the leader and reconnects to its
+   * peers. It is called at the start of each turn of the run loop, before anything is stepped.
    */
   observe(): void {
     const { core, clock, transport, storage, logger } = this.#dependencies;
@@ -103,7 +116,7 @@ export class ElectionGuard {
       "this node was paused or blocked for several election timeouts, and reconnects to its peers",
       { pausedMs },
     );
-    // As if they had passed in time: a leader without its quorum steps down.
+    // Replay the missed ticks, so that a leader without a quorum steps down.
     for (let left = 3 * this.#options.electionTicks; left > 0; left -= 1) {
       if (core.status().leader === null) {
         break;
@@ -117,7 +130,10 @@ export class ElectionGuard {
     this.#isHeld = core.status().leader === null;
   }
 
-  /** Called with each tick; false if it must not reach the algorithm, which could campaign. */
+  /**
+   * Updates the guard on each tick. Returns false if the tick must be withheld from the algorithm,
+   * because it could start an election.
+   */
   tick(): boolean {
     const wasHeld = this.#isHeld;
     this.#decide();
@@ -127,7 +143,9 @@ export class ElectionGuard {
     return !this.#isHeld;
   }
 
-  /** False for a message of an election that this node must not take part in yet. */
+  /**
+   * Returns false if the message belongs to an election that this node must not take part in yet.
+   */
   admits(message: Message): boolean {
     const { core, clock } = this.#dependencies;
     const isRequest = message.type === "requestVote" || message.type === "requestPreVote";
@@ -178,7 +196,8 @@ export class ElectionGuard {
     }
     if (this.#quorumSinceMs === null) {
       this.#quorumSinceMs = nowMs;
-      // The network has probably just returned, and their next attempt may be seconds away.
+      // The network has probably just come back. Reconnect now, because the next regular attempt to
+      // reach these members may be seconds away.
       for (const [nodeId, contact] of contacts) {
         if (contact !== "member") {
           transport.redial?.(nodeId);

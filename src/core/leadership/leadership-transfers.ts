@@ -6,8 +6,8 @@ import { type WaitLimits, Waiter } from "../requests/waiter.ts";
 const TRANSFERS_PENDING_MAX = 16;
 
 /**
- * The node that should lead, and the configuration that this was planned on. Null: the best voter,
- * and any configuration.
+ * A request to transfer leadership. If `to` is null, the best voter is chosen. `configurationIndex`
+ * is the configuration that the caller planned on; null accepts any.
  */
 export interface TransferRequest {
   readonly to: NodeId | null;
@@ -17,11 +17,11 @@ export interface TransferRequest {
 interface Transfer {
   readonly request: TransferRequest;
   readonly caller: Waiter<NodeId>;
-  /** The node that the algorithm is transferring leadership to; null if it was not asked yet. */
+  /** The node that leadership is being transferred to; null until the transfer has been started. */
   target: NodeId | null;
 }
 
-/** Callers that wait for a leadership transfer. */
+/** Tracks the callers that wait for a leadership transfer, and answers them when it ends. */
 export class LeadershipTransfers {
   readonly #deadlines: DeadlineTimers;
   readonly #transfers = new Set<Transfer>();
@@ -39,7 +39,7 @@ export class LeadershipTransfers {
   }
 
   /**
-   * Resolves with the new leader once it leads.
+   * Registers a transfer request. Resolves with the id of the new leader once that node leads.
    *
    * @throws RaftError PROPOSAL_DROPPED (queueFull) if too many callers wait.
    */
@@ -86,8 +86,9 @@ export class LeadershipTransfers {
   }
 
   /**
-   * Checks the algorithm's state after a turn. The algorithm gives a transfer up after an election
-   * timeout, and this node then continues to lead.
+   * Answers the transfers that have succeeded or failed, judging by the algorithm's status after a
+   * turn of the run loop. The algorithm gives a transfer up after an election timeout, and this
+   * node then continues to lead.
    */
   observe(status: Pick<RaftStatus, "id" | "role" | "leader" | "leadTransferee">): void {
     for (const transfer of this.#transfers) {

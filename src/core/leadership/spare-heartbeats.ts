@@ -2,7 +2,8 @@ import type { Message, MessageOf, NodeId } from "../../raft/index.ts";
 import type { Clock } from "../../utils/clock.ts";
 
 /**
- * Far longer than a fast peer needs to respond, and short enough for a read to wait if it does not.
+ * How long a spare heartbeat is held back. This is far longer than a fast peer needs to respond,
+ * and short enough for a read to wait if that peer does not respond.
  */
 const HELD_MS = 5;
 
@@ -12,9 +13,10 @@ export interface SpareHeartbeatsDependencies {
 }
 
 /**
- * Holds back heartbeats for waiting reads to peers that are probably not needed to confirm them, so
- * that a read wakes no more than a majority. If one of these does not answer, the others are asked
- * a moment later. Raft allows that: any message may be late or lost.
+ * Delays the heartbeats that confirm linearizable reads to those peers that are probably not needed
+ * for the quorum, so that a read wakes no more than a majority. If a peer of that majority does not
+ * respond, the others get their heartbeats a moment later. Raft allows this, because any message
+ * may be late or lost.
  */
 export class SpareHeartbeats {
   readonly #dependencies: SpareHeartbeatsDependencies;
@@ -29,7 +31,10 @@ export class SpareHeartbeats {
     this.#dependencies = dependencies;
   }
 
-  /** Returns true if the message is held back. Then this or a newer one is sent in time. */
+  /**
+   * Returns true if the message is a spare heartbeat and was held back. It is then sent after a
+   * short delay, unless a newer heartbeat to the same peer replaces it.
+   */
   holdBack(message: Message): boolean {
     if (message.type !== "heartbeat") {
       return false;

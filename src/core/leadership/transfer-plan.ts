@@ -50,7 +50,10 @@ function checkTarget(to: NodeId, status: RaftStatus): NodeId {
   return to;
 }
 
-/** The connected voter with the longest log; the lowest id among equals. */
+/**
+ * Returns the responding voter with the longest log, other than this node. The lowest id wins a
+ * tie.
+ */
 function findBest(status: RaftStatus): NodeId {
   let best: { readonly id: NodeId; readonly match: number } | null = null;
   for (const { id, match, recentActive } of status.progress ?? []) {

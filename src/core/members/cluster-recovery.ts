@@ -11,7 +11,10 @@ import { memberIds, updateMemberBook } from "./member-book.ts";
 
 const READ_BYTES_MAX = 8 * 1024 * 1024;
 
-/** Why no new cluster can begin with this volume, as a sentence; null if one can. */
+/**
+ * Returns a sentence that says why a new cluster cannot be recovered from this volume, or null if
+ * it can.
+ */
 export function whyNotRecoverable(storage: Storage): string | null {
   const identity = storage.identity();
   if (identity.kind === "unassigned") {
@@ -33,9 +36,9 @@ export function whyNotRecoverable(storage: Storage): string | null {
 }
 
 /**
- * A new cluster with this member as its only voter and everything in its log. Changes of members
- * that are not applied yet lose their effect: one could bring back a lost member, or remove this
- * one.
+ * Plans a new cluster that has this member as its only voter and keeps all entries of its log.
+ * Membership changes that are not applied yet are replaced by empty entries, because they could
+ * bring back a lost member or remove this one.
  */
 export function planClusterRecovery(storage: Storage, clusterId: string): ClusterRecovery {
   const refusal = whyNotRecoverable(storage);
@@ -52,7 +55,8 @@ export function planClusterRecovery(storage: Storage, clusterId: string): Cluste
   const replaced: Entry[] = [];
   for (const entry of unappliedEntries(storage)) {
     if (entry.type !== "normal") {
-      // Ids that it used must stay used, and a format version that it began may be in use.
+      // The change still updates the member book: node ids that it used must never be reused, and a
+      // format version that it enabled may already be in use.
       const change = decodeConfChange(entry.type, entry.data);
       memberBook = updateMemberBook(memberBook, { index: entry.index, change, confState });
       replaced.push({ ...entry, type: "normal", data: EMPTY_BYTES, context: EMPTY_BYTES });

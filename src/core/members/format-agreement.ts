@@ -24,7 +24,7 @@ export type FormatPlan =
   | { readonly kind: "propose"; readonly change: ConfChangeRequest }
   | { readonly kind: "done" };
 
-/** Format versions, as one member knows them. */
+/** The format versions that the cluster uses and supports, as far as one member knows. */
 export interface FormatStatus {
   /** The version that the cluster uses; older programs can no longer be started. */
   readonly used: number;
@@ -56,14 +56,16 @@ export class FormatAgreement {
     this.#dependencies = dependencies;
   }
 
-  /** According to the configuration applied here. */
+  /**
+   * The format version that the cluster uses, according to the configuration applied on this node.
+   */
   get used(): number {
     return this.#dependencies.storage.memberBook().formatVersion ?? FORMAT_VERSIONS.min;
   }
 
   /**
-   * The newest version that all members, including learners, have reported to support. A member
-   * that is not connected counts as the first release.
+   * The newest format version that all members, including learners, have reported to support. A
+   * member that is not connected counts as supporting only the oldest version.
    */
   get knownByAll(): number {
     const known = this.#members().map((nodeId) => this.knownBy(nodeId) ?? FORMAT_VERSIONS.min);
@@ -75,7 +77,7 @@ export class FormatAgreement {
     return { used: this.used, knownByAll: this.knownByAll, known };
   }
 
-  /** Null if that member is not connected. */
+  /** Returns the newest format version that a member supports, or null if it is not connected. */
   knownBy(nodeId: NodeId): number | null {
     return nodeId === this.#nodeId
       ? FORMAT_VERSIONS.max
@@ -83,8 +85,9 @@ export class FormatAgreement {
   }
 
   /**
-   * Decides by the versions that the others have reported to this member. If it is not the leader,
-   * the leader checks again.
+   * Plans the configuration change that switches the cluster to a format version. It relies on the
+   * versions that the other members have reported to this node. If this node is not the leader, the
+   * leader checks them again.
    *
    * @throws RaftError naming the members that do not support the version, and what to do.
    */
@@ -99,7 +102,7 @@ export class FormatAgreement {
         reason: "noLeader",
       });
     }
-    // Adds a voter that is a voter already, so the configuration stays the same.
+    // The change adds the leader, which is a voter already, so the configuration stays the same.
     return {
       kind: "propose",
       change: {
@@ -111,8 +114,8 @@ export class FormatAgreement {
   }
 
   /**
-   * Whether this leader appends entries that another member forwards. Of configuration changes it
-   * accepts only those made by `plan`.
+   * Returns true if this leader may append the entries that another member has forwarded. The only
+   * configuration changes that it accepts are the format switches made by `plan`.
    */
   admits(entries: readonly Pick<Entry, "type" | "data">[]): boolean {
     return entries.every((entry) => entry.type === "normal" || this.#admitsChange(entry));
@@ -159,8 +162,8 @@ export class FormatAgreement {
 }
 
 /**
- * Null for any other change and for invalid bytes, which a peer has sent and which must not stop
- * the node.
+ * Decodes a configuration change that asks for a format version. Returns null for any other change,
+ * and also for invalid bytes, because they come from a peer and must not stop this node.
  */
 function readWish(data: Uint8Array): { readonly nodeId: NodeId; readonly version: number } | null {
   try {

@@ -43,7 +43,10 @@ export class JointExits {
     return await waiter.caller.answer;
   }
 
-  /** The configuration of `configurationIndex` is in force and on disk. */
+  /**
+   * Reports that the configuration at `configurationIndex` is in force and on disk. This answers
+   * the callers that wait for an earlier joint configuration to end.
+   */
   observe(configurationIndex: LogIndex): void {
     for (const waiter of this.#waiters) {
       if (configurationIndex > waiter.index) {
@@ -53,7 +56,7 @@ export class JointExits {
     }
   }
 
-  /** Ends all waits. */
+  /** Fails all waiting callers with OUTCOME_UNKNOWN, because the node is stopping. */
   stop(cause: Error | null): void {
     for (const waiter of this.#waiters) {
       this.#fail(waiter, "the node stopped", cause === null ? {} : { cause });

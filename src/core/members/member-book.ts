@@ -22,7 +22,7 @@ export function isRemovedMember(nodeId: NodeId, book: MemberBook): boolean {
   return nodeId <= book.highestNodeId && !book.members.some((member) => member.nodeId === nodeId);
 }
 
-/** Converts changes of both versions to one form. */
+/** Returns the single changes of a ConfChange (v1) or a ConfChangeV2 as one list. */
 export function listChanges(
   request: ConfChangeRequest,
 ): readonly { readonly type: string; readonly nodeId: NodeId }[] {

@@ -3,10 +3,14 @@ import type { MemberAddress } from "../../storage/types.ts";
 import { FORMAT_VERSIONS } from "../../model/format-versions.ts";
 
 /**
- * Format version of the bytes below. A node stops at a newer one instead of guessing at addresses.
+ * The version of the encoding of members in a configuration change's context. A node that meets a
+ * newer version stops instead of guessing at addresses.
  */
 const MEMBER_CONTEXT_VERSION = 1;
-/** Version of a context that contains no members but the format version to use from now on. */
+/**
+ * The version byte of a context that carries no members, but the format version that the cluster
+ * uses from then on.
+ */
 const FORMAT_CONTEXT_VERSION = 2;
 const MEMBERS_MAX = 255;
 const STRING_BYTES_MAX = 0xff_ff;
@@ -59,9 +63,9 @@ export function encodeMemberContext(members: readonly MemberAddress[]): Uint8Arr
 }
 
 /**
- * The context of the change that begins the use of a format version: the context's own version,
- * then the number in 2 bytes. A program that does not know it stops at this entry and reports a
- * newer format.
+ * Encodes the context of the configuration change that switches to a format version: the context's
+ * own version, then the format version in 2 bytes. A release that does not know the version stops
+ * at this entry and reports a newer format.
  */
 export function encodeFormatContext(formatVersion: number): Uint8Array {
   const bytes = Buffer.alloc(3);
@@ -71,7 +75,8 @@ export function encodeFormatContext(formatVersion: number): Uint8Array {
 }
 
 /**
- * The format version that a change brings into use; null for a context with members.
+ * Returns the format version that a configuration change switches to, or null if its context holds
+ * members instead.
  *
  * @throws MemberContextError if this program does not know the version.
  */

@@ -25,11 +25,11 @@ export type MembershipRequest =
     }
   | { readonly kind: "removePeer"; readonly nodeId: NodeId };
 
-/** What the leader knows when it would append the change. */
+/** What the leader knows at the moment when it decides on a membership change. */
 export interface MembershipFacts {
   readonly status: RaftStatus;
   readonly memberBook: MemberBook;
-  /** The configuration that the caller planned on. */
+  /** The index of the configuration on which the caller planned the change. */
   readonly configurationIndex: LogIndex;
   /** How many entries a learner may lack when it becomes a voter. */
   readonly learnerLagEntriesMax: number;
@@ -37,7 +37,7 @@ export interface MembershipFacts {
 
 export type MembershipPlan =
   | { readonly kind: "propose"; readonly change: ConfChangeRequest }
-  /** The configuration already is as requested, so a repeated call does no harm. */
+  /** The configuration is already as requested, so nothing is proposed. This makes retries safe. */
   | { readonly kind: "done" };
 
 /**
@@ -137,8 +137,9 @@ function planAddLearner(
 }
 
 /**
- * Peers need the address to connect and the volume's id to identify the member. Without either, the
- * member would be in the configuration but never be contacted.
+ * Checks that a new member has an address and a volume id. Peers need the address to connect and
+ * the volume id to identify the member. Without either, the member would be in the configuration
+ * but never be contacted.
  */
 function checkReachable({ nodeId, address, storeId }: MemberAddress): void {
   for (const [field, value] of [
@@ -155,9 +156,10 @@ function checkReachable({ nodeId, address, storeId }: MemberAddress): void {
 }
 
 /**
- * Two members on one volume would be one member with two votes, and of two members with one address
- * only one can be reached. But a replacement gets the address of the member that lost its volume,
- * because it runs in the same pod. So an address is free if its member is not connected.
+ * Checks that no other member has the same volume or address. Two members on one volume would be
+ * one member with two votes, and of two members with one address only one can be reached. But a
+ * replacement gets the address of the member that lost its volume, because it runs in the same pod.
+ * So an address counts as free if its member is not connected.
  */
 function checkNoConflict(
   member: MemberAddress,
@@ -192,8 +194,8 @@ function planAddPeer(
       `node ${nodeId} is not in the configuration: add it as a learner first`,
     );
   }
-  // Before its first response, a new member counts as active, and in a short log it is hardly
-  // behind. As a voter it could cost the quorum.
+  // A new member counts as active before its first response, and if the log is short it hardly
+  // lags. Promoting such a member could cost the quorum, so it must have acknowledged something.
   if (progress.match === 0) {
     throw createRefused(
       "learnerBehind",
@@ -248,7 +250,10 @@ function planRemovePeer(nodeId: NodeId, { status }: MembershipFacts): Membership
   };
 }
 
-/** A majority of the new voters must be connected, or nothing could ever be committed again. */
+/**
+ * Checks that a majority of the new voters is connected. Otherwise nothing could be committed after
+ * the change.
+ */
 function checkQuorumRemains(status: RaftStatus, voters: readonly NodeId[]): void {
   const active = voters.filter((id) => isHeardFrom(status, id));
   const needed = Math.floor(voters.length / 2) + 1;

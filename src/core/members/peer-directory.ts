@@ -5,7 +5,8 @@ import type { Logger } from "../../utils/logger.ts";
 import type { NodeMetrics } from "../node-metrics.ts";
 
 /**
- * Limit for peers that are known only because they introduced themselves. No cluster needs more.
+ * The most peers that are remembered only because they connected to this node, without being in the
+ * member book. No cluster needs more.
  */
 const DISCOVERED_MAX = 16;
 
@@ -16,9 +17,9 @@ export interface PeerDirectoryDependencies {
 }
 
 /**
- * Tells the transport which peers to connect to. The committed member book decides. A peer that has
- * introduced itself on a checked stream is kept only until a book names it: a new member needs it
- * to answer the node that sends it the book.
+ * Tells the transport which peers to connect to, based on the committed member book. It also
+ * remembers a peer that has introduced itself on a verified stream, until a member book lists that
+ * peer. A new member needs this to respond to the node that sends it its first member book.
  */
 export class PeerDirectory {
   readonly #nodeId: NodeId;
@@ -26,8 +27,8 @@ export class PeerDirectory {
   readonly #discovered = new Map<NodeId, PeerAddress>();
   #book: readonly PeerAddress[] = [];
   /**
-   * Members without an address in the book. Nobody can connect to them before they introduce
-   * themselves.
+   * The members that have no address in the member book. This node cannot connect to them until
+   * they introduce themselves.
    */
   #unaddressed: ReadonlySet<NodeId> = new Set();
   #refusal: string | null = null;
@@ -38,7 +39,9 @@ export class PeerDirectory {
     this.#dependencies = dependencies;
   }
 
-  /** Uses the book of the last applied configuration change. */
+  /**
+   * Updates the transport's peers from the member book of the last applied configuration change.
+   */
   update(book: MemberBook): void {
     const others = book.members.filter(({ nodeId }) => nodeId !== this.#nodeId);
     this.#book = others.filter(({ address }) => address !== "");
@@ -49,7 +52,10 @@ export class PeerDirectory {
     this.#publish();
   }
 
-  /** Returns false if the book already names the peer, or if too many are known. */
+  /**
+   * Remembers a peer that has introduced itself. Returns false if the member book already lists the
+   * peer, or if too many such peers are remembered.
+   */
   discover(peer: PeerAddress): boolean {
     const isKnown =
       peer.nodeId === this.#nodeId || this.#book.some(({ nodeId }) => nodeId === peer.nodeId);
@@ -64,23 +70,24 @@ export class PeerDirectory {
     return true;
   }
 
-  /** A peer has refused this node's stream because of this node's identity. */
+  /** Records that a peer has refused this node's stream because of this node's identity. */
   refused(nodeId: NodeId, reason: string, details?: { readonly isRemoved: boolean }): void {
     this.#isRemoved ||= details?.isRemoved === true;
     this.#refusal = `node ${nodeId} refuses this node: ${reason}`;
   }
 
   /**
-   * The last refusal. It matters to a node that finds no leader: one that was removed while it was
-   * offline has no other way to learn that.
+   * The most recent reason why a peer refused this node's stream. It matters to a node that finds
+   * no leader, because a node that was removed while offline has no other way to learn of its
+   * removal.
    */
   get refusal(): string | null {
     return this.#refusal;
   }
 
   /**
-   * A peer says that this node was removed. The last configuration that this node has applied may
-   * still name it, because nobody sends it newer entries.
+   * True if a peer has reported that this node was removed from the cluster. The last configuration
+   * that this node applied may still list it, because nobody sends it newer entries.
    */
   get isRemoved(): boolean {
     return this.#isRemoved;

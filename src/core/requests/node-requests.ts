@@ -2,13 +2,16 @@ import type { LogIndex, NodeId, Term } from "../../raft/index.ts";
 import type { CommandResult } from "../../state-machine/types.ts";
 import type { MemberAddress } from "../../storage/types.ts";
 
-/** `deadlineMs` is an absolute time on the scale of the clock's `now()`. */
+/**
+ * The options of any request to a node. `deadlineMs` is an absolute time on the scale of the
+ * clock's `now()`.
+ */
 export interface RequestOptions {
   readonly deadlineMs: number;
   readonly signal?: AbortSignal;
   /**
-   * Who asks, for example the address of its connection. On a full volume, small writes of
-   * different clients take turns.
+   * Identifies the client, for example by the address of its connection. On a nearly full volume,
+   * the small writes of different clients are accepted round-robin.
    */
   readonly client?: string | undefined;
 }
@@ -42,15 +45,18 @@ export interface RemovePeerRequest extends MembershipCall {
 }
 
 export interface TransferLeadershipRequest extends RequestOptions {
-  /** Null: the connected voter with the longest log. */
+  /** The node that should lead. Null chooses the connected voter with the longest log. */
   readonly nodeId: NodeId | null;
-  /** The configuration that the caller planned on. Null or left out: any. */
+  /**
+   * The index of the configuration on which the caller planned the transfer. If it is null or
+   * omitted, any configuration is accepted.
+   */
   readonly configurationIndex?: LogIndex | null;
 }
 
 /** A hash of the whole applied state. It is equal on all members at the same index. */
 export interface StateHash {
   readonly index: LogIndex;
-  /** SHA-256. */
+  /** The SHA-256 digest of the state. */
   readonly hash: Uint8Array;
 }

@@ -7,17 +7,17 @@ import { type ProposalDropReason, RaftError, type RaftErrorDetail } from "../err
 import { RequestIds } from "./request-id.ts";
 import { type GiveUpReason, type WaitLimits, Waiter } from "./waiter.ts";
 
-/** The result of one committed entry, in log order. */
+/** A committed entry together with the result of applying it. */
 export interface AppliedEntry {
   readonly entry: Entry;
-  /** Null for an entry that the state machine does not see. */
+  /** The state machine's result; null for an entry that is not passed to the state machine. */
   readonly result: CommandResult | null;
 }
 
 export interface ProposalAnswer {
   readonly index: LogIndex;
   readonly term: Term;
-  /** Null for a configuration change. */
+  /** The state machine's result; null for a configuration change. */
   readonly result: CommandResult | null;
 }
 
@@ -25,7 +25,7 @@ export interface ProposalAnswer {
 export interface PendingProposal {
   readonly sequence: number;
   readonly kind: "command" | "confChange";
-  /** The entry's context. */
+  /** The context of the proposal's log entry, which holds its request id. */
   readonly context: Uint8Array;
   /**
    * The entry's data. Empty for a configuration change, whose data is created when it is proposed.
@@ -35,8 +35,8 @@ export interface PendingProposal {
 }
 
 /**
- * `queued`: not in the log. `appended`: in this leader's log. `forwarded`: sent to the leader of a
- * term, which appends it in that term or never.
+ * How far a proposal has come. `queued`: it is not in the log. `appended`: it is in this leader's
+ * log. `forwarded`: it was sent to the leader of a term, which appends it in that term or never.
  */
 type Stage =
   | { readonly kind: "queued" }
@@ -53,7 +53,7 @@ interface ProposalWaiter {
 export interface ProposalsOptions {
   readonly nodeId: NodeId;
   readonly startNonce: number;
-  /** Unanswered proposals, both queued and appended. */
+  /** The most proposals that may be unanswered at once, whether queued or already appended. */
   readonly pendingMax: number;
   readonly pendingBytesMax: number;
   readonly configChangesPendingMax: number;
@@ -81,11 +81,11 @@ export class Proposals {
   readonly #deadlines: DeadlineTimers;
   readonly #count: (outcome: ProposalOutcome) => void;
   readonly #ids: RequestIds;
-  /** Every waiter by sequence. */
+  /** All unanswered proposals, by their sequence number. */
   readonly #waiters = new NumberMap<ProposalWaiter>();
   /**
-   * Commands that are not in the log yet, oldest first. A map, so that an expired one can be
-   * removed from the middle.
+   * The commands that are not in the log yet, oldest first. It is a map, so that an expired command
+   * can be removed from the middle.
    */
   readonly #queued = new NumberMap<ProposalWaiter>();
   /** Appended proposals by their index in this node's log. */
@@ -96,7 +96,7 @@ export class Proposals {
    * 5.4.2, figure 8), so only a different committed entry at that index proves that it is lost.
    */
   readonly #displaced = new Set<ProposalWaiter>();
-  /** By sequence. */
+  /** The proposals that were forwarded to a leader, by their sequence number. */
   readonly #forwarded = new NumberMap<ProposalWaiter>();
   #pendingBytes = 0;
   #configChangesPending = 0;
@@ -167,8 +167,8 @@ export class Proposals {
   }
 
   /**
-   * The oldest queued commands, which stay in the queue: as many as the limits allow, but at least
-   * one if there is any.
+   * Returns the oldest queued commands without removing them from the queue: as many as the limits
+   * allow, but at least one if any is queued.
    */
   nextBatch(limits: {
     readonly entriesMax: number;
@@ -187,14 +187,17 @@ export class Proposals {
   }
 
   /**
-   * False once it is answered: a configuration change that expired before its turn must not be
-   * proposed.
+   * Returns false once the proposal has been answered. The run loop checks this so that it does not
+   * propose a configuration change that expired while it waited.
    */
   isPending(proposal: PendingProposal): boolean {
     return this.#waiters.has(proposal.sequence);
   }
 
-  /** The proposals are in the log, in order and without a gap, from `first` on. */
+  /**
+   * Records that the proposals were appended to the log, in order and without a gap, starting at
+   * `first`.
+   */
   appended(batch: readonly PendingProposal[], first: EntryId): void {
     let { index } = first;
     for (const { sequence } of batch) {
@@ -213,8 +216,8 @@ export class Proposals {
   }
 
   /**
-   * The proposals were sent to the leader of `term`. Their indexes are known only when they are
-   * applied.
+   * Records that the proposals were sent to the leader of `term`. Their indexes become known only
+   * when they are applied.
    */
   forwarded(batch: readonly PendingProposal[], term: Term): void {
     for (const { sequence } of batch) {
@@ -228,8 +231,8 @@ export class Proposals {
   }
 
   /**
-   * The forwarded proposals never left this node: commands return to the queue, ahead of later
-   * ones.
+   * Handles forwarded proposals that the transport never sent. The commands among them return to
+   * the front of the queue.
    */
   unsent(entries: readonly Pick<Entry, "context">[]): void {
     const later = this.#queued.values();
@@ -251,8 +254,8 @@ export class Proposals {
   }
 
   /**
-   * The queue is blocked for `reason`, which is reported to proposals that expire meanwhile. Null:
-   * it is not blocked.
+   * Records why the queue is blocked, or null if it is not. Proposals that expire in the queue
+   * report this reason to their callers.
    */
   hold(reason: ProposalDropReason | null): void {
     this.#heldReason = reason ?? "expired";
@@ -266,7 +269,10 @@ export class Proposals {
     }
   }
 
-  /** Answers a proposal that needs no entry. */
+  /**
+   * Answers a proposal that needs no log entry, such as a membership change that is already in
+   * force.
+   */
   answer(proposal: PendingProposal, answer: ProposalAnswer): void {
     const waiter = this.#waiters.get(proposal.sequence);
     if (waiter !== undefined) {
@@ -274,7 +280,10 @@ export class Proposals {
     }
   }
 
-  /** These committed entries are applied and on disk, in order. */
+  /**
+   * Answers the proposals whose outcome these entries decide. The entries must be in log order,
+   * applied and on disk.
+   */
   applied(applied: readonly AppliedEntry[]): void {
     for (const { entry, result } of applied) {
       const sequence = this.#ids.sequenceOf(entry.context);
@@ -294,7 +303,8 @@ export class Proposals {
   }
 
   /**
-   * A snapshot replaced the log up to `index`, so the outcome of proposals in that part is unknown.
+   * Fails with OUTCOME_UNKNOWN the proposals that may be in the part of the log, up to `index`,
+   * that a snapshot has replaced.
    */
   installed(index: LogIndex): void {
     for (const waiter of this.#forwarded.values()) {
@@ -315,7 +325,10 @@ export class Proposals {
     }
   }
 
-  /** Ends all waits: proposals in the log with OUTCOME_UNKNOWN, the others with STOPPED. */
+  /**
+   * Fails all pending proposals: those that were appended or forwarded with OUTCOME_UNKNOWN, and
+   * the queued ones with STOPPED.
+   */
   stop(cause: Error | null): void {
     const options = cause === null ? {} : { cause };
     for (const waiter of this.#waiters.values()) {
@@ -369,8 +382,9 @@ export class Proposals {
   }
 
   /**
-   * A proposal is lost if another entry was committed at its index, or if an entry of a higher term
-   * was committed at or before it: terms never decrease along a log (Raft section 5.3).
+   * Fails the proposals that can no longer commit. A proposal is lost if another entry was
+   * committed at its index, or if an entry of a higher term was committed at or before that index,
+   * because terms never decrease along a log (Raft section 5.3).
    */
   #dropRuledOut(committed: EntryId): void {
     for (const waiter of [...this.#byIndex.values(), ...this.#displaced]) {
@@ -434,8 +448,9 @@ export class Proposals {
   }
 
   /**
-   * Refused on arrival. No caller waits for it, so it is counted here, because an overload must
-   * show in the metrics.
+   * Creates the error for a proposal that is refused on arrival, and counts it as dropped. Such a
+   * proposal is never registered, so it must be counted here for an overload to show in the
+   * metrics.
    */
   #createQueueFull(message: string): RaftError {
     this.#count("dropped");

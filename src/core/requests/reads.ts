@@ -10,11 +10,14 @@ interface ReadWaiter {
   readonly key: number;
   readonly caller: Waiter<LogIndex>;
   /**
-   * The first round that includes this read; null before. Responses to later rounds confirm it as
-   * well, those to earlier ones never do.
+   * The first ReadIndex round that includes this read; null until one begins. A response to that
+   * round or a later one confirms the read, and a response to an earlier round never does.
    */
   joinedRound: number | null;
-  /** The read index that a round has confirmed but that is not applied yet. */
+  /**
+   * The confirmed read index, which must be applied before the read is answered; null until a round
+   * confirms it.
+   */
   readIndex: LogIndex | null;
 }
 
@@ -42,7 +45,7 @@ export class Reads {
   readonly #count: (outcome: string) => void;
   readonly #ids: RequestIds;
   readonly #waiters = new NumberMap<ReadWaiter>();
-  /** The round in progress, or null. */
+  /** The sequence number of the ReadIndex round in progress, or null if there is none. */
   #round: number | null = null;
   #roundAgeTicks = 0;
   #unconfirmedCount = 0;
@@ -58,13 +61,14 @@ export class Reads {
     return this.#waiters.size;
   }
 
-  /** True if a new round should begin. */
+  /** True if reads wait for confirmation and no ReadIndex round is in progress. */
   get isRoundDue(): boolean {
     return this.#round === null && this.#unconfirmedCount > 0;
   }
 
   /**
-   * Resolves with the read index once the state machine has applied it.
+   * Registers a linearizable read. Resolves with its read index once the state machine has applied
+   * that index.
    *
    * @throws RaftError PROPOSAL_DROPPED (queueFull) if too many reads wait.
    */
@@ -94,7 +98,10 @@ export class Reads {
     return waiter.caller.answer;
   }
 
-  /** Starts a round for all reads without a read index. Returns its context. */
+  /**
+   * Starts a ReadIndex round for all reads that have no read index yet. Returns the context that
+   * identifies the round.
+   */
   beginRound(): Uint8Array {
     const round = this.#ids.nextSequence();
     this.#round = round;
@@ -106,8 +113,8 @@ export class Reads {
   }
 
   /**
-   * The round could not be started, or the leader that was asked is gone. The next round gets a new
-   * number.
+   * Gives up the current ReadIndex round, because it could not be started or the leader that was
+   * asked is gone. The next round gets a new number.
    */
   abandonRound(): void {
     this.#round = null;
@@ -137,7 +144,10 @@ export class Reads {
     this.applied(appliedIndex);
   }
 
-  /** The state machine has applied everything up to `index`. */
+  /**
+   * Answers the confirmed reads whose read index is at most `index`, which the state machine has
+   * now applied.
+   */
   applied(index: LogIndex): void {
     if (this.#waiters.size === this.#unconfirmedCount) {
       return;

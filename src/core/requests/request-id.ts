@@ -9,12 +9,15 @@ import { readUint64, writeUint64 } from "../../utils/bytes.ts";
  */
 export interface RequestId {
   readonly nodeId: NodeId;
-  /** 48 random bits. */
+  /** A random number of 48 bits that is drawn at each start of the node. */
   readonly startNonce: number;
   readonly sequence: number;
 }
 
-/** The nonce has 2^48 values, so two starts of a node are very unlikely to get the same one. */
+/**
+ * The start nonce is made of two random halves below this bound. That gives 2^48 values, so two
+ * starts of a node are very unlikely to get the same nonce.
+ */
 const NONCE_BOUND_HALF = 2 ** 24;
 
 const REQUEST_ID_VERSION = 1;
@@ -42,7 +45,7 @@ export class RequestIds {
     writeId(this.#prefix, NONCE_OFFSET, options.startNonce);
   }
 
-  /** Never returns the same number twice. */
+  /** Returns the next sequence number, which is never returned twice. */
   nextSequence(): number {
     this.#lastSequence += 1;
     return this.#lastSequence;
@@ -56,8 +59,8 @@ export class RequestIds {
   }
 
   /**
-   * The sequence number if the context is an id of this run; null for ids of other nodes or runs,
-   * and for anything else.
+   * Returns the sequence number in `context` if it is a request id from this run of this node.
+   * Returns null for ids of other nodes or runs, and for any other bytes.
    */
   sequenceOf(context: Uint8Array): number | null {
     if (context.length !== REQUEST_ID_BYTES) {
@@ -72,7 +75,7 @@ export class RequestIds {
   }
 }
 
-/** Null if the bytes are not a request id. */
+/** Decodes the request id in an entry's context. Returns null if the bytes are not a request id. */
 export function decodeRequestId(context: Uint8Array): RequestId | null {
   if (context.length !== REQUEST_ID_BYTES || context[0] !== REQUEST_ID_VERSION) {
     return null;

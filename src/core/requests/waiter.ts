@@ -11,9 +11,9 @@ export interface WaitLimits {
 }
 
 /**
- * One caller that waits for an answer. It is settled once; later answers have no effect. At its
- * deadline or when its signal is aborted, `giveUp` is called, never within the constructor, and
- * must reject it.
+ * Represents one caller that waits for an answer. Only the first answer has an effect. When the
+ * deadline passes or the signal aborts, `giveUp` is called and must reject the waiter. It is never
+ * called from within the constructor.
  */
 export class Waiter<T> {
   readonly answer: Promise<T>;

@@ -27,11 +27,14 @@ type SnapshotMessage = MessageOf<"snapshot">;
 /** A complete and verified snapshot. Its holder must either discard or install it. */
 interface Arrived {
   readonly message: SnapshotMessage;
-  /** Null if the algorithm will not need it, so that nothing was staged. */
+  /**
+   * The staged state; null if nothing was staged, because this node has already applied the
+   * snapshot's index.
+   */
   readonly staged: { readonly snapshot: StagedSnapshot; readonly state: StagedState } | null;
 }
 
-/** A transfer, from its first chunk to its last. */
+/** A snapshot transfer that is being received, from its first chunk to its last. */
 interface Receiving {
   readonly message: SnapshotMessage;
   readonly progress: { bytes: number };
@@ -52,7 +55,10 @@ export interface IncomingSnapshotsDependencies {
   readonly space: Pick<SnapshotSpace, "use">;
   readonly stateMachine: Pick<StateMachine, "applySnapshot">;
   readonly crashPoint: CrashPointHook<NodeCrashPoint>;
-  /** Called when a snapshot has arrived, so that its message is stepped soon. */
+  /**
+   * Called when a snapshot has arrived, to wake the run loop so that it passes the snapshot's
+   * message to the algorithm.
+   */
   readonly arrived: () => void;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -130,8 +136,8 @@ export class IncomingSnapshots {
   }
 
   /**
-   * The message of the snapshot that has arrived, for the algorithm; null if there is none. Call
-   * `settle` when the output that follows is done.
+   * Returns the message of the snapshot that has arrived, to be passed to the algorithm, or null if
+   * there is none. Call `settle` once the algorithm's next output has been processed.
    */
   offer(): SnapshotMessage | null {
     assert(this.#offered === null, "one snapshot is offered at a time");
@@ -152,7 +158,10 @@ export class IncomingSnapshots {
     return staged.snapshot;
   }
 
-  /** The output after `offer` is done: a snapshot that was not taken is discarded. */
+  /**
+   * Discards the offered snapshot if the algorithm did not accept it. It is called once the output
+   * that followed `offer` has been processed.
+   */
   settle(): void {
     const offered = this.#offered;
     this.#offered = null;
@@ -162,8 +171,8 @@ export class IncomingSnapshots {
   }
 
   /**
-   * Cancels the current transfer; resolves when it no longer writes. Staged data is deleted at the
-   * next open.
+   * Cancels the current transfer, and resolves when it has stopped writing. Staged data is deleted
+   * when the storage is next opened.
    */
   async close(): Promise<void> {
     this.#isClosed = true;
@@ -174,7 +183,8 @@ export class IncomingSnapshots {
   }
 
   /**
-   * Resolves when the previous transfer no longer holds resources.
+   * Makes `receiving` the current transfer and cancels the previous one. Resolves when the previous
+   * transfer has released its resources.
    *
    * @throws RaftError TRANSPORT | STOPPED.
    */
@@ -254,7 +264,8 @@ export class IncomingSnapshots {
   }
 
   /**
-   * Not awaited: a source that is waiting for its next chunk would not return before that arrives.
+   * Closes the source of the chunks in the background. This is not awaited, because a source that
+   * waits for its next chunk would not return before that chunk arrives.
    */
   #end(chunks: AsyncIterable<Uint8Array>): void {
     endChunks(chunks).catch((err: unknown) => {
@@ -262,7 +273,12 @@ export class IncomingSnapshots {
     });
   }
 
-  /** @throws the error of the chunks. What is left then is deleted at the next open. */
+  /**
+   * Writes the received chunks into a staged state.
+   *
+   * @throws the error of the chunks. Any staged data that remains is deleted when the storage is
+   * next opened.
+   */
   async #stage(
     chunks: AsyncIterable<Uint8Array>,
     { formatVersion = FORMAT_VERSION_FIRST }: MemberBook,
@@ -298,8 +314,9 @@ export class IncomingSnapshots {
   }
 
   /**
-   * Never rejects. A store that cannot write also fails the run loop's next write, and the next
-   * open deletes the remaining data.
+   * Deletes a staged state, and only logs a failure. That is enough, because a store that cannot
+   * write also fails the run loop's next write, and the remaining data is deleted when the store is
+   * next opened.
    */
   async #discardState(state: StagedState): Promise<void> {
     try {
@@ -330,7 +347,10 @@ function indexOf(message: SnapshotMessage): LogIndex {
   return message.snapshot.metadata.index;
 }
 
-/** A repeated snapshot counts as newer. */
+/**
+ * Compares two snapshots by term, then by index. An equal snapshot is not older, so a repeated
+ * transfer replaces the one in progress.
+ */
 function isOlder(left: SnapshotMessage, right: SnapshotMessage): boolean {
   const order = (message: SnapshotMessage): readonly [Term, LogIndex] => [
     message.term,

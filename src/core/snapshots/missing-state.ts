@@ -2,6 +2,8 @@ import type { Storage } from "../../storage/types.ts";
 import { RaftError } from "../errors.ts";
 
 /**
+ * Checks that this member has its applied state, and is not waiting for a snapshot to replace it.
+ *
  * @throws RaftError NOT_LEADER, because the request had no effect here and another member can serve
  * it.
  */

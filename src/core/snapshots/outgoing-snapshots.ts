@@ -15,8 +15,8 @@ import type { NodeMetrics } from "../node-metrics.ts";
 import { encodeSnapshotDescription } from "./snapshot-description.ts";
 
 /**
- * The first failure is reported at once, further ones in a row after a pause that doubles each
- * time.
+ * The backoff for failed snapshot transfers. The first failure is reported to the algorithm at
+ * once, and each further one in a row after a pause that doubles each time.
  */
 const RETRY_PAUSE: BackoffOptions = { baseMs: 200, maxMs: 5000 };
 
@@ -33,17 +33,20 @@ export interface OutgoingSnapshotsDependencies {
   readonly metrics: NodeMetrics;
 }
 
-/** A transfer, from its start to the transport's report. */
+/** A snapshot transfer in progress, from its start until the transport reports its outcome. */
 interface Sending {
   readonly startMs: number;
   readonly index: number;
   bytes: number;
 }
 
-/** Failures in a row when sending to one member. */
+/** The consecutive failures of snapshot transfers to one member. */
 interface Failures {
   readonly count: number;
-  /** The timer of a delayed report. */
+  /**
+   * The timer that delays reporting the last failure to the algorithm; null if it was reported at
+   * once.
+   */
   readonly pause: Disposable | null;
 }
 
@@ -58,7 +61,7 @@ interface Failures {
 export class OutgoingSnapshots {
   readonly #dependencies: OutgoingSnapshotsDependencies;
   readonly #closing = new AbortController();
-  /** By receiver; the algorithm and the transport send each member one snapshot at a time. */
+  /** The transfers in progress, by receiver. Each member is sent only one snapshot at a time. */
   readonly #sending = new Map<NodeId, Sending>();
   /** The size of the last snapshot that was fully sent to each member. */
   readonly #sentBytes = new Map<NodeId, number>();
@@ -68,8 +71,8 @@ export class OutgoingSnapshots {
    */
   readonly #waiting = new Set<NodeId>();
   /**
-   * Members whose wait was logged. It is logged once, however often the snapshot is requested
-   * meanwhile.
+   * The members for which "a snapshot waits" has been logged. It is logged only once, however often
+   * the snapshot is requested meanwhile.
    */
   readonly #loggedWaiting = new Set<NodeId>();
   readonly #failures = new Map<NodeId, Failures>();
@@ -131,7 +134,7 @@ export class OutgoingSnapshots {
     this.#transfer(message, chunks);
   }
 
-  /** The transport reports how a transfer ended. */
+  /** Handles the transport's report of how a transfer ended, and passes it on to the algorithm. */
   report(nodeId: NodeId, outcome: SnapshotOutcome): void {
     const { clock, logger, metrics, reportSnapshot } = this.#dependencies;
     const sent = this.#sending.get(nodeId);
@@ -153,8 +156,8 @@ export class OutgoingSnapshots {
   }
 
   /**
-   * Bytes sent of the member's current snapshot, or the size of the last one that was fully sent,
-   * whichever is more; 0 if there was none.
+   * Returns the bytes sent of the member's current snapshot, or the size of its last complete one,
+   * whichever is more. Returns 0 if it was sent no snapshot.
    */
   bytesSent(nodeId: NodeId): number {
     return Math.max(this.#sending.get(nodeId)?.bytes ?? 0, this.#sentBytes.get(nodeId) ?? 0);
@@ -180,8 +183,8 @@ export class OutgoingSnapshots {
   }
 
   /**
-   * A transfer slot is free: snapshots for the members that still wait are requested again, at the
-   * current index.
+   * Called when a transfer slot becomes free. It reports the waiting members' snapshots as failed,
+   * so that the algorithm requests them again at the current index.
    */
   #recallWaiting(): void {
     const waiting = [...this.#waiting];
@@ -222,8 +225,8 @@ export class OutgoingSnapshots {
 }
 
 /**
- * Passes the chunks on and reports each one. Like its source it must be ended by `return`, read or
- * not.
+ * Wraps `chunks` and reports the size of each chunk that is read. Like its source, the result must
+ * be closed with `return`, whether or not it was read.
  */
 function observed(
   chunks: AsyncIterable<Uint8Array>,

@@ -2,11 +2,14 @@ import { checkSafeInteger } from "../../raft/index.ts";
 import type { MemberBook } from "../../storage/types.ts";
 import { decodeMemberContext, encodeMemberContext } from "../members/member-context.ts";
 
-/** Format version of the bytes below; a node refuses a newer one. */
+/**
+ * The version of the encoding of a snapshot's description. A node refuses a version that is newer
+ * than it knows.
+ */
 const SNAPSHOT_DESCRIPTION_VERSION = 1;
 /**
- * Version of a description from a cluster that uses a newer format version than the first. It has
- * that version in 2 bytes before the members.
+ * The description's version when the cluster uses a format version above the first. Such a
+ * description has the format version in 2 bytes before the members.
  */
 const FORMAT_DESCRIPTION_VERSION = 2;
 const HEAD_BYTES = 17;

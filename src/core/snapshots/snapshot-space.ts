@@ -10,12 +10,14 @@ import type { NodeCrashPoint } from "../crash-points.ts";
 import { RaftError } from "../errors.ts";
 
 /**
- * How many margins a snapshot leaves free beside a state that can be given up. With less than one,
- * all members would refuse writes meanwhile.
+ * The free space, in multiples of the volume's margin, that a received snapshot must leave while
+ * this member still has an old state that it could delete. With less than one margin free, all
+ * members would refuse writes during the transfer.
  */
 const SECOND_COPY_MARGINS = 5 / 4;
 /**
- * The same if there is no state to give up: RocksDB needs some to merge files, and deletions need
+ * The free space, in multiples of the volume's margin, that a received snapshot must leave when
+ * there is no old state to delete. RocksDB needs some of it to merge files, and deletions need
  * their share.
  */
 const ONLY_COPY_MARGINS = 3 / 4;
@@ -28,7 +30,7 @@ export interface SnapshotSpaceDependencies {
   readonly core: { giveUpState(): StepResult };
   /** The newest format version that all members support. */
   readonly formats: { readonly knownByAll: number };
-  /** Runs a task while nothing else is written. */
+  /** Runs a task in the run loop, at a moment when nothing else is being written. */
   readonly loopTasks: (task: () => Promise<void>) => Promise<void>;
   readonly crashPoint: CrashPointHook<NodeCrashPoint>;
   readonly clock: Pick<Clock, "after">;
@@ -36,11 +38,12 @@ export interface SnapshotSpaceDependencies {
 }
 
 /**
- * Finds space on the volume for the state that a peer sends. If there is not enough for two copies,
- * this member gives up its own, which is outdated and about to be replaced. Otherwise it could
- * never catch up.
+ * Finds space on the volume for a snapshot that a peer sends. If the volume cannot hold two copies
+ * of the state, this member deletes its own copy, which is outdated and about to be replaced.
+ * Otherwise the member could never catch up.
  *
- * A transfer without space fails. The sender repeats it by itself, and then finds the space.
+ * A transfer that runs out of space fails. The sender retries by itself, and by then the space has
+ * been freed.
  */
 export class SnapshotSpace {
   readonly #mayGiveUpState: boolean;
@@ -55,9 +58,9 @@ export class SnapshotSpace {
   }
 
   /**
-   * Runs `stage` as long as the volume has space.
+   * Runs `stage`, which writes a snapshot, and checks the free space before each of its writes.
    *
-   * @throws RaftError STORAGE if it has none; the errors of `stage`.
+   * @throws RaftError STORAGE if the volume has no space; the errors of `stage`.
    */
   async use<T>(stage: (guard: (state: StateStage) => StateStage) => Promise<T>): Promise<T> {
     try {
@@ -76,7 +79,7 @@ export class SnapshotSpace {
     }
   }
 
-  /** True while this member has a state that it may give up. */
+  /** True while this member still has its applied state and is allowed to delete it. */
   get #isKept(): boolean {
     const { storage, formats } = this.#dependencies;
     return (
@@ -88,8 +91,9 @@ export class SnapshotSpace {
   }
 
   /**
-   * Without a state to give up, it waits a while for space: new writes count twice until the space
-   * is measured again, and the files of the old state are deleted in the background.
+   * Throws if the volume has too little space for the snapshot. If there is no old state to delete,
+   * it first waits a while: new writes count twice until the space is measured again, and the files
+   * of the old state are deleted in the background.
    */
   async #check(): Promise<void> {
     const { storage, clock } = this.#dependencies;
@@ -124,7 +128,8 @@ export class SnapshotSpace {
   async #giveUpState(): Promise<void> {
     const { storage, core, loopTasks, crashPoint, logger } = this.#dependencies;
     await loopTasks(async () => {
-      // Meanwhile this node may have become a candidate, or another task may have done it.
+      // While this task waited, the node may have become a candidate, or another task may have
+      // deleted the state already.
       if (!this.#isKept || core.giveUpState().kind === "ignored") {
         return;
       }

@@ -4,8 +4,9 @@ import type { MemberVolume, Transport, VolumeReport } from "../../transport/type
 import { whyNotEnoughSpace, type SpaceRequest } from "./volume-space.ts";
 
 /**
- * A member reports its volume to the others while fewer than this many margins are free. So their
- * pending proposals already count before the volume is short of space.
+ * A member reports its volume to the others while its free space is below this many times the
+ * margin. Reporting early lets the others count their pending proposals against the volume before
+ * it is short of space.
  */
 const TELL_BELOW_MARGINS = 2;
 
@@ -13,17 +14,20 @@ type SpaceStorage = Pick<Storage, "space" | "memberBook" | "lastIndex" | "logSiz
 
 export interface SpaceRefusal {
   readonly reason: string;
-  /** Some space will be free soon. */
+  /** True if some space will be free soon, so that waiting may help. */
   readonly isSettling: boolean;
-  /** The proposal has space once those before it are on all volumes. */
+  /**
+   * True if the proposal lacks space only because of the proposals ahead of it. It will fit once
+   * those are on all volumes.
+   */
   readonly isCrowded: boolean;
 }
 
-/** The volume with the least free space for its margin. */
+/** The member's volume that has the least free space relative to its margin. */
 export interface TightestVolume {
   readonly freeBytes: number;
   readonly marginBytes: number;
-  /** How many members may accept writes for it at the same time. */
+  /** The number of members, each of which may accept writes that end up on this volume. */
   readonly members: number;
 }
 
@@ -49,7 +53,7 @@ export class ClusterSpace {
     this.#transport = dependencies.transport;
   }
 
-  /** Null if a proposal may be appended. */
+  /** Returns why a member's volume has no space for the proposal, or null if it may be appended. */
   whyNotWrite(request: SpaceRequest): SpaceRefusal | null {
     const space = this.#storage.space?.();
     const reason = space === undefined ? null : whyNotEnoughSpace(space, request);
@@ -70,7 +74,10 @@ export class ClusterSpace {
     return null;
   }
 
-  /** Null if no volume has a limit. */
+  /**
+   * Returns the volume with the least free space relative to its margin, or null if no volume is
+   * known to have a limit.
+   */
   tightest(): TightestVolume | null {
     const space = this.#storage.space?.();
     const [first, ...others] = [...(space === undefined ? [] : [space]), ...this.#othersVolumes()];
@@ -87,7 +94,9 @@ export class ClusterSpace {
     return { freeBytes, marginBytes, members: this.#storage.memberBook().members.length };
   }
 
-  /** True while a member refuses the writes of all. */
+  /**
+   * Returns true while any member's volume is short of space, so that the cluster refuses writes.
+   */
   isShort(): boolean {
     return (
       this.#storage.space?.().isShort === true ||
@@ -96,9 +105,9 @@ export class ClusterSpace {
   }
 
   /**
-   * The size of the log entries that are not yet on that volume. On a busy machine a member and its
-   * reports may be far behind the majority. It will have to store all these entries, whatever is
-   * refused now.
+   * Returns the size of the log entries that a member's volume does not hold yet. On a busy
+   * machine, a member and its reports may be far behind the majority. The member will have to store
+   * all these entries, whatever is refused now.
    */
   #missingBytes({ lastIndex }: MemberVolume): number {
     const sizes = this.#storage.logSizes();
@@ -106,10 +115,10 @@ export class ClusterSpace {
   }
 
   /**
-   * The reports that this node sends to its peers: on its own volume, and those that it received
-   * from the volumes' own members. So the leader informs a member about others that it cannot reach
-   * itself. A report that came through a third member is not passed on, or two members could keep
-   * it alive forever.
+   * Returns the reports on nearly full volumes that this node sends to its peers: its own, and
+   * those that it received directly from the volumes' owners. In this way the leader informs a
+   * member about others that this member cannot reach. A report that came through a third member is
+   * not passed on, because two members could then keep it alive forever.
    */
   tightVolumes(): readonly MemberVolume[] {
     const heard = this.#reports().flatMap(({ from, volumes }) =>
@@ -139,7 +148,8 @@ export class ClusterSpace {
   }
 
   /**
-   * Only the volumes of members: a node that has been removed, or is not yet added, stores nothing.
+   * Returns the reported volumes of the other members. Nodes that were removed, or are not added
+   * yet, are left out, because they store nothing.
    */
   #othersVolumes(): readonly MemberVolume[] {
     const reports = this.#reports();

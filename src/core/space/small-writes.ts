@@ -2,50 +2,72 @@ import type { TightestVolume } from "./cluster-space.ts";
 import { COPIES } from "./volume-space.ts";
 
 /**
- * The largest proposal that counts as small. A kube-apiserver compares and writes a key of its own
- * before each compaction, in about 120 bytes; the objects that it stores are larger.
+ * The largest proposal that counts as a small write. Before each compaction, a kube-apiserver
+ * compares and writes a key of its own in about 120 bytes, which must still be possible on a full
+ * volume. The objects that it stores are larger.
  */
 export const SMALL_BYTES_MAX = 256;
 
-/** Each small write is counted as the largest one, with all its copies. */
+/**
+ * The space that each small write is charged: the size of the largest one, with all its copies on
+ * disk.
+ */
 const COUNTED_BYTES: number = COPIES * SMALL_BYTES_MAX;
-/** Share of the margin that all members together may accept before space must be freed. */
+/**
+ * The share of the volume's margin that the small writes of all members together may use before
+ * space must be freed.
+ */
 const ALLOWANCE_SHARE = 1 / 16;
-/** With this share of the margin free, there is enough to begin a new allowance. */
+/**
+ * The allowance for small writes is refilled while at least this share of the volume's margin is
+ * free.
+ */
 const RENEW_SHARE = 3 / 4;
 /**
- * What is left of the allowance is spread over this time, as long as an apiserver waits from one
- * compaction to the next. So other clients can slow it down, but not use it up before its turn.
+ * The remaining allowance for small writes is released gradually over this time, which is the
+ * interval between a kube-apiserver's compactions. So other clients can delay the apiserver's
+ * write, but cannot use up the allowance before it comes.
  */
 const SPREAD_MS = 5 * 60 * 1000;
-/** Share of the allowance that may be used at once after a pause. */
+/**
+ * The share of the allowance for small writes that may be used in one burst after an idle period.
+ */
 const BURST_SHARE = 1 / 16;
 const WAITING_MAX = 256;
-/** So that one client cannot take all places. */
+/**
+ * The most small writes of one client that may wait, so that one client cannot take all queue
+ * slots.
+ */
 const WAITING_PER_CLIENT_MAX = 8;
-/** Clients whose turns are remembered. One that is forgotten counts as new. */
+/**
+ * The most clients for which the order of their last small writes is remembered. A forgotten client
+ * counts as new.
+ */
 const CLIENTS_MAX = 1024;
 
-/** A small write that waits for its turn. */
+/** A small write that waits to be accepted on a nearly full volume. */
 export interface SmallWrite {
   readonly client: string;
 }
 
 /**
- * Accepts small writes at a limited rate while a volume is nearly full, the client first that has
- * waited longest since its last one. What they use is limited, too, until space is freed, so they
- * leave enough for deletions and compactions.
+ * Accepts small writes at a limited rate while a volume is nearly full. Clients are served
+ * round-robin: the one whose last write is longest ago goes first. The total size of these writes
+ * is limited too, until space is freed, so that enough remains for deletions and compactions.
  */
 export class SmallWrites {
   #leftBytes = Infinity;
   #readyBytes = Infinity;
   #countedAtMs = -Infinity;
   #turn = 0;
-  /** The last turn of each client, the oldest first. */
+  /** The sequence number of each client's last accepted write, with the oldest first. */
   readonly #turns = new Map<string, number>();
   readonly #waiting = new Set<SmallWrite>();
 
-  /** False if too many wait already. */
+  /**
+   * Adds a write to the queue. Returns false if too many writes wait already, in total or from its
+   * client.
+   */
   enter(write: SmallWrite): boolean {
     const own = [...this.#waiting].filter(({ client }) => client === write.client);
     if (this.#waiting.size >= WAITING_MAX || own.length >= WAITING_PER_CLIENT_MAX) {
@@ -59,7 +81,10 @@ export class SmallWrites {
     this.#waiting.delete(write);
   }
 
-  /** True if it is the turn of this write; it must then be proposed. */
+  /**
+   * Returns true if this write is next and the rate limit allows it. The write is then charged, and
+   * the caller must propose it.
+   */
   take(write: SmallWrite, volume: TightestVolume, { nowMs }: { readonly nowMs: number }): boolean {
     this.#renew(volume, nowMs);
     if (this.#readyBytes < COUNTED_BYTES || !this.#isNext(write)) {
@@ -92,7 +117,10 @@ export class SmallWrites {
     );
   }
 
-  /** Of several clients that have waited equally long, the one that asked first is next. */
+  /**
+   * Returns true if `write` belongs to the client whose last accepted write is longest ago. In a
+   * tie, the write that entered the queue first wins.
+   */
   #isNext(write: SmallWrite): boolean {
     const turnOf = ({ client }: SmallWrite): number => this.#turns.get(client) ?? 0;
     let next: SmallWrite | null = null;

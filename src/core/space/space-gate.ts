@@ -6,17 +6,20 @@ import type { RequestOptions } from "../requests/node-requests.ts";
 import { SMALL_BYTES_MAX, SmallWrites } from "./small-writes.ts";
 import type { SpaceUse } from "./volume-space.ts";
 
-/** The share of a proposal's deadline that it may wait for disk space. */
+/** A proposal may spend this share of the time until its deadline waiting for disk space. */
 const WAIT_SHARE = 0.5;
 const CHECK_MS = 100;
 const IDLE_CHECKS_MAX = 8;
-/** For each use. Waiting proposals stay in memory. */
+/**
+ * The most proposals of each `SpaceUse` that may wait for space. It is small because waiting
+ * proposals stay in memory.
+ */
 const WAITERS_MAX = 16;
 
 interface SpaceGateDependencies {
   readonly space: Pick<ClusterSpace, "whyNotWrite" | "tightest">;
   readonly stateMachine: Pick<StateMachine, "freesSpace" | "compacts">;
-  /** Those that were accepted and have no answer yet. */
+  /** The proposals that were accepted and have not been answered yet. */
   readonly proposals: { readonly pendingBytes: number };
   readonly clock: Pick<Clock, "now" | "after">;
 }
@@ -34,7 +37,10 @@ export class SpaceGate {
     this.#dependencies = dependencies;
   }
 
-  /** True if a proposal may pass at once, whatever it does. */
+  /**
+   * Returns true if all members have space for the proposal even if it adds data, so that it need
+   * not wait.
+   */
   isOpen(data: Uint8Array): boolean {
     return this.#whyNotPass(data, "grow") === null;
   }
@@ -63,7 +69,8 @@ export class SpaceGate {
         if (refusal === null && !isOthersTurn) {
           return;
         }
-        // There can be a moment without a merge between two of them.
+        // Tolerate a few checks without progress, because there can be a short gap between two
+        // merges of RocksDB's files.
         idle = isOthersTurn || refusal?.isSettling === true ? 0 : idle + 1;
         if (
           !hasPlace ||
@@ -84,7 +91,10 @@ export class SpaceGate {
     }
   }
 
-  /** The command is decoded to find out, so this is asked only where it matters. */
+  /**
+   * Classifies what a command does to the disk space. This decodes the command, so it is called
+   * only when space is tight.
+   */
   #useOf(data: Uint8Array): SpaceUse {
     const { stateMachine } = this.#dependencies;
     if (stateMachine.freesSpace?.(data) === true) {
@@ -98,7 +108,10 @@ export class SpaceGate {
     return space.whyNotWrite({ bytes: data.length, waitingBytes: proposals.pendingBytes, use });
   }
 
-  /** A small write needs no turn while there is space for larger ones. */
+  /**
+   * Returns true if a small write may pass now. It is rate-limited only while there is no space for
+   * ordinary writes.
+   */
   #take(write: { readonly client: string }, data: Uint8Array): boolean {
     const { space, clock } = this.#dependencies;
     const volume = space.tightest();

@@ -3,29 +3,31 @@ import type { StorageSpace } from "../../storage/types.ts";
 import { assertNever } from "../../utils/assert.ts";
 
 /**
- * A proposal is written to the log and to the state, and once more when the files of each are
- * merged.
+ * How many times a proposal's size it may take on disk. It is written to the log and to the state,
+ * and each copy is written once more when RocksDB merges its files.
  */
 export const COPIES = 4;
 
 /** What a proposal does to the space, which decides how much of the margin it may use. */
 export type SpaceUse =
-  /** It adds data. */
+  /** The proposal adds data. */
   | "grow"
-  /** As before, but so little that it counts only if there are many. */
+  /** The proposal adds so little data that it matters only if there are many like it. */
   | "growSlightly"
-  /** It deletes data, whose space is free only after a compaction. */
+  /** The proposal deletes data, whose space becomes free only after a compaction. */
   | "delete"
-  /** It frees the space of deleted and overwritten data. */
+  /** The proposal frees the space of deleted and overwritten data. */
   | "compact";
 
 /**
- * The share of the margin that each must leave. A write that ends a shortage comes last: deletions
- * cannot use up the space for compactions, nor for the small write with which some clients begin
- * one. RocksDB needs the other half of the margin to merge files.
+ * The share of the volume's margin that each kind of proposal must leave free. The writes that end
+ * a shortage are refused last: deletions cannot use up the space for compactions, nor for the small
+ * write with which some clients begin a compaction. RocksDB needs the remaining half of the margin
+ * to merge files.
  */
 const LEFT_SHARES: Readonly<Record<SpaceUse, number>> = {
-  // Also while more than the margin is free, however large the proposal is.
+  // This limit also applies while more than the margin is free, so that one large proposal cannot
+  // use up the margin.
   grow: 5 / 8,
   delete: 9 / 16,
   growSlightly: 17 / 32,
@@ -37,17 +39,18 @@ type FreeSpace = Omit<StorageSpace, "usedBytes">;
 /** The space that a proposal needs. */
 export interface SpaceRequest {
   readonly bytes: number;
-  /** Of the proposals before it that are not on all volumes yet. */
+  /** The bytes of earlier proposals that are not on all volumes yet. */
   readonly waitingBytes: number;
   readonly use: SpaceUse;
 }
 
 /**
- * Null if a proposal may be appended, else the reason as a sentence. It must be decided before
- * appending, because every member has to apply what is in the log, whether it has space or not.
+ * Returns a sentence that says why the volume has no space for a proposal, or null if the proposal
+ * may be appended. This must be decided before appending, because every member has to apply what is
+ * in the log, whether it has space or not.
  *
- * A proposal may itself use part of the margin. Otherwise large ones would be refused on a volume
- * that is not short yet: no space would be freed for them, and no alarm would tell.
+ * A proposal may itself use part of the margin. Otherwise large proposals would be refused on a
+ * volume that is not short yet, so no space would be freed for them and no alarm would be raised.
  */
 export function whyNotEnoughSpace(space: FreeSpace, proposal: SpaceRequest): string | null {
   const { freeBytes, marginBytes, isShort } = space;
