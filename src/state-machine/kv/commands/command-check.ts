@@ -46,7 +46,7 @@ export function whyNotValidKey(key: Uint8Array): ProposalRefusal | null {
 export function whyNotValidCommand(command: KvCommand): ProposalRefusal | null {
   switch (command.type) {
     case "put":
-      return checkPut(command);
+      return whyNotValidPut(command);
     case "deleteRange":
     case "deleteLargeRange":
       return whyNotValidKey(command.key);
@@ -54,7 +54,7 @@ export function whyNotValidCommand(command: KvCommand): ProposalRefusal | null {
       return (
         (command.isLarge === true
           ? whyNotValidLargeTxn(command, LARGE_TXN_RANGES_MAX)
-          : checkTxn(command, TXN_OPERATIONS_MAX)) ?? checkWrites(command)
+          : whyNotValidTxn(command, TXN_OPERATIONS_MAX)) ?? whyNotValidWrites(command)
       );
     case "compact":
     case "sweep":
@@ -68,7 +68,7 @@ export function whyNotValidCommand(command: KvCommand): ProposalRefusal | null {
   }
 }
 
-function checkPut(command: KvPutCommand): ProposalRefusal | null {
+function whyNotValidPut(command: KvPutCommand): ProposalRefusal | null {
   const refusal = whyNotValidKey(command.key);
   if (refusal !== null) {
     return refusal;
@@ -88,7 +88,7 @@ function checkPut(command: KvPutCommand): ProposalRefusal | null {
 
 /** What is wrong with a transaction that only reads. It pauses, so its ranges are not limited. */
 export function whyNotValidReadTxn(txn: KvTxnCommand): ProposalRefusal | null {
-  const refusal = checkTxn(txn, TXN_OPERATIONS_MAX);
+  const refusal = whyNotValidTxn(txn, TXN_OPERATIONS_MAX);
   return refusal === null ? null : whyNotValidLargeTxn(txn, Number.POSITIVE_INFINITY);
 }
 
@@ -96,7 +96,7 @@ function whyNotValidLargeTxn(txn: KvTxnCommand, rangesMax: number): ProposalRefu
   const { compares, operations, ranges } = sizeOf(txn);
   return Math.max(compares, operations) > LARGE_TXN_OPERATIONS_MAX || ranges > rangesMax
     ? invalid(TOO_MANY_OPERATIONS)
-    : checkTxn(txn, Number.POSITIVE_INFINITY);
+    : whyNotValidTxn(txn, Number.POSITIVE_INFINITY);
 }
 
 interface TxnSize {
@@ -132,7 +132,7 @@ function isRange({ rangeEnd }: Pick<KvRangeRequest, "rangeEnd">): boolean {
   return rangeEnd.length > 0;
 }
 
-function checkTxn(txn: KvTxnCommand, operationsMax: number): ProposalRefusal | null {
+function whyNotValidTxn(txn: KvTxnCommand, operationsMax: number): ProposalRefusal | null {
   const { compares, success, failure } = txn;
   const longest = Math.max(compares.length, success.length, failure.length);
   if (longest > operationsMax) {
@@ -145,7 +145,7 @@ function checkTxn(txn: KvTxnCommand, operationsMax: number): ProposalRefusal | n
     }
   }
   for (const operation of [...success, ...failure]) {
-    const refusal = checkOperation(operation, operationsMax - longest);
+    const refusal = whyNotValidOperation(operation, operationsMax - longest);
     if (refusal !== null) {
       return refusal;
     }
@@ -153,22 +153,25 @@ function checkTxn(txn: KvTxnCommand, operationsMax: number): ProposalRefusal | n
   return null;
 }
 
-function checkOperation(operation: KvTxnOperation, operationsMax: number): ProposalRefusal | null {
+function whyNotValidOperation(
+  operation: KvTxnOperation,
+  operationsMax: number,
+): ProposalRefusal | null {
   switch (operation.type) {
     case "put":
-      return checkPut(operation);
+      return whyNotValidPut(operation);
     case "deleteRange":
       return whyNotValidKey(operation.key);
     case "range":
       return whyNotValidKey(operation.request.key);
     case "txn":
-      return checkTxn(operation, operationsMax);
+      return whyNotValidTxn(operation, operationsMax);
     default:
       return assertNever(operation);
   }
 }
 
-function checkWrites({ success, failure }: KvTxnCommand): ProposalRefusal | null {
+function whyNotValidWrites({ success, failure }: KvTxnCommand): ProposalRefusal | null {
   return writesTwice(success) || writesTwice(failure) ? invalid(DUPLICATE_KEY) : null;
 }
 

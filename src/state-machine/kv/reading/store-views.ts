@@ -11,7 +11,7 @@ export type StoreView = KeyValueView & { readonly appliedIndex: LogIndex };
 export class StoreViews {
   readonly #store: StateStore;
   readonly #yieldToIo: () => Promise<void>;
-  readonly #readTurns: ReadPacer;
+  readonly #pacer: ReadPacer;
   /** Those that outlast a call. */
   readonly #kept = new NumberMap<StoreView>();
   #isClosed = false;
@@ -24,7 +24,7 @@ export class StoreViews {
   }) {
     this.#store = dependencies.store;
     this.#yieldToIo = dependencies.yieldToIo;
-    this.#readTurns = new ReadPacer(dependencies);
+    this.#pacer = new ReadPacer(dependencies);
   }
 
   /**
@@ -69,7 +69,7 @@ export class StoreViews {
 
   /** The same for steps that read from a kept view. */
   async finishInTurns<Answer>(steps: ReadSteps<Answer>, signal: AbortSignal): Promise<Answer> {
-    return await this.#readTurns.finish(steps, () => {
+    return await this.#pacer.finish(steps, () => {
       signal.throwIfAborted();
       this.assertOpen();
     });
