@@ -3,9 +3,12 @@ import { onAbort, onSharedAbort } from "../utils/on-abort.ts";
 import { RaftClientError } from "./client-error.ts";
 import type { ClientEnvironment } from "./environment.ts";
 
-/** Ends a request: its deadline, its caller's signal, or the end of the client. */
+/**
+ * Combines the three things that can end a request into one abort signal: its deadline, the
+ * caller's signal, and the closing of the client.
+ */
 export class CallLimits implements Disposable {
-  /** On the clock's scale. */
+  /** The time at which the request times out, comparable with `clock.now()`. */
   readonly deadlineMs: number;
   readonly #clock: ClientEnvironment["clock"];
   readonly #ended = new AbortController();
@@ -37,7 +40,10 @@ export class CallLimits implements Disposable {
     }
   }
 
-  /** Its reason is a RaftClientError for a request that was not sent. */
+  /**
+   * Aborts when the request must end. The abort reason is a RaftClientError with the outcome
+   * `notDone`, which is correct as long as the request has not been sent.
+   */
   get signal(): AbortSignal {
     return this.#ended.signal;
   }
@@ -52,7 +58,10 @@ export class CallLimits implements Disposable {
     return await Promise.race([ended.promise, work]);
   }
 
-  /** Returns early if the limits end the wait. */
+  /**
+   * Waits for `durationMs`. Returns early, without an error, if the request times out or is
+   * cancelled.
+   */
   async pause(durationMs: number): Promise<void> {
     const over = createDeferred<void>();
     using _timer = this.#clock.after(durationMs, over.resolve);

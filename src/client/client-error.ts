@@ -1,17 +1,22 @@
 import type { RpcCodeName } from "../grpc/rpc-error.ts";
 
 /**
- * Whether a command took effect: certainly not, nobody knows, or yes, although there is no result.
- * After `notDone` it can be proposed again.
+ * Whether a failed command took effect:
+ * - `notDone`: it certainly did not, so it can be proposed again.
+ * - `unknown`: it may or may not have.
+ * - `done`: it did, but its result is not available.
  */
 export type CommandOutcome = "notDone" | "unknown" | "done";
 
-/** Why a request failed. The message of a refused one is the state machine's own. */
+/**
+ * The error of a failed client request. If the state machine refused the request, the message is
+ * the state machine's own.
+ */
 export class RaftClientError extends Error {
   override readonly name = "RaftClientError";
   /** The gRPC code, such as INVALID_ARGUMENT. */
   readonly code: RpcCodeName;
-  /** Always `notDone` for a query. */
+  /** Whether the failed command took effect. For a query, this is always `notDone`. */
   readonly outcome: CommandOutcome;
 
   constructor(

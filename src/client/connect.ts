@@ -6,9 +6,11 @@ import { checkInteger, checkTimeout, show } from "./check-input.ts";
 import { MemberClient } from "./member-client.ts";
 import type { RaftClient } from "./types.ts";
 
-/** PEM, as in the files that `spec.tls` names. */
+/** The client's TLS certificates and key in PEM format, as in the files that `spec.tls` names. */
 export interface ConnectTls {
-  /** The CAs that sign the members' certificates: `ca.crt`. Default: those of Node.js. */
+  /**
+   * The CAs that sign the members' certificates (`ca.crt`). Default: the CAs that Node.js trusts.
+   */
   readonly ca?: string | Uint8Array | undefined;
   /** The client's certificate, if the cluster requires one: `tls.crt`. */
   readonly cert?: string | Uint8Array | undefined;
@@ -17,13 +19,16 @@ export interface ConnectTls {
 }
 
 export interface ConnectOptions {
-  /** Default: plaintext. */
+  /** The TLS settings. Without them, the client connects in plaintext. */
   readonly tls?: ConnectTls | undefined;
-  /** How long a request may take, with all repetitions. Default: 10,000. */
+  /** How long a request may take, including all retries. Default: 10,000. */
   readonly timeoutMs?: number | undefined;
-  /** Requests that are sent at a time; others wait for their turn. Default: 256. */
+  /** The maximum number of requests in flight. Further requests wait in a queue. Default: 256. */
   readonly inFlightMax?: number | undefined;
-  /** The size of all requests without an answer; beyond it they are refused. Default: 64 MiB. */
+  /**
+   * The maximum total size of the requests that are queued or in flight. A request that would
+   * exceed it is refused. Default: 64 MiB.
+   */
   readonly pendingBytesMax?: number | undefined;
 }
 

@@ -7,31 +7,38 @@ import {
 } from "../grpc/unary-client.ts";
 import type { Clock } from "../utils/clock.ts";
 
-/** How long a member may be silent while it has requests: it is pinged in between. */
+/**
+ * How long a member with open requests may send nothing before its connection counts as dead. The
+ * client pings the member during this time.
+ */
 const SILENCE_MAX_MS = 6000;
 const ANSWER_BYTES_MAX = 256 * 1024 * 1024;
 
 export interface MemberCall<Request, Response> {
   readonly method: ClientMethod<Request, Response>;
   readonly request: Request;
-  /** On the clock's scale. */
+  /** The time at which the call times out, comparable with `ClientEnvironment.clock.now()`. */
   readonly deadlineMs: number;
   readonly signal: AbortSignal;
 }
 
-/** A connection to one address, which is made with the first call. */
+/** A gRPC channel to one address. It connects when the first call is made. */
 export interface MemberChannel {
   /** False if a call would have to connect first, and might then fail for that reason. */
   readonly isReady: boolean;
-  /** @throws CallError; the signal's reason. */
+  /**
+   * Makes one unary gRPC call.
+   *
+   * @throws CallError if the call fails; the signal's reason if it is aborted.
+   */
   call<Request, Response>(call: MemberCall<Request, Response>): Promise<Response>;
   close(): void;
 }
 
-/** Everything outside of a client that its behaviour depends on. A simulation has its own. */
+/** The clock, randomness and network that a client depends on. Simulations replace them. */
 export interface ClientEnvironment {
   readonly clock: Pick<Clock, "now" | "after">;
-  /** A number in [0, 1). */
+  /** Returns a random number in [0, 1). */
   readonly random: () => number;
   open(address: string): MemberChannel;
 }
@@ -43,7 +50,8 @@ export function createEnvironment(options: {
     clock: {
       now: () => performance.now(),
       after: (delayMs, callback) => {
-        // Keeps the process alive, which may have nothing else to wait for.
+        // This timer is deliberately not unref'd: the process may have nothing else that keeps it
+        // alive.
         const timer = setTimeout(callback, delayMs);
         return { [Symbol.dispose]: () => clearTimeout(timer) };
       },

@@ -2,10 +2,13 @@ import { createDeferred } from "../utils/deferred.ts";
 import type { CallLimits } from "./call-limits.ts";
 import { RaftClientError } from "./client-error.ts";
 
-/** Roughly what a request needs besides its own bytes. */
+/** The approximate memory overhead of a request, which is added to the size of its payload. */
 const REQUEST_BYTES = 1024;
 
-/** Lets a limited number of requests pass at a time; others wait in order, up to a size. */
+/**
+ * Limits the number of requests in flight. Further requests wait in a FIFO queue, as long as the
+ * total size of all pending requests stays within a limit.
+ */
 export class InFlight {
   readonly #requestsMax: number;
   readonly #pendingBytesMax: number;
@@ -19,9 +22,10 @@ export class InFlight {
   }
 
   /**
-   * Runs a request when it is its turn.
+   * Waits for a free slot, and then runs the request.
    *
-   * @throws RaftClientError RESOURCE_EXHAUSTED if too much is pending; the limits' reason.
+   * @throws RaftClientError RESOURCE_EXHAUSTED if too many bytes are pending; the abort reason of
+   * `limits` if the request times out or is cancelled while it waits.
    */
   async run<T>(bytes: number, limits: CallLimits, request: () => Promise<T>): Promise<T> {
     const size = bytes + REQUEST_BYTES;
@@ -55,7 +59,7 @@ export class InFlight {
     try {
       await limits.within(turn.promise);
     } catch (error) {
-      // It may have had its turn in the same moment.
+      // The request may have been given a slot just as it was aborted. If so, release the slot.
       if (!this.#waiting.delete(turn.resolve)) {
         this.#leave();
       }
@@ -63,7 +67,7 @@ export class InFlight {
     }
   }
 
-  /** Passes the place on to the request that has waited longest. */
+  /** Releases a slot, and hands it to the request that has waited longest. */
   #leave(): void {
     const [next] = this.#waiting;
     if (next === undefined) {

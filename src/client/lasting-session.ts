@@ -19,7 +19,9 @@ interface LastingSessionDependencies {
   ) => Promise<Buffer>;
 }
 
-/** Goes on in another session when the cluster has ended the current one. */
+/**
+ * A client session that opens a new session in the cluster when the cluster ends the current one.
+ */
 export class LastingSession implements ClientSession {
   readonly #dependencies: LastingSessionDependencies;
   #opened: Promise<OpenedSession> | null = null;
@@ -45,7 +47,10 @@ export class LastingSession implements ClientSession {
     });
   }
 
-  /** One command opens the session for all; if it gives up, another one does. */
+  /**
+   * Returns the current session, and opens one if necessary. Concurrent commands wait for the first
+   * command to open it. If that attempt fails, the next command tries.
+   */
   async #open(limits: CallLimits): Promise<{
     readonly opening: Promise<OpenedSession>;
     readonly session: OpenedSession;

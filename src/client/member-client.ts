@@ -25,7 +25,9 @@ export interface MemberClientOptions {
   readonly pendingBytesMax: number;
 }
 
-/** Sends each request to a member that answers. */
+/**
+ * The implementation of `RaftClient`. It sends each request to a reachable member of the cluster.
+ */
 export class MemberClient implements RaftClient {
   readonly #timeoutMs: number;
   readonly #clock: ClientEnvironment["clock"];

@@ -9,10 +9,13 @@ const MEMBERS = clientMethod<raft.v1.MembersRequest.$Shape, raft.v1.MembersRespo
   { request: raft.v1.MembersRequest, response: raft.v1.MembersResponse },
 );
 
-/** A machine that is gone accepts no connection, and a stopped process answers none. */
+/**
+ * The timeout for asking a member for the member list. It is needed because a machine that is gone
+ * never accepts the connection, and a stopped process never responds.
+ */
 const ANSWER_MAX_MS = 5000;
 
-/** Null from a member of a release that cannot tell. */
+/** A member's list of the cluster's members; null if its release does not have the Members RPC. */
 export type MemberList = raft.v1.MembersResponse | null;
 
 /** A channel to one member. */
@@ -34,7 +37,11 @@ export class MemberConnection implements Disposable {
     return !this.#isLeft && this.#channel.isReady;
   }
 
-  /** @throws CallError; the signal's reason. */
+  /**
+   * Sends one request to this member.
+   *
+   * @throws CallError if the call fails; the signal's reason if it is aborted.
+   */
   async request<Request, Response>(call: MemberCall<Request, Response>): Promise<Response> {
     this.#requests += 1;
     try {
@@ -45,7 +52,11 @@ export class MemberConnection implements Disposable {
     }
   }
 
-  /** Connects if necessary. @throws CallError that says why this member cannot be used. */
+  /**
+   * Asks this member for the list of members, and connects first if necessary.
+   *
+   * @throws CallError that says why this member cannot be used.
+   */
   async members(signal: AbortSignal): Promise<MemberList> {
     const deadlineMs = this.#clock.now() + ANSWER_MAX_MS;
     try {
@@ -58,7 +69,7 @@ export class MemberConnection implements Disposable {
     }
   }
 
-  /** Requests that are under way still get their answers. */
+  /** Closes the channel as soon as the requests in flight have received their responses. */
   [Symbol.dispose](): void {
     this.#isLeft = true;
     this.#closeIfLeft();

@@ -4,7 +4,7 @@ import { errorText } from "../utils/thrown.ts";
 import type { ClientEnvironment } from "./environment.ts";
 import { MemberConnection, type MemberList } from "./member-connection.ts";
 
-/** How old the list of members may get while requests are sent. */
+/** A request triggers a refresh of the member list if the list is older than this. */
 const LIST_AGE_MAX_MS = 5000;
 
 /** No member can be reached at the moment, so nothing was sent. */
@@ -12,7 +12,7 @@ export class NoMemberError extends Error {
   override readonly name = "NoMemberError";
 }
 
-/** A member that has answered, and what it said. */
+/** A member that has responded, and the member list that it returned. */
 interface Found {
   readonly connection: MemberConnection;
   readonly list: MemberList;
@@ -31,7 +31,7 @@ export class Members {
   #term = 0;
   #listedMs = -Infinity;
   #current: MemberConnection | null = null;
-  /** The member that has failed most recently. */
+  /** The address of the member that failed most recently. The next attempt to connect skips it. */
   #left: string | null = null;
   #connecting: Promise<MemberConnection> | null = null;
   #isRefreshing = false;
@@ -48,17 +48,26 @@ export class Members {
     this.#closed = dependencies.closed;
   }
 
-  /** Of the cluster that was connected last; empty if its members cannot tell. */
+  /**
+   * The id of the cluster that the client last connected to; empty if its members do not report
+   * one.
+   */
   get clusterId(): string {
     return this.#clusterId;
   }
 
-  /** The members that the cluster has named, then the given endpoints. */
+  /**
+   * All known addresses: first those that the cluster has reported, then those passed to `connect`.
+   */
   get endpoints(): readonly string[] {
     return [...new Set([...this.#learned, ...this.#given])];
   }
 
-  /** A connection that is ready. @throws NoMemberError */
+  /**
+   * Returns a connection that is ready, and connects to a member if necessary.
+   *
+   * @throws NoMemberError if no member can be reached.
+   */
   async connection(): Promise<MemberConnection> {
     const current = this.#current;
     if (current?.isReady === true) {
@@ -73,14 +82,19 @@ export class Members {
     return await this.#connecting;
   }
 
-  /** An answer shows the term. A newer one than that of the list has another leader. */
+  /**
+   * Notes the Raft term of a response. If it is newer than the term of the member list, the leader
+   * may have changed, so the list is refreshed.
+   */
   sawTerm(term: number): void {
     if (term > this.#term && this.#current !== null) {
       void this.#refresh(this.#current);
     }
   }
 
-  /** A request has failed here: the next one goes to another member, if one answers. */
+  /**
+   * Drops a connection on which a request failed, so that the next request tries another member.
+   */
   leave(connection: MemberConnection): void {
     if (connection === this.#current) {
       this.#left = connection.address;
@@ -103,7 +117,10 @@ export class Members {
     return found.connection;
   }
 
-  /** Asks all at once, and takes the first that knows a leader, or else the first. */
+  /**
+   * Asks all addresses in parallel. Picks the first member that knows a leader or, if none does,
+   * the first member that responded.
+   */
   async #findAmong(addresses: readonly string[]): Promise<Found> {
     const connections = addresses.map((address) => this.#open(address));
     const answers = connections.map((connection) => this.#ask(connection));
@@ -136,8 +153,9 @@ export class Members {
   }
 
   /**
-   * An address that only the cluster has named may lead elsewhere from here, even to a member of
-   * another cluster.
+   * Fetches the member list over a connection. An address that was learned from the cluster may
+   * resolve differently on the client's network, even to another cluster, so its cluster id is
+   * verified.
    */
   async #ask(connection: MemberConnection): Promise<Found> {
     const list = await this.#list(connection);
@@ -149,8 +167,8 @@ export class Members {
   }
 
   /**
-   * A member that is silent is asked again before the last call has ended, and Node.js warns about
-   * more than ten listeners of one signal.
+   * Calls the Members RPC with an abort signal of its own. Calls to an unresponsive member can pile
+   * up, and Node.js would warn if more than ten of them listened to the client's signal.
    */
   async #list(connection: MemberConnection): Promise<MemberList> {
     this.#closed.throwIfAborted();
@@ -162,7 +180,7 @@ export class Members {
   #learn(list: MemberList): void {
     this.#listedMs = this.environment.clock.now();
     if (list === null) {
-      // Asking again at the next term would tell nothing either.
+      // This member cannot list the members, so a new term should not trigger a refresh.
       this.#term = Infinity;
     } else {
       this.#clusterId = list.clusterId;
@@ -173,7 +191,10 @@ export class Members {
     }
   }
 
-  /** In the background: a failure shows at the next request. */
+  /**
+   * Refreshes the member list in the background. Errors are ignored, because the next request will
+   * run into the same problem.
+   */
   async #refresh(connection: MemberConnection): Promise<void> {
     if (this.#isRefreshing) {
       return;
@@ -190,7 +211,7 @@ export class Members {
     }
   }
 
-  /** Moves to the leader if it can be reached from here. */
+  /** Switches the connection to the leader, if the client can reach it. */
   async #followLeader({ connection, list }: Found): Promise<void> {
     const leader = list?.members.find(({ nodeId }) => nodeId === list.leaderId)?.clientAddress;
     if (!leader || leader === connection.address) {
@@ -217,7 +238,10 @@ export class Members {
   }
 }
 
-/** `Promise.any` has the reason of each member; one is enough for a sentence. */
+/**
+ * Returns the text of a connection failure. `Promise.any` collects one error for each member, and
+ * the first is enough for a message.
+ */
 function reasonOf(error: unknown): string {
   const first: unknown = error instanceof AggregateError ? error.errors[0] : error;
   return isCallError(first) ? first.details : errorText(first);

@@ -24,13 +24,16 @@ export const PROPOSE: ReturnType<
   response: raft.v1.ProposeResponse,
 });
 
-/** A session as the cluster knows it, until it ends there. */
+/** One session that is registered in the cluster. It is usable until the cluster ends it. */
 export class OpenedSession {
   readonly #clientId: number;
   readonly #clusterId: string;
   readonly #members: Members;
   #next = 1;
-  /** Each resolves when its command is answered or given up. Oldest first. */
+  /**
+   * The pending commands by sequence number, oldest first. Each promise resolves when its command
+   * has received a response or has been given up.
+   */
   readonly #pending = new Map<number, Promise<void>>();
 
   private constructor(clientId: number, dependencies: { readonly members: Members }) {
@@ -39,9 +42,13 @@ export class OpenedSession {
     this.#clusterId = dependencies.members.clusterId;
   }
 
-  /** @throws RaftClientError */
+  /**
+   * Registers a new session in the cluster.
+   *
+   * @throws RaftClientError
+   */
   static async open(limits: CallLimits, members: Members): Promise<OpenedSession> {
-    // Like a query, this can be repeated: it costs one unused session.
+    // Opening a session can be retried like a query: a duplicate only leaves an unused session.
     const { clientId } = await send(
       { method: OPEN_SESSION, request: {}, kind: "query" },
       { limits, members },
@@ -49,7 +56,11 @@ export class OpenedSession {
     return new OpenedSession(clientId, { members });
   }
 
-  /** @throws RaftClientError; SessionEndedError if the command belongs into another session. */
+  /**
+   * Proposes a command with the next sequence number of this session.
+   *
+   * @throws RaftClientError; SessionEndedError if the command must be sent again in a new session.
+   */
   async propose(data: Uint8Array, limits: CallLimits): Promise<raft.v1.ProposeResponse> {
     for (let oldest = this.#oldest(); oldest !== null; oldest = this.#oldest()) {
       if (this.#next - oldest.sequence < RESULTS_MAX) {

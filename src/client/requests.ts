@@ -8,7 +8,7 @@ import type { MemberConnection } from "./member-connection.ts";
 import { type Members, NoMemberError } from "./members.ts";
 import { judge, NO_PROGRESS, type Progress, type RequestKind } from "./verdict.ts";
 
-/** The cluster has ended the session of a command, which has done nothing. */
+/** The cluster has ended the session in which a command was sent. The command had no effect. */
 export class SessionEndedError extends Error {
   override readonly name = "SessionEndedError";
 }
@@ -16,8 +16,8 @@ export class SessionEndedError extends Error {
 const UNKNOWN_OUTCOME = "the command may or may not have taken effect";
 
 /**
- * Sends a request until it is answered, refused or out of time; after a failure, to another member
- * if possible.
+ * Sends a request and retries it until it succeeds, is refused or times out. After a failure, the
+ * retry goes to another member if possible.
  *
  * @throws RaftClientError; SessionEndedError.
  */
@@ -27,8 +27,8 @@ export async function send<Request, Response>(
     readonly request: Request;
     readonly kind: RequestKind;
     /**
-     * Of the session. A cluster that was recovered without a quorum has another id, and may give
-     * the number of a session that it has lost to a new one.
+     * The id of the cluster in which the request's session was opened. A cluster that was recovered
+     * without a quorum has a new id, and may reuse the number of a lost session for a new one.
      */
     readonly clusterId?: string;
   },
@@ -46,13 +46,13 @@ export async function send<Request, Response>(
       if (clusterId !== undefined && clusterId !== members.clusterId) {
         throw sessionLost(progress);
       }
-      // Another request may have left it in the meantime.
+      // Another request may have dropped this connection in the meantime.
       if (connection.isReady) {
         return await connection.request({ method, request, deadlineMs, signal });
       }
     } catch (error) {
       if (signal.aborted) {
-        // A request that was under way may have arrived.
+        // A request that was in flight may have reached the member.
         const isUncertain = progress.isUncertain || (connection !== null && kind !== "query");
         throw givenUp(signal.reason, { outcome: isUncertain ? "unknown" : "notDone", lastFailure });
       }
@@ -68,12 +68,16 @@ export async function send<Request, Response>(
         throw error;
       }
     }
-    // If the limits end the wait, the next turn reports them.
+    // If the request times out or is cancelled during this pause, the next iteration throws.
     await limits.pause(backoff.nextMs());
   }
 }
 
-/** @throws RaftClientError or SessionEndedError if the request must not be repeated. */
+/**
+ * Returns the retry state of a request after a failed attempt.
+ *
+ * @throws RaftClientError or SessionEndedError if the request must not be retried.
+ */
 function progressAfter(
   error: CallError,
   facts: { readonly kind: RequestKind; readonly before: Progress },
@@ -105,7 +109,10 @@ function sessionLost({ isUncertain }: Progress): Error {
     : new SessionEndedError(message);
 }
 
-/** Adds to the reason of the limits what the attempts have shown. */
+/**
+ * Builds the error of a request that timed out or was cancelled. It adds the last failure and the
+ * command's outcome to the abort reason.
+ */
 function givenUp(
   reason: unknown,
   facts: { readonly outcome: CommandOutcome; readonly lastFailure: string | null },

@@ -1,26 +1,28 @@
-/** How long a request may take. */
+/** The timeout and the abort signal of one request. */
 export interface RequestLimits {
-  /** Includes all repetitions; Infinity for no limit. Default: that of `connect`. */
+  /**
+   * The timeout, including all retries; Infinity for none. Default: the `timeoutMs` of `connect`.
+   */
   readonly timeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
 /** A client of a cluster with any state machine. A string is sent as UTF-8. */
 export interface RaftClient extends Disposable {
-  /** The members' addresses as far as they are known, and the given ones. */
+  /** The members' addresses that the client has learned, and the endpoints passed to `connect`. */
   readonly endpoints: readonly string[];
 
   /**
    * Returns the state machine's result once the command is committed and applied. The command is
-   * repeated only if it certainly had no effect; a session also repeats it after a lost answer.
+   * retried only if it certainly had no effect. Use a session to also retry after a lost response.
    *
    * @throws RaftClientError, whose `outcome` says whether the command took effect.
    */
   propose(command: Uint8Array | string, limits?: RequestLimits): Promise<Buffer>;
 
   /**
-   * Reads the state machine, with the effect of every command that was answered before. With
-   * `serializable`, a member answers from its own state, which may be outdated.
+   * Queries the state machine. The result reflects every command that completed before the query
+   * began. With `serializable`, a member responds from its own state, which may be outdated.
    *
    * @throws RaftClientError
    */
@@ -29,23 +31,25 @@ export interface RaftClient extends Disposable {
     options?: RequestLimits & { readonly serializable?: boolean | undefined },
   ): Promise<Buffer>;
 
-  /** A new session, which its first command opens in the cluster. */
+  /** Creates a session. It is registered in the cluster when its first command is proposed. */
   session(): ClientSession;
 
   /** Ends all requests and connections. */
   close(): void;
 }
 
-/** Its commands take effect once, however often they have to be sent. */
+/**
+ * A session makes each command take effect only once, however often the client has to resend it.
+ */
 export interface ClientSession {
   /**
-   * Like `RaftClient.propose`, but also repeats the command after a lost answer. Calling this twice
-   * makes two commands: to wait longer for one, give it more time. Commands that are sent at the
-   * same time may take effect in any order.
+   * Like `RaftClient.propose`, but also retries the command after a lost response. Calling this
+   * twice makes two commands, so to wait longer for a command, raise its timeout instead. Commands
+   * that are sent at the same time may take effect in any order.
    *
-   * @throws RaftClientError. Its outcome is `unknown` only if the time is over, if the cluster has
-   * ended the session in the meantime to make space for others, or if a new cluster has taken its
-   * place.
+   * @throws RaftClientError. Its outcome is `unknown` only if the request has timed out, if the
+   * cluster has evicted the session to make room for others, or if a new cluster has replaced the
+   * old one.
    */
   propose(command: Uint8Array | string, limits?: RequestLimits): Promise<Buffer>;
 }

@@ -8,14 +8,17 @@ import { RPC_CODE } from "../grpc/rpc-error.ts";
 import type { CallError } from "../grpc/unary-client.ts";
 import type { CommandOutcome } from "./client-error.ts";
 
-/** `command` has no session, so a repetition would take effect again. */
+/**
+ * The kind of a request decides whether it is safe to retry. A plain `command` has no session, so a
+ * retry could take effect a second time.
+ */
 export type RequestKind = "query" | "command" | "sessionCommand";
 
-/** What the attempts of one request so far have shown. */
+/** The retry state of a request: what is known from its failed attempts so far. */
 export interface Progress {
-  /** One of them may have taken effect. */
+  /** True if an earlier attempt may have taken effect. */
   readonly isUncertain: boolean;
-  /** Attempts that ended with a fault of the member. */
+  /** The number of attempts that failed with an internal error or data loss on the member. */
   readonly faults: number;
 }
 
@@ -24,10 +27,13 @@ export const NO_PROGRESS: Progress = { isUncertain: false, faults: 0 };
 export type Verdict =
   | { readonly kind: "repeat"; readonly progress: Progress }
   | { readonly kind: "fail"; readonly outcome: CommandOutcome }
-  /** Nothing was done, and the command can go into another session. */
+  /** The session has ended and the command had no effect, so it can be sent in a new session. */
   | { readonly kind: "sessionEnded" };
 
-/** A fault of one member may be a damaged volume; that of several in a row is a bug. */
+/**
+ * A request fails after this many internal errors. An error on one member may come from a damaged
+ * volume, but errors on several members in a row indicate a bug.
+ */
 const FAULTS_MAX = 3;
 const FAULTS: ReadonlySet<number> = new Set([RPC_CODE.INTERNAL, RPC_CODE.DATA_LOSS]);
 /** After these codes a command may have taken effect. */
@@ -38,7 +44,9 @@ const UNCERTAIN: ReadonlySet<number> = new Set([
   RPC_CODE.CANCELLED,
   ...FAULTS,
 ]);
-/** These are about the command itself, so they hold for its earlier attempts, too. */
+/**
+ * These codes refuse the command itself, so its earlier attempts were refused for the same reason.
+ */
 const DECISIVE: ReadonlySet<number> = new Set([
   RPC_CODE.INVALID_ARGUMENT,
   RPC_CODE.OUT_OF_RANGE,
@@ -47,19 +55,26 @@ const DECISIVE: ReadonlySet<number> = new Set([
   RPC_CODE.UNIMPLEMENTED,
 ]);
 
-/** How members of releases without REFUSAL_TRAILER begin the refusals of a session. */
+/**
+ * Older releases do not send REFUSAL_TRAILER, so their refusals of a session command are recognized
+ * by how the message begins.
+ */
 const SESSION_TEXTS: readonly (readonly [RegExp, CommandRefusal])[] = [
   [/^session \d+ is not known: /, "session-ended"],
   [/^sequence \d+ of session \d+ was done, /, "result-not-kept"],
 ];
 
-/** Decides what follows a failed attempt. `before` is what the earlier ones have shown. */
+/**
+ * Decides whether to retry a request after a failed attempt. `before` is what is known from the
+ * earlier attempts.
+ */
 export function judge(
   error: Pick<CallError, "code" | "details" | "metadata">,
   { kind, before }: { readonly kind: RequestKind; readonly before: Progress },
 ): Verdict {
   const { code, metadata } = error;
-  // The second one is from a member that does not forward requests to the leader.
+  // Both trailers mean that the attempt had no effect. LEADER_TRAILER comes from a member that does
+  // not forward requests to the leader.
   if ([NOT_DONE_TRAILER, LEADER_TRAILER].some((name) => metadata.get(name).length > 0)) {
     return { kind: "repeat", progress: before };
   }
@@ -79,7 +94,7 @@ export function judge(
       return { kind: "fail", outcome: "done" };
     }
   }
-  // Such as a full disk, which says nothing about an earlier attempt.
+  // An error such as a full disk does not tell whether an earlier attempt took effect, so retry.
   return before.isUncertain && !DECISIVE.has(code)
     ? { kind: "repeat", progress: before }
     : { kind: "fail", outcome: "notDone" };

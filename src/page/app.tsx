@@ -54,13 +54,16 @@ export function App(): JSX.Element {
   );
 }
 
-/** What is seen of a tab in the background. */
+/** Returns the title of the browser tab, which shows even in the background whether writes work. */
 function titleOf(seen: Seen): string {
   const { state } = seen;
   return state === null ? "raftctl" : `${wordsFor(writesOf(seen)).title} – ${state.cluster}`;
 }
 
-/** What worked before the connection was lost may fail now. */
+/**
+ * Returns whether writes work. If the page has lost its connection, the result is "unknown",
+ * because the last known state may be outdated.
+ */
 function writesOf({ state, unixMs, trouble }: Seen): WriteState {
   if (state === null) {
     return { kind: "unknown", why: "" };

@@ -5,13 +5,14 @@ export interface MessagePart {
 }
 
 /**
- * Where a command ends within a sentence: before punctuation, or before the word that continues the
- * sentence. A point of its own is how messages end a command whose last word must stay as it is.
+ * Matches a kubectl or raftctl command within a sentence. The command ends before punctuation, or
+ * before a word that continues the sentence. Messages put a space before the full stop if it must
+ * not stick to the command's last word.
  */
 const COMMAND =
   /\b(?:kubectl|raftctl|node \S*raftctl\.js)(?: (?!(?:and|does|lists|once|or|shows|starts|stops|what)\b|\.(?: |$))[^\s;,)]+)+/g;
 
-/** The commands in a message of the operator or of raftctl. */
+/** Splits a message of the operator or of raftctl into plain text and shell commands. */
 export function messageParts(message: string): readonly MessagePart[] {
   const parts: MessagePart[] = [];
   let end = 0;

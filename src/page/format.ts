@@ -1,14 +1,14 @@
-/** With a separator between thousands. */
+/** Formats a number as an integer with thousands separators. */
 export function countText(value: number): string {
   return Math.round(value).toLocaleString("en");
 }
 
-/** In UTC, as logs and `raftctl status --watch` have it. */
+/** Formats a time as HH:MM:SS in UTC, the time zone of the logs and of `raftctl status --watch`. */
 export function timeText(unixMs: number): string {
   return new Date(unixMs).toISOString().slice(11, 19);
 }
 
-/** With the date, unless it is today. */
+/** Formats a time in UTC: as HH:MM:SS if it is today, and otherwise as MM-DD HH:MM. */
 export function momentText(unixMs: number, nowMs: number): string {
   const moment = new Date(unixMs).toISOString();
   const isToday = moment.slice(0, 10) === new Date(nowMs).toISOString().slice(0, 10);

@@ -4,7 +4,7 @@ import { assertNever } from "../utils/assert.ts";
 import { RateLine } from "./rate-line.tsx";
 import { Sign, type SignKind } from "./sign.tsx";
 
-/** The first thing that anybody wants to know: whether writes work, and who leads. */
+/** The headline of the page, which shows whether writes work and which member is the leader. */
 export function Headline({
   state,
   writes,

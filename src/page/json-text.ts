@@ -1,10 +1,10 @@
 const INDENT = "  ";
-/** A string, or anything else up to the next character that means something to the layout. */
+/** Matches one JSON token: a string, a punctuation character, or a literal such as a number. */
 const TOKENS = /"(?:[^"\\]|\\.)*"|[{}[\],:]|[^\s{}[\],:"]+/g;
 
 /**
- * An object or a list in JSON, a line for each member. Only white space changes: parsing it would
- * round large numbers and drop repeated names. Null for any other text.
+ * Pretty-prints a JSON object or array, and returns null for any other text. Only white space is
+ * changed, because parsing and serializing would round large numbers and drop duplicate names.
  */
 export function formatJson(text: string): string | null {
   if (!/^\s*[{[]/.test(text) || !isJson(text)) {

@@ -5,7 +5,7 @@ import { bytesText } from "../utils/bytes-text.ts";
 import { formatJson } from "./json-text.ts";
 import { questionOf, useAnswer } from "./use-answer.ts";
 
-/** A key's value, now or at an earlier revision, and its versions. */
+/** Shows the value of a key, now or at an earlier revision, and the list of its versions. */
 export function KeyDetail({
   id,
   name,
@@ -13,13 +13,13 @@ export function KeyDetail({
 }: {
   readonly id: string;
   readonly name: string;
-  /** The revision of the list; null: the latest. */
+  /** The revision at which the list of keys was read; null for the latest revision. */
   readonly from: string | null;
 }): JSX.Element {
   const [revision, setRevision] = useState(from);
   const [isWhole, setIsWhole] = useState(false);
   const article = useRef<HTMLElement>(null);
-  // On a narrow screen it is below the list.
+  // Scroll the details into view, because on a narrow screen they are below the list of keys.
   useEffect(() => article.current?.scrollIntoView({ block: "nearest" }), []);
   const question = { key: id, revision, whole: isWhole ? "" : null };
   const value = useAnswer<KeyView>(questionOf("value", question));
@@ -56,7 +56,7 @@ function Value({
   showAll,
 }: {
   readonly view: KeyView;
-  /** Null if all of it was asked for. */
+  /** Loads the rest of a truncated value; null if the whole value has already been requested. */
   readonly showAll: (() => void) | null;
 }): JSX.Element {
   const [isAsStored, setIsAsStored] = useState(false);
@@ -75,7 +75,7 @@ function Value({
       {text === "" ? (
         <p class="aside">The value is empty.</p>
       ) : (
-        // It may scroll, which the keyboard can do only if it can be focused.
+        // The value must be focusable, so that it can be scrolled with the keyboard.
         <pre tabIndex={0} role="region" aria-label="Value">
           {isAsStored ? text : (formatted ?? text)}
         </pre>

@@ -4,16 +4,16 @@ import type { KeyItem } from "../cli/raftctl/live/key-views.ts";
 import { KeyDetail } from "./key-detail.tsx";
 import { KeyTable } from "./key-table.tsx";
 
-/** What was asked for with the form. */
+/** The input of the form that searches for keys. */
 export interface KeySearch {
   readonly prefix: string;
-  /** Null: the latest. */
+  /** The revision to read; null for the latest revision. */
   readonly revision: string | null;
-  /** Counts the searches, because the same one may find something else later. */
+  /** Counts the searches, so that repeating the same search reads the keys again. */
   readonly times: number;
 }
 
-/** Looks at keys and their history; nothing here writes. */
+/** The read-only browser for keys and their history. */
 export function KeySection(): JSX.Element {
   const [search, setSearch] = useState<KeySearch>({ prefix: "", revision: null, times: 0 });
   const [chosen, setChosen] = useState<KeyItem | null>(null);

@@ -12,7 +12,7 @@ interface Choice {
   readonly choose: (key: KeyItem) => void;
 }
 
-/** One page of keys at a time, so that a million of them do no harm. */
+/** Lists keys one page at a time, so that even a million keys do not overload the browser. */
 export function KeyTable({ search, chosen, choose }: Choice): JSX.Element {
   const [after, setAfter] = useState<string | null>(null);
   const { prefix, revision } = search;

@@ -6,11 +6,14 @@ const RETRY_MAX_MS = 8000;
 
 export interface StreamEvents {
   readonly received: (message: LiveMessage) => void;
-  /** The stream has ended; it is opened again. */
+  /** Called with a message for the user when the stream has ended. The stream is then reopened. */
   readonly lost: (sentence: string) => void;
 }
 
-/** Follows the cluster by one request that never ends. Resolves when the signal aborts. */
+/**
+ * Receives the cluster's state from raftctl as a streaming response, and reconnects when the stream
+ * ends. Resolves when the signal aborts.
+ */
 export async function followCluster(events: StreamEvents, signal: AbortSignal): Promise<void> {
   let retryMs = RETRY_FIRST_MS;
   while (!signal.aborted) {
@@ -49,7 +52,7 @@ async function* linesOf(stream: ReadableStream<Uint8Array>): AsyncGenerator<stri
 }
 
 function messageOf(line: string): LiveMessage {
-  // Server and page come from the same build.
+  // The JSON is not validated, because the server and the page come from the same build.
   const message: LiveMessage = JSON.parse(line);
   return message;
 }

@@ -6,7 +6,10 @@ import { countText, momentText } from "./format.ts";
 import { Sentence } from "./sentence.tsx";
 import { Sign, type SignKind } from "./sign.tsx";
 
-/** From here on it is worth a warning: compaction and a larger volume take their time. */
+/**
+ * A volume is highlighted once this share of it is used, because compacting or enlarging it takes
+ * time.
+ */
 const NEARLY_FULL = 0.8;
 
 export function MemberTable({

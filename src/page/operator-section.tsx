@@ -4,7 +4,7 @@ import { momentText } from "./format.ts";
 import { Sentence } from "./sentence.tsx";
 import { Sign } from "./sign.tsx";
 
-/** What the operator waits for, and why. */
+/** Shows what the operator is doing or waiting for, and the cluster's conditions. */
 export function OperatorSection({
   operator,
   nowMs,
@@ -31,7 +31,10 @@ export function OperatorSection({
   );
 }
 
-/** Several conditions give the same reason; each is worth one line. */
+/**
+ * Returns the conditions that need attention, leaving out those whose message is already shown,
+ * either as `doing` or by an earlier condition.
+ */
 function concernsBeside(
   doing: string,
   conditions: readonly LiveCondition[],

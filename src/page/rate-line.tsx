@@ -2,10 +2,10 @@ import type { JSX } from "preact";
 import { countText } from "./format.ts";
 
 const HEIGHT = 32;
-/** As many as the feed keeps. */
+/** The number of points in the chart, which equals the number of rates that raftctl keeps. */
 const POINTS = 120;
 
-/** Committed entries per second, as a line that grows from the right. */
+/** A line chart of the committed entries per second, with the newest rate on the right. */
 export function RateLine({
   rates,
   everyMs,
@@ -36,7 +36,7 @@ export function RateLine({
   );
 }
 
-/** Begins anew after each gap. */
+/** Returns the SVG path of the chart. The line is interrupted where a rate is unknown. */
 function pathOf(rates: readonly (number | null)[], peak: number): string {
   const left = POINTS - rates.length;
   return rates

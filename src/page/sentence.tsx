@@ -2,7 +2,7 @@ import { useState } from "preact/hooks";
 import type { JSX } from "preact";
 import { messageParts } from "./commands.ts";
 
-/** A message whose commands can be copied. */
+/** Shows a message, with a "Copy" button after each shell command in it. */
 export function Sentence({ text }: { readonly text: string }): JSX.Element {
   return (
     <span>
@@ -20,7 +20,7 @@ function Command({ text }: { readonly text: string }): JSX.Element {
       await navigator.clipboard.writeText(text);
       setLabel("Copied");
     } catch {
-      // A browser may forbid it; the command can still be selected.
+      // The browser may deny access to the clipboard. The user can still select the command.
       setLabel("Select it to copy");
     }
   };

@@ -1,6 +1,6 @@
 import type { JSX } from "preact";
 
-/** Each has a shape of its own, because not everybody sees the colours. */
+/** The kinds of status icon. Each has its own shape, because not everybody can see the colours. */
 export type SignKind = "good" | "waiting" | "bad";
 
 const PATHS: Readonly<Record<SignKind, string>> = {
@@ -9,7 +9,7 @@ const PATHS: Readonly<Record<SignKind, string>> = {
   bad: "M5.3 5.3l5.4 5.4M10.7 5.3l-5.4 5.4",
 };
 
-/** Text beside it says the same. */
+/** A status icon. It is hidden from screen readers, because the text beside it says the same. */
 export function Sign({ kind }: { readonly kind: SignKind }): JSX.Element {
   return (
     <svg class={`sign ${kind}`} viewBox="0 0 16 16" aria-hidden="true">

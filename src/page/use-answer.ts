@@ -6,7 +6,7 @@ export type Answer<T> =
   | { readonly kind: "problem"; readonly sentence: string }
   | { readonly kind: "answered"; readonly value: T };
 
-/** The address of a question about keys. Without the fields that are null. */
+/** Returns the relative URL of a request about keys. Fields that are null are left out. */
 export function questionOf(
   path: "keys" | "value" | "history",
   fields: Readonly<Record<string, string | null>>,
@@ -20,7 +20,11 @@ export function questionOf(
   return `${path}?${query.toString()}`;
 }
 
-/** @throws Error with a sentence for the user. */
+/**
+ * Fetches a URL from raftctl and returns its JSON response.
+ *
+ * @throws Error with a message for the user.
+ */
 async function ask<T>(question: string, signal: AbortSignal): Promise<T> {
   const response = await fetch(question, { signal }).catch(() => null);
   if (response === null) {
@@ -29,7 +33,7 @@ async function ask<T>(question: string, signal: AbortSignal): Promise<T> {
   if (response.status === 404) {
     throw new Error(WRONG_ADDRESS);
   }
-  // Server and page come from the same build.
+  // The JSON is not validated, because the server and the page come from the same build.
   const body: T & { readonly problem?: string } = await response.json();
   if (!response.ok) {
     throw new Error(body.problem ?? `the answer was ${response.status}`);
@@ -37,7 +41,7 @@ async function ask<T>(question: string, signal: AbortSignal): Promise<T> {
   return body;
 }
 
-/** The answer to a question. */
+/** A hook that fetches the URL `question` and returns the state of that request. */
 export function useAnswer<T>(question: string): Answer<T> {
   const [answer, setAnswer] = useState<Answer<T>>({ kind: "waiting" });
   useEffect(() => {

@@ -5,15 +5,17 @@ import { followCluster } from "./live-stream.ts";
 export interface Seen {
   /** The latest state that is known; null before the first one. */
   readonly state: LiveState | null;
-  /** When that was. */
+  /** The time of `state`. */
   readonly unixMs: number;
-  /** Why it may be outdated; null if it is current. */
+  /** A message that says why `state` may be outdated; null if it is current. */
   readonly trouble: string | null;
 }
 
 const NOTHING: Seen = { state: null, unixMs: 0, trouble: null };
 
-/** The cluster as it is now, drawn again with each update. */
+/**
+ * A hook that returns the cluster's current state, and renders the component again on each update.
+ */
 export function useCluster(): Seen {
   const [seen, setSeen] = useState<Seen>(NOTHING);
   useEffect(() => {

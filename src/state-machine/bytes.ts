@@ -2,7 +2,8 @@ import { Buffer } from "node:buffer";
 import { StateMachineError } from "./errors.ts";
 
 /**
- * The same memory as a Buffer, whose native comparisons and conversions are faster than JavaScript.
+ * Wraps the bytes in a Buffer without copying them. A Buffer's native comparisons and conversions
+ * are faster than JavaScript.
  */
 export function asBuffer(bytes: Uint8Array): Buffer {
   return Buffer.isBuffer(bytes)
@@ -10,7 +11,10 @@ export function asBuffer(bytes: Uint8Array): Buffer {
     : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }
 
-/** One character for each byte, so that strings sort like the bytes and can be keys of a Map. */
+/**
+ * Converts bytes to a "byte string", which has one character for each byte. Byte strings sort like
+ * their bytes and can be the keys of a Map.
+ */
 export function toByteString(bytes: Uint8Array): string {
   return asBuffer(bytes).toString("latin1");
 }

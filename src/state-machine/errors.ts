@@ -1,13 +1,13 @@
 import type { CommandRejection } from "./types.ts";
 
 export type StateMachineErrorDetail =
-  /** A read that the machine's rules refuse. It is the caller's mistake, and the node continues. */
+  /** The state machine refuses a read. This is the caller's mistake, and the node continues. */
   | { readonly code: "REJECTED"; readonly rejection: CommandRejection }
   /** The bytes are not a command, query or result. */
   | { readonly code: "UNDECODABLE" }
   /**
-   * Written by a newer version of this software. The node must stop, because it cannot interpret
-   * the data.
+   * The data was written by a newer version of this software. The node must stop, because it cannot
+   * interpret the data.
    */
   | { readonly code: "NEWER_FORMAT"; readonly found: number; readonly supported: number }
   /** A stored row is invalid: the node must stop. */

@@ -33,7 +33,10 @@ export class HeldChunks implements AsyncIterableIterator<Uint8Array> {
     }
   }
 
-  /** Waits for the current step, which may still read from the source. */
+  /**
+   * Ends the iteration and releases the source. It first waits for a pending `next`, which may
+   * still be reading from the source.
+   */
   async return(): Promise<IteratorResult<Uint8Array, void>> {
     try {
       await this.#chunks.return?.();

@@ -22,17 +22,21 @@ import {
 } from "../commands/managed-change.ts";
 import { type AuthSettings, AuthState, type Role, type User } from "./auth-state.ts";
 
-/** The second byte of a row's key; the name follows. */
+/** The kinds of auth rows. The kind is the second byte of a row's key, and the name follows it. */
 const KIND_SETTINGS = 0;
 const KIND_USER = 1;
 const KIND_ROLE = 2;
 const KIND_TENANT = 3;
 const KIND_DEFAULT_LIMITS = 4;
 const PREFIX_BYTES = 2;
-/** The format of a user's row that ends with what is declared for it. */
+/** The row format of a managed user. Such a row ends with the user's declaration. */
 const MANAGED_USER = 2;
 
-/** @throws StateMachineError NEWER_FORMAT or CORRUPT_ROW. */
+/**
+ * Reads all users, roles, tenants and auth settings from the store.
+ *
+ * @throws StateMachineError NEWER_FORMAT or CORRUPT_ROW.
+ */
 export function storedAuth(view: KeyValueView): AuthState {
   let { settings, defaultLimits } = AuthState.EMPTY;
   const users = new Map<string, User>();
@@ -68,7 +72,10 @@ export function storedAuth(view: KeyValueView): AuthState {
     : new AuthState({ settings, users, roles, tenants, defaultLimits });
 }
 
-/** The value of a row in a state that ends at an earlier revision: no tenant begins after it. */
+/**
+ * Adjusts the value of an auth row for a state that is rewound to `revision`: a tenant's first
+ * revision is lowered to `revision` if it is later. Other rows are unchanged.
+ */
 export function authValueAt({ key, value }: KeyValue, revision: number): Uint8Array {
   if (key[1] !== KIND_TENANT) {
     return value;
@@ -77,7 +84,7 @@ export function authValueAt({ key, value }: KeyValue, revision: number): Uint8Ar
   return encodeTenant({ secret, since: Math.min(since, revision) });
 }
 
-/** What a batch writes that leads from one state to the other. */
+/** Yields the row writes that turn the stored auth state `before` into `after`. */
 export function* authWrites(before: AuthState, after: AuthState): Generator<KeyValueWrite> {
   if (after.settings !== before.settings) {
     yield { op: "put", key: rowKey(KIND_SETTINGS, ""), value: encodeSettings(after.settings) };

@@ -47,35 +47,46 @@ const USER_CHANGES: ReadonlySet<AuthChange["type"]> = new Set([
   "userRevokeRole",
 ]);
 
-/** All members keep all users and roles in memory. */
+/**
+ * The maximum total number of users, roles and tenants. Every member keeps all of them in memory.
+ */
 export const AUTH_ITEMS_MAX = 20_000;
-/** The permissions of a role, and the roles of a user. */
+/** The maximum number of permissions of one role, and of roles of one user. */
 export const ITEM_PARTS_MAX = 1000;
 export const NAME_LENGTH_MAX = 1024;
 
 export interface User {
-  /** Of bcrypt; null: the user logs in by certificate only. */
+  /** The bcrypt hash of the password; null if the user logs in by certificate only. */
   readonly hash: string | null;
-  /** Sorted. */
+  /** The names of the user's roles, sorted. */
   readonly roles: readonly string[];
-  /** The revision of its creation or last change of password, which voids older logins. */
+  /**
+   * The auth revision at which the user was created or last changed its password. Logins from
+   * before that revision are invalid.
+   */
   readonly since: number;
-  /** Missing for a user of etcd's API. */
+  /** The declaration of a managed user. It is absent if the user was created through etcd's API. */
   readonly managed?: Management;
 }
 
 export interface Role {
-  /** Sorted by key and end. */
+  /** The role's permissions, sorted by key and then by range end. */
   readonly permissions: readonly Permission[];
 }
 
 export interface AuthSettings {
   readonly mode: AuthMode;
-  /** As in etcd, from 1; increased by each change but the one that enables users. */
+  /**
+   * The auth revision. As in etcd, it starts at 1 and increases with every change of users, roles
+   * or mode, except for turning authentication on.
+   */
   readonly revision: number;
-  /** The revision at which users were last disabled. Older logins are void. */
+  /** The auth revision at which authentication was last turned off. Older logins are invalid. */
   readonly since: number;
-  /** The command that changes the mode, if clients may not; else null. */
+  /**
+   * If the mode is declared for the cluster, clients cannot change it, and this is the shell
+   * command that does. Otherwise it is null.
+   */
   readonly command: string | null;
 }
 
@@ -95,7 +106,7 @@ interface KnownRights {
   readonly rights: Rights;
 }
 
-/** The users and roles at one moment. A change gives another object. */
+/** An immutable state of the users, roles and tenants. A change returns a new object. */
 export class AuthState {
   static readonly EMPTY: AuthState = new AuthState({
     settings: { mode: "Off", revision: 1, since: 0, command: null },
@@ -106,10 +117,12 @@ export class AuthState {
   readonly settings: AuthSettings;
   readonly users: ReadonlyMap<string, User>;
   readonly roles: ReadonlyMap<string, Role>;
-  /** By their prefixes; also those whose user was deleted. */
+  /** The tenants by key prefix, including those whose user was deleted. */
   readonly tenants: ReadonlyMap<string, Tenant>;
   readonly defaultLimits: UserLimits;
-  /** Shared by successive states, since a change concerns few users. */
+  /**
+   * Caches the rights of each user. Successive states share it, since a change affects few users.
+   */
   readonly #known: Map<string, KnownRights>;
 
   constructor(parts: Parts, known: Map<string, KnownRights> = new Map()) {
@@ -126,9 +139,10 @@ export class AuthState {
   }
 
   /**
-   * The state after the change, this one if it changes nothing, or why it is refused.
+   * Applies a change and returns the new state, or the reason why the change is refused. Returns
+   * `this` if nothing changes.
    *
-   * @param revision is that of the keys, at which a new tenant begins.
+   * @param revision is the current revision of the keys, at which a new tenant's history begins.
    */
   after(change: AuthChange | ManagedChange, revision = 0): AuthState | ProposalRefusal {
     return isManagedChange(change)
@@ -136,7 +150,10 @@ export class AuthState {
       : (this.#whyNotChangeManaged(change) ?? this.#afterChange(change));
   }
 
-  /** The state without a tenant whose keys are deleted, or why they must stay. */
+  /**
+   * Returns the state without a tenant whose keys are being deleted, or the reason why the tenant
+   * cannot be removed.
+   */
   withoutTenant(prefix: string): AuthState | ProposalRefusal {
     const name = userOfTenant(this.users, prefix);
     if (name !== null) {
@@ -148,13 +165,16 @@ export class AuthState {
       : { code: "NOT_FOUND", message: `there is no tenant with the prefix ${prefix}` };
   }
 
-  /** Null if there is no such user, or if it is no tenant. */
+  /** Returns the tenant of the user `name`; null if the user does not exist or is not a tenant. */
   tenantOf(name: string): Tenant | null {
     const prefix = prefixOf(this.users.get(name));
     return prefix === null ? null : (this.tenants.get(prefix) ?? null);
   }
 
-  /** Its own, or else the defaults. Those are not for root, and only tenants have stored bytes. */
+  /**
+   * Returns the limits of a user: its own where set, and otherwise the defaults. The defaults do
+   * not apply to root, and the storage limit applies only to tenants.
+   */
   limitsOf(name: string): UserLimits {
     const user = this.users.get(name);
     const own = user?.managed?.limits ?? NO_LIMITS;
@@ -213,7 +233,10 @@ export class AuthState {
     return refusal ?? this.#changed({ users: withItem(this.users, name, user), tenants });
   }
 
-  /** Why a change of etcd's API would undo what is declared; null if it would not. */
+  /**
+   * Returns a refusal if a change through etcd's API would alter a managed user, or would turn
+   * authentication off while tenants exist. Otherwise returns null.
+   */
   #whyNotChangeManaged(change: AuthChange): ProposalRefusal | null {
     if (change.type === "disable" || (change.type === "setMode" && change.mode === "Off")) {
       const [name] = [...this.users].find(([, user]) => prefixOf(user) !== null) ?? [];
@@ -271,7 +294,7 @@ export class AuthState {
     }
   }
 
-  /** What the caller may do, or why it may do nothing. */
+  /** Returns the caller's rights, or a refusal if the caller is not properly authenticated. */
   rightsOf(caller: Caller): Rights | ProposalRefusal {
     const { mode, since } = this.settings;
     if (mode === "Off" || caller.kind === "cluster") {
@@ -292,7 +315,9 @@ export class AuthState {
       : this.#rightsOfUser(caller.name, user);
   }
 
-  /** The same object as before unless the user's rights may have changed. */
+  /**
+   * Returns a user's rights. The cached object is reused unless the user or its roles have changed.
+   */
   #rightsOfUser(name: string, user: User): Rights {
     const known = this.#known.get(name);
     if (
@@ -316,7 +341,10 @@ export class AuthState {
     return mode === "Require" ? this : (this.#whyNotEnable() ?? this.#withMode("Require", null));
   }
 
-  /** Without root, nobody could manage the users. */
+  /**
+   * Authentication can be turned on only if a user root with the role root exists, because
+   * otherwise nobody could manage the users.
+   */
   #whyNotEnable(): ProposalRefusal | null {
     const root = this.users.get(ROOT);
     if (root === undefined) {

@@ -11,12 +11,12 @@ import type { KeyRanges } from "./key-ranges.ts";
 import { areLeaseKeysAmong } from "./lease-keys.ts";
 
 export interface AuthTableDependencies {
-  /** The caller closes it before anything else can run. */
+  /** Opens a view of the store. The caller must close the view synchronously, before any await. */
   readonly openView: () => KeyValueView;
   readonly leases: Pick<LeaseTable, "get">;
 }
 
-/** The users and roles of the applied state, and what they allow there. */
+/** Holds the current users and roles of the state machine, and checks callers' permissions. */
 export class AuthTable {
   readonly #dependencies: AuthTableDependencies;
   readonly #listeners = new Set<() => void>();
@@ -27,20 +27,27 @@ export class AuthTable {
   }
 
   /**
-   * It may be one batch ahead of what was reported as applied, so that no read uses rights that
-   * were withdrawn before the state that it reads.
+   * The current users and roles. They may be one batch ahead of the reported applied index, so that
+   * no read uses rights that were revoked before the state that it reads.
    */
   get state(): AuthState {
     return this.#state;
   }
 
-  /** `listener` is called after each change, before later changes of keys are reported. */
+  /**
+   * Calls `listener` after each change of users or roles, before later changes of keys are
+   * reported.
+   */
   observe(listener: () => void): Disposable {
     this.#listeners.add(listener);
     return { [Symbol.dispose]: () => void this.#listeners.delete(listener) };
   }
 
-  /** @throws StateMachineError NEWER_FORMAT or CORRUPT_ROW. */
+  /**
+   * Loads the users and roles from the store.
+   *
+   * @throws StateMachineError NEWER_FORMAT or CORRUPT_ROW.
+   */
   load(view: KeyValueView): void {
     this.take(storedAuth(view));
   }
@@ -63,7 +70,7 @@ export class AuthTable {
     return rights.isRoot || coversKeys(rights.read, keys) ? null : PERMISSION_DENIED;
   }
 
-  /** Why the caller may not give this command; null if it may. */
+  /** Returns the reason why the caller may not run this command; null if it may. */
   whyNotCommand(command: KvCommand, caller: Caller): ProposalRefusal | null {
     const rights = this.#state.rightsOf(caller);
     if ("message" in rights) {
@@ -73,7 +80,10 @@ export class AuthTable {
     return isPermitted(command, rights, { ownsLease }) ? null : PERMISSION_DENIED;
   }
 
-  /** Why the caller may not learn, or change, all keys of these leases; null if it may. */
+  /**
+   * Returns a refusal unless the caller may read or write, as `use` says, every key that is
+   * attached to these leases.
+   */
   whyNotUseLeases(
     ids: Iterable<LeaseId>,
     caller: Caller,

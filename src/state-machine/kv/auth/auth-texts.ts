@@ -1,8 +1,8 @@
 import type { ProposalRefusal } from "../../types.ts";
 
 /**
- * Exactly etcd's messages and codes (rpctypes), because its clients compare them, and some log in
- * again after them.
+ * These refusals have exactly etcd's messages and codes (rpctypes), because etcd's clients compare
+ * them, and log in again after some of them.
  */
 export const ROOT_USER_MISSING: ProposalRefusal = failed("root user does not exist");
 export const ROOT_ROLE_MISSING: ProposalRefusal = failed("root user does not have root role");
@@ -31,7 +31,7 @@ export const PERMISSION_DENIED: ProposalRefusal = {
   code: "PERMISSION_DENIED",
   message: "etcdserver: permission denied",
 };
-/** etcd has no text for it. */
+/** Unlike the other refusals in this file, this message does not exist in etcd. */
 export const CERTIFICATE_REVOKED: ProposalRefusal = {
   code: "UNAUTHENTICATED",
   message: "etcdserver: the client's certificate has been revoked",

@@ -10,13 +10,13 @@ import { keyBounds, toStringBounds } from "../rows/key-bounds.ts";
 import type { KeyRanges } from "./key-ranges.ts";
 import type { Rights } from "./rights.ts";
 
-/** As in a range request. */
+/** A key or a range of keys. The fields mean the same as in etcd's range request. */
 export interface RequestedKeys {
   readonly key: Uint8Array;
   readonly rangeEnd: Uint8Array;
 }
 
-/** Whether all keys of a lease are among these. An unknown lease has none. */
+/** Tests whether all keys attached to a lease are within `keys`. An unknown lease has no keys. */
 export type LeaseCheck = (id: LeaseId, keys: KeyRanges) => boolean;
 
 export function coversKeys(keys: KeyRanges, requested: RequestedKeys): boolean {
@@ -24,9 +24,9 @@ export function coversKeys(keys: KeyRanges, requested: RequestedKeys): boolean {
 }
 
 /**
- * Whether a caller may give this command. Transactions are checked as a whole, with both branches
- * and all that are nested in them. Leases can be used by everybody who may write all their keys,
- * since their end deletes these.
+ * Returns whether `rights` allow this command. A transaction is checked as a whole, including both
+ * branches and all nested transactions. A caller may use a lease if it may write all of the lease's
+ * keys, because ending the lease deletes them.
  */
 export function isPermitted(
   command: KvCommand,
@@ -49,7 +49,7 @@ export function isPermitted(
       return true;
     case "compact":
     case "auth":
-    // These two are proposed by members only, which have all rights.
+    // Sweeps and lease expiries are proposed only by members, which have all rights.
     case "sweep":
     case "leaseExpire":
       return false;
@@ -58,7 +58,7 @@ export function isPermitted(
   }
 }
 
-/** The leases that the command attaches keys to, or ends. */
+/** Returns the leases that the command attaches keys to or revokes. */
 export function leasesOf(command: KvCommand | KvTxnOperation): readonly LeaseId[] {
   switch (command.type) {
     case "put":

@@ -35,7 +35,10 @@ export class KeyRanges {
     return range === undefined || (range.end !== null && range.end <= key) ? null : range;
   }
 
-  /** As in etcd, an empty range is covered if its first key is. */
+  /**
+   * Returns whether the set contains the whole range. As in etcd, an empty range counts as covered
+   * if its start key is.
+   */
   covers({ start, end }: StringBounds): boolean {
     const range = this.around(start);
     return range !== null && (range.end === null || (end !== null && end <= range.end));

@@ -4,8 +4,9 @@ import { keyOfLeaseKey, leaseKeyBounds, leaseKeyKey } from "../rows/lease-rows.t
 import type { KeyRanges } from "./key-ranges.ts";
 
 /**
- * Whether all keys of a lease are among `keys`. It reads one row for each range that contains some,
- * however many keys the lease has. Keys whose deletion is still being written count, too.
+ * Returns whether all keys attached to a lease are within `keys`. It reads one row for each range
+ * that contains some of them, however many keys the lease has. Keys that are deleted but whose rows
+ * have not been removed yet count too.
  */
 export function areLeaseKeysAmong(
   keys: KeyRanges,

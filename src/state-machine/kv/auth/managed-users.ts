@@ -2,7 +2,7 @@ import type { ProposalRefusal } from "../../types.ts";
 import type { Access, ManagedChange, Management } from "../commands/managed-change.ts";
 import { USER_EXISTS } from "./auth-texts.ts";
 
-/** As in `User`. */
+/** The login fields of a user. They are described in `User`. */
 interface Login {
   readonly hash: string | null;
   readonly since: number;
@@ -11,7 +11,7 @@ interface Login {
 
 type Users = ReadonlyMap<string, Pick<Login, "managed">>;
 
-/** Null unless the user is a tenant. */
+/** Returns the key prefix of a user that is a tenant, and null for any other user. */
 export function prefixOf(user: Pick<Login, "managed"> | undefined): string | null {
   const access = user?.managed?.access;
   return access?.kind === "tenant" ? access.prefix : null;
@@ -49,9 +49,10 @@ export function whyNotUsePrefix(
 }
 
 /**
- * The user after a change, or why that is refused.
+ * Returns a managed user as it is after a `putUser` change, or the reason why the change is
+ * refused.
  *
- * @param state.revision is that of the users after the change.
+ * @param state.revision is the auth revision after the change.
  */
 export function managedUserAfter(
   change: Extract<ManagedChange, { type: "putUser" }>,
@@ -84,7 +85,7 @@ export function managedUserAfter(
   };
 }
 
-/** All of an access that never changes. */
+/** Describes the part of a user's access that can never change: its kind and a tenant's prefix. */
 function describe(access: Access): string {
   if (access.kind === "tenant") {
     return `the tenant ${access.prefix}`;

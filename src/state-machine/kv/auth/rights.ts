@@ -8,7 +8,9 @@ import { KeyRanges } from "./key-ranges.ts";
 /** What one caller may do. */
 export interface Rights {
   readonly kind: "rights";
-  /** It may also do what concerns no keys, or all. */
+  /**
+   * True if the caller may also run administrative operations, which affect no keys or all keys.
+   */
   readonly isRoot: boolean;
   readonly read: KeyRanges;
   readonly write: KeyRanges;
@@ -21,7 +23,7 @@ export const ALL_RIGHTS: Rights = {
   write: KeyRanges.ALL,
 };
 
-/** All permissions together. A role that is missing gives none. */
+/** Returns the union of the permissions of the roles. A role that does not exist grants nothing. */
 export function rightsOfRoles(
   roles: readonly ({ readonly permissions: readonly Permission[] } | undefined)[],
 ): Rights {
@@ -50,7 +52,7 @@ export function rightsOfAccess(access: Access): Rights {
   }
 }
 
-/** The ranges of all permissions but those of one type. */
+/** Returns the keys that the permissions cover, leaving out the permissions of the type `other`. */
 function rangesOf(permissions: readonly Permission[], other: PermissionType): KeyRanges {
   return KeyRanges.of(
     permissions

@@ -4,33 +4,43 @@ import type { ByteReader, ByteWriter } from "../../../utils/bytes.ts";
 import { fromByteString, toByteString, undecodable } from "../../bytes.ts";
 
 /**
- * Whether requests are checked. "Allow": only those of known users are; all others may do
- * everything. "Require": everybody must be a user.
+ * The authentication mode:
+ * - "Off": no permissions are checked.
+ * - "Allow": requests of known users are checked, and anonymous callers may do everything.
+ * - "Require": every caller must be a user.
  */
 export type AuthMode = "Off" | "Allow" | "Require";
 export const AUTH_MODES: readonly AuthMode[] = ["Off", "Allow", "Require"];
 
 export type PermissionType = "read" | "write" | "readwrite";
-/** In the order of etcd's numbers. */
+/** The permission types, indexed by their numbers in etcd's API. */
 export const PERMISSION_TYPES: readonly PermissionType[] = ["read", "write", "readwrite"];
 
-/** Keys as byte strings, with the meaning that they have in a range request. */
+/**
+ * A permission for a range of keys. `key` and `rangeEnd` are byte strings that mean the same as in
+ * etcd's range request.
+ */
 export interface Permission {
   readonly type: PermissionType;
   readonly key: string;
   readonly rangeEnd: string;
 }
 
-/** A change of the users and roles, as an entry of the log. It never has a password as such. */
+/**
+ * A change of the users and roles, as a log entry. It contains password hashes, never passwords.
+ */
 export type AuthChange =
   /** etcd's AuthEnable and AuthDisable. */
   | { readonly type: "enable" }
   | { readonly type: "disable" }
-  /** What the owner of the cluster has declared, and the command that changes it. */
+  /**
+   * Sets the mode that the cluster's owner has declared. Clients can then no longer change the
+   * mode, and are told to use the shell command `command`.
+   */
   | { readonly type: "setMode"; readonly mode: AuthMode; readonly command: string }
-  /** Keeps the mode, and lets clients change it. */
+  /** Keeps the current mode, but allows clients to change it again. */
   | { readonly type: "releaseMode" }
-  /** `hash` null: the user logs in by certificate only. */
+  /** If `hash` is null, the user logs in by certificate only. */
   | { readonly type: "userAdd"; readonly name: string; readonly hash: string | null }
   | { readonly type: "userDelete"; readonly name: string }
   | { readonly type: "userChangePassword"; readonly name: string; readonly hash: string }
@@ -45,7 +55,7 @@ export type AuthChange =
     }
   | ({ readonly type: "roleRevokePermission"; readonly name: string } & Omit<Permission, "type">);
 
-/** Their positions are part of the format. */
+/** A type is encoded as its index in this list, so the order must never change. */
 const TYPES: readonly AuthChange["type"][] = [
   "enable",
   "disable",

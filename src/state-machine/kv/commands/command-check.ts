@@ -32,7 +32,7 @@ export const TXN_DEPTH_MAX: number = TXN_OPERATIONS_MAX + 1;
 export const LARGE_TXN_OPERATIONS_MAX = 10_000;
 export const LARGE_TXN_RANGES_MAX = 128;
 
-/** The refusal of any operation on an empty key; null if the key is not empty. */
+/** Returns a refusal if the key is empty, which no operation allows, and otherwise null. */
 export function whyNotValidKey(key: Uint8Array): ProposalRefusal | null {
   return key.length === 0 ? invalid(EMPTY_KEY) : null;
 }
@@ -86,7 +86,10 @@ function whyNotValidPut(command: KvPutCommand): ProposalRefusal | null {
   return null;
 }
 
-/** What is wrong with a transaction that only reads. It pauses, so its ranges are not limited. */
+/**
+ * Returns the reason why a read-only transaction is invalid; null if it is valid. Such a
+ * transaction pauses while it reads, so its number of ranges is not limited.
+ */
 export function whyNotValidReadTxn(txn: KvTxnCommand): ProposalRefusal | null {
   const refusal = whyNotValidTxn(txn, TXN_OPERATIONS_MAX);
   return refusal === null ? null : whyNotValidLargeTxn(txn, Number.POSITIVE_INFINITY);
@@ -102,7 +105,7 @@ function whyNotValidLargeTxn(txn: KvTxnCommand, rangesMax: number): ProposalRefu
 interface TxnSize {
   readonly compares: number;
   readonly operations: number;
-  /** Of operations and compares. */
+  /** The number of operations and compares that cover a range of keys instead of a single key. */
   readonly ranges: number;
 }
 

@@ -11,23 +11,23 @@ import {
 import { undecodable } from "../../bytes.ts";
 import { StateMachineError } from "../../errors.ts";
 
-/** Format 1: put, deleteRange, range. */
+/** Command format 1 has put, deleteRange and range. */
 export const KV_FORMAT_FIRST = 1;
-/** Format 2: also txn. */
+/** Command format 2 adds transactions. */
 export const KV_FORMAT_TXN = 2;
-/** Format 3: also compact and sweep. */
+/** Command format 3 adds compact and sweep. */
 export const KV_FORMAT_COMPACTION = 3;
-/** Format 4: also the commands of leases, and puts and compares with any lease. */
+/** Command format 4 adds the lease commands, and puts and compares with any lease id. */
 export const KV_FORMAT_LEASES = 4;
-/** Format 5: also transactions that pay only for the keys that they read. */
+/** Command format 5 adds transactions in which only keys that are read count against the limit. */
 export const KV_FORMAT_COUNTED_KEYS = 5;
-/** Format 6: also the deletion of a range with any number of keys. */
+/** Command format 6 adds the deletion of a range with any number of keys. */
 export const KV_FORMAT_LARGE_RANGES = 6;
-/** Format 7: also transactions with higher limits. */
+/** Command format 7 adds transactions with higher limits. */
 export const KV_FORMAT_LARGE_TXNS = 7;
-/** Format 8: also changes of the users and roles, and commands on behalf of a user. */
+/** Command format 8 adds changes of users and roles, and commands on behalf of a user. */
 export const KV_FORMAT_USERS = 8;
-/** Format 9: also managed users, and the leases and the end of a tenant. */
+/** Command format 9 adds managed users, leases that belong to a tenant, and deleting a tenant. */
 export const KV_FORMAT_TENANTS = 9;
 
 /**

@@ -19,13 +19,13 @@ export const TYPE_SWEEP = 6;
 export const TYPE_LEASE_GRANT = 7;
 export const TYPE_LEASE_REVOKE = 8;
 export const TYPE_LEASE_EXPIRE = 9;
-/** Only of results. */
+/** This type is used only for results: those of all lease commands. */
 export const TYPE_LEASE = 10;
 export const TYPE_DELETE_LARGE_RANGE = 11;
 export const TYPE_AUTH = 12;
-/** Only of commands: another one follows, with the caller on whose behalf it was proposed. */
+/** A wrapper that names the caller on whose behalf the command inside it was proposed. */
 export const TYPE_CALLED = 13;
-/** These three are only of commands, too. */
+/** The next three types are used only for commands, never for results. */
 export const TYPE_MANAGED = 14;
 export const TYPE_OWNED_LEASE_GRANT = 15;
 export const TYPE_DELETE_TENANT = 16;
@@ -42,13 +42,14 @@ export function putFlags(command: KvPutCommand): number {
   );
 }
 
-/** A put without its value, which comes last. */
+/** Writes all fields of a put except its value, which the caller writes last. */
 export function writePutHead(writer: ByteWriter, command: KvPutCommand): ByteWriter {
   return writer.byte(putFlags(command)).int64(command.lease).bytes(command.key);
 }
 
 /**
- * `value`: "rest" if it extends to the end of the bytes, "counted" if more fields follow.
+ * Decodes a put. `value` is "rest" if the value extends to the end of the bytes, and "counted" if
+ * it has a length prefix because more fields follow.
  *
  * @throws StateMachineError UNDECODABLE.
  */

@@ -127,8 +127,9 @@ export function encodeKvCommand(command: KvCommand): Uint8Array {
 }
 
 /**
- * The command on behalf of a caller, whose rights every member checks when it applies the entry.
- * Without users, `command` itself is proposed, which older releases know.
+ * Wraps an encoded command with its caller, whose rights every member checks when it applies the
+ * entry. If the caller is not authenticated, the command stays unwrapped, so older releases can
+ * read it.
  */
 export function encodeCalled(caller: Caller, command: Uint8Array): Uint8Array {
   if (caller.kind === "anonymous" || caller.kind === "unproven") {
@@ -136,13 +137,18 @@ export function encodeCalled(caller: Caller, command: Uint8Array): Uint8Array {
   }
   // No user has an empty name, so that stands for the cluster itself.
   const { name, revision } = caller.kind === "user" ? caller : { name: "", revision: 0 };
-  // Only the outer format is compared with what all members support.
+  // The wrapper needs at least the format of the inner command, because only the outer format is
+  // compared with what all members support.
   const format = Math.max(KV_FORMAT_USERS, command[MAGIC.length] ?? 0);
   const head = writeName(commandWriter(format).byte(TYPE_CALLED), name);
   return Buffer.concat([head.varint(revision).finish(), command]);
 }
 
-/** @throws StateMachineError UNDECODABLE. */
+/**
+ * Returns the caller that an encoded command names, or ANONYMOUS if it names none.
+ *
+ * @throws StateMachineError UNDECODABLE.
+ */
 export function callerOf(bytes: Uint8Array): Caller {
   if (bytes[TYPE_AT] !== TYPE_CALLED) {
     return ANONYMOUS;
@@ -182,7 +188,7 @@ export function formatVersionOfCommand(bytes: Uint8Array): number {
 }
 
 /**
- * Keys and values are views of `bytes`.
+ * Decodes a command. Its keys and values are views of `bytes`, not copies.
  *
  * @throws StateMachineError UNDECODABLE if the bytes are not a command; NEWER_FORMAT if a newer
  * version wrote it. A member that skipped such a command would differ from those that know it.
@@ -265,7 +271,7 @@ function readLeases(reader: ByteReader): readonly NumberedLease[] {
 }
 
 export function encodeKvResult(result: KvResult): Uint8Array {
-  // Each member makes the result of each put.
+  // Every member encodes the result of every put, so the common case gets a small buffer.
   const writer = new ByteWriter(result.type === "put" && result.prevKv === null ? 16 : undefined);
   switch (result.type) {
     case "put":
@@ -336,7 +342,8 @@ function readHead(reader: ByteReader, what: "command" | "result"): Head {
     (type < TYPE_AUTH || format >= KV_FORMAT_USERS) &&
     (type < TYPE_MANAGED || format >= KV_FORMAT_TENANTS);
   if (!isKnown) {
-    // In the words of the releases without it, because all members must give the same result.
+    // Releases that do not know this type use the same message. It must match, because all members
+    // must produce the same result.
     throw undecodable(`there is no ${what} of type ${type}`);
   }
   return { format, type };

@@ -1,4 +1,4 @@
-/** Exactly etcd's messages (rpctypes), because its clients compare them. */
+/** These messages are exactly etcd's (rpctypes), because etcd's clients compare them. */
 export const EMPTY_KEY = "etcdserver: key is not provided";
 export const VALUE_PROVIDED = "etcdserver: value is provided";
 export const LEASE_PROVIDED = "etcdserver: lease is provided";

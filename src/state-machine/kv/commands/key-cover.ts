@@ -1,15 +1,15 @@
-/** A range of keys as byte strings, without `end`. */
+/** A range of keys as byte strings. `start` is inclusive and `end` is exclusive. */
 export interface KeyInterval {
   readonly start: string;
   readonly end: string;
 }
 
 /**
- * The keys in any of the added ranges. A transaction may have thousands of deletions and puts, too
- * many to compare each with each.
+ * A union of key ranges with fast lookup. A transaction may have thousands of deletions and puts,
+ * too many to compare pairwise.
  */
 export class KeyCover {
-  /** Sorted and apart from each other: the start and the end of each interval in turn. */
+  /** The starts and ends of the intervals, alternating. The intervals are sorted and disjoint. */
   readonly #bounds: string[] = [];
 
   has(key: string): boolean {
@@ -22,7 +22,7 @@ export class KeyCover {
     }
     const from = this.#countBefore(start);
     const to = this.#countUpTo(end);
-    // A bound within another interval is none of the union.
+    // A bound that lies inside an existing interval is not a bound of the union.
     const bounds = [...(from % 2 === 0 ? [start] : []), ...(to % 2 === 0 ? [end] : [])];
     this.#bounds.splice(from, to - from, ...bounds);
   }
@@ -35,7 +35,7 @@ export class KeyCover {
     return this.#count((bound) => bound < key);
   }
 
-  /** How many bounds are below a limit that `isBelow` knows. */
+  /** Counts the bounds for which `isBelow` is true, by binary search. */
   #count(isBelow: (bound: string) => boolean): number {
     let low = 0;
     let high = this.#bounds.length;

@@ -11,11 +11,13 @@ import {
   writePermission,
 } from "./auth-change.ts";
 
-/** 0: the default limit, or none. */
+/**
+ * The limits of a user. A limit of 0 means that the default applies, or no limit if there is none.
+ */
 export interface UserLimits {
-  /** Of a tenant's keys and values, including history. */
+  /** The maximum size of a tenant's keys and values, including their history. */
   readonly storageBytes: number;
-  /** At each member, as is the next one. */
+  /** The maximum number of watches. Like `callsPerSecond`, it applies to each member separately. */
   readonly watches: number;
   readonly callsPerSecond: number;
 }
@@ -27,43 +29,62 @@ export type Access =
   | { readonly kind: "root" }
   | { readonly kind: "ranges"; readonly permissions: readonly Permission[] };
 
-/** What is declared for a user outside of the cluster. Times are in seconds since 1970. */
+/**
+ * The settings of a managed user, which is declared outside the cluster instead of being created
+ * through etcd's API. Times are in seconds since 1970.
+ */
 export interface Declaration {
   readonly access: Access;
   readonly limits: UserLimits;
   readonly acceptsCertificates: boolean;
   /** Certificates whose validity begins earlier are revoked. */
   readonly notBeforeSeconds: number;
-  /** Each change of it voids earlier passwords and all tokens. */
+  /**
+   * An opaque marker. Changing it invalidates the user's earlier passwords and all of its tokens.
+   */
   readonly revocation: string;
-  /** The command that changes the user. */
+  /** The shell command that changes this user. Clients that try etcd's API are told to use it. */
   readonly command: string;
 }
 
 export interface Management extends Declaration {
-  /** The password before the current one, which is valid for a while. */
+  /**
+   * The hash of the previous password, which stays valid until `untilSeconds`; null if there is
+   * none.
+   */
   readonly previous: { readonly hash: string; readonly untilSeconds: number } | null;
 }
 
-/** A change that only the owner of the cluster can make, as an entry of the log. */
+/**
+ * A change of managed users or their settings, as a log entry. Only the cluster's owner may make
+ * it.
+ */
 export type ManagedChange =
   | {
       readonly type: "putUser";
       readonly name: string;
       readonly declaration: Declaration;
-      /** Null: the user has no password. */
+      /** The hash of the password; null if the user has no password. */
       readonly hash: string | null;
-      /** Until when a password stays valid that this change replaces; 0: not at all. */
+      /**
+       * The time until which the replaced password stays valid. With 0, it becomes invalid at once.
+       */
       readonly overlapUntilSeconds: number;
-      /** For the tenant, if this change creates one. */
+      /**
+       * The secret that maps the tenant's lease ids. It is used only if this change creates a
+       * tenant.
+       */
       readonly secret: number;
     }
   | { readonly type: "deleteUser"; readonly name: string }
   | { readonly type: "setDefaultLimits"; readonly limits: UserLimits }
-  /** Like `setMode`, but needs no user root: whoever declares the mode has the cluster's token. */
+  /**
+   * Like `setMode` with "Require", but works without a user root, because whoever declares the mode
+   * has the cluster's token.
+   */
   | { readonly type: "requireUsers"; readonly command: string };
 
-/** The positions in both lists are part of the format. */
+/** Change types and access kinds are encoded as indexes into these lists, so never reorder them. */
 const TYPES: readonly ManagedChange["type"][] = [
   "putUser",
   "deleteUser",

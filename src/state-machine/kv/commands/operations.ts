@@ -6,21 +6,21 @@ import type { ManagedChange } from "./managed-change.ts";
 import type { KvRange, KvRangeRequest } from "./query.ts";
 import type { KvRecord } from "./record.ts";
 
-/** Any 64-bit integer but 0, which stands for no lease. */
+/** The id of a lease, which may be any 64-bit integer. The id 0 stands for "no lease". */
 export type LeaseId = Int64;
 
 export interface KvPutCommand {
   readonly type: "put";
   readonly key: Uint8Array;
   readonly value: Uint8Array;
-  /** 0: none. */
+  /** The lease to attach the key to; 0 for none. */
   readonly lease: LeaseId;
   readonly prevKv: boolean;
   readonly ignoreValue: boolean;
   readonly ignoreLease: boolean;
   /**
-   * The entry has a lease, but the format of a release without leases. It is refused with that
-   * release's message.
+   * Set if the put names a lease but was encoded by a release that had no leases. Such a put is
+   * refused with the same message that the old release used.
    */
   readonly isBeforeLeases?: true;
 }
@@ -28,7 +28,10 @@ export interface KvPutCommand {
 export interface KvDeleteRangeCommand {
   readonly type: "deleteRange";
   readonly key: Uint8Array;
-  /** Exclusive. Empty: only `key`. A single zero byte: all keys from `key` on. */
+  /**
+   * The exclusive end of the range. If it is empty, the range is only `key`. If it is a single zero
+   * byte, the range is all keys from `key` on.
+   */
   readonly rangeEnd: Uint8Array;
   readonly prevKv: boolean;
 }
@@ -41,16 +44,16 @@ export interface KvDeleteRangeCommand {
 export interface KvDeleteLargeRangeCommand {
   readonly type: "deleteLargeRange";
   readonly key: Uint8Array;
-  /** As in KvDeleteRangeCommand. */
+  /** The exclusive end of the range, with the same special values as in KvDeleteRangeCommand. */
   readonly rangeEnd: Uint8Array;
   /**
-   * How many keys the range had at a revision. Members that apply the entry cannot count very many
-   * keys in time, only what has changed since then.
+   * How many keys the range had at a revision. Counting all keys would take too long while the
+   * entry is applied, so members only correct this number by the changes since that revision.
    */
   readonly counted: { readonly revision: number; readonly keys: number };
   /**
-   * `key` is the prefix of a tenant, which ends with its keys. Both happen in one entry, so that a
-   * late deletion cannot reach the keys of the next user with that prefix.
+   * Set if `key` is the prefix of a tenant that is removed together with its keys. Both happen in
+   * one entry, so that a late deletion cannot hit the keys of the next user with that prefix.
    */
   readonly endsTenant?: true;
 }
@@ -64,12 +67,12 @@ export type KvCompareOperand =
   | { readonly target: "value"; readonly value: Uint8Array };
 
 /**
- * True if it holds for every key of the range. If there is no such key, numbers are compared with
- * 0, and a compare of a value is false.
+ * A condition of a transaction. It is true if it holds for every key of the range. If the range has
+ * no keys, numbers are compared with 0, and a compare of a value is false.
  */
 export interface KvCompare {
   readonly key: Uint8Array;
-  /** As in KvDeleteRangeCommand. */
+  /** The exclusive end of the range, with the same special values as in KvDeleteRangeCommand. */
   readonly rangeEnd: Uint8Array;
   readonly result: KvCompareResult;
   readonly operand: KvCompareOperand;
@@ -94,19 +97,20 @@ export interface KvTxnCommand {
   readonly success: readonly KvTxnOperation[];
   readonly failure: readonly KvTxnOperation[];
   /**
-   * Keys that are counted without being read cost nothing. Older releases do not know this field,
-   * so a transaction is proposed with it only after it was refused without. Only the outermost
-   * transaction has it.
+   * If set, keys that are only counted, not read, do not count against the transaction's read
+   * limit. Older releases do not know this field, so a transaction is proposed with it only after
+   * it was refused without it. Only the outermost transaction has it.
    */
   readonly paysForReadKeys?: true;
   /**
-   * It has higher limits (`LARGE_TXN_LIMITS`), and pays for read keys only. Older releases do not
-   * know this field either, so it is used and stored like `paysForReadKeys`.
+   * If set, the transaction has higher limits (`LARGE_TXN_LIMITS`), and `paysForReadKeys` applies
+   * too. Older releases do not know this field either, so it is used and stored like
+   * `paysForReadKeys`.
    */
   readonly isLarge?: true;
 }
 
-/** The fields of a transaction with higher limits. */
+/** The fields to add to a transaction to give it the higher limits. */
 export const LARGE_TXN: Pick<KvTxnCommand, "paysForReadKeys" | "isLarge"> = {
   paysForReadKeys: true,
   isLarge: true,
@@ -130,9 +134,9 @@ export interface KvSweepCommand {
 export interface KvLeaseGrantCommand {
   readonly type: "leaseGrant";
   readonly id: LeaseId;
-  /** In seconds. */
+  /** The lease's time to live, in seconds. */
   readonly ttl: number;
-  /** The secret of the tenant to which it belongs. */
+  /** If a tenant owns the lease, this is that tenant's secret. */
   readonly owner?: number;
 }
 
@@ -144,14 +148,17 @@ export interface KvLeaseRevokeCommand {
 
 export interface NumberedLease {
   readonly id: LeaseId;
-  /** As in `Lease`. */
+  /**
+   * The lease's serial number (see `Lease`), which distinguishes it from other leases with the same
+   * id.
+   */
   readonly number: number;
 }
 
 /**
- * Ends the leases whose time has run out, as the leader of `term` counts it. It has no effect as an
- * entry of another term, since a later leader may have renewed them, and none on a lease that was
- * granted anew under the same id.
+ * Ends the leases that have expired according to the leader of `term`. The command has no effect if
+ * its entry has another term, since a later leader may have renewed the leases. It also skips a
+ * lease that was granted again under the same id.
  */
 export interface KvLeaseExpireCommand {
   readonly type: "leaseExpire";
@@ -188,7 +195,7 @@ export interface KvDeleteRangeResult {
   readonly type: "deleteRange";
   readonly revision: number;
   readonly deleted: number;
-  /** In key order; empty unless requested. */
+  /** The deleted records in key order. The list is empty unless the command set `prevKv`. */
   readonly prevKvs: readonly KvRecord[];
 }
 
@@ -197,7 +204,7 @@ export interface KvTxnResult {
   readonly type: "txn";
   readonly revision: number;
   readonly succeeded: boolean;
-  /** One for each operation of the branch that was executed. */
+  /** The results of the operations in the branch that was executed, in order. */
   readonly results: readonly KvTxnOperationResult[];
 }
 
@@ -233,5 +240,5 @@ export type KvResult =
   | KvLeaseResult
   | KvAuthResult;
 
-/** Every member refuses the command in the same way, and changes nothing. */
+/** The result of a refused command. Every member refuses it in the same way and changes nothing. */
 export type KvRefusal = { readonly type: "rejected" } & ProposalRefusal;

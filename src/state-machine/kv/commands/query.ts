@@ -11,7 +11,10 @@ export type KvSortTarget = "key" | "version" | "create" | "mod" | "value";
 /** etcd's RangeRequest. The four revision bounds are inclusive, and 0 means no bound. */
 export interface KvRangeRequest {
   readonly key: Uint8Array;
-  /** Exclusive. Empty: only `key`. A single zero byte: all keys from `key` on. */
+  /**
+   * The exclusive end of the range. If it is empty, the range is only `key`. If it is a single zero
+   * byte, the range is all keys from `key` on.
+   */
   readonly rangeEnd: Uint8Array;
   /** Maximum number of records; 0 or below: all. */
   readonly limit: number;
@@ -27,7 +30,9 @@ export interface KvRangeRequest {
   readonly maxCreateRevision: number;
 }
 
-/** A read of one key at the latest revision. Other requests are built from it by a spread. */
+/**
+ * The defaults of a range request: one key at the latest revision. Spread them to build a request.
+ */
 export const KV_RANGE_DEFAULTS: Omit<KvRangeRequest, "key"> = {
   rangeEnd: new Uint8Array(0),
   limit: 0,
@@ -50,7 +55,8 @@ export interface KvRange {
   /** True if there are more records than `limit`. */
   readonly more: boolean;
   /**
-   * Number of all keys in the range at that revision, regardless of `limit` and the four bounds.
+   * The number of all keys in the range at the revision that was read. It ignores `limit` and the
+   * filters on mod and create revisions.
    */
   readonly count: number;
 }

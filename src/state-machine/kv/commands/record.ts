@@ -8,15 +8,18 @@ export interface KvRecord {
   readonly createRevision: number;
   /** The revision of the last put. */
   readonly modRevision: number;
-  /** Number of puts since the creation, including that one. */
+  /** The number of puts since the key was created, including the put that created it. */
   readonly version: number;
-  /** The id of the key's lease, rounded if it is no safe integer. 0: none. */
+  /** The id of the key's lease, or 0 for none. It is rounded if it is not a safe integer. */
   readonly lease: number;
-  /** The id of a lease that is no safe integer. Only clients that choose ids have such ones. */
+  /**
+   * The exact lease id, set only if it is not a safe integer. Only client-chosen ids are that
+   * large.
+   */
   readonly largeLease?: bigint;
 }
 
-/** The fields of a record for the id of its lease. */
+/** Converts a lease id to the `lease` and `largeLease` fields of a record. */
 export function leaseFields(lease: Int64): Pick<KvRecord, "lease" | "largeLease"> {
   return typeof lease === "number" ? { lease } : { lease: Number(lease), largeLease: lease };
 }

@@ -1,7 +1,10 @@
 import { decodeKvCommand } from "./command.ts";
 import { mayPut } from "./txn-contents.ts";
 
-/** As in etcd: every command without a put or a new lease. */
+/**
+ * Returns whether a command is allowed when space is short, because it may free space. As in etcd,
+ * that is every command that contains no put and grants no lease.
+ */
 export function freesSpace(data: Uint8Array): boolean {
   const command = decodeKvCommand(data);
   return command.type === "txn"
@@ -9,7 +12,9 @@ export function freesSpace(data: Uint8Array): boolean {
     : command.type !== "put" && command.type !== "leaseGrant";
 }
 
-/** Whether the command removes what deletions have left. */
+/**
+ * Returns whether the command is a compaction or a sweep, which reclaim the space of old records.
+ */
 export function compacts(data: Uint8Array): boolean {
   const { type } = decodeKvCommand(data);
   return type === "compact" || type === "sweep";

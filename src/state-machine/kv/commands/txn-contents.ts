@@ -25,7 +25,9 @@ export function mayPut(txn: KvTxnCommand): boolean {
   return !everyOperation(txn, ({ type }) => type !== "put");
 }
 
-/** True if any range reads a given revision. */
+/**
+ * True if any range operation of the transaction reads a specific revision instead of the latest.
+ */
 export function readsOlderRevision(txn: KvTxnCommand): boolean {
   return !everyOperation(txn, (operation) => !isOlderRange(operation));
 }

@@ -3,20 +3,19 @@ import type { KvTxnCommand } from "./operations.ts";
 /** How much one transaction may read. */
 export interface TxnLimits {
   readonly keysRead: number;
-  /** Size of the result. */
+  /** The maximum size of the transaction's result. */
   readonly answerBytes: number;
 }
 
 /**
- * Beyond its limits, every member refuses a transaction. Like those of a deletion, they are part of
- * the command format and can never change. They limit what a command costs every member that
- * applies it.
+ * Every member refuses a transaction that exceeds these limits, which bound the work of applying
+ * it. Like the limits of a deletion, they are part of the command format and can never change.
  */
 export const TXN_LIMITS: TxnLimits = { keysRead: 100_000, answerBytes: 4 * 1024 * 1024 };
 
 /**
- * The same for a transaction with `isLarge`. Each member holds the result about three times while
- * it makes it, so a larger one would endanger the smallest nodes.
+ * The limits of a transaction with `isLarge`. Each member holds about three copies of the result
+ * while building it, so a larger result could exhaust the memory of the smallest nodes.
  */
 export const LARGE_TXN_LIMITS: TxnLimits = { ...TXN_LIMITS, answerBytes: 8 * 1024 * 1024 };
 

@@ -2,7 +2,7 @@ import { toByteString } from "../../bytes.ts";
 import { KeyCover, type KeyInterval } from "./key-cover.ts";
 import type { KvTxnOperation } from "./operations.ts";
 
-/** Keys as byte strings, which sort like the bytes. */
+/** The keys that one branch of a transaction puts and deletes, as byte strings. */
 interface BranchWrites {
   readonly puts: ReadonlySet<string>;
   readonly deletions: readonly KeyInterval[];

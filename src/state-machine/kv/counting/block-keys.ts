@@ -1,25 +1,35 @@
 import { firstIndex } from "../../../utils/first-index.ts";
 
 /**
- * Memory for all keys: enough for the lists of 40,000 to 100,000 keys. If it held only some of the
- * blocks that clients list in turn, each would be dropped again before its next use.
+ * The memory limit for all cached keys, which is enough for lists of 40,000 to 100,000 keys. If the
+ * cache held only some of the blocks that clients list repeatedly, each block would be evicted
+ * before its next use.
  */
 const BYTES_MAX: number = 4 * 1024 * 1024;
-/** The keys of a block that needs more are not kept. */
+/** The keys of a block are not cached if they need more memory than this. */
 const BLOCK_BYTES_MAX: number = 192 * 1024;
-/** Memory of a string besides its characters, and its place in an array. */
+/**
+ * The memory that a cached key needs besides its characters: the string header and an array slot.
+ */
 const KEY_OVERHEAD_BYTES = 32;
-/** Each new key costs time for every block that is kept. */
+/** The maximum number of cached blocks. Each cached block adds to the cost of writing a new key. */
 const BLOCKS_MAX = 256;
-/** With more, ranges that are seldom listed would be read as whole blocks, too. */
+/**
+ * How many requested blocks are remembered. With a higher number, ranges that are seldom listed
+ * would be read as whole blocks too.
+ */
 const REQUESTS_MAX = 32;
 
 /**
- * The keys of the blocks in which ranges begin or end. A part of a block can only be counted by its
- * keys, and reading them takes longer than everything else that a short list needs.
+ * Caches the keys of the blocks (see `KeyBlocks`) in which ranges begin or end. Counting part of a
+ * block requires its keys, and reading them takes longer than everything else that a short list
+ * needs.
  */
 export class BlockKeys {
-  /** By the start of their block; the one read last comes last. Null: too large to be kept. */
+  /**
+   * The keys of each block, by the block's start, in the order in which the blocks were read. The
+   * value is null if the keys were too large to cache.
+   */
   readonly #blocks: Map<string, readonly string[] | null>;
   /** The blocks that lists have requested, by their start. */
   readonly #requests: Map<string, "once" | "dismissed">;
@@ -37,7 +47,7 @@ export class BlockKeys {
     return this.#blocks.has(blockStart);
   }
 
-  /** All keys of a block; null if they are not kept. */
+  /** Returns all keys of a block; null if they are not cached. */
   of(blockStart: string): readonly string[] | null {
     return this.#blocks.get(blockStart) ?? null;
   }
@@ -61,19 +71,23 @@ export class BlockKeys {
     return earlier === "once";
   }
 
-  /** `noteRequest` returns false for this block until it is forgotten. */
+  /**
+   * Makes `noteRequest` return false for this block, until newer requests evict the block's entry.
+   */
   dismiss(blockStart: string): void {
     this.#requests.set(blockStart, "dismissed");
     dropOldest(this.#requests, REQUESTS_MAX);
   }
 
-  /** Without the keys of some blocks, whose bounds have changed. */
+  /**
+   * Returns a copy without the keys of the given blocks. Use it when the bounds of blocks change.
+   */
   without(blockStarts: readonly (string | undefined)[]): BlockKeys {
     const others = [...this.#blocks].filter(([start]) => !blockStarts.includes(start));
     return new BlockKeys(others, this.#requests);
   }
 
-  /** The number of keys from `start` to `end` (exclusive); null if they are not kept. */
+  /** Counts a block's keys from `start` to `end` (exclusive); null if its keys are not cached. */
   count(
     blockStart: string,
     { start, end }: { readonly start: string; readonly end: string | null },
@@ -98,8 +112,9 @@ export class BlockKeys {
   }
 
   /**
-   * The keys after some were added (above 0) or removed (below 0), each with the start of its
-   * block. Always a new object, because `learn` applies only to the rows of one state.
+   * Returns the cache after keys were added or removed. Each move is a block's start, a key, and a
+   * number that is positive for an addition and negative for a removal. The result is always a new
+   * object, because `learn` applies only to the rows of one state.
    */
   with(moves: Iterable<readonly [string, string, number]>): BlockKeys {
     const changed = new Map<string, string[]>();

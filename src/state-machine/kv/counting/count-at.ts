@@ -16,12 +16,12 @@ import { countable, type KeyCounts } from "./key-counts.ts";
 
 export interface CountRequest {
   readonly bounds: KeyBounds;
-  /** Above this number the result need not be exact, so counting may stop there. */
+  /** The count need not be exact above this number, so counting may stop once it is exceeded. */
   readonly max: number;
 }
 
 export interface CountedRecords extends PastRecords {
-  /** Of the rows in `view`. */
+  /** The key counts that belong to the same state of the store as `view`. */
   readonly counts: KeyCounts;
 }
 
@@ -32,7 +32,10 @@ export interface CountedRecords extends PastRecords {
 const CHANGES_TO_COUNT_MAX = 10_000;
 const CHANGES_PAGE = 256;
 
-/** The number of existing keys within `bounds`. Few of them are read, however many there are. */
+/**
+ * Counts the keys that exist now within `bounds`. It reads only few of them, however many there
+ * are.
+ */
 export function* countLatest(
   records: CountedRecords,
   { bounds, max }: CountRequest,
@@ -55,13 +58,17 @@ export function* countLatest(
   return count;
 }
 
-/** Reads the keys of the blocks at the ends of the range, so that `counts` knows their parts. */
+/**
+ * Reads the keys of the blocks that the range covers only partly, and caches them in `counts`, so
+ * that those parts can be counted.
+ */
 function* learnPartialBlocks(
   { view, deletions, counts }: CountedRecords,
   bounds: KeyBounds,
 ): Generator<void, void, void> {
   if (deletions.ranges.length > 0) {
-    // These blocks may have rows that do not count.
+    // While a range deletion is pending, the blocks may contain rows of keys that are already
+    // deleted.
     return;
   }
   for (const block of counts.partsWithin(bounds)) {

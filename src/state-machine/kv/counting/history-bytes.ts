@@ -1,4 +1,7 @@
-/** Bytes are released in about this many steps, so that a long history takes little memory. */
+/**
+ * The history's bytes are kept in about this many buckets, so that a long history takes little
+ * memory.
+ */
 const GRAINS = 256;
 
 interface Part {
@@ -7,13 +10,18 @@ interface Part {
   bytes: number;
 }
 
-/** The bytes of replaced records, by the revision whose compaction releases them. */
+/**
+ * Tracks the bytes of overwritten or deleted records, by the revision whose compaction frees them.
+ */
 export class HistoryBytes {
-  /** In order. */
+  /** The buckets, in order of revision. */
   readonly #parts: Part[] = [];
   #bytes = 0;
 
-  /** Bytes of an older revision than the last one are released with that. */
+  /**
+   * Adds bytes that a compaction at `revision` will free. If `revision` is older than the newest
+   * bucket, the bytes are added to that bucket and freed with it.
+   */
   add(bytes: number, at: { readonly revision: number; readonly compacted: number }): void {
     const { revision, compacted } = at;
     this.#release(compacted);
@@ -29,7 +37,7 @@ export class HistoryBytes {
     this.#bytes += bytes;
   }
 
-  /** What a compaction at this revision leaves. */
+  /** Returns the bytes that remain after a compaction at the revision `compacted`. */
   after(compacted: number): number {
     this.#release(compacted);
     return this.#bytes;

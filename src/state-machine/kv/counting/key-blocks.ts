@@ -1,30 +1,34 @@
 import { firstIndex } from "../../../utils/first-index.ts";
 import type { StringBounds } from "../rows/key-bounds.ts";
 
-/** The count of a block that nobody has counted yet. A sum with it is unknown, too. */
+/**
+ * The count of a block that has not been counted yet. It is infinite, so that any sum that includes
+ * it is unknown too.
+ */
 export const UNKNOWN: number = Number.POSITIVE_INFINITY;
 
 export interface KeyBlock extends StringBounds {
-  /** The number of its rows, or UNKNOWN. */
+  /** The number of rows in the block, or UNKNOWN. */
   readonly count: number;
 }
 
 /** A block that a range overlaps. */
 export interface BlockOfRange extends KeyBlock {
-  /** What the range contains of the block. */
+  /** The intersection of the range and the block. */
   readonly part: StringBounds;
   /** True if the range contains the whole block. */
   readonly isWhole: boolean;
 }
 
 /**
- * With more blocks than this, empty ones are joined to any neighbour, so that memory has a limit.
+ * Empty blocks are normally kept separate. Above this many blocks, they are merged with any
+ * neighbour, so that memory use is bounded.
  */
 const SEPARATE_BLOCKS_MAX = 32_768;
 
 /**
- * Divides all possible keys into blocks of neighbours, each with the number of its rows. An object
- * never changes.
+ * An immutable partition of the key space into blocks of adjacent keys, with the number of rows in
+ * each block.
  */
 export class KeyBlocks {
   static readonly UNCOUNTED: KeyBlocks = new KeyBlocks([""], [UNKNOWN]);
@@ -74,9 +78,10 @@ export class KeyBlocks {
   }
 
   /**
-   * After all keys of a range were deleted: its blocks are empty. They remain, so that new keys in
-   * the range are found without reading all of it. A block that is only partly in the range is
-   * divided at the range's end, and the part outside has to be counted again.
+   * Returns the blocks after all keys of a range were deleted. The range's blocks become empty but
+   * are kept, so that new keys in the range are found without reading all of it. A block that is
+   * only partly in the range is split at the range's boundary, and the part outside has to be
+   * counted again.
    */
   cleared(range: StringBounds): KeyBlocks {
     const first = this.indexOf(range.start);
@@ -96,7 +101,9 @@ export class KeyBlocks {
     return blocks.finish(next);
   }
 
-  /** Divides the block that contains `key`, unless it is counted or begins there. */
+  /**
+   * Splits the block that contains `key` at that key, unless the block is counted or begins there.
+   */
   dividedAt(key: string): KeyBlocks {
     const index = this.indexOf(key);
     if (this.counts[index] !== UNKNOWN || this.starts[index] === key) {
@@ -108,7 +115,10 @@ export class KeyBlocks {
     );
   }
 
-  /** Joins neighbours that deletions have left small. Null if there are few of them. */
+  /**
+   * Merges adjacent blocks that deletions have left small, up to `countMax` rows each. Returns null
+   * unless that more than halves the number of blocks.
+   */
   joined(countMax: number): KeyBlocks | null {
     const blocks = new KeyBlocksBuilder(this, 0);
     for (const [index, count] of this.counts.entries()) {
@@ -119,13 +129,13 @@ export class KeyBlocks {
   }
 }
 
-/** Replaces some neighbouring blocks by others. */
+/** Builds a copy of a `KeyBlocks` in which a run of adjacent blocks is replaced by new blocks. */
 export class KeyBlocksBuilder {
   readonly #source: KeyBlocks;
   readonly #starts: string[];
   readonly #counts: number[];
 
-  /** Begins with the blocks before `index`. */
+  /** Starts the copy with the blocks of `source` before `index`. */
   constructor(source: KeyBlocks, index: number) {
     this.#source = source;
     this.#starts = source.starts.slice(0, index);
@@ -157,7 +167,7 @@ export class KeyBlocksBuilder {
     }
   }
 
-  /** Ends with the blocks from `index` on. */
+  /** Appends the source's blocks from `index` on, and returns the result. */
   finish(index: number): KeyBlocks {
     return new KeyBlocks(
       [...this.#starts, ...this.#source.starts.slice(index)],

@@ -13,16 +13,19 @@ import type { LocatedRecord } from "../rows/records-at.ts";
 import { BlockKeys, positionOf } from "./block-keys.ts";
 import { type BlockOfRange, KeyBlocks, KeyBlocksBuilder, UNKNOWN } from "./key-blocks.ts";
 
-/** The usual size of a block; one above twice this size is divided. */
+/** The usual number of keys in a block. A block with more than twice as many is split. */
 export const BLOCK_KEYS = 512;
 /** With more blocks than this, blocks become larger, so that memory has a limit. */
 const BLOCKS_MAX = 16_384;
 
-/** A step reads enough rows to keep pace with clients that write new keys all the time. */
+/**
+ * How many blocks' worth of rows one counting step reads. It is enough to keep pace with clients
+ * that write new keys all the time.
+ */
 const BLOCKS_PER_STEP = 2;
 const STEP_BYTES_MAX = 1024 * 1024;
 
-/** The rows that counts belong to. */
+/** The state of the store that a `KeyCounts` object describes. */
 export interface CountedState {
   readonly view: KeyValueView;
   readonly deletions: LargeDeletions;
@@ -42,7 +45,7 @@ export class KeyCounts {
   static readonly NONE: KeyCounts = new KeyCounts(KeyBlocks.UNCOUNTED);
 
   readonly #blocks: KeyBlocks;
-  /** Of some counted blocks. */
+  /** The cached keys of some of the counted blocks. */
   readonly #keys: BlockKeys;
 
   private constructor(blocks: KeyBlocks, keys: BlockKeys = new BlockKeys()) {
@@ -68,15 +71,18 @@ export class KeyCounts {
     return { counted, left: left.map(toKeyBounds) };
   }
 
-  /** The number of rows in the block's part of a range; null if only reading them tells. */
+  /**
+   * Returns the number of rows in the part of a block that a range covers; null if the rows have to
+   * be read to find out.
+   */
   #knownCount({ count, isWhole, part, start }: BlockOfRange): number | null {
     const isKnown = count === 0 || (isWhole && count !== UNKNOWN);
     return isKnown ? count : this.#keys.count(start, part);
   }
 
   /**
-   * The counted blocks that `bounds` contain only a part of, and whose keys nobody has read. Read
-   * them and call `learn`; then `within` counts the parts, too.
+   * Returns the counted blocks that `bounds` cover only partly and whose keys have not been read
+   * yet. Read their keys and call `learn`, so that `within` can count those parts too.
    */
   partsWithin(bounds: KeyBounds): readonly KeyBounds[] {
     const parts: KeyBounds[] = [];
@@ -88,14 +94,15 @@ export class KeyCounts {
     return parts;
   }
 
-  /** Keeps the keys of all rows of a block, in order. This only makes later answers faster. */
+  /** Caches the sorted keys of all rows of a block. This only makes later calls faster. */
   learn({ start }: KeyBounds, keys: readonly Uint8Array[]): void {
     this.#keys.learn(toByteString(start), keys.map(toByteString));
   }
 
   /**
-   * The first keys within `bounds`, at most `limit`, and only those of the first block; null if the
-   * block's keys are not kept. `countNext` is where further keys may follow; null: nowhere.
+   * Returns up to `limit` cached keys from the start of the range, taken from its first block only.
+   * `keys` is null if that block's keys are not cached. `next` is the key at which to continue, or
+   * null at the end of the range.
    */
   keysWithin(
     { start, end }: StringBounds,
@@ -125,7 +132,9 @@ export class KeyCounts {
     return isSmall && this.#keys.noteRequest(block.start) ? toKeyBounds(block) : null;
   }
 
-  /** The records of a requested block are too large. It is not requested again soon. */
+  /**
+   * Marks a block from `requestBlock` as too large to read, so that it is not requested again soon.
+   */
   dismiss({ start }: KeyBounds): void {
     this.#keys.dismiss(toByteString(start));
   }
@@ -146,7 +155,10 @@ export class KeyCounts {
     return new KeyCounts(this.#blocks.cleared(toStringBounds(bounds)));
   }
 
-  /** The counts after rows were added and removed: for each key, how many more rows it has. */
+  /**
+   * Returns the counts after rows were added and removed. Each move is a key and the change in its
+   * number of rows.
+   */
   with(moves: Iterable<readonly [string, number]>): KeyCounts {
     const { starts } = this.#blocks;
     const movedKeys: [string, string, number][] = [];
@@ -166,9 +178,10 @@ export class KeyCounts {
   }
 
   /**
-   * Counts or divides one block, or joins small ones. Null if there is nothing left to do.
+   * Does one step of background counting: counts or splits one block, or merges small blocks.
+   * Returns the new counts, or null if there is nothing left to do.
    *
-   * @param state is the one that these counts belong to.
+   * @param state must be the state of the store that these counts describe.
    */
   countNext(state: CountedState, blockKeys: number): KeyCounts | null {
     const countMax = this.#countMax(blockKeys);
@@ -176,7 +189,8 @@ export class KeyCounts {
     if (index !== -1) {
       return this.#countFirstRows(state, { index, countMax, blockKeys });
     }
-    // Blocks of deleted ranges have few keys that count, and still many rows.
+    // Do not merge blocks while a range deletion is pending: its blocks count few keys but still
+    // have many rows.
     const joined = state.deletions.ranges.length === 0 ? this.#blocks.joined(countMax) : null;
     return joined === null ? null : new KeyCounts(joined);
   }
@@ -198,7 +212,10 @@ export class KeyCounts {
     return divided.#countFirstRows(state, { index, countMax, blockKeys });
   }
 
-  /** Neighbours are joined up to this many rows. Above twice as many, a block is divided. */
+  /**
+   * Returns the number of rows up to which adjacent blocks are merged. A block with more than twice
+   * as many rows is split.
+   */
   #countMax(blockKeys: number): number {
     const { counts } = this.#blocks;
     const known = counts.reduce((sum, count) => sum + (count === UNKNOWN ? 0 : count), 0);
@@ -215,16 +232,16 @@ export class KeyCounts {
 }
 
 interface CountStep {
-  /** Of a block that is not counted or too large. */
+  /** The index of the block to work on, which is either uncounted or too large. */
   readonly index: number;
   readonly countMax: number;
   readonly blockKeys: number;
 }
 
 /**
- * Reads the first rows of a block and moves them out of it, in parts of half a block: to the block
- * before it, if there is space, or to new blocks. If that was the whole block, its last rows stay
- * and it is counted.
+ * Reads the first rows of a block and splits them off, in parts of half the usual block size. Each
+ * part joins the preceding block if there is room, or becomes a new block. If the whole block was
+ * read, its last rows stay in it, and its count is then known.
  */
 function countFirstRows(
   blocks: KeyBlocks,

@@ -10,12 +10,17 @@ import { latestRows } from "../rows/records-at.ts";
 import { decodeHead } from "../rows/stored-record.ts";
 import { HistoryBytes } from "./history-bytes.ts";
 
-/** What a record or a deletion takes besides its key and value, so that empty ones count, too. */
+/**
+ * The bytes charged for each record or deletion besides its key and value, so that empty records
+ * count too.
+ */
 export const STORED_OVERHEAD_BYTES = 64;
-/** Each may need a read of the record that it has replaced. */
+/**
+ * How many changes are counted in one step. Each may require reading the record that it replaced.
+ */
 const CHANGES_AT_ONCE = 64;
 
-/** As in `KvChange`. */
+/** A change of one key. The fields are described in `KvChange`. */
 interface WrittenChange {
   readonly revision: number;
   readonly key: string;
@@ -27,11 +32,14 @@ interface Account {
   readonly tenant: Tenant;
   /** The revision at which this member began to follow the tenant's changes. */
   readonly openedAt: number;
-  /** Of the latest records of all keys before `nextKey`. */
+  /** The total size of the latest records of the tenant's keys before `nextKey`. */
   latestBytes: number;
-  /** Null once all keys are counted. */
+  /** The key at which counting continues; null once all keys are counted. */
   nextKey: string | null;
-  /** Up to `openedAt`, and after it. */
+  /**
+   * The bytes of the tenant's history: `earlier` up to the revision `openedAt`, and `later` after
+   * it.
+   */
   earlier: HistoryBytes;
   later: HistoryBytes;
   /** Changes up to this revision do not count as the tenant's history. */
@@ -39,7 +47,10 @@ interface Account {
   isEarlierCounted: boolean;
 }
 
-/** One pass through the changes for several tenants, since these are sorted by revision. */
+/**
+ * A scan of the stored changes. They are sorted by revision, not by key, so one scan serves several
+ * tenants.
+ */
 interface Pass {
   readonly accounts: ReadonlySet<Account>;
   readonly end: ChangePosition;
@@ -47,21 +58,24 @@ interface Pass {
 }
 
 /**
- * The bytes that each tenant stores, including history. Each member counts them in memory, so no
- * write, restore or import has to keep a row right. It reads what was there before in small steps,
- * and follows all changes meanwhile.
+ * Counts the bytes that each tenant stores, including history. Each member counts them in memory,
+ * so no write, restore or import has to maintain a stored counter. The existing data is read in
+ * small steps, while new changes are added as they are applied.
  *
- * A put of the key that equals a tenant's prefix releases the tenant's history up to that put from
+ * A put of the key that equals a tenant's prefix removes the tenant's history up to that put from
  * its count. Only root can write this key, and `tenant restore` does so when it has finished. The
  * put stays in the history as long as the changes before it, so a restarted member finds it again.
  */
 export class StoredBytes {
   #tenants: ReadonlyMap<string, Tenant> | null = null;
-  /** Sorted by prefix. */
+  /** One account for each tenant, sorted by prefix. */
   #accounts: readonly Account[] = [];
   #pass: Pass | null = null;
 
-  /** Null if there is no such tenant, or if it is not counted yet. */
+  /**
+   * Returns the bytes that the tenant with this prefix stores; null if there is no such tenant, or
+   * if it is not fully counted yet.
+   */
   of(prefix: string, compacted: number): number | null {
     const account = this.#accountOf(prefix);
     return account === null || account.nextKey !== null || !account.isEarlierCounted
@@ -69,7 +83,10 @@ export class StoredBytes {
       : account.latestBytes + account.earlier.after(compacted) + account.later.after(compacted);
   }
 
-  /** These are the tenants at `revision`. `take` must get all later changes. */
+  /**
+   * Sets the tenants to count, as they exist at `revision`. All later changes must be passed to
+   * `take`.
+   */
   follow(tenants: ReadonlyMap<string, Tenant>, revision: number): void {
     if (tenants === this.#tenants) {
       return;
