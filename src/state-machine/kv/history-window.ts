@@ -1,28 +1,35 @@
-/** How much history is kept. Revisions beyond either bound may be compacted. 0: no bound. */
+/**
+ * How much history is kept. Revisions beyond either bound may be compacted. A bound of 0 is off.
+ */
 export interface HistoryBounds {
-  /** How long ago a state may have been the latest. */
+  /** A revision is kept for this long after a newer one has replaced it as the latest. */
   readonly maxAgeSeconds: number;
-  /** How many revisions before the latest one. */
+  /** How many revisions before the latest one are kept. */
   readonly maxRevisions: number;
 }
 
 export const UNBOUNDED_HISTORY: HistoryBounds = { maxAgeSeconds: 0, maxRevisions: 0 };
 
-/** False: all history is kept until a client compacts it. */
+/**
+ * Returns false if neither bound is set, so that all history is kept until a client compacts it.
+ */
 export function isBounded({ maxAgeSeconds, maxRevisions }: HistoryBounds): boolean {
   return maxAgeSeconds > 0 || maxRevisions > 0;
 }
 
-/** Smaller bounds are mistakes: a client that reconnects could not continue where it stopped. */
+/**
+ * The smallest allowed bounds of the history. With less, a watch that reconnects could not resume
+ * where it stopped.
+ */
 export const HISTORY_AGE_SECONDS_MIN = 60;
 export const HISTORY_REVISIONS_MIN = 1000;
-/** Ten years. */
+/** The largest allowed age of the history, which is ten years. */
 export const HISTORY_AGE_SECONDS_MAX = 315_360_000;
 export const HISTORY_REVISIONS_MAX = 1_000_000_000_000;
 
 /**
- * The bounds move in this many steps per window: more steps would keep less history too long, but
- * compact more often.
+ * The compacted revision advances in this many steps per history window. More steps would follow
+ * the bounds more closely, but would compact more often.
  */
 const GRAINS = 100;
 
@@ -33,17 +40,20 @@ interface Mark {
 }
 
 /**
- * Finds the revision up to which history is out of bounds. It remembers when it saw which revision,
- * but only since its start. So after a restart it compacts too late, never too early. Every member
- * has one, because any of them may have to lead.
+ * Finds the revision up to which history has left its bounds and may be compacted. It remembers
+ * when it saw each revision, but only in memory, so after a restart it compacts too late, never too
+ * early. Every member has a window, because any member may become the leader.
  */
 export class HistoryWindow {
-  /** In order. If any is out of bounds, the first is the newest of those. */
+  /**
+   * The observed revisions, oldest first. Of those beyond the age limit, only the newest is kept.
+   */
   #marks: Mark[] = [];
 
   /**
-   * To be called about every second, with the latest revision applied here. A member that is behind
-   * sees a revision later than it was made, and so counts it as younger.
+   * Records the latest applied revision, and returns the revision up to which history may be
+   * compacted (0 for none). Call it about every second. A member that lags sees a revision late,
+   * and so treats it as younger than it is.
    */
   look(now: Mark, bounds: HistoryBounds): number {
     return Math.max(this.#beyondAge(now, bounds), beyondRevisions(now, bounds));
@@ -68,7 +78,10 @@ export class HistoryWindow {
   }
 }
 
-/** In steps, so that not every write is followed by a compaction. */
+/**
+ * Returns the revision up to which `maxRevisions` allows compaction. It is rounded down to a step,
+ * so that not every write is followed by a compaction.
+ */
 function beyondRevisions({ revision }: Mark, { maxRevisions }: HistoryBounds): number {
   const grain = Math.max(1, Math.floor(maxRevisions / GRAINS));
   return maxRevisions === 0 ? 0 : Math.floor(Math.max(0, revision - maxRevisions) / grain) * grain;

@@ -7,17 +7,24 @@ export interface KvStateMachineOptions {
    */
   readonly cacheBytesMax?: number;
   /**
-   * Asked before each batch whether to store each value once from now on: see `RECORD_IN_CHANGE`.
-   * Older releases cannot read the store afterwards, and it never goes back. Default: never.
+   * Called before each batch to decide whether to switch to the row layout that stores each value
+   * only once (see `RECORD_IN_CHANGE`). The switch is permanent, and older releases cannot read the
+   * store afterwards. Default: never switch.
    */
   readonly mayStoreOnce?: () => boolean;
-  /** Then, longer values are not repeated in the row of the latest record. Default 512. */
+  /**
+   * In the layout that stores each value once, values up to this size are still copied into the row
+   * of the key's latest record. Default 512.
+   */
   readonly latestValueBytesMax?: number;
 }
 
 const RANGE_BYTES_MAX = 16 * 1024 * 1024;
 const CACHE_BYTES_MAX = 8 * 1024 * 1024;
-/** A list that is not in memory reads longer values one by one, which takes twice as long. */
+/**
+ * Values up to this size are copied into the row of the latest record. A list that is not cached
+ * reads longer values one by one, which takes twice as long.
+ */
 const LATEST_VALUE_BYTES_MAX = 512;
 
 /** @throws RangeError for a limit that is not an integer from 0. */

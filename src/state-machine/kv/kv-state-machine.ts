@@ -68,13 +68,18 @@ import { type TxnState, txnSteps } from "./writing/txn-steps.ts";
 
 export interface KvStateMachineDependencies {
   readonly store: StateStore;
-  /** Long reads await it between their pages. A simulation uses it to decide what runs next. */
+  /**
+   * Long reads await this function between pages. A simulation uses it to decide what runs next.
+   */
   readonly yieldToIo?: () => Promise<void>;
-  /** Without this, a damaged value is an error like any other of the store. */
+  /**
+   * Repairs damaged values. Without it, a damaged value is treated like any other error of the
+   * store.
+   */
   readonly repairs?: ValueRepairs | null;
 }
 
-/** The repair of values that the store finds damaged. */
+/** The state machine's interface to the repair of damaged values from other members' copies. */
 export interface ValueRepairs {
   /**
    * If a read has failed with `error` because a value is damaged, this returns a promise that
@@ -82,8 +87,9 @@ export interface ValueRepairs {
    */
   whenRepaired(error: unknown): Promise<void> | null;
   /**
-   * For a client's read that has failed with such an error. `settled` is called once: with true if
-   * the read should be repeated, and with false if no member has a good copy.
+   * Waits for the repair of the damaged value that made a client's read fail with `error`.
+   * `settled` is called once: with true if the read should be retried, and with false if no member
+   * has a good copy.
    */
   observe(error: unknown, settled: (isRepaired: boolean) => void): Disposable;
   /** The damaged values for which no member that could be reached had a good copy. */
@@ -108,7 +114,7 @@ export class KvStateMachine implements StateMachine {
   readonly #mayStoreOnce: () => boolean;
   readonly #latestValueBytesMax: number;
   #storesOnce: boolean;
-  /** As of the last batch that is certainly written. */
+  /** The revision after the last batch that is known to be written. */
   #revision: number;
   #compaction: Compaction;
   #forgotten: ForgottenDeletions;
@@ -119,7 +125,7 @@ export class KvStateMachine implements StateMachine {
   #counts = KeyCounts.NONE;
   #storedBytes = new StoredBytes();
   #appliedIndex: LogIndex;
-  /** Applied but possibly not written yet. */
+  /** The batch that has been applied but may not be written to the store yet. */
   #pending: KvBatch | null = null;
   #listener: ChangeListener | null = null;
   readonly #deletionListeners = new Set<() => void>();
@@ -168,14 +174,17 @@ export class KvStateMachine implements StateMachine {
     return this.#revision;
   }
 
-  /** About how many keys were put or deleted one by one since this object was created. */
+  /**
+   * Returns the approximate number of puts and deletions of individual keys since this object was
+   * created.
+   */
   changeCount(): number {
     return this.#changeCount;
   }
 
   /**
-   * The revision up to which every change is written. It is lower than `revision` while sweeps
-   * still write the deletions of a large deletion.
+   * Returns the revision up to which every change is written. It is lower than `revision()` while
+   * sweeps are still writing the individual deletions of a large deletion.
    */
   settledRevision(): number {
     const [first] = this.#deletions.all;
@@ -202,15 +211,16 @@ export class KvStateMachine implements StateMachine {
   }
 
   /**
-   * Counts some more keys, so that large ranges need not be read to be counted, or the bytes of
-   * tenants; false if there is nothing to do. It takes about a millisecond. Reads work without it.
+   * Does about a millisecond of background counting: of the tenants' bytes, or of the keys, so that
+   * large ranges can be counted without being read. Returns false if nothing is left to count.
+   * Reads also work if this is never called.
    *
    * @throws StateMachineError CLOSED.
    */
   countKeys(): boolean {
     const view = this.#views.open();
     try {
-      // Otherwise the rows belong to a batch that is not reported as applied yet.
+      // If the indexes differ, the view already shows a batch that is not reported as applied yet.
       const isKnown = view.appliedIndex === this.#appliedIndex;
       if (isKnown && this.#storedBytes.countNext(view, this.#compaction.revision)) {
         return true;
@@ -225,9 +235,9 @@ export class KvStateMachine implements StateMachine {
   }
 
   /**
-   * Counts the keys that a command may count without reading them, unless they are counted already.
-   * There may be very many, so it pauses. Otherwise a liveness probe would restart the node, which
-   * would then arrive at the same command.
+   * Counts the keys within `bounds` that are not counted yet, before a command that needs their
+   * number is applied. There may be very many, so it pauses between steps. Otherwise a liveness
+   * probe would restart the node, which would then arrive at the same command again.
    */
   async #countWithin(bounds: KeyBounds): Promise<void> {
     for (;;) {
@@ -246,7 +256,10 @@ export class KvStateMachine implements StateMachine {
     }
   }
 
-  /** Of a tenant's keys and values, including history. Null until `countKeys` has counted them. */
+  /**
+   * Returns the size of a tenant's keys and values, including history. It is null until `countKeys`
+   * has counted them.
+   */
   storedBytes(prefix: string): number | null {
     return this.#storedBytes.of(prefix, this.#compaction.revision);
   }
@@ -310,8 +323,9 @@ export class KvStateMachine implements StateMachine {
   }
 
   /**
-   * A command that needs a damaged value must have the same result as on the other members. So the
-   * attempt is dropped, and all commands are applied again after the repair.
+   * Applies a batch of commands. A command that needs a damaged value must have the same result as
+   * on the other members, so the attempt is dropped, and the whole batch is applied again after the
+   * repair.
    */
   async apply(commands: readonly Command[], batch: StateBatch): Promise<readonly CommandResult[]> {
     for (;;) {
@@ -334,7 +348,7 @@ export class KvStateMachine implements StateMachine {
     }
   }
 
-  /** Changes nothing that outlasts the call, unless it succeeds. */
+  /** Makes one attempt to apply the commands. A failed attempt leaves no lasting changes. */
   async #attempt(
     commands: readonly Command[],
     batch: StateBatch,
@@ -423,7 +437,7 @@ export class KvStateMachine implements StateMachine {
   }
 
   /**
-   * Calls `read` with all past changes, including those of the last batch.
+   * Calls `read` with a reader of all past changes, including those of the last batch.
    *
    * @throws StateMachineError CLOSED.
    */
@@ -438,15 +452,15 @@ export class KvStateMachine implements StateMachine {
   }
 
   /**
-   * The compacted revision, if no key within `bounds` was put or deleted from `revision` up to it;
-   * null if one was, or if that is not certain.
+   * Returns the compacted revision if no key within `bounds` was put or deleted between `revision`
+   * and that compacted revision. Returns null if a key was changed, or if that is not certain.
    *
    * @throws StateMachineError CLOSED.
    */
   unchangedThrough(bounds: KeyBounds, revision: number): number | null {
     const view = this.#views.open();
     try {
-      // Otherwise the rows belong to a batch that is not reported as applied yet.
+      // If the indexes differ, the view already shows a batch that is not reported as applied yet.
       const isKnown = view.appliedIndex === this.#appliedIndex;
       const compaction = isKnown ? this.#compaction : storedCompaction(view);
       const state = {
@@ -462,11 +476,13 @@ export class KvStateMachine implements StateMachine {
   }
 
   /**
-   * Reads from the applied state without pausing: for a key, a short range or a test. It blocks the
-   * event loop until every key of the range is counted; `rangeInTurns` does not.
+   * Reads a range from the applied state synchronously. Use it for a single key, a short range or a
+   * test. It blocks the event loop until every key of the range is counted; `rangeInTurns` does
+   * not.
    */
   range(request: KvRangeRequest): KvRangeResult {
-    // Opened even if the cache has the record: the store refuses if the state was given up.
+    // Open a view even if the record is cached, because that fails if the store has given up this
+    // state.
     const view = this.#views.open();
     try {
       return (
@@ -478,8 +494,8 @@ export class KvStateMachine implements StateMachine {
   }
 
   /**
-   * Like `range`, but does not wait for the disk to return a key's large value. Unless `reading` is
-   * null, that value must not be used before it resolves.
+   * Like `range`, but does not block while a key's large value is read from disk. If `reading` is
+   * not null, the value must not be used before that promise resolves.
    */
   get(request: KvRangeRequest): {
     readonly result: KvRangeResult;
@@ -528,7 +544,9 @@ export class KvStateMachine implements StateMachine {
     );
   }
 
-  /** See `isProbablyLong`. */
+  /**
+   * Estimates whether the result of a range is larger than `bytesMax`, without reading the range.
+   */
   isLongRange(request: KvRangeRequest, { bytesMax }: { readonly bytesMax: number }): boolean {
     const view = this.#views.open();
     try {
@@ -567,7 +585,10 @@ export class KvStateMachine implements StateMachine {
     return await this.#readTxn(txn, { signal, limits, isFree: () => true });
   }
 
-  /** See `findLargerForm`. Pauses, and throws, like `rangeInTurns`. */
+  /**
+   * For a transaction that exceeded a limit, finds a form with higher limits that would succeed
+   * (see `findLargerForm`). It pauses and throws like `rangeInTurns`.
+   */
   async largerForm(
     txn: KvTxnCommand,
     { signal }: { readonly signal: AbortSignal },
@@ -597,8 +618,9 @@ export class KvStateMachine implements StateMachine {
   }
 
   /**
-   * Hashes what a client can read at `revision`; 0 is the latest. Pauses like `rangeInTurns`. As in
-   * etcd, the hash at the revision that was compacted last is that of the state before.
+   * Hashes what a client can read at `revision`, where 0 means the latest. It pauses like
+   * `rangeInTurns`. As in etcd, a hash at the most recently compacted revision reports the
+   * compacted revision from before that compaction.
    *
    * @throws like `rangeInTurns`.
    */
@@ -627,7 +649,10 @@ export class KvStateMachine implements StateMachine {
     id: LeaseId,
     options: {
       readonly signal: AbortSignal;
-      /** The keys are views of memory that is not kept. */
+      /**
+       * Receives each page of keys. The keys are views of temporary memory, so copy them to keep
+       * them.
+       */
       readonly take: (keys: readonly Uint8Array[]) => void;
     },
   ): Promise<void> {
@@ -754,8 +779,8 @@ export class KvStateMachine implements StateMachine {
   }
 
   /**
-   * The counts for a view that already shows the last batch. After a snapshot, nothing is counted
-   * yet.
+   * Returns the key counts for a view that already shows the pending batch. Right after a snapshot,
+   * nothing is counted yet.
    */
   #countsAhead(): KeyCounts {
     return this.#pending?.countsAfter(this.#counts) ?? KeyCounts.NONE;

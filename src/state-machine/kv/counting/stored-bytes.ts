@@ -98,7 +98,7 @@ export class StoredBytes {
       .map((tenant) => known.get(tenant) ?? newAccount(tenant, revision));
   }
 
-  /** The changes of one batch, in order. */
+  /** Updates the tenants' byte counts with the changes of one batch, which must be in order. */
   take(changes: readonly WrittenChange[], compacted: number): void {
     if (this.#accounts.length === 0) {
       return;
@@ -129,7 +129,10 @@ export class StoredBytes {
     }
   }
 
-  /** Reads one page. `view` must show the state after the last changes. False if all is counted. */
+  /**
+   * Counts one more page of the existing data, and returns false if everything is counted already.
+   * `view` must show the state after the last changes that were passed to `take`.
+   */
   countNext(view: KeyValueView, compacted: number): boolean {
     for (const account of this.#accounts) {
       if (account.nextKey !== null) {

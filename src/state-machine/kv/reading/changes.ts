@@ -18,12 +18,12 @@ import {
 } from "../rows/record-rows.ts";
 import { decodeHead } from "../rows/stored-record.ts";
 
-/** A page ends with the revision that reaches one of these limits. */
+/** A page of changes ends after the revision in which it reaches this count or the size below. */
 export const CHANGES_PAGE_MAX = 256;
 const CHANGES_PAGE_BYTES_MAX: number = 1024 * 1024;
 /**
- * More changes than a transaction can have. Only a large deletion has a revision with more, which
- * continues in the next page.
+ * The most changes of one revision in a page, which is more than any transaction can make. Only a
+ * large deletion can exceed it, and its revision then continues on the next page.
  */
 export const REVISION_CHANGES_MAX = 11_000;
 /** A member remembers the changes of the compacted revision only up to this number. */
@@ -31,22 +31,27 @@ const REMEMBERED_CHANGES_MAX = 1000;
 
 /** A put or deletion of one key, without its records. */
 export interface KeyChange extends Pick<Change, "revision" | "sub" | "kind"> {
-  /** As a byte string, which sorts like the bytes. */
+  /** The key as a byte string, which sorts like its bytes. */
   readonly key: string;
 }
 
 /** The stored records of a change. */
 export interface ChangeRecords {
-  /** Null for a deletion. */
+  /** The record that a put has written; null for a deletion. */
   readonly record: Uint8Array | null;
   /** The record before the change; null if the key did not exist. */
   readonly previous: Uint8Array | null;
 }
 
-/** `previous` may be only a reference, which `ChangeReader.follow` reads. */
+/**
+ * A change with its records. `previous` may be only a reference to the stored record, which
+ * `ChangeReader.follow` resolves.
+ */
 export type KvChange = KeyChange & ChangeRecords;
 
-/** Learns of changes as soon as they can be read. Must not throw, and must not take long. */
+/**
+ * A listener that is told about changes as soon as they can be read. It must not throw or block.
+ */
 export interface ChangeListener {
   /**
    * All changes up to `revision` are written. `changes` are those since the last call, in order;
@@ -69,8 +74,9 @@ export interface CompactedChanges {
 }
 
 /**
- * The changes of the compacted revision, if the next sweep is the first to remove any of them. Null
- * otherwise, or if there are too many to remember. Must be called before the sweep.
+ * Returns the changes of the compacted revision if the next sweep is the first to remove any of
+ * them, so that they can be kept in memory for watches. Returns null otherwise, or if there are too
+ * many. It must be called before the sweep.
  */
 export function changesToRemember(
   view: KeyValueView,
@@ -91,14 +97,16 @@ export function changesToRemember(
 }
 
 /**
- * Reads past changes from a view of the store, which must stay open. Those after the machine's
- * `settledRevision` are incomplete.
+ * Reads past changes from a view of the store, which must stay open. The changes after the state
+ * machine's `settledRevision` are incomplete.
  */
 export class ChangeReader {
   readonly #view: KeyValueView;
   readonly #compactedRevision: number;
   readonly #remembered: CompactedChanges | null;
-  /** Changes of earlier revisions may be missing. */
+  /**
+   * The first revision whose changes can all be read. Changes of earlier revisions may be missing.
+   */
   readonly firstRevision: number;
 
   constructor(
@@ -117,8 +125,8 @@ export class ChangeReader {
   }
 
   /**
-   * All changes from `from` to before the returned `next`, which is `end` or before it if there are
-   * many.
+   * Reads one page of changes, starting at `from`. `next` is the position at which to continue; it
+   * equals `end` if all changes before `end` were read.
    */
   read({ from, end }: { readonly from: ChangePosition; readonly end: ChangePosition }): {
     readonly changes: readonly KeyChange[];
@@ -128,10 +136,10 @@ export class ChangeReader {
     const changes: KeyChange[] = (remembered?.changes ?? []).filter(
       (change) => !isAfter(from, change),
     );
-    // Some of their rows may remain.
+    // If the compacted revision's changes come from memory, skip any of their rows that remain.
     const start = remembered === null ? from : { revision: this.#compactedRevision + 1, sub: 0 };
     let bytes = 0;
-    /** Of the last revision. */
+    /** The number of changes in the last revision of the page. */
     let count = 0;
     const rows = { start: changeKey(start), end: changeKey(end), areHeadsEnough: true };
     for (const page of scanPages(this.#view, rows)) {
@@ -154,7 +162,10 @@ export class ChangeReader {
     return { changes, next: end };
   }
 
-  /** The same with whole previous records; null for those that a compaction has removed since. */
+  /**
+   * Returns the changes with each reference in `previous` replaced by the whole record, or by null
+   * if a compaction has removed that record since.
+   */
   follow(changes: readonly ChangeRecords[]): readonly ChangeRecords[] {
     const follow = followTogether(
       this.#view,
@@ -166,8 +177,9 @@ export class ChangeReader {
   }
 
   /**
-   * Null for a put that a deletion in the same transaction has undone: its record was never
-   * visible, so it is not stored. Only listeners are told of it.
+   * Reads the new and the previous record of a change. Returns null for a put that a deletion in
+   * the same transaction has undone: its record was never visible and is not stored, so only
+   * listeners see it.
    *
    * Without `withPrevious`, the previous record may lack its value. That saves a read, and a
    * damaged value does not stop a watch that would not show it.
@@ -177,7 +189,7 @@ export class ChangeReader {
     { withPrevious }: { readonly withPrevious: boolean } = { withPrevious: true },
   ): ChangeRecords | null {
     const change = findChange(this.#view, { revision, sub });
-    // As in etcd, nothing of before the compaction is shown.
+    // As in etcd, no previous record is reported for a change at or before the compacted revision.
     const previous = (): Uint8Array | null =>
       change !== null && revision > this.#compactedRevision
         ? (withPrevious ? replacedRecord : replacedHead)(this.#view, change)

@@ -7,18 +7,21 @@ import { type LocatedRecord, recordsAt } from "../rows/records-at.ts";
 import { plainRecord } from "../rows/stored-record.ts";
 import type { RangeSource } from "./range.ts";
 
-/** The hash of an etcd without keys. Clients would take 0 for a missing hash. */
+/**
+ * The hash that etcd reports when it has no keys. It is not 0, which clients take for a missing
+ * hash.
+ */
 const HASH_OF_NOTHING: number = crc32c(Buffer.from("key"));
 
 export interface KvHash {
   readonly type: "hash";
-  /** 32 bits. */
+  /** The hash, as an unsigned 32-bit integer. */
   readonly hash: number;
   /** The latest revision of the state that was read. */
   readonly revision: number;
   /** The hash covers what a client can read at this revision. */
   readonly hashRevision: number;
-  /** -1 if there was no compaction, as in etcd. */
+  /** The compacted revision; -1 if there was no compaction, as in etcd. */
   readonly compactedRevision: number;
 }
 
@@ -38,7 +41,7 @@ export function* hashSteps(
   if (revision > 0 && revision < compactedRevision) {
     return { type: "rejected", code: "OUT_OF_RANGE", message: COMPACTED_REVISION };
   }
-  // As in etcd, nothing is older than revision 0.
+  // As in etcd, only revision 0 means the latest. A negative revision is hashed as an empty state.
   const hashRevision = revision === 0 ? current : revision;
   const pages: Iterable<readonly LocatedRecord[]> =
     hashRevision === current

@@ -7,15 +7,20 @@ import { latestRecords, latestRows, type LocatedRecord } from "../rows/records-a
 
 /** The latest records, including those of a batch that is not written yet. */
 export interface LatestRecords {
-  /** Null if the key does not exist. */
+  /** Returns the key's latest record; null if the key does not exist. */
   get(key: Uint8Array): Uint8Array | null;
   /** Like `get`, for callers that need no value: the record may be only a reference. */
   head(key: Uint8Array): Uint8Array | null;
-  /** In key order, in pages. `expected`: how many will probably be enough. */
+  /**
+   * Returns the records within `bounds` in key order, in pages. `expected` is a hint of how many
+   * records the caller needs.
+   */
   within(bounds: KeyBounds, expected?: number): Iterable<readonly LocatedRecord[]>;
   /** Like `within`, for callers that need no value: a record may be only a reference. */
   headsWithin(bounds: KeyBounds): Iterable<readonly LocatedRecord[]>;
-  /** The number of keys. It pauses after each page of rows that it has to read. */
+  /**
+   * Counts the keys of a range. The generator yields after each page of rows that it has to read.
+   */
   count(request: CountRequest): Generator<void, number, void>;
 }
 
@@ -50,7 +55,10 @@ function storedRows(
   return existing(rows, records.deletions);
 }
 
-/** Leaves out the keys that a large deletion has deleted. Pages may become empty. */
+/**
+ * Filters out the keys that a large deletion has deleted but that still have rows. Pages may become
+ * empty.
+ */
 export function* existing(
   pages: Iterable<readonly LocatedRecord[]>,
   deletions: LargeDeletions,
@@ -62,7 +70,10 @@ export function* existing(
   }
 }
 
-/** The LATEST rows within `bounds`, without most of those that were deleted with their range. */
+/**
+ * Reads the LATEST rows within `bounds`, skipping the blocks that a range deletion has emptied.
+ * Some rows of deleted keys may still be returned.
+ */
 function* occupiedRows(
   { deletions, counts }: CountedRecords,
   bounds: KeyBounds,

@@ -9,14 +9,14 @@ import type { RecordCache } from "./record-cache.ts";
 
 export interface RecordSource {
   readonly cache: RecordCache;
-  /** The state that the cache belongs to. */
+  /** A view of the same state of the store that the cache reflects. */
   readonly view: KeyValueView;
   readonly deletions: LargeDeletions;
   readonly revision: number;
   readonly resultBytesMax: number;
 }
 
-/** True if the result is one key's latest record. */
+/** True if the request asks for just the latest record of a single key. */
 export function isOfOneRecord(request: KvRangeRequest): boolean {
   return (
     request.key.length > 0 &&
@@ -29,8 +29,9 @@ export function isOfOneRecord(request: KvRangeRequest): boolean {
 }
 
 /**
- * Most reads are of one key. They are answered from the cache, which then keeps the record. Null if
- * the record is too large: then a range returns the error with the advice.
+ * The fast path for the most common read, that of a single key. It uses the cache, and adds the
+ * record to it on a miss. Returns null if the record is too large, so that the general range code
+ * produces the error.
  */
 export function readOneRecord(key: Uint8Array, source: RecordSource): KvRange | null {
   const { cache, view, deletions, revision, resultBytesMax } = source;

@@ -10,7 +10,7 @@ import {
 } from "./range.ts";
 import type { StoreView, StoreViews } from "./store-views.ts";
 
-/** See `KvStateMachine.openRange`. */
+/** Opens a range of any size for reading in pages. See `KvStateMachine.openRange`. */
 export async function openRange(
   request: KvRangeRequest,
   dependencies: {
@@ -24,7 +24,8 @@ export async function openRange(
   try {
     const source = sourceOf(view);
     const isWhole = request.limit <= 0 && !hasBounds(request);
-    // Counting may take as long as reading. One key is enough to find what is wrong.
+    // If all records will be read anyway, do not count them first, which may take as long as
+    // reading. A request for one key is enough to detect an invalid request.
     const asked = isWhole ? { ...request, rangeEnd: new Uint8Array(0) } : request;
     const steps = rangeSteps({ ...asked, countOnly: true }, source);
     const counted = await views.finishInTurns(steps, signal);

@@ -12,14 +12,14 @@ import { decodeHead, decodeRecord, toKvRecord } from "../rows/stored-record.ts";
 import type { LatestRecords } from "./latest-records.ts";
 import { type Order, placeIn, sortSteps } from "./sort-steps.ts";
 
-/** A range of any size, on one state of the store. */
+/** A range of any size that is read in pages, all from the same state of the store. */
 export interface OpenRange {
   readonly revision: number;
   /** The number of all keys in the range, as in `KvRange`; null if `pages` returns all of them. */
   readonly count: number | null;
-  /** Reads the records, at most `limit` of them; 0: all. It may be called again. */
+  /** Reads at most `limit` records, or all if `limit` is 0. It may be called more than once. */
   pages(limit: number): AsyncIterable<readonly KvRecord[]>;
-  /** The same records without their values, which takes much less time if these are long. */
+  /** Like `pages`, but without the values, which is much faster if the values are long. */
   heads(limit: number): AsyncIterable<readonly KvHead[]>;
   close(): void;
 }
@@ -29,11 +29,14 @@ export interface KvHead extends Pick<KvRecord, "key"> {
   readonly modRevision: number;
   readonly version: number;
   readonly lease: LeaseId;
-  /** Of the value in the response, which is empty if only keys were requested. */
+  /** The length of the value in the response. It is 0 if only keys were requested. */
   readonly valueBytes: number;
 }
 
-/** How many pages, and how much memory, a part of a long range may take. One page may be larger. */
+/**
+ * The pages of a long range are combined into parts of up to this many pages, or of the size below.
+ * A single page may exceed that size.
+ */
 const JOINED_PAGES_MAX = 4;
 const JOINED_BYTES: number = 512 * 1024;
 /** Memory of a record in a response besides its key and value: several heap objects. */
@@ -44,30 +47,38 @@ export const RECORD_OVERHEAD_BYTES = 400;
  */
 const KEPT_SLACK = 256;
 
-/** The size of a range is estimated from so many records, unless it has too few to be worth it. */
+/**
+ * The size of a range is estimated from this many records. A range with fewer than
+ * ESTIMATED_KEYS_MIN keys is not sampled.
+ */
 const SAMPLED_KEYS = 8;
 const ESTIMATED_KEYS_MIN = 128;
 
 const EMPTY = new Uint8Array(0);
 
-/** What a range does with a key. At an older revision, counting a key may require reading it. */
+/**
+ * How a range used a key, for charging it to a transaction's limits. Counting at an older revision
+ * is a separate case, because it may require reading the key.
+ */
 export type KeyUse = "read" | "counted" | "countedInPast";
 
 export interface RangeSource {
   readonly latest: LatestRecords;
-  /** Called only when an older revision is read. */
+  /** Returns the source for reading older revisions. It is called only when one is read. */
   readonly past: () => CountedRecords;
   /** The store's revision, to which `latest` belongs. */
   readonly revision: number;
-  /** Lower revisions cannot be read any more. */
+  /** The compacted revision. Lower revisions cannot be read any more. */
   readonly compactedRevision: number;
   readonly resultBytesMax: number;
   /**
-   * Called with the number of keys that were read, then with the number of others that were
-   * counted. Returns false if over budget.
+   * Charges keys to the caller's budget, and returns false if that is exceeded. It is called for
+   * the keys that were read, and then for those that were only counted.
    */
   readonly charge?: (keys: number, use: KeyUse) => boolean;
-  /** Counting may stop beyond this number, because `charge` refuses so many. */
+  /**
+   * Returns the most keys that `charge` would still accept. Counting may stop beyond that number.
+   */
   readonly countedMax?: (use: KeyUse) => number;
 }
 
@@ -122,7 +133,7 @@ export function* rangeSteps(
   return { kind: "range", revision: current, ...(yield* collector.finish(uncollected)) };
 }
 
-/** True if the request limits the revisions of the records. */
+/** True if the request filters the records by their mod or create revision. */
 export function hasBounds(request: KvRangeRequest): boolean {
   return (
     request.minModRevision !== 0 ||
@@ -133,8 +144,8 @@ export function hasBounds(request: KvRangeRequest): boolean {
 }
 
 /**
- * True if the records of a range probably take more than `bytesMax`: by their number, as far as it
- * is known already, and by the size of the first few.
+ * Estimates whether the records of a range take more than `bytesMax`, from the number of keys that
+ * are counted already and the size of the first few records.
  */
 export function isProbablyLong(
   request: KvRangeRequest,
@@ -152,12 +163,12 @@ export function isProbablyLong(
   return keys * (RECORD_OVERHEAD_BYTES + valueBytes / SAMPLED_KEYS) > bytesMax;
 }
 
-/** True if the records come in the order of their keys, so that none has to wait for others. */
+/** True if the result is in ascending key order, so that it can be streamed without sorting. */
 export function isInKeyOrder(request: KvRangeRequest): boolean {
   return orderOf(request) === null;
 }
 
-/** The records of a range in the order of their keys, in pages. Some may be empty. */
+/** Returns the records of a range in key order, in pages. Some pages may be empty. */
 export function recordPages(
   request: KvRangeRequest,
   source: RangeSource,
@@ -168,7 +179,7 @@ export function recordPages(
   });
 }
 
-/** The same records without their values. */
+/** Like `recordPages`, but returns the records without their values. */
 export function headPages(
   request: KvRangeRequest,
   source: RangeSource,
@@ -184,7 +195,10 @@ export function headPages(
   });
 }
 
-/** Joins pages of short records, because each one that is returned costs an answer and a pause. */
+/**
+ * Decodes the records, and applies the request's filters and limit. Short pages are combined,
+ * because each page that is yielded costs a response and a pause.
+ */
 function* matching<Item extends Pick<KvRecord, "modRevision" | "createRevision">>(
   pages: Iterable<readonly LocatedRecord[]>,
   request: KvRangeRequest,
@@ -264,20 +278,20 @@ function* locate(
 class RangeCollector {
   readonly #request: KvRangeRequest;
   readonly #bytesMax: number;
-  /** Null: in key order. */
+  /** The sort order of the result; null for ascending key order. */
   readonly #order: Order<KvRecord> | null;
-  /** Infinity: no limit. */
+  /** The maximum number of records in the result; Infinity if the request has no limit. */
   readonly #limit: number;
   /**
-   * Without an order or a bound, etcd reads only one record more than the limit. So a sort target
-   * without an order sorts only these.
+   * The most records to fetch. Without a sort order or a revision filter, etcd fetches only one
+   * record more than the limit, so a sort target without an order sorts only those records.
    */
   readonly #fetchedMax: number;
   readonly #isCopied: boolean;
   #count = 0;
   #matched = 0;
   #kept: KvRecord[] = [];
-  /** So many of the kept records are in order. */
+  /** How many of the first records in `#kept` are already sorted. */
   #sortedCount = 0;
   #keptBytes = 0;
 
@@ -309,8 +323,9 @@ class RangeCollector {
   }
 
   /**
-   * Adds records until no further one is needed, and returns how many. That must not depend on
-   * pages, which differ between members, because a transaction pays for these records.
+   * Adds records from a page until the result is complete, and returns how many it added. A
+   * transaction is charged for these records, so the total must not depend on page boundaries,
+   * which differ between members.
    */
   add(page: readonly LocatedRecord[]): number {
     let added = 0;
@@ -350,7 +365,7 @@ class RangeCollector {
     }
   }
 
-  /** To be called after each page. */
+  /** Drops the kept records that can no longer be in the result. Call it after each page. */
   *dropUnneeded(): Generator<void, void, void> {
     if (this.#kept.length > 2 * this.#limit + KEPT_SLACK) {
       yield* this.#sort();
@@ -358,7 +373,9 @@ class RangeCollector {
     }
   }
 
-  /** `uncollected` keys of the range were counted without being added. */
+  /**
+   * Returns the final result. `uncollected` is the number of keys that were counted but not added.
+   */
   *finish(uncollected: number): Generator<
     void,
     {
@@ -384,8 +401,9 @@ class RangeCollector {
   }
 
   /**
-   * Without a pause, because whether a range is too large must not depend on pages. At the limit,
-   * each record comes here, so a single new one is only put in its place.
+   * Sorts the kept records without pausing, because whether a range is too large must not depend on
+   * page boundaries. At the size limit this runs for every record, so a single new record is
+   * inserted by binary search.
    */
   #sortNow(): void {
     const kept = this.#kept;
@@ -402,7 +420,7 @@ class RangeCollector {
     this.#sortedCount = kept.length;
   }
 
-  /** Drops the records beyond the limit, once the others are in order. */
+  /** Drops the records beyond the limit. The kept records must be sorted first. */
   #cut(): void {
     for (const dropped of this.#kept.splice(this.#limit)) {
       this.#keptBytes -= recordBytes(dropped);
@@ -430,8 +448,8 @@ function isWithinBounds(
 }
 
 /**
- * Without an order, a sort target other than the key is sorted in ascending order. Equal records
- * stay in key order in any case.
+ * Returns the comparison function for a request, or null for ascending key order. A sort target
+ * without a sort order is sorted in ascending order. Equal records always stay in key order.
  */
 function orderOf({ sortOrder, sortTarget }: KvRangeRequest): Order<KvRecord> | null {
   if (sortTarget === "key" && sortOrder !== "descend") {

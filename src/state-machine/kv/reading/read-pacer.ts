@@ -1,15 +1,20 @@
-/** A step may yield what the next one has to wait for. */
+/**
+ * A read as a generator of short steps. A step may yield a promise that the next step must wait
+ * for.
+ */
 export type ReadSteps<Answer> = Generator<Promise<void> | void, Answer, void>;
 
-/** Steps that one read may take at first without a pause. A short list needs no more. */
+/**
+ * The first steps of a read, up to this number, run without a pause. A short list needs no more.
+ */
 const STEPS_AT_FIRST = 4;
-/** The same limit for all reads together, in one turn of the event loop. */
+/** How many pauses all reads together may skip in one iteration of the event loop. */
 const STEPS_PER_TURN = 32;
 
 /**
- * Divides long reads into steps, so that they do not block other work. All paused reads continue
- * together, so that their responses share one write to each client. A short list does not pause at
- * all.
+ * Runs long reads step by step, and yields to the event loop in between, so that they do not block
+ * other work. All paused reads resume together, so that their responses share one write to each
+ * client. A short list does not pause at all.
  */
 export class ReadPacer {
   readonly #yieldToIo: () => Promise<void>;
@@ -20,7 +25,10 @@ export class ReadPacer {
     this.#yieldToIo = dependencies.yieldToIo;
   }
 
-  /** `check` is called after each pause, and may end the read by an exception. */
+  /**
+   * Runs a read to its end and returns its result. `check` is called after each pause, and may
+   * throw to abort the read.
+   */
   async finish<Answer>(steps: ReadSteps<Answer>, check: () => void): Promise<Answer> {
     for (let taken = 1; ; taken += 1) {
       const step = steps.next();

@@ -13,20 +13,20 @@ import { recordSize } from "../rows/stored-record.ts";
 import { type LatestRecords, storedRecords } from "./latest-records.ts";
 import type { RecordCache } from "./record-cache.ts";
 
-/** A larger block is not worth reading for a list that may need only a part of it. */
+/** A block larger than this is not cached, because the list may need only a part of it. */
 const BLOCK_BYTES_MAX: number = 4 * 1024 * 1024;
 
 export interface RecentRecordsSource extends CountedRecords {
   readonly cache: RecordCache;
-  /** False once the cache belongs to a later state than the view. */
+  /** Returns false once the cache has moved on to a later state than the view. */
   readonly isCurrent: () => boolean;
 }
 
 type RecordPages<Result> = Generator<readonly LocatedRecord[], Result, void>;
 
 /**
- * Like `storedRecords`, but a range that is listed again and again comes from memory. There, a
- * record takes a fraction of the time that the store needs for a row.
+ * Like `storedRecords`, but serves ranges that are listed repeatedly from memory, which takes a
+ * fraction of the time of reading their rows from the store.
  */
 export function recentRecords(source: RecentRecordsSource): LatestRecords {
   const stored = storedRecords(source);
@@ -60,7 +60,7 @@ function* listRecords(
     const part: StringBounds = { start, end: next ?? end };
     const block = keys === null ? counts.requestBlock(start) : null;
     if (block !== null) {
-      // Then the same part is listed, with the keys that are known now.
+      // Cache the block, and then list the same part again with its keys now known.
       yield* readBlock(block, source);
       continue;
     }
@@ -79,8 +79,9 @@ function* listRecords(
 }
 
 /**
- * Lists the records of all `keys` of a part: from the cache up to the first key that it lacks, or
- * from the store if it lacks the very first. Returns where to continue; null: after the part.
+ * Lists the records of `keys`, which make up `part`. They come from the cache up to the first miss,
+ * or from the store if the very first key misses. Returns the key at which to continue, or null if
+ * the part is complete.
  */
 function* listKeys(
   keys: readonly string[],
@@ -101,8 +102,8 @@ function* listKeys(
 }
 
 /**
- * Reads a block to keep its keys and records. The pages that it yields are empty, because the list
- * may need only a part of the block: they only let the caller pause.
+ * Reads a block to cache its keys and records. It yields only empty pages, which let the caller
+ * pause, because the list itself may need only a part of the block.
  */
 function* readBlock(block: KeyBounds, source: RecentRecordsSource): RecordPages<void> {
   const pages: (readonly LocatedRecord[])[] = [];

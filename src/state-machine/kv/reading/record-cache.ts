@@ -4,19 +4,24 @@ import { PAGE_BYTES_MAX } from "../rows/pages.ts";
 import type { LocatedRecord } from "../rows/records-at.ts";
 import { isReference, referenceTo } from "../rows/stored-record.ts";
 
-/** The table of a generation has one slot for this many bytes of entries. */
+/** A cache generation's hash table has one slot for this many bytes of entries. */
 const BYTES_PER_SLOT = 64;
-/** Share of the slots that are used at most, so that most keys are found in their first slot. */
+/**
+ * The maximum load factor of the hash table. It is low, so that most keys are in their first slot.
+ */
 const LOAD_MAX = 1 / 2;
-/** Keys with the same hash are in neighbouring slots. If there are more, a generation is full. */
+/**
+ * The limit for linear probing. If a key finds no slot in this many tries, the generation is full.
+ */
 const PROBES_MAX = 32;
 /** Each entry starts with the lengths of its key and record. */
 const HEADER_BYTES = 8;
 /**
- * A larger record is not kept when it is only read: it would displace many that are written often.
+ * A record that was only read is not cached if it is larger than this, because it would evict many
+ * records that are written often.
  */
 const READ_BYTES_MAX: number = 16 * 1024;
-/** Replaces the length of a deleted record. */
+/** This value in an entry's record length marks the entry as deleted. */
 const DELETED = 0xffff_ffff;
 
 /**
@@ -32,7 +37,9 @@ const DELETED = 0xffff_ffff;
  */
 export class RecordCache {
   #young: Generation;
-  /** An entry counts only if the young generation does not have its key. */
+  /**
+   * The previous generation. Its entries are valid only for keys that the young one does not have.
+   */
   #old: Generation;
 
   constructor(options: { readonly bytesMax: number }) {
@@ -40,14 +47,14 @@ export class RecordCache {
     this.#old = new Generation(options.bytesMax / 2);
   }
 
-  /** The record is a copy. */
+  /** Returns a copy of the key's cached record; null if it is not cached. */
   get(key: string): Uint8Array | null {
     return this.#copy(key, key.length);
   }
 
   /**
-   * The records of the first keys, up to one that has no entry or only a reference, and no more
-   * than a page. They are copies.
+   * Returns copies of the cached records of `keys`, at most about a page. It stops at the first key
+   * that is not cached, or is cached only as a reference.
    */
   rows(keys: readonly string[]): readonly LocatedRecord[] {
     const rows: LocatedRecord[] = [];
@@ -67,14 +74,16 @@ export class RecordCache {
     return rows;
   }
 
-  /** The bytes of key and record after the first `skipped`; null if there is no entry. */
+  /**
+   * Copies an entry's key and record, without the first `skipped` bytes; null if it is not cached.
+   */
   #copy(key: string, skipped: number): Buffer | null {
     const hash = hashOf(key);
     const found = this.#young.copy(key, hash, skipped);
     return found === undefined ? (this.#old.copy(key, hash, skipped) ?? null) : found;
   }
 
-  /** Keeps a record that was read, not written. */
+  /** Caches a record that was read instead of written, unless it is too large. */
   keep(key: string, record: Uint8Array): void {
     const kept = cachedForm(record);
     if (kept.length <= READ_BYTES_MAX) {
@@ -108,20 +117,23 @@ export class RecordCache {
 }
 
 /**
- * Of a large record only the reference: the next write needs no more, a read finds the value by it,
- * and the value would displace the references of a hundred others.
+ * Returns the form in which a record is cached. A large record is reduced to its reference: the
+ * next write needs no more, a read finds the value through it, and the value would evict the
+ * references of a hundred other records.
  */
 export function cachedForm(record: Uint8Array): Uint8Array {
   return record.length < LARGE_VALUE_BYTES ? record : referenceTo(record);
 }
 
-/** Consecutive entries, and a hash table of their offsets. */
+/**
+ * One generation of the cache: a buffer of consecutive entries, and a hash table of their offsets.
+ */
 class Generation {
   readonly #entriesBytes: number;
   readonly #slotsCount: number;
-  /** Both are allocated for the first entry. */
+  /** The buffer of entries. It and `#slots` are allocated when the first entry is added. */
   #entries: Buffer | null = null;
-  /** Where an entry begins, plus 1; 0: none. */
+  /** The hash table. Each slot holds the offset of an entry plus 1, or 0 if it is free. */
   #slots = new Uint32Array(0);
   #usedBytes = 0;
   #usedSlots = 0;
@@ -132,14 +144,14 @@ class Generation {
     this.#entriesBytes = Math.floor(bytesMax) - this.#slotsCount * Uint32Array.BYTES_PER_ELEMENT;
   }
 
-  /** True if an empty generation has space for it. */
+  /** True if the entry would fit into an empty generation. */
   fits(key: string, record: Uint8Array): boolean {
     return this.#slotsCount > 0 && entryBytes(key, record) <= this.#entriesBytes;
   }
 
   /**
-   * The bytes of key and record after the first `skipped`. Undefined: there is no entry; null: the
-   * record was deleted.
+   * Copies an entry's key and record, without the first `skipped` bytes. Returns undefined if the
+   * key has no entry, and null if its entry is marked as deleted.
    */
   copy(key: string, hash: number, skipped: number): Buffer | null | undefined {
     const entries = this.#entries;
@@ -157,7 +169,7 @@ class Generation {
     return copy;
   }
 
-  /** False if there is no space for it. */
+  /** Adds or replaces an entry. Returns false if the generation has no space for it. */
   set(key: string, hash: number, record: Uint8Array): boolean {
     this.#entries ??= this.#allocate();
     const entries = this.#entries;
@@ -203,7 +215,7 @@ class Generation {
     return Buffer.allocUnsafeSlow(this.#entriesBytes);
   }
 
-  /** Where the entry of a slot begins; -1 if there is none. */
+  /** Returns the offset of a slot's entry; -1 if the slot is free or does not exist. */
   #placeIn(slot: number): number {
     return (this.#slots[slot] ?? 0) - 1;
   }

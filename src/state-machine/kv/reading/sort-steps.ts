@@ -1,4 +1,4 @@
-/** Items that one step sorts or merges. */
+/** The number of items that are sorted or merged between two pauses. */
 const STEP_ITEMS = 4096;
 
 export type Order<Item> = (left: Item, right: Item) => number;
@@ -25,7 +25,7 @@ export function* sortSteps<Item>(
   return runs[0] ?? [];
 }
 
-/** Of equal items, those of `left` come first. */
+/** Merges two sorted lists, with pauses. If items are equal, those of `left` come first. */
 function* mergeSteps<Item>(
   left: readonly Item[],
   right: readonly Item[],
@@ -50,7 +50,7 @@ function* mergeSteps<Item>(
   return merged.concat(right.slice(fromRight));
 }
 
-/** The place of an item in a sorted list, after those that are equal. */
+/** Returns the index at which to insert an item into a sorted list, after any equal items. */
 export function placeIn<Item>(sorted: readonly Item[], item: Item, order: Order<Item>): number {
   let low = 0;
   let high = sorted.length;

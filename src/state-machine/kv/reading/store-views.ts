@@ -7,15 +7,18 @@ import { type ReadSteps, ReadPacer } from "./read-pacer.ts";
 
 export type StoreView = KeyValueView & { readonly appliedIndex: LogIndex };
 
-/** The views of a machine's store, and the reads that pause between their pages. */
+/**
+ * Opens and tracks the views of a state machine's store, and runs the reads that pause between
+ * pages.
+ */
 export class StoreViews {
   readonly #store: StateStore;
   readonly #yieldToIo: () => Promise<void>;
   readonly #pacer: ReadPacer;
-  /** Those that outlast a call. */
+  /** The long-lived views from `keep`, which `close` has to close. */
   readonly #kept = new NumberMap<StoreView>();
   #isClosed = false;
-  /** Resolves when the last one of those that wait in line may go on. */
+  /** The end of the queue of `inLine` reads. It resolves when the last queued read may continue. */
   #line: Promise<void> = Promise.resolve();
 
   constructor(dependencies: {
@@ -28,7 +31,7 @@ export class StoreViews {
   }
 
   /**
-   * The caller must close it before anything else can run.
+   * Opens a view of the store. The caller must close it synchronously, before any await.
    *
    * @throws StateMachineError CLOSED.
    */
@@ -37,7 +40,10 @@ export class StoreViews {
     return this.#store.view();
   }
 
-  /** A view for as long as the caller needs it. `close` closes it, too; reads from it then fail. */
+  /**
+   * Opens a view that stays open until `release` is called. Closing this object also closes the
+   * view, and reads from it then fail.
+   */
   keep(): { readonly view: StoreView; readonly release: () => void } {
     const view = this.open();
     const key = this.#kept.nextKey();
@@ -67,7 +73,7 @@ export class StoreViews {
     }
   }
 
-  /** The same for steps that read from a kept view. */
+  /** Like `readInTurns`, for steps that read from a view that the caller got from `keep`. */
   async finishInTurns<Answer>(steps: ReadSteps<Answer>, signal: AbortSignal): Promise<Answer> {
     return await this.#pacer.finish(steps, () => {
       signal.throwIfAborted();
@@ -76,8 +82,9 @@ export class StoreViews {
   }
 
   /**
-   * Returns pages as they are read. However many such reads there are, all of them together read
-   * only one page before other work can run. Making a page must not look at values.
+   * Yields pages as they are read. All such reads share one queue, so together they read only one
+   * page before other work can run. `pages` must not access values, because large values are loaded
+   * only after a page is built.
    *
    * @throws StateMachineError CLOSED.
    */

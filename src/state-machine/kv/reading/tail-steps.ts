@@ -3,13 +3,16 @@ import type { KvRangeRequest } from "../commands/query.ts";
 import { hasBounds, isInKeyOrder } from "./range.ts";
 import type { ReadSteps } from "./read-pacer.ts";
 
-/** The steps of a range, with pauses for values that are not in memory. */
+/**
+ * Wraps the steps of a range, so that large values ("tails") are read from disk asynchronously
+ * between the steps instead of blocking them.
+ */
 export function* withTailsLater<Answer>(
   steps: Generator<void, Answer, void>,
   { request, view }: { readonly request: KvRangeRequest; readonly view: KeyValueView },
 ): ReadSteps<Answer> {
   const areNeeded = !request.countOnly && (!request.keysOnly || request.sortTarget === "value");
-  // Such a range compares or copies the values while it collects them.
+  // A filtered or sorted range compares or copies values as it collects them, so it cannot wait.
   if (areNeeded && (hasBounds(request) || !isInKeyOrder(request))) {
     return yield* steps;
   }

@@ -5,12 +5,16 @@ import { keyAfter, type KeyBounds, toStringBounds } from "../rows/key-bounds.ts"
 import { type PastRecords, recordsAt } from "../rows/records-at.ts";
 import { decodeHead } from "../rows/stored-record.ts";
 
-/** About a thousand keys. The changes of more are not looked for, since it blocks the member. */
+/**
+ * The search for changes gives up after this many pages (about a thousand keys), because it blocks
+ * the member.
+ */
 const PAGES_MAX = 16;
 
 /**
- * True if certainly no key within `bounds` was put or deleted from `revision` up to the compacted
- * one. A put is still visible in the record at the compacted revision, unless the key was deleted.
+ * Returns true only if it is certain that no key within `bounds` was put or deleted between
+ * `revision` and the compacted revision. A put shows in the key's record at the compacted revision,
+ * unless the key was deleted afterwards.
  */
 export function areUnchanged(
   state: PastRecords & {

@@ -18,7 +18,7 @@ const CHANGE_DELETE = 2;
 /** The position of a change among all changes. */
 export interface ChangePosition {
   readonly revision: number;
-  /** Its number within the revision. */
+  /** The change's sequence number within its revision, from 0. */
   readonly sub: number;
 }
 
@@ -28,11 +28,14 @@ export interface Change extends ChangePosition {
   readonly key: Uint8Array;
 }
 
-/** What the row of a change has besides the change. */
+/** A decoded row of the CHANGES table: the change, and where its old and new records are stored. */
 export interface ChangeRow extends Change {
   /** The record that a put has written, if it is stored here. */
   readonly record: Uint8Array | null;
-  /** The change whose row has the replaced record; null if there is none, or it is in HISTORY. */
+  /**
+   * The position of the change whose row holds the record that this change replaced; null if there
+   * was no such record, or if it is stored in the HISTORY table.
+   */
   readonly replaced: ChangePosition | null;
   /** False if HISTORY has no row for this change. */
   readonly hasHistory: boolean;
@@ -62,7 +65,7 @@ export function changeValue(kind: "put" | "delete", key: Uint8Array): Buffer {
   return value;
 }
 
-/** The value of a row with the record of a put, or of the deletion of such a record. */
+/** Encodes the value of a CHANGES row in the `RECORD_IN_CHANGE` layout, for a put or a deletion. */
 export function changeRowValue(
   change: Pick<ChangeRow, "key" | "record" | "replaced" | "hasHistory">,
 ): Buffer {
@@ -84,7 +87,7 @@ export function changeRowValue(
 }
 
 /**
- * The key and the record are views of the row's memory.
+ * Decodes a CHANGES row. The key and the record are views of the row's memory.
  *
  * @throws StateMachineError NEWER_FORMAT or CORRUPT_ROW.
  */

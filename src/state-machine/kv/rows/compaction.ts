@@ -10,7 +10,10 @@ import { KV_ROW_FORMAT_FIRST, rowReader } from "./layout.ts";
  * that only such reads needed.
  */
 export interface Compaction {
-  /** -1 if there was no compaction, as in etcd, so that revision 0 can be compacted once. */
+  /**
+   * The compacted revision. As in etcd, it is -1 before the first compaction, so that revision 0
+   * can be compacted once.
+   */
   readonly revision: number;
   /** The next change to sweep. */
   readonly next: ChangePosition;
@@ -37,7 +40,7 @@ export function whyNotCompact(
     : null;
 }
 
-/** True if no row is left that only reads below the compacted revision need. */
+/** True if sweeps have removed all rows that only reads below the compacted revision needed. */
 export function isSwept({ revision, next }: Compaction): boolean {
   return next.revision > revision;
 }

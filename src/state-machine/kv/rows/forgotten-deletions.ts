@@ -6,18 +6,21 @@ import type { Compaction } from "./compaction.ts";
 import type { StringBounds } from "./key-bounds.ts";
 import { corruptRow } from "./layout.ts";
 
-/** As many as a byte has values. So there is always a group to shorten that keeps a byte. */
+/**
+ * The most prefixes of deleted keys that are remembered. It equals the number of byte values, so
+ * merging prefixes never has to shorten one to nothing.
+ */
 export const GROUPS_MAX = 256;
-/** The rest of a longer key is not remembered. */
+/** Only this many bytes of a deleted key are remembered. */
 const PREFIX_BYTES_MAX = 128;
 
-/** A later release may write more. Then this one knows nothing. */
+/** The format of the stored row. If a later release wrote another format, the row is ignored. */
 const FORMAT = 1;
 
 /**
- * No change has revision 0. Rows of changes before the next one to sweep are in no snapshot or
- * hash, also in the releases that know only this layout of changes. So each member can have a row
- * of its own here.
+ * The key of the row that stores the forgotten deletions. It is that of a change at revision 0,
+ * which no real change has. Change rows before the next one to sweep are left out of snapshots and
+ * hashes, even by releases that do not know this row, so its content may differ between members.
  */
 const ROW_KEY: Uint8Array = changeKey({ revision: 0, sub: 0 });
 const NO_BYTES = new Uint8Array(0);
@@ -30,14 +33,16 @@ export function deletedPrefix(key: Uint8Array): string {
 }
 
 /**
- * The deletions whose rows sweeps have removed, in limited space: only common prefixes of the keys
- * are known, each with its last deletion. It may report a deletion that never was, but misses none.
+ * A summary, in bounded space, of the deletions whose rows sweeps have removed. It keeps only
+ * common prefixes of the deleted keys, each with the revision of its last deletion. It may report a
+ * deletion that never happened, but it misses none.
  *
- * Each member has its own, which is not part of the compared state. It knows nothing of what was
- * swept before it began, as after a snapshot, or while an older release swept.
+ * Each member has its own summary, which is not part of the state that members compare. The summary
+ * does not cover sweeps from before it was started, such as before a snapshot was installed or
+ * while an older release ran.
  */
 export class ForgottenDeletions {
-  /** No deletion up to this revision is known. */
+  /** The summary does not cover deletions up to and including this revision. */
   readonly #unknownThrough: number;
   readonly #prefixes: DeletedPrefixes;
 
@@ -71,7 +76,9 @@ export class ForgottenDeletions {
     return false;
   }
 
-  /** `deleted` are those of the next sweep, which are later. */
+  /**
+   * Returns the summary with the deletions of one more sweep, which are later than all known ones.
+   */
   with(deleted: DeletedPrefixes): ForgottenDeletions {
     return deleted.size === 0
       ? this
@@ -81,7 +88,10 @@ export class ForgottenDeletions {
         );
   }
 
-  /** Only for a state that has swept a change, and has a row of the layout `RECORD_IN_CHANGE`. */
+  /**
+   * Encodes the summary as a row. Store it only after a change has been swept, and only if the
+   * store already uses the layout `RECORD_IN_CHANGE`.
+   */
   toRow({ next }: Compaction): KeyValue {
     const writer = new ByteWriter()
       .byte(FORMAT)
@@ -97,7 +107,7 @@ export class ForgottenDeletions {
   }
 }
 
-/** Null if the row does not have the deletions of all sweeps so far. */
+/** Decodes the stored summary. Returns null if it does not cover all sweeps so far. */
 function decode(
   row: KeyValue,
   { next }: Compaction,
@@ -109,7 +119,7 @@ function decode(
   const revision = reader.varint("the revision of the next change");
   const sub = reader.varint("the number of the next change");
   if (revision !== next.revision || sub !== next.sub) {
-    // An older release has swept since.
+    // An older release, which does not update this row, has swept since the row was written.
     return null;
   }
   const unknownThrough = reader.signedVarint("the last unknown revision");
@@ -121,7 +131,10 @@ function decode(
   return { unknownThrough, prefixes };
 }
 
-/** At most `GROUPS_MAX` prefixes: those with most in common are replaced by what they share. */
+/**
+ * Reduces the prefixes to at most `GROUPS_MAX`, by replacing the most similar ones with their
+ * common prefix.
+ */
 function shortened(prefixes: DeletedPrefixes): DeletedPrefixes {
   if (prefixes.size <= GROUPS_MAX) {
     return prefixes;

@@ -2,14 +2,14 @@ import { compareBytes, fromByteString, toByteString } from "../../bytes.ts";
 
 export interface KeyBounds {
   readonly start: Uint8Array;
-  /** Exclusive; null: no upper bound. */
+  /** The exclusive upper bound; null if there is none. */
   readonly end: Uint8Array | null;
 }
 
-/** The same as byte strings, which are faster to compare with keys in that form. */
+/** Like `KeyBounds`, but as byte strings, which are faster to compare with keys in that form. */
 export interface StringBounds {
   readonly start: string;
-  /** Exclusive; null: no upper bound. */
+  /** The exclusive upper bound; null if there is none. */
   readonly end: string | null;
 }
 
@@ -40,7 +40,9 @@ export function keyAfter(key: Uint8Array): Uint8Array {
   return after;
 }
 
-/** Converts the keys of `range` to bounds. `end` null: no upper bound. */
+/**
+ * Converts etcd's `key` and `rangeEnd` to bounds. `end` is null if the range has no upper bound.
+ */
 export function keyBounds(range: { readonly key: Uint8Array; readonly rangeEnd: Uint8Array }): {
   readonly start: Uint8Array;
   readonly end: Uint8Array | null;

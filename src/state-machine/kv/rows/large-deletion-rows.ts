@@ -18,9 +18,9 @@ export interface EndedLease {
   readonly id: LeaseId;
   readonly number: number;
   readonly revision: number;
-  /** Number of its deletions that are written. */
+  /** How many of the lease's keys have had their deletion written as a change so far. */
   readonly changes: number;
-  /** Sweeps are done with all keys below this one. */
+  /** Sweeps have already handled all of the lease's keys below this key. */
   readonly next: Uint8Array;
 }
 
@@ -28,17 +28,17 @@ export interface EndedLease {
 export interface EndedRange {
   readonly kind: "range";
   readonly revision: number;
-  /** Number of its deletions that are written. */
+  /** How many of the range's keys have had their deletion written as a change so far. */
   readonly changes: number;
-  /** Sweeps raise it: no deleted key below it has a row. */
+  /** The start of the part that remains to be swept. No deleted key below it still has a row. */
   readonly start: Uint8Array;
-  /** Exclusive; null: no upper bound. */
+  /** The exclusive upper bound; null if there is none. */
   readonly end: Uint8Array | null;
 }
 
 /**
- * For every reader, all its keys are deleted since `revision`. Sweeps write the deletion of each
- * key later.
+ * A deletion of more keys than one entry may delete. Readers treat all of its keys as deleted from
+ * `revision` on, and sweeps write the deletion of each key later.
  */
 export type LargeDeletion = EndedLease | EndedRange;
 

@@ -26,7 +26,7 @@ export const LARGE_DELETION_BYTES_MAX: number = 1024 * 1024;
 export class LargeDeletions {
   static readonly NONE: LargeDeletions = new LargeDeletions([]);
 
-  /** In the order of their revisions, of which each has at most one. */
+  /** All large deletions, sorted by revision. Each revision has at most one. */
   readonly all: readonly LargeDeletion[];
   readonly ranges: readonly EndedRange[];
   readonly leases: readonly EndedLease[];
@@ -68,7 +68,9 @@ export class LargeDeletions {
     return this.all.length === 0;
   }
 
-  /** Adds it, or replaces the one of the same revision. */
+  /**
+   * Returns a copy with the deletion added. It replaces an existing deletion of the same revision.
+   */
   with(deletion: LargeDeletion): LargeDeletions {
     return LargeDeletions.#of([...this.#allBut(deletion), deletion]);
   }
@@ -77,7 +79,9 @@ export class LargeDeletions {
     return LargeDeletions.#of(this.#allBut(deletion));
   }
 
-  /** The deletion that has deleted the key of this latest record; null if the key exists. */
+  /**
+   * Returns the large deletion that has deleted the key with this latest record; null if none has.
+   */
   deletionOf(key: Uint8Array, record: Uint8Array): LargeDeletion | null {
     if (this.isEmpty) {
       return null;
@@ -90,7 +94,10 @@ export class LargeDeletions {
     return ended.revision < range.revision ? ended : range;
   }
 
-  /** The end of the record's lease; null if the lease still exists, or has no keys left. */
+  /**
+   * Returns the ended lease that this record was attached to. Returns null if the record has no
+   * lease that ended as a large deletion and is still being swept.
+   */
   endOfLease(record: Uint8Array): EndedLease | null {
     if (this.leases.length === 0) {
       return null;
@@ -100,8 +107,8 @@ export class LargeDeletions {
   }
 
   /**
-   * The first range that was deleted with this record in it; null if there is none. Such records
-   * are not counted, whatever else has deleted them.
+   * Returns the earliest range deletion that covers this record; null if there is none. `KeyCounts`
+   * does not count such records, even if the end of a lease deleted them too.
    */
   rangeOf(key: Uint8Array, record: Uint8Array): EndedRange | null {
     if (!this.ranges.some((range) => isWithin(key, range))) {
@@ -113,7 +120,10 @@ export class LargeDeletions {
     );
   }
 
-  /** True if the latest record of `key` is in a deleted range. It is read only where it matters. */
+  /**
+   * True if a range deletion covers the latest record of `key`. The record is read only if the key
+   * lies within a deleted range.
+   */
   hasRangeWith(key: Uint8Array, view: KeyValueView): boolean {
     if (!this.ranges.some((range) => isWithin(key, range))) {
       return false;

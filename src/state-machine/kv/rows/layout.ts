@@ -65,10 +65,16 @@ export const KV_ROW_FORMAT_FIRST = 1;
  * on, and older programs refuse the store.
  */
 export const RECORD_IN_CHANGE = 2;
-/** A record of the format before, without its value: the newest format that this code reads. */
+/**
+ * The row format of a reference: a `RECORD_IN_CHANGE` record without its value, which points to the
+ * change that has it. This is the newest format that this code reads.
+ */
 export const RECORD_REFERENCE = 3;
 
-/** So many records are read at most to find an older one. */
+/**
+ * The most records that are followed backwards, each to the one it replaced, to find an older
+ * record.
+ */
 export const CHAIN_LENGTH_MAX = 16;
 
 export const TABLE_META = 1;
@@ -119,12 +125,12 @@ export function latestKeyOfString(keyString: string): Buffer {
   return row;
 }
 
-/** The key of a LATEST row, as a view of its memory. */
+/** Extracts the client's key from the key of a LATEST row, without copying. */
 export function keyOfLatest(row: Uint8Array): Uint8Array {
   return row.subarray(1);
 }
 
-/** Converts bounds of keys to bounds in LATEST. */
+/** Converts bounds of clients' keys to bounds of row keys in the LATEST table. */
 export function latestBounds(bounds: {
   readonly start: Uint8Array;
   readonly end: Uint8Array | null;
@@ -176,7 +182,7 @@ export function historyKeyAfter(key: Uint8Array): Uint8Array {
   return row.subarray(0, end + 1);
 }
 
-/** Converts bounds of keys to bounds in HISTORY. */
+/** Converts bounds of clients' keys to bounds of row keys in the HISTORY table. */
 export function historyBounds(bounds: {
   readonly start: Uint8Array;
   readonly end: Uint8Array | null;

@@ -14,13 +14,13 @@ import {
 
 export interface Lease {
   /**
-   * Leases are numbered as they are granted. One that is granted again under the same id has
-   * another number, so that the keys of the two are never mixed up.
+   * The lease's serial number, in the order of grants. A lease that is granted again under the same
+   * id gets a new number, so that the keys of the two leases are never mixed up.
    */
   readonly number: number;
-  /** In seconds. */
+  /** The lease's time to live, in seconds. */
   readonly ttl: number;
-  /** The secret of the tenant to which it belongs. */
+  /** If a tenant owns the lease, this is that tenant's secret. */
   readonly owner?: number;
 }
 
@@ -88,7 +88,7 @@ export function leaseKeyBounds(number: number): {
   return { start: leaseKeyKey(number, none), end: leaseKeyKey(number + 1, none) };
 }
 
-/** The key that belongs to a lease, as a view of the row's memory. */
+/** Extracts the client's key from the key of a LEASE_KEYS row, without copying. */
 export function keyOfLeaseKey(row: Uint8Array): Uint8Array {
   return row.subarray(1 + UINT64_BYTES);
 }

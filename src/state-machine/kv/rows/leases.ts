@@ -12,12 +12,12 @@ import {
 import { scanPages } from "./pages.ts";
 import type { PastRecords } from "./records-at.ts";
 
-/** Learns which leases have changed in the applied state. */
+/** A listener that is told which leases have changed in the applied state. */
 export interface LeaseListener {
-  /** There may have been another lease with this id. */
+  /** Called when a lease was granted. It may replace an earlier lease with the same id. */
   granted(id: LeaseId, lease: Lease): void;
   revoked(id: LeaseId): void;
-  /** The state was replaced by a snapshot. */
+  /** Called when all leases were reloaded, because a snapshot has replaced the state. */
   replaced(): void;
 }
 
@@ -45,7 +45,10 @@ export class LeaseTable {
     return this.#leases;
   }
 
-  /** The leases of each tenant that has some, by its secret. */
+  /**
+   * The ids of the leases that tenants own, by the tenant's secret. Tenants without leases are
+   * absent.
+   */
   get owned(): ReadonlyMap<number, ReadonlySet<LeaseId>> {
     return this.#owned;
   }
@@ -73,7 +76,10 @@ export class LeaseTable {
     }
   }
 
-  /** The changes of a batch that is written; null: revoked. */
+  /**
+   * Applies the lease changes of a batch that has been written. A null lease means that it was
+   * revoked.
+   */
   take({
     changes,
     lastNumber,

@@ -14,7 +14,7 @@ export const PAGE_BYTES_MAX: number = 1024 * 1024;
 export function* scanPages(
   view: KeyValueView,
   bounds: Pick<ScanRange, "start" | "end" | "areHeadsEnough" | "mayShareMemory">,
-  /** How many rows will probably be enough. */
+  /** A hint of how many rows the caller needs. It limits the size of the first page. */
   expected: number = PAGE_ROWS_MAX,
 ): Generator<readonly KeyValue[], void, void> {
   let start = bounds.start;
@@ -42,7 +42,7 @@ export function* scanPages(
   }
 }
 
-/** As a store counts them for `bytesMax`. */
+/** Returns the size of a page in the same way as the store computes it for `bytesMax`. */
 export function rowBytes(page: readonly KeyValue[]): number {
   let bytes = 0;
   for (const row of page) {

@@ -17,15 +17,17 @@ export function latestRecord(view: KeyValueView, key: Uint8Array): Uint8Array | 
   return row === null ? null : recordOf(view, row);
 }
 
-/** The record that a row of LATEST or HISTORY stands for. */
+/**
+ * Returns the whole record of a LATEST or HISTORY row, and follows the row if it is a reference.
+ */
 export function recordOf(view: KeyValueView, row: Uint8Array): Uint8Array {
   const position = isReference(row) ? changeOf(row) : null;
   return position === null ? row : recordIn(changeAt(view, position));
 }
 
 /**
- * Reads the records of all references among `rows` together, up to the size of a page. Returns a
- * function that gives the record of each of these rows; null if sweeps have removed it.
+ * Resolves the references among `rows` in one batched read, up to the size of a page. Returns a
+ * function that gives the whole record of any of these rows, or null if sweeps have removed it.
  */
 export function followTogether(
   view: KeyValueView,
@@ -37,8 +39,8 @@ export function followTogether(
     const position = isReference(row) ? changeOf(row) : null;
     if (position !== null) {
       positions.set(row, position);
-      // The store reads in an order of its own. With a limit, it would skip some of the first rows
-      // and return later ones, and each skipped row would be read alone.
+      // Apply the size limit here, not in the store. The store reads in its own order, so it would
+      // skip some of the first rows, and each skipped row would then be read separately.
       bytes += decodeHead(row).valueBytes;
       if (bytes >= PAGE_BYTES_MAX) {
         break;
@@ -64,7 +66,7 @@ export function followTogether(
   };
 }
 
-/** The record of `key` after `revision`; null if it did not exist then. */
+/** Returns the record that `key` had at `revision`; null if the key did not exist then. */
 export function recordValidAt(
   view: KeyValueView,
   { key, revision }: { readonly key: Uint8Array; readonly revision: number },
@@ -79,8 +81,8 @@ export function recordValidAt(
 }
 
 /**
- * The record of the key after `revision`, from a row of the same key: back through the records that
- * each one has replaced. Null if the key did not exist then.
+ * Returns the record that a key had at `revision`. It starts at a newer record of the key, and
+ * follows each record back to the one that it replaced. Returns null if the key did not exist then.
  */
 export function olderRecord(
   view: KeyValueView,
@@ -111,7 +113,9 @@ export function replacedRecord(view: KeyValueView, change: ChangeRow): Uint8Arra
   return row === null ? null : recordOf(view, row);
 }
 
-/** Like `replacedRecord`, but it reads no large value, so only the result's head is valid. */
+/**
+ * Like `replacedRecord`, but does not read a large value, so only the result's metadata is valid.
+ */
 export function replacedHead(view: KeyValueView, change: ChangeRow): Uint8Array | null {
   if (change.replaced === null && !change.hasHistory) {
     return null;
@@ -128,7 +132,7 @@ export function replacedHead(view: KeyValueView, change: ChangeRow): Uint8Array 
   return recordIn(decodeChange(row));
 }
 
-/** Null if sweeps have removed it. */
+/** Reads the change at a position; null if sweeps have removed it. */
 export function findChange(view: KeyValueView, position: ChangePosition): ChangeRow | null {
   const key = changeKey(position);
   const value = view.get(key);

@@ -20,10 +20,13 @@ export interface LocatedRecord {
   readonly record: Uint8Array;
 }
 
-/** Number of keys in a page when each key needs seeks of its own. */
+/** The number of keys in a page if each key needs its own seeks in the store. */
 export const SOUGHT_PAGE_KEYS = 64;
 
-/** The rows of past revisions, with the large deletions that they do not show yet. */
+/**
+ * What is needed to read past revisions: a view of the rows, and the large deletions that those
+ * rows do not reflect yet.
+ */
 export interface PastRecords {
   readonly view: KeyValueView;
   readonly deletions: LargeDeletions;
@@ -51,7 +54,7 @@ export function* latestRecords(
   }
 }
 
-/** The records that a page of rows stands for, in pages. */
+/** Resolves the references in a page of rows, and yields the whole records in pages. */
 export function* recordsOf(
   view: KeyValueView,
   rows: readonly LocatedRecord[],
@@ -61,7 +64,7 @@ export function* recordsOf(
     return;
   }
   for (let at = 0; at < rows.length; ) {
-    // The rows of references are short, however large the records are.
+    // References are short, so one page of them may resolve to several pages of records.
     const page = firstRecords(view, rows.slice(at));
     yield page;
     at += page.length;
@@ -162,7 +165,7 @@ function addRecord(page: LocatedRecord[], key: Uint8Array, record: Uint8Array | 
   }
 }
 
-/** Null means that there are no more keys, so it comes after every key. */
+/** Compares the next keys of two cursors. Null means that a cursor is exhausted, and sorts last. */
 function compareHeads(left: Uint8Array | null, right: Uint8Array | null): number {
   if (left === null || right === null) {
     return Number(left === null) - Number(right === null);
@@ -170,7 +173,10 @@ function compareHeads(left: Uint8Array | null, right: Uint8Array | null): number
   return compareBytes(left, right);
 }
 
-/** Null if the record was written after `revision`, or deleted by a large deletion before it. */
+/**
+ * Returns the record if it was valid at `revision`. Returns null if it was written later, or if a
+ * large deletion had deleted it by then.
+ */
 function recordIfValid(
   record: Uint8Array | null,
   at: {
@@ -186,7 +192,7 @@ function recordIfValid(
   return deletion === null || deletion.revision > at.revision ? record : null;
 }
 
-/** The rows of the latest records, one by one. */
+/** A cursor over the rows of the latest records, in key order. */
 class LatestCursor {
   readonly #pages: Generator<readonly LocatedRecord[], void, void>;
   #page: readonly LocatedRecord[] = [];
@@ -212,7 +218,10 @@ class LatestCursor {
   }
 }
 
-/** The keys that have a history, one by one. The length of each history does not matter. */
+/**
+ * A cursor over the keys that have HISTORY rows. It seeks from key to key, so the length of a key's
+ * history does not matter.
+ */
 class HistoryCursor {
   readonly #view: KeyValueView;
   readonly #end: Uint8Array;

@@ -11,12 +11,15 @@ export interface StoredRecord {
   readonly modRevision: number;
   readonly createRevision: number;
   readonly version: number;
-  /** 0: none. */
+  /** The id of the key's lease; 0 for none. */
   readonly lease: LeaseId;
   readonly value: Uint8Array;
 }
 
-/** `sub`: the number of the put within its revision, if its row has the record, too; else null. */
+/**
+ * Encodes a record for the store. If the record is also stored in the row of its change, `sub` is
+ * that change's number within the revision. Otherwise it is null.
+ */
 export function encodeRecord(record: StoredRecord, sub: number | null = null): Buffer {
   const { modRevision, createRevision, version, lease, value } = record;
   const size =
@@ -38,7 +41,7 @@ export function encodeRecord(record: StoredRecord, sub: number | null = null): B
 }
 
 /**
- * The value is a view of `bytes`.
+ * Decodes a stored record. Its value is a view of `bytes`, not a copy.
  *
  * @throws StateMachineError NEWER_FORMAT or CORRUPT_ROW.
  */
@@ -57,9 +60,13 @@ export function decodeRecord(bytes: Uint8Array): StoredRecord {
   };
 }
 
-/** A record without its value, of a record or of a reference. */
+/**
+ * The metadata of a record, without its value. It can be decoded from a record or from a reference.
+ */
 export interface RecordHead extends Omit<StoredRecord, "value"> {
-  /** The number of the change whose row has the record; null if no change has it. */
+  /**
+   * The number, within `modRevision`, of the change whose row stores the record; null if none does.
+   */
   readonly sub: number | null;
   readonly valueBytes: number;
 }
@@ -84,7 +91,7 @@ export function isReference(record: Uint8Array): boolean {
   return record[0] === RECORD_REFERENCE;
 }
 
-/** The change whose row has the record; null if none has. */
+/** Returns the position of the change whose row stores this record; null if no change stores it. */
 export function changeOf(record: Uint8Array): ChangePosition | null {
   if (record[0] === KV_ROW_FORMAT_FIRST) {
     return null;
@@ -93,7 +100,10 @@ export function changeOf(record: Uint8Array): ChangePosition | null {
   return sub === null ? null : { revision: modRevision, sub };
 }
 
-/** A record of a change as a reference; any other record as it is. */
+/**
+ * Converts a record that is stored with its change to a reference, which omits the value. Any other
+ * record is returned unchanged.
+ */
 export function referenceTo(record: Uint8Array): Uint8Array {
   if (record[0] !== RECORD_IN_CHANGE) {
     return record;
@@ -107,7 +117,9 @@ export function referenceTo(record: Uint8Array): Uint8Array {
   return reference;
 }
 
-/** The record as the first release stores it, which is the same on all members. */
+/**
+ * Converts a record to the format of the first release, in which it is identical on all members.
+ */
 export function plainRecord(record: Uint8Array): Uint8Array {
   if (record[0] === KV_ROW_FORMAT_FIRST) {
     return record;
@@ -118,7 +130,10 @@ export function plainRecord(record: Uint8Array): Uint8Array {
   return plain;
 }
 
-/** The length of `plainRecord`. Rules about sizes use it, so that all members decide the same. */
+/**
+ * Returns the length that `plainRecord` would have. Size limits use this length, so that all
+ * members decide alike whichever layout they store.
+ */
 export function recordSize(record: Uint8Array): number {
   if (record[0] === KV_ROW_FORMAT_FIRST) {
     return record.length;
@@ -130,7 +145,8 @@ export function recordSize(record: Uint8Array): number {
 
 export function toKvRecord(key: Uint8Array, stored: StoredRecord): KvRecord {
   const { value, createRevision, modRevision, version, lease } = stored;
-  // Not by a spread, which is slower: a range creates one for each of its records.
+  // The common case avoids a spread, which is slower, because this runs for every record of a
+  // range.
   return typeof lease === "number"
     ? { key, value, createRevision, modRevision, version, lease }
     : { key, value, createRevision, modRevision, version, ...leaseFields(lease) };

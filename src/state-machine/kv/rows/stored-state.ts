@@ -23,13 +23,19 @@ export function storedCompaction(view: KeyValueView): Compaction {
   return row === null ? NO_COMPACTION : decodeCompaction(row);
 }
 
-/** True if changes may have records: see `RECORD_IN_CHANGE`. */
+/**
+ * True if the store uses the layout that stores each value once, in the row of its change. See
+ * `RECORD_IN_CHANGE`.
+ */
 export function storesOnce(view: KeyValueView): boolean {
   const row = view.get(REVISION_KEY);
   return row !== null && row[0] !== KV_ROW_FORMAT_FIRST;
 }
 
-/** `format`: the newest one that the rows of records and changes may have. */
+/**
+ * Encodes the row of the current revision. `format` is the newest format that the store's rows of
+ * records and changes may have.
+ */
 export function encodeRevision(revision: number, format: number = KV_ROW_FORMAT_FIRST): Buffer {
   const bytes = Buffer.allocUnsafe(1 + varintBytes(revision));
   bytes[0] = format;

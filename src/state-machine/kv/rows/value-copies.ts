@@ -22,9 +22,10 @@ export interface ValueVersion {
 }
 
 /**
- * The version whose value is the tail of a split row. The row's `value` is its head.
+ * Returns the key and revision of the large value that a row keeps in a value file. `row.value`
+ * holds only the rest of the row.
  *
- * @throws StateMachineError CORRUPT_ROW if no such row has a value.
+ * @throws StateMachineError CORRUPT_ROW if the row's table never refers to value files.
  */
 export function versionOfRow(row: KeyValue): ValueVersion {
   switch (row.key[0]) {

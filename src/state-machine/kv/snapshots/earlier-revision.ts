@@ -29,13 +29,16 @@ import { decodeLease, LEASE_KEY_VALUE, leaseKeyKey } from "../rows/lease-rows.ts
 import { decodeRecord } from "../rows/stored-record.ts";
 import { encodeRevision } from "../rows/stored-state.ts";
 
-/** What has to be known of a state before its rows can be taken back. */
+/**
+ * Collects, in a first pass over a snapshot, the facts that are needed to rewind it to an earlier
+ * revision. It stores no rows.
+ */
 export class StateOutline implements StateStage {
-  /** Numbers of the leases that exist. */
+  /** The serial numbers of the existing leases, by lease id. */
   readonly leases: Map<LeaseId, number> = new Map();
-  /** Leases with keys that still have rows. */
+  /** The leases that have ended but whose keys are not all swept yet. */
   readonly endedLeases: EndedLease[] = [];
-  /** -1: there was no compaction. */
+  /** The compacted revision; -1 if there was no compaction. */
   compactedRevision = -1;
 
   write(writes: readonly KeyValueWrite[]): Promise<void> {
@@ -60,9 +63,9 @@ export class StateOutline implements StateStage {
 }
 
 /**
- * A stage for a restored state that ends at an earlier revision. Each record says since when it is
- * valid, and that of the history until when. So each row alone tells what becomes of it, in any
- * order. Leases that have ended since do not come back; their keys do.
+ * Wraps a stage, and rewinds the restored rows to an earlier revision. Each record says from which
+ * revision it is valid, and a HISTORY row also says until which. So each row can be rewound on its
+ * own, in any order. Leases that have ended since are not restored, but their keys are.
  */
 export class EarlierRevisionStage implements StateStage {
   readonly #stage: StateStage;
@@ -98,7 +101,7 @@ export class EarlierRevisionStage implements StateStage {
         return decodeEndedRange(row).revision <= revision ? [row] : [];
       case TABLE_AUTH:
         return [{ ...row, value: authValueAt(row, revision) }];
-      // They follow from the latest records.
+      // These rows are dropped, and rebuilt from the records that become the latest.
       case TABLE_LEASE_KEYS:
         return [];
       default:
@@ -108,7 +111,10 @@ export class EarlierRevisionStage implements StateStage {
     }
   }
 
-  /** The rows of a record that was the latest one of its key, if it existed already. */
+  /**
+   * Returns the rows that make a record the latest one of its key, or none if the record was
+   * written after the target revision.
+   */
   #latest(key: Uint8Array, value: Uint8Array): readonly KeyValueWrite[] {
     const { modRevision, lease } = decodeRecord(value);
     if (modRevision > this.#revision) {

@@ -12,7 +12,7 @@ import type { PastEvent } from "./imported-history.ts";
  */
 export function* exportedHistory(
   past: PastRecords,
-  /** -1: there was no compaction. */
+  /** `compactedRevision` is -1 if there was no compaction. */
   { compactedRevision }: { readonly compactedRevision: number },
 ): Generator<PastEvent, void, void> {
   for (const position of compactedChanges(past, compactedRevision)) {
@@ -33,7 +33,10 @@ export function* exportedHistory(
 
 type Position = Pick<Change, "revision" | "sub" | "key">;
 
-/** A record does not have the number of its change within the revision, so it gets a new one. */
+/**
+ * Returns positions for the records that were current at the compacted revision. A record need not
+ * know the number of its change within the revision, so the records are renumbered.
+ */
 function compactedChanges(past: PastRecords, revision: number): readonly Position[] {
   if (revision < 0) {
     return [];

@@ -21,29 +21,35 @@ import {
 import { encodeRecord, type StoredRecord } from "../rows/stored-record.ts";
 import { encodeRevision } from "../rows/stored-state.ts";
 
-/** What happened to one key, as another store of the same kind keeps it. */
+/**
+ * A put or deletion of one key, in the form in which history is exchanged with a store such as
+ * etcd.
+ */
 export interface PastEvent {
   readonly revision: number;
-  /** Its number within the revision. */
+  /** The event's sequence number within its revision. */
   readonly sub: number;
   readonly key: Uint8Array;
-  /** Null: the key was deleted. */
+  /** The record that was put; null if the key was deleted. */
   readonly record: StoredRecord | null;
 }
 
 /**
- * Turns the history of another store into the rows of this one. The newest event must come first:
- * then it is known until when each record was valid, and only one number for each key is kept in
- * memory.
+ * Converts the history of another store into rows of this store. Events must be passed newest
+ * first, so that it is known until when each record was valid, and only one number per key is kept
+ * in memory.
  */
 export class ImportedHistory {
   readonly #compactedRevision: number;
   readonly #leases = new Map<LeaseId, Lease>();
-  /** The revision of the next event of each key. */
+  /**
+   * For each key, the revision of the oldest event so far, which replaced the event that comes
+   * next.
+   */
   readonly #next = new Map<string, number>();
 
   constructor(options: {
-    /** -1: there was no compaction. */
+    /** The compacted revision; -1 if there was no compaction. */
     readonly compactedRevision: number;
     /** All leases of the store, with their times to live in seconds. */
     readonly leases: ReadonlyMap<LeaseId, number>;
@@ -83,7 +89,7 @@ export class ImportedHistory {
     return rows;
   }
 
-  /** The rows for the whole store. */
+  /** Returns the rows that belong to no key: the revision, the compaction and the leases. */
   finish({ revision }: { readonly revision: number }): readonly KeyValueWrite[] {
     const compacted = this.#compactedRevision;
     const swept = { revision: compacted, next: { revision: compacted + 1, sub: 0 } };

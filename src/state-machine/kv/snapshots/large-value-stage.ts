@@ -23,9 +23,10 @@ import { decodeRecord, encodeRecord, referenceTo } from "../rows/stored-record.t
 import { decodeRevision, encodeRevision, FIRST_REVISION } from "../rows/stored-state.ts";
 
 /**
- * A record of the first layout does not know the number of its change within the revision, so it
- * gets one from here on, which no real change has. Two snapshots never give out numbers within the
- * same revision, because the first one moves all large records of that revision.
+ * A record of the first layout does not know the number of its change within the revision. When it
+ * is moved to a CHANGES row, it gets a number from this one upwards, which no real change has. Two
+ * snapshots never assign numbers in the same revision, because the first moves all of its large
+ * records.
  */
 const FIRST_INVENTED_SUB: number = 2 ** 31;
 
@@ -67,7 +68,9 @@ export class LargeValueStage implements StateStage {
     await this.#stage.write(laidOut);
   }
 
-  /** Must be called after the last row. */
+  /**
+   * Marks the store as using the newer layout if any record was moved. Call it after the last row.
+   */
   async finish(): Promise<void> {
     if (this.#nextSub > FIRST_INVENTED_SUB) {
       const value = encodeRevision(this.#revision, RECORD_IN_CHANGE);
@@ -92,7 +95,7 @@ export class LargeValueStage implements StateStage {
         return [isPlain ? splitAtValue(row, row.value) : row];
       case TABLE_CHANGES: {
         const { revision, record } = decodeChange(row);
-        // The row at revision 0 has the forgotten deletions in the place of a record.
+        // The row at revision 0 holds `ForgottenDeletions` instead of a record, so it is not split.
         return [record === null || revision === 0 ? row : splitAtValue(row, record)];
       }
       default:
@@ -119,7 +122,9 @@ export class LargeValueStage implements StateStage {
   }
 }
 
-/** `record` is the last part of the row. */
+/**
+ * Splits a large value off its row, to be written to a value file. `record` is the end of the row.
+ */
 function splitAtValue(row: Put, record: Uint8Array): KeyValueWrite {
   const tail = decodeRecord(record).value;
   return tail.length < LARGE_VALUE_BYTES

@@ -11,9 +11,10 @@ import { COMPACTION_KEY, REVISION_KEY } from "../rows/layout.ts";
 import { decodeRevision, encodeRevision, FIRST_REVISION } from "../rows/stored-state.ts";
 
 /**
- * A stage for a restored state that continues at a later revision, with all earlier ones compacted.
- * Clients may have seen newer revisions than the state has. They would wait for these, or take old
- * keys for new ones. Instead they get the error for a compacted revision, and read again.
+ * Wraps a stage, so that the restored state continues at a later revision, with all earlier
+ * revisions compacted. Clients may have seen newer revisions than the backup has. They would wait
+ * for those, or mistake old keys for new ones. Instead they get the error for a compacted revision,
+ * and read again.
  */
 export class LaterRevisionStage implements StateStage {
   readonly #stage: StateStage;
@@ -28,7 +29,9 @@ export class LaterRevisionStage implements StateStage {
     await this.#stage.write(writes.filter((write) => !this.#holdBack(write)));
   }
 
-  /** Must be called after the last row. */
+  /**
+   * Writes the revision, raised by `later`, and a compaction up to it. Call it after the last row.
+   */
   async finish({ later }: { readonly later: number }): Promise<void> {
     const revision = this.#revision + later;
     // Sweeps remove the history, as after any compaction.

@@ -5,7 +5,7 @@ import { PAGE_ROWS_MAX } from "../rows/pages.ts";
 import { latestRows, type LocatedRecord } from "../rows/records-at.ts";
 import { decodeHead } from "../rows/stored-record.ts";
 
-/** The most memory for remembered keys. Keys beyond that are found by a second scan. */
+/** The memory limit for remembered keys. Keys beyond the limit are found by a second scan. */
 const KEYS_BYTES_MAX: number = 4 * 1024 * 1024;
 const KEY_OVERHEAD_BYTES = 96;
 
@@ -23,10 +23,12 @@ export interface OverwrittenKey {
 export class OverwrittenKeys {
   readonly #view: KeyValueView;
   readonly #next: ChangePosition;
-  /** The keys are byte strings, which do not keep the memory of the rows alive. */
+  /**
+   * The remembered keys. They are byte strings, so that they do not keep the rows' memory alive.
+   */
   readonly #noted: { readonly key: string; readonly position: ChangePosition }[] = [];
   #bytes = 0;
-  /** The first key for which there was no memory; null if all keys are noted. */
+  /** The first key that did not fit into the memory limit; null if all keys are remembered. */
   #rest: string | null = null;
 
   /** `next` is the next change to sweep. */
@@ -35,7 +37,10 @@ export class OverwrittenKeys {
     this.#next = next;
   }
 
-  /** Must be called with all LATEST rows in key order, before `pages`. */
+  /**
+   * Remembers the overwritten keys among `rows`. It must be called with all LATEST rows in key
+   * order, before `pages`.
+   */
   note(rows: readonly LocatedRecord[]): void {
     for (const { key, position } of this.#rest === null ? this.#among(rows) : []) {
       this.#bytes += key.length + KEY_OVERHEAD_BYTES;

@@ -14,7 +14,10 @@ import { changeOf, isReference, plainRecord } from "../rows/stored-record.ts";
 import type { OverwrittenKey, OverwrittenKeys } from "./overwritten-keys.ts";
 import { nextPage, type RowSteps, withTails } from "./row-steps.ts";
 
-/** How many chains are followed together. Each has at most `CHAIN_LENGTH_MAX` records. */
+/**
+ * How many chains of replaced records are followed together. Each has at most `CHAIN_LENGTH_MAX`
+ * records.
+ */
 const CHAINS_MAX = 64;
 /** The most records that one step reads. */
 const RECORDS_MAX = 256;
@@ -29,17 +32,19 @@ interface Replaced {
   readonly bytes: number;
 }
 
-/** A row of HISTORY that has its record already. */
+/** A HISTORY row that contains its record, not a reference to it. */
 interface PlainRow {
   readonly kind: "row";
   readonly row: KeyValue;
 }
 
-/** Records of one key, each of which leads to the record that it has replaced. */
+/** A chain of records of one key, each of which points to the record that it replaced. */
 interface Chain {
   readonly kind: "chain";
   readonly key: Uint8Array;
-  /** The newest record comes first. Only positions are kept, because records may be large. */
+  /**
+   * The records found so far, newest first. Only positions are kept, because records may be large.
+   */
   readonly found: Replaced[];
   /** The change to read next. `until` is null for the latest record, which is not history. */
   pending: { readonly position: ChangePosition; readonly until: number | null } | null;
@@ -82,7 +87,10 @@ export function* plainHistorySteps(
   yield* groupSteps(view, group, next);
 }
 
-/** The links of a key are older than the records that its latest record leads to. */
+/**
+ * True if the HISTORY row `link` comes before the chain that starts at a key's latest record. For
+ * the same key it does, because the key's HISTORY rows are older than that chain.
+ */
 function isBefore(link: KeyValue, { key }: OverwrittenKey): boolean {
   return compareBytes(decodeHistoryKey(link.key).key, key) <= 0;
 }
@@ -123,7 +131,7 @@ function* groupSteps(
   }
 }
 
-/** Takes each chain one record further back, with one read for all of them. */
+/** Follows each chain one record further back, with one batched read for all chains. */
 function followOnce(view: KeyValueView, chains: readonly Chain[], next: ChangePosition): void {
   const steps = chains.flatMap((chain) =>
     chain.pending === null
@@ -144,7 +152,10 @@ function followOnce(view: KeyValueView, chains: readonly Chain[], next: ChangePo
   }
 }
 
-/** Null if the change has replaced no record, or the replaced one is in HISTORY or swept. */
+/**
+ * Returns the next step of a chain: the record that `change` replaced. Returns null if there is no
+ * such record, or if it is in HISTORY or has been swept.
+ */
 function replacedBy(change: ChangeHead, next: ChangePosition): Chain["pending"] {
   const { revision: until, replaced: position } = change;
   return position === null || change.hasHistory || isAfter(next, change)
@@ -179,7 +190,7 @@ function* readRecords(view: KeyValueView, part: readonly (PlainRow | Replaced)[]
 class Cursor<Item> {
   readonly #view: KeyValueView;
   readonly #pages: Iterator<readonly Item[], void>;
-  /** Null after the last page. */
+  /** The current page; null after the last page. */
   #page: readonly Item[] | null = [];
   #at = 0;
 
@@ -188,7 +199,7 @@ class Cursor<Item> {
     this.#pages = pages;
   }
 
-  /** The current item; null if `read` must find it. */
+  /** The current item; null if the page is used up and `read` has to be called. */
   get head(): Item | null {
     return this.#page?.[this.#at] ?? null;
   }

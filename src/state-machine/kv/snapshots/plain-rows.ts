@@ -68,7 +68,10 @@ function* plainLatest(view: KeyValueView, overwritten: OverwrittenKeys): RowStep
   }
 }
 
-/** A change before `next` is swept. If it still has a row, that row only holds a record. */
+/**
+ * Yields the CHANGES rows from `next` on, in the layout of the first release. Earlier changes are
+ * swept, and any rows that they still have only hold records.
+ */
 function* plainChanges(view: KeyValueView, next: ChangePosition): RowSteps {
   const end = Uint8Array.of(TABLE_CHANGES + 1);
   for (const page of scanPages(view, { start: changeKey(next), end, areHeadsEnough: true })) {

@@ -9,8 +9,8 @@ import { scanPages } from "../rows/pages.ts";
 export type RowSteps<Result = void> = Generator<readonly KeyValue[] | Promise<void>, Result, void>;
 
 /**
- * Returns what `read` returns, once its large values are there. They are read by other threads if
- * the disk is slow, so `read` must neither look at them nor copy them.
+ * Runs `read`, and returns its result once the large values in it have been loaded. Other threads
+ * load them if the disk is slow, so `read` itself must neither access nor copy them.
  */
 export function* withTails<Result>(view: KeyValueView, read: () => Result): RowSteps<Result> {
   const { result, readTails } = postponeTails(view, read);
@@ -42,7 +42,8 @@ export function* storedRowSteps(
     const { result: step, readTails } = postponeTails(view, () => pages.next());
     // The disk reads this page while the previous one is sent.
     const reading = readTails();
-    // The caller gets the failure below, unless it stops before.
+    // Avoid an unhandled rejection. The caller gets the error from the yield below, unless it stops
+    // first.
     reading?.catch(() => undefined);
     if (previous !== null) {
       yield previous;

@@ -24,9 +24,12 @@ import { corruptSnapshot, StateMachineError } from "../../errors.ts";
 export const SNAPSHOT_FORMAT = 1;
 
 export const CHUNK_HEADER_BYTES = 10;
-/** Space for the header, the end, and at least part of a row. */
+/** The smallest allowed chunk size. It fits the header chunk, the end chunk, or part of a row. */
 export const CHUNK_BYTES_MIN = 64;
-/** The largest key and value together; a larger length can only be damage. */
+/**
+ * The maximum size of a row's key and value together. A larger length can only come from
+ * corruption.
+ */
 export const SNAPSHOT_ROW_BYTES_MAX: number = 64 * 1024 * 1024;
 
 const KIND_HEADER = 1;

@@ -13,10 +13,10 @@ import { decodeRevision, FIRST_REVISION } from "../rows/stored-state.ts";
 import { LargeValueStage } from "./large-value-stage.ts";
 import { decodeChunk, SNAPSHOT_ROW_BYTES_MAX, type SnapshotChunk } from "./snapshot-format.ts";
 
-/** Rows that are collected before they are written to the stage. */
+/** How many rows are collected before they are written to the stage. */
 const STAGED_ROWS_MAX = 1_000;
 const STAGED_BYTES_MAX = 1024 * 1024;
-/** The lengths of key and value, as varints. */
+/** The maximum size of a row's header, which has the lengths of its key and value as varints. */
 const ROW_HEADER_BYTES_MAX = 16;
 
 /**
@@ -38,7 +38,10 @@ export async function stageSnapshot(
   await splitting.finish();
 }
 
-/** The next chunks are received and verified while the rows of the previous ones are written. */
+/**
+ * Writes a snapshot's rows to the stage. It receives and verifies the next chunks while the rows of
+ * the previous ones are being written.
+ */
 async function stageRows(chunks: AsyncIterable<Uint8Array>, stage: StateStage): Promise<void> {
   const reader = new SnapshotReader();
   let writing = Promise.resolve();
@@ -81,10 +84,10 @@ class SnapshotReader {
   #lastKey: Uint8Array | null = null;
   #writes: KeyValueWrite[] = [];
   #writesBytes = 0;
-  /** The first part of an incomplete row. */
+  /** The pieces received so far of a row that spans chunks. */
   #parts: Buffer[] = [];
   #partsBytes = 0;
-  /** `#parts` need not be checked again before this many bytes are there. */
+  /** `#parts` is not parsed again until it has this many bytes. */
   #neededBytes = 1;
 
   get isFull(): boolean {
@@ -144,7 +147,9 @@ class SnapshotReader {
     }
   }
 
-  /** Only a row that spans chunks is copied. All other rows are views of their chunk. */
+  /**
+   * Parses the rows of a chunk. Only a row that spans chunks is copied; the others are views of it.
+   */
   #takeRows(payload: Buffer): void {
     let rest = payload;
     while (this.#partsBytes > 0 && rest.length > 0) {
@@ -161,7 +166,10 @@ class SnapshotReader {
     }
   }
 
-  /** `stream` begins with a row. If its last row is incomplete, that becomes `#parts`. */
+  /**
+   * Parses `stream`, which must begin at the start of a row. An incomplete last row is kept in
+   * `#parts`.
+   */
   #takeWholeRows(stream: Buffer): void {
     let at = 0;
     while (at < stream.length) {
@@ -178,7 +186,9 @@ class SnapshotReader {
     this.#partsBytes = rest.length;
   }
 
-  /** The position of the row at `at`; null if even its lengths are incomplete. */
+  /**
+   * Returns the offsets of the key and value of the row at `at`; null if its header is incomplete.
+   */
   #rowAt(
     stream: Buffer,
     at: number,

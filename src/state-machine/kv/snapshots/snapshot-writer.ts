@@ -16,13 +16,16 @@ import {
 
 /** Other work may run after this many steps without a chunk. A step reads about a page of rows. */
 const STEPS_PER_PAUSE = 2;
-/** A reader that must not wait long gets a chunk after this many steps, even an empty one. */
+/**
+ * A receiver that must not wait long gets a chunk after this many steps, even if the chunk is
+ * empty.
+ */
 const STEPS_PER_CHUNK_MAX = 32;
 
 /**
- * All rows of `view` as chunks. The view must stay open until the last one. The memory of a chunk
- * belongs to its receiver. Instead of a chunk it may yield a read that the caller must await, or
- * null, which is a moment to let other work run.
+ * Encodes all rows of `view` as snapshot chunks. The view must stay open until the last chunk, and
+ * the receiver owns each chunk's memory. Instead of a chunk, the generator may yield a promise that
+ * the caller must await, or null, which means that the caller should let other work run.
  *
  * @throws RangeError if `chunkBytesMax` is below 64.
  */

@@ -10,18 +10,18 @@ import type { KvCommand, KvTxnOperation } from "../commands/operations.ts";
 import { countsMoreThanItReads, rangesOf } from "../commands/txn-contents.ts";
 
 /**
- * As soon as there are this many keys, no further command's records are read together with them. A
- * batch may be full before that command, and then they would be read again.
+ * The records of consecutive commands are prefetched together until this many keys are reached. The
+ * batch may be full before later commands are applied, and their records would then be read twice.
  */
 const KEYS_READ_TOGETHER = 1024;
-/** The same for commands. */
+/** The most commands whose records are prefetched together. */
 const COMMANDS_READ_TOGETHER = 256;
 
 type Decoded =
   | { readonly kind: "command"; readonly command: KvCommand; readonly caller: Caller }
   | ({ readonly kind: "rejected" } & ProposalRefusal);
 
-/** The results of the commands that fit into the batch. */
+/** Applies commands until the batch is full, and returns the results of those that were applied. */
 export function applyTo(batch: KvBatch, commands: readonly Command[]): readonly CommandResult[] {
   const results: CommandResult[] = [];
   while (results.length < commands.length) {
@@ -46,7 +46,10 @@ export function applyTo(batch: KvBatch, commands: readonly Command[]): readonly 
   return results;
 }
 
-/** Ranges in which the command may count any number of keys. */
+/**
+ * Returns the ranges whose keys the command may count without limit, so that they can be counted
+ * before it is applied.
+ */
 export function countedBounds(data: Uint8Array): readonly KeyBounds[] {
   if (formatVersionOfCommand(data) < FORMAT_VERSION_COUNTED_KEYS) {
     return [];
@@ -57,7 +60,9 @@ export function countedBounds(data: Uint8Array): readonly KeyBounds[] {
     : [];
 }
 
-/** The commands from `start` on whose records are read together, with the keys of these. */
+/**
+ * Decodes the next group of commands from `start` on, and collects the keys to prefetch for them.
+ */
 function decodeNext(
   commands: readonly Command[],
   start: number,
@@ -130,7 +135,7 @@ function decodeCommand(data: Uint8Array): Decoded {
   }
 }
 
-/** Only undecodable bytes are refused; any other error stops the node. */
+/** Converts a decoding error into a refusal. Any other error is rethrown, and stops the node. */
 export function toRefusal(error: unknown): ProposalRefusal {
   if (error instanceof StateMachineError && error.code === "UNDECODABLE") {
     return { code: "INVALID_ARGUMENT", message: error.message };

@@ -27,29 +27,32 @@ interface BatchRecordsDependencies {
     /** True if the batch has ended leases that still have keys. */
     readonly hasEnded: boolean;
   };
-  /** Of the stored rows. */
+  /** The key counts of the stored rows, from before the batch. */
   readonly counts: KeyCounts;
 }
 
 /** Reads the latest records as they are after the commands of an apply batch so far. */
 export class BatchRecords implements LatestRecords {
   readonly #dependencies: BatchRecordsDependencies;
-  /** Records from before the batch, for keys that are not in the cache; null if there was none. */
+  /**
+   * Prefetched records from before the batch, for keys that are not cached; null if the key had
+   * none.
+   */
   #prefetched: ReadonlyMap<string, Uint8Array | null> = new Map();
-  /** Opened by the first read that needs it. */
+  /** The view of the store, which is opened by the first read that needs it. */
   #view: KeyValueView | null = null;
 
   constructor(dependencies: BatchRecordsDependencies) {
     this.#dependencies = dependencies;
   }
 
-  /** The rows from before the batch. */
+  /** Returns a view of the rows from before the batch. */
   view(): KeyValueView {
     this.#view ??= this.#dependencies.store.view();
     return this.#view;
   }
 
-  /** The same for reads of older revisions. */
+  /** Returns the source for reading older revisions, which uses the rows from before the batch. */
   past(): CountedRecords {
     const { leases, counts } = this.#dependencies;
     return { view: this.view(), deletions: leases.deletions, counts };
@@ -61,7 +64,9 @@ export class BatchRecords implements LatestRecords {
     this.#view = null;
   }
 
-  /** Reads the latest records of these keys in one call. They replace those of the last call. */
+  /**
+   * Prefetches the latest records of these keys in one read, and drops those prefetched earlier.
+   */
   prefetch(keys: readonly Uint8Array[]): void {
     const { store, cache, written } = this.#dependencies;
     this.#prefetched = readTogether(keys, {
@@ -79,7 +84,7 @@ export class BatchRecords implements LatestRecords {
     return this.latest(toByteString(key), key);
   }
 
-  /** The record that `latest` or `stored` has returned, with its value. */
+  /** Returns the whole record, with its value, for a result of `latest` or `stored`. */
   whole(record: Uint8Array): Uint8Array {
     return isReference(record) ? recordOf(this.view(), record) : record;
   }
@@ -94,7 +99,7 @@ export class BatchRecords implements LatestRecords {
     return record === null || deletions.deletionOf(key, record) !== null ? null : record;
   }
 
-  /** Like `latest`, even if a large deletion has deleted the key. */
+  /** Like `latest`, but also returns the record of a key that a large deletion has deleted. */
   stored(keyString: string, key: Uint8Array): Uint8Array | null {
     const written = this.#dependencies.written.get(keyString);
     if (written !== undefined) {

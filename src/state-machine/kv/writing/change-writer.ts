@@ -37,30 +37,36 @@ export interface LiveRow {
   readonly record: Uint8Array;
 }
 
-/** The new record of a key, or its deletion. */
+/** A write of one key: its new record, or its deletion. */
 export interface KeyWrite {
   readonly keyString: string;
   readonly key: Uint8Array;
-  /** Null deletes the key. */
+  /** The new record; null to delete the key. */
   readonly record: Uint8Array | null;
-  /** The record's value as a view of the command; null if it is not from there. */
+  /**
+   * The record's value as a view of the command's bytes; null if the value does not come from
+   * there.
+   */
   readonly value: Uint8Array | null;
-  /** Null if the key did not exist. */
+  /** The key's record before this write; null if the key did not exist. */
   readonly previous: Uint8Array | null;
   /** The revision that wrote `previous`. */
   readonly previousRevision: number;
-  /** Of the new record; 0 for a deletion. */
+  /** The version of the new record; 0 for a deletion. */
   readonly version: number;
 }
 
 /** The writes of a transaction so far, which are dropped if it is refused. */
 interface OpenTxn {
   readonly rows: KeyValueWrite[];
-  /** The record of each key before its last write; no reader sees it if it is of this revision. */
+  /**
+   * For each written key, the record that it had before the transaction. Records that the
+   * transaction itself overwrites are never visible to readers.
+   */
   readonly replaced: Map<string, Uint8Array | null>;
   readonly revisionBefore: number;
   readonly changesBefore: number;
-  /** How much it has moved to the history. */
+  /** How many records, and how many bytes, the transaction has moved to the history. */
   movedKeys: number;
   movedBytes: number;
 }
@@ -73,14 +79,14 @@ export class ChangeWriter {
   readonly #batch: StateBatch;
   readonly #written: WrittenRecords;
   readonly #storesOnce: boolean;
-  /** For watches; null if they are not collected. */
+  /** The batch's changes, for watches; null if they are not collected. */
   readonly #changes: KvChange[] | null;
   #revision: number;
   /** Number of changes so far with the latest revision. */
   #subCount = 0;
   #txn: OpenTxn | null = null;
   #heldBytes = 0;
-  /** Calls of `writeKey`, also those that were undone. */
+  /** The number of calls of `writeKey`, including those that were undone. */
   changeCount = 0;
 
   constructor(
@@ -103,7 +109,7 @@ export class ChangeWriter {
     return this.#revision;
   }
 
-  /** In order; null if they are not collected. */
+  /** The batch's changes in order; null if they are not collected. */
   get changes(): readonly KvChange[] | null {
     return this.#changes;
   }
@@ -117,7 +123,7 @@ export class ChangeWriter {
     return this.#txn !== null;
   }
 
-  /** Adds other memory of a command to `heldBytes`. */
+  /** Adds memory that a command holds outside this writer to `heldBytes`. */
   hold(bytes: number): void {
     this.#heldBytes += bytes;
   }
@@ -183,7 +189,7 @@ export class ChangeWriter {
     return this.#revision;
   }
 
-  /** The next record to be written by `writeKey`. */
+  /** Encodes the record for the next call of `writeKey`. */
   encode(record: StoredRecord): Uint8Array {
     return encodeRecord(record, this.#storesOnce ? this.#subCount : null);
   }
@@ -251,15 +257,18 @@ export class ChangeWriter {
   }
 
   /**
-   * Writes the row of a change with its record. `isLink`: HISTORY gets a row even if the change
-   * knows where the replaced record is.
+   * Writes the CHANGES row of a change together with its record. If `isLink` is set, HISTORY also
+   * gets a row, even if the change already points to the replaced record.
    */
   #writeChange(
     change: ChangePosition,
     row: {
       readonly key: Uint8Array;
       readonly record: Uint8Array | null;
-      /** The last bytes of the record, if the command has them. */
+      /**
+       * The record's value, which is its last bytes, as a view of the command; null if not
+       * available.
+       */
       readonly tail: Uint8Array | null;
       readonly replaced: Uint8Array | null;
       readonly isLink: boolean;
