@@ -49,7 +49,7 @@ export class MemoryStateStore implements StateStore {
         assert(isOpen, "a read from a closed view");
         return rows.get(key);
       },
-      // From the latest rows, as the store of a node does.
+      // This reads the latest rows instead of the view's, as the store of a real node does.
       getWrittenOnce: this.readRows,
       scan: (range) => {
         assert(isOpen, "a scan of a closed view");
@@ -70,7 +70,7 @@ export class MemoryStateStore implements StateStore {
     });
   };
 
-  /** Step 5 of a node: makes the batch's rows and the applied index visible together. */
+  /** Makes the rows of an applied batch and the applied index visible together, as a node does. */
   commit(batch: { readonly writes: readonly KeyValueWrite[] }, appliedIndex: LogIndex): void {
     this.#rows = this.#rows.written(batch.writes);
     this.#appliedIndex = appliedIndex;

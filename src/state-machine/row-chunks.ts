@@ -20,10 +20,10 @@ import type { StateStage } from "./types.ts";
  * | rest | a part of the stream of rows, {key, value} each with its length; a row may span chunks |
  */
 export interface ChunkFormat {
-  /** Three characters. */
+  /** Three characters that identify the owner of the rows in each chunk. */
   readonly mark: string;
   readonly version: number;
-  /** The owner of the rows in messages, in the plural. */
+  /** What error messages call the rows, in the plural, such as "client sessions". */
   readonly owner: string;
 }
 
@@ -32,10 +32,13 @@ const MARK_OFFSET = 4;
 const FORMAT_OFFSET = 7;
 const LAST_OFFSET = 8;
 const NUMBER_OFFSET = 9;
-/** Rows that are collected before they are written to the stage. */
+/** The most rows that are written to the stage in one call. */
 const STAGED_ROWS_MAX = 1000;
 
-/** The pages of rows in chunks of at most `chunkBytesMax`; at least one chunk. */
+/**
+ * Encodes pages of rows as snapshot chunks of at most `chunkBytesMax`. It yields at least one
+ * chunk.
+ */
 export async function* rowChunks(
   pages: Iterable<readonly KeyValue[]>,
   options: {
@@ -77,7 +80,7 @@ export async function stageRowChunks(
   options: {
     readonly format: ChunkFormat;
     readonly stage: StateStage;
-    /** The largest possible row; a longer one can only be damage. */
+    /** The size of the largest possible row. A longer row can only come from corruption. */
     readonly rowBytesMax: number;
     /** Throws if the row does not belong to the owner. */
     readonly checkRow: (row: KeyValue, chunk: number) => void;
@@ -176,7 +179,7 @@ function parseRows(stream: Buffer): {
   return { rows, rest };
 }
 
-/** Null if the row is incomplete. */
+/** Parses the first row of `stream`; null if that row is incomplete. */
 function firstRow(stream: Buffer): (KeyValue & { readonly bytes: number }) | null {
   const reader = new ByteReader(stream, { fail: undecodable });
   try {

@@ -25,7 +25,9 @@ export type CommandResult =
       readonly kind: "rejected";
       readonly code: CommandRejection;
       readonly message: string;
-      /** Only for refusals by the client sessions, which come before the machine's rules. */
+      /**
+       * Set only if the client sessions refused the command, before it reached the state machine.
+       */
       readonly session?: SessionRefusal;
     };
 
@@ -47,7 +49,10 @@ export type CommandRejection =
   | "NOT_FOUND"
   | "UNIMPLEMENTED"
   | "RESOURCE_EXHAUSTED"
-  /** Only members that know format version 11 keep these as results of a session's commands. */
+  /**
+   * A session's stored result may have the next two codes only on members that know format version
+   * 11.
+   */
   | "PERMISSION_DENIED"
   | "UNAUTHENTICATED";
 
@@ -71,7 +76,9 @@ export interface StateStore {
   readonly readRows?: (request: RowsRequest) => readonly RowRead[];
 }
 
-/** Receives the rows of a snapshot, in a generation that nothing reads yet. */
+/**
+ * Receives the rows of a snapshot into a staging area, which nothing reads until it is installed.
+ */
 export interface StateStage {
   /** The format version that the snapshot's cluster uses; missing if it is not known. */
   readonly formatVersion?: number | undefined;
@@ -82,11 +89,13 @@ export interface SnapshotOptions {
   readonly chunkBytesMax: number;
   readonly signal: AbortSignal;
   /**
-   * Who waits for the chunks. A reader gives up if none arrives for long, so a machine may send it
-   * short chunks in between. A peer only passes them to `applySnapshot`, in a cluster that uses
-   * `formatVersion`, so they may also depend on how this member stores its state.
+   * Who receives the chunks. A receiver times out if no chunk arrives for a long time, so the state
+   * machine may send it short chunks in between. A peer only passes the chunks to `applySnapshot`,
+   * in a cluster that uses `formatVersion`, so they may also depend on how this member stores its
+   * state.
    *
-   * Without a reader the chunks are hashed: all members must make the same ones at the same index.
+   * Without a reader, the chunks are hashed, and all members must produce the same ones at the same
+   * index.
    */
   readonly reader?:
     | { readonly kind: "client" }
@@ -123,7 +132,9 @@ export interface StateMachine {
    * its effects.
    */
   readonly keepsOwnStore?: boolean;
-  /** Missing if the meaning of a command never changes. */
+  /**
+   * The versions of the state machine's rules. Omit it if the meaning of a command never changes.
+   */
   readonly rulesVersions?: RulesVersions;
   /**
    * Applies the commands in order and adds their writes to `batch`. After this resolves, these
@@ -142,8 +153,8 @@ export interface StateMachine {
    */
   apply(commands: readonly Command[], batch: StateBatch): Promise<readonly CommandResult[]>;
   /**
-   * The batch of the last `apply` is written, so caches may include its contents. All commands up
-   * to `index` are in it or in earlier batches.
+   * Called once the batch of the last `apply` is written, so that caches may include its contents.
+   * All commands up to `index` are in that batch or in earlier ones.
    */
   applied(index: LogIndex): void;
   /**
@@ -164,14 +175,15 @@ export interface StateMachine {
    */
   freesSpace?(data: Uint8Array): boolean;
   /**
-   * True for a command that removes what deletions have left. It may use space that they must
-   * leave. It is asked only for commands that free space; without this method, none does.
+   * True for a command that reclaims the space of deleted data, such as a compaction. On a nearly
+   * full volume, it may use reserved space that deletions may not. It is called only for commands
+   * that free space. Without this method, no command counts as compacting.
    */
   compacts?(data: Uint8Array): boolean;
   /**
-   * The format version of this software that every member must support before `data` may be
-   * appended. The node first begins its use, or refuses the proposal. Without this method, and for
-   * your own machines, it is 1.
+   * Returns the format version of this software that every member must support before `data` may be
+   * appended. The node first switches the cluster to that version, or refuses the proposal. Without
+   * this method, and for your own state machines, the version is 1.
    */
   formatVersionOf?(data: Uint8Array): number;
   /** Answers a read from the applied state, without using the log. */
@@ -192,8 +204,8 @@ export interface StateMachine {
    */
   applySnapshot(chunks: AsyncIterable<Uint8Array>, stage: StateStage): Promise<void>;
   /**
-   * The state that the last `applySnapshot` staged is now current: caches must be dropped and read
-   * again.
+   * Called when the state that the last `applySnapshot` staged has become current. Caches must be
+   * dropped and reloaded.
    */
   installed(index: LogIndex): void;
   close(): Promise<void>;

@@ -4,7 +4,7 @@ import { Buffer } from "node:buffer";
 const HIGH_HALF = 0x1_0000_0000;
 /** The length of 2^53 - 1 as a varint. */
 const VARINT_BYTES_MAX = 8;
-/** A number of so many digits to base 128 is exact, whatever they are. */
+/** A varint of up to this many bytes (7 bits each) always fits exactly into a JavaScript number. */
 const EXACT_DIGITS_MAX = 7;
 /** The length of any 64-bit integer as a varint. */
 const INT64_BYTES_MAX = 10;
@@ -33,18 +33,20 @@ export function readUint32(source: Uint8Array, offset: number): number {
   return (high | low) >>> 0;
 }
 
-/** Writes a safe integer from 0 and returns the offset after it. */
+/** Writes a non-negative safe integer as 8 big-endian bytes, and returns the offset after them. */
 export function writeUint64(target: Uint8Array, offset: number, value: number): number {
   writeUint32(target, offset, Math.floor(value / HIGH_HALF));
   return writeUint32(target, offset + 4, value % HIGH_HALF);
 }
 
-/** The result is no safe integer if the bytes hold more than 2^53 - 1. */
+/**
+ * Reads a big-endian 64-bit integer. A value above 2^53 - 1 is rounded and is not a safe integer.
+ */
 export function readUint64(source: Uint8Array, offset: number): number {
   return readUint32(source, offset) * HIGH_HALF + readUint32(source, offset + 4);
 }
 
-/** The size of `value`, a safe integer from 0, as a varint: base 128, lowest digit first. */
+/** Returns the size of a non-negative safe integer as a varint (base 128, lowest digit first). */
 export function varintBytes(value: number): number {
   if (value < 0x80) {
     return 1;
@@ -78,14 +80,19 @@ export function writeVarint(target: Uint8Array, offset: number, value: number): 
  */
 export type Int64 = number | bigint;
 
-/** The value modulo 2^64 in its one form. */
+/**
+ * Wraps a bigint to a signed 64-bit integer, and returns it as a number if it is a safe integer.
+ */
 export function toInt64(value: bigint): Int64 {
   const signed = BigInt.asIntN(64, value);
   const number = Number(signed);
   return Number.isSafeInteger(number) ? number : signed;
 }
 
-/** The size as a varint. A negative value has 10 bytes, as in protobuf. */
+/**
+ * Returns the size of a 64-bit integer as a varint. A negative value takes 10 bytes, as in
+ * protobuf.
+ */
 export function int64Bytes(value: Int64): number {
   if (typeof value === "number" && value >= 0) {
     return varintBytes(value);
@@ -97,7 +104,10 @@ export function int64Bytes(value: Int64): number {
   return bytes;
 }
 
-/** Like `writeVarint`, which writes the same bytes for a safe integer from 0. */
+/**
+ * Writes any 64-bit integer as a varint, and returns the offset after it. For a non-negative safe
+ * integer, the bytes are the same as those of `writeVarint`.
+ */
 export function writeInt64(target: Uint8Array, offset: number, value: Int64): number {
   if (typeof value === "number" && value >= 0) {
     return writeVarint(target, offset, value);
@@ -113,7 +123,10 @@ export function writeInt64(target: Uint8Array, offset: number, value: Int64): nu
   return at + 1;
 }
 
-/** Before the name of a field: joined to it only on failure, as fields are read for every put. */
+/**
+ * A prefix for a field's name in an error message. It is joined to the name only on failure,
+ * because fields are read for every put.
+ */
 type NamePrefix = "" | "the length of ";
 
 /** Reads fields in order. On invalid data it throws the error that `fail` creates. */
@@ -236,7 +249,10 @@ export class ByteReader {
     }
   }
 
-  /** Continues after the lowest digits, whose value is `low`. */
+  /**
+   * Reads the rest of a varint that may not fit into a number. `low` is the value of its first
+   * digits.
+   */
   #largeInt64(what: string, low: bigint): Int64 {
     let value = low;
     for (let count = EXACT_DIGITS_MAX; count < INT64_BYTES_MAX; count += 1) {
@@ -300,18 +316,20 @@ export class ByteWriter {
     return this;
   }
 
-  /** Any safe integer: one byte for the sign, then the absolute value. */
+  /**
+   * Writes any safe integer as one byte for the sign, followed by the absolute value as a varint.
+   */
   signedVarint(value: number): this {
     this.byte(value < 0 ? 1 : 0);
     return this.varint(Math.abs(value));
   }
 
-  /** The length as a varint, then the bytes. */
+  /** Writes the length as a varint, followed by the bytes. */
   bytes(value: Uint8Array): this {
     return this.varint(value.length).#append(value);
   }
 
-  /** The length in 4 bytes, then the text as UTF-8. */
+  /** Writes the length in 4 bytes, followed by the text as UTF-8. */
   text(value: string): this {
     const encoded = Buffer.from(value);
     if (encoded.length > TEXT_BYTES_MAX) {
@@ -320,7 +338,7 @@ export class ByteWriter {
     return this.uint32(encoded.length).#append(encoded);
   }
 
-  /** The number of items in 4 bytes, then the items. */
+  /** Writes the number of items in 4 bytes, and then calls `write` for each item. */
   list<T>(items: readonly T[], write: (item: T) => void): this {
     this.uint32(items.length);
     for (const item of items) {
@@ -329,7 +347,7 @@ export class ByteWriter {
     return this;
   }
 
-  /** All that was written. It is a view: nothing may be written after it. */
+  /** Returns all written bytes as a view of the buffer. Nothing may be written afterwards. */
   finish(): Uint8Array {
     return this.#buffer.subarray(0, this.#length);
   }
@@ -352,8 +370,8 @@ export class ByteWriter {
 }
 
 /**
- * A copy for something that lives long. A small Buffer is part of a pool of up to 64 KiB, all of
- * which it keeps in memory.
+ * Copies bytes that will be kept for long into memory of their own. An ordinary small Buffer is
+ * part of a pool of up to 64 KiB, and would keep the whole pool in memory.
  */
 export function keptCopy(bytes: Uint8Array): Buffer {
   const copy = Buffer.allocUnsafeSlow(bytes.length);

@@ -37,7 +37,7 @@ export class SystemClock implements Clock {
 
 /**
  * Resolves after the event loop has handled pending input and output. An endless loop must await
- * this between its turns.
+ * this between its iterations.
  */
 export function yieldToIo(): Promise<void> {
   return new Promise((resolve) => {

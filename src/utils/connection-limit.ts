@@ -3,9 +3,12 @@ import type { Server } from "node:net";
 import type { Clock } from "./clock.ts";
 import type { Logger } from "./logger.ts";
 
-/** The default limit of a port, which every node has memory for. */
+/** The default limit of connections on a port. Every node has enough memory for this many. */
 export const CONNECTIONS_MAX_DEFAULT = 2000;
-/** Share of the node's memory limit, taken from what `planMemory` leaves for sockets. */
+/**
+ * The share of the node's memory limit for idle connections. It comes out of what `planMemory`
+ * leaves for sockets.
+ */
 const MEMORY_SHARE = 0.1;
 /** Memory of an idle connection: 5,000 of them took 56 MiB. */
 const CONNECTION_BYTES = 12 * 1024;
@@ -13,9 +16,15 @@ const CONNECTION_BYTES = 12 * 1024;
  * Share of the open files that connections may use, so that the database can always open a file.
  */
 const FILES_SHARE = 0.5;
-/** With TLS, a watch and the garbage of its calls: 4,800 of them took 570 MiB. */
+/**
+ * The memory of a TLS connection with a watch, including the garbage of its calls: 4,800 of them
+ * took 570 MiB.
+ */
 const TLS_CONNECTION_BYTES = 120 * 1024;
-/** Most of that is outside the heap, which needs little of its own share then. */
+/**
+ * The share of the node's memory limit for TLS connections. It can be this high because most of
+ * their memory is outside the heap, and the heap then needs little of its own share.
+ */
 const TLS_MEMORY_SHARE = 0.65;
 const LOG_INTERVAL_MS = 60_000;
 
@@ -55,8 +64,8 @@ export function readOpenFilesMax(): number | null {
 }
 
 /**
- * Beyond the limit the system resets new connections without telling the client why. So this logs
- * it, at most once a minute.
+ * Limits the number of a server's connections. Beyond the limit, new connections are reset without
+ * telling the client why, so this logs a warning, at most once a minute.
  */
 export function limitConnections(
   server: Server,

@@ -1,8 +1,8 @@
 import { killOwnProcess } from "./kill-own-process.ts";
 
 /**
- * Called with the name of each point. It does not return from the point where the process should be
- * killed.
+ * A hook for crash tests, called with the name of each crash point that the program passes. At the
+ * point where the process is to be killed, it does not return.
  */
 export type CrashPointHook<Name extends string = string> = (name: Name) => void;
 

@@ -6,7 +6,10 @@ const TABLE_ENTRIES = 256;
 /** Bytes processed in one step, with one table for each. */
 const SLICES = 8;
 const WORD_BYTES = 4;
-/** Below this size, a view of words or a native call takes longer than it saves. */
+/**
+ * Below this size the checksum is computed byte by byte, because creating a word view or making a
+ * native call would cost more than it saves.
+ */
 const WORDS_BYTES_MIN = 128;
 
 /**
@@ -59,7 +62,7 @@ export function crc32c(
   return ~addBytes(addWords(first, words), bytes, { start: wordsEnd, end }) >>> 0;
 }
 
-/** The checksum of two parts in a row, from the checksums of the parts. */
+/** Computes the checksum of two concatenated parts from the checksums of the parts. */
 export function combineCrc32c(
   first: number,
   second: { readonly checksum: number; readonly bytes: number },
@@ -97,7 +100,10 @@ function addBytes(
   return crc;
 }
 
-/** The words have the byte order of the processor: little-endian, wherever RocksDB runs. */
+/**
+ * Adds 32-bit words to a checksum. It assumes a little-endian processor, which holds wherever
+ * RocksDB runs.
+ */
 function addWords(seed: number, words: Int32Array): number {
   const tables = TABLES;
   let crc = seed;

@@ -12,7 +12,7 @@ export interface DeadlineTimersOptions {
   readonly stepMs: number;
 }
 
-/** The deadlines of one step, oldest first, as a list that they link themselves. */
+/** The deadlines that fall into one time step, as a doubly linked list with the oldest first. */
 class Step {
   readonly number: number;
   first: Deadline | null = null;
@@ -23,11 +23,16 @@ class Step {
   }
 }
 
-/** One object, because each request that waits has some of them. */
+/**
+ * A pending deadline. It is its own list node and its own Disposable, to save allocations, because
+ * each waiting request has several deadlines.
+ */
 class Deadline implements Disposable {
   readonly expire: () => void;
   readonly #steps: NumberMap<Step>;
-  /** Null once it has expired or is cancelled. */
+  /**
+   * The step whose list contains this deadline; null once the deadline has expired or is cancelled.
+   */
   #step: Step | null;
   #before: Deadline | null;
   #after: Deadline | null = null;
@@ -106,7 +111,7 @@ export class DeadlineTimers {
     return new Deadline(step, expire, this.#steps);
   }
 
-  /** Like `add`, for so many milliseconds from now on. */
+  /** Like `add`, but the deadline is `delayMs` from now. */
   after(delayMs: number, expire: () => void): Disposable {
     return this.add(this.#clock.now() + delayMs, expire);
   }
@@ -145,7 +150,7 @@ export class DeadlineTimers {
       .filter(({ number }) => number <= now)
       .sort((left, right) => left.number - right.number);
     for (const step of due) {
-      // First, so that what is added meanwhile waits for the next turn.
+      // Remove the step first, so that deadlines added by the callbacks wait for the next timer.
       this.#steps.delete(step.number);
       endStep(step, ({ expire }) => expire());
     }
@@ -158,7 +163,10 @@ export class DeadlineTimers {
   }
 }
 
-/** Ends its deadlines one by one, since each may cancel others. */
+/**
+ * Removes the deadlines of a step one at a time and calls `end` for each, because a callback may
+ * cancel other deadlines of the step.
+ */
 function endStep(step: Step, end: (deadline: Deadline) => void): void {
   for (let deadline = step.first; deadline !== null; deadline = step.first) {
     deadline[Symbol.dispose]();

@@ -18,7 +18,10 @@ export async function writeDurably(
   }
 }
 
-/** Gives a complete file its name. Afterwards both survive a power failure. */
+/**
+ * Syncs a finished file and renames it, so that its content and its new name survive a power
+ * failure.
+ */
 export async function renameDurably(from: string, to: string): Promise<void> {
   await syncFile(from);
   await rename(from, to);

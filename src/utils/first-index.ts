@@ -1,6 +1,6 @@
 /**
- * The index of the first wanted item; the length if there is none. `isWanted` must be false for the
- * first items and true for all others.
+ * Finds the index of the first wanted item by binary search, or the length if there is none.
+ * `isWanted` must be false for all items before that index, and true for all others.
  */
 export function firstIndex<Item>(
   items: readonly Item[],

@@ -1,6 +1,6 @@
 /**
- * Reads JSON from other programs: a path that does not exist, or leads to another type, counts as
- * absent.
+ * A JSON object from another program. The functions in this file read such values leniently: a path
+ * that does not exist, or that leads to another type, counts as absent.
  */
 export type JsonRecord = Readonly<Record<string, unknown>>;
 
@@ -22,7 +22,10 @@ export function textAt(value: unknown, ...path: readonly string[]): string | nul
   return typeof found === "string" ? found : null;
 }
 
-/** Accepts only safe integers, because the JSON parser has rounded larger ones. */
+/**
+ * Returns the integer at a path of field names, or null. It accepts only safe integers, because the
+ * JSON parser has rounded larger ones.
+ */
 export function integerAt(value: unknown, ...path: readonly string[]): number | null {
   const found = valueAt(value, ...path);
   return typeof found === "number" && Number.isSafeInteger(found) ? found : null;

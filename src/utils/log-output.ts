@@ -2,7 +2,9 @@ import { writeSync } from "node:fs";
 import { errorCode } from "./thrown.ts";
 
 const STANDARD_ERROR = 2;
-/** Lines that wait for space while the log's disk is full; later ones are dropped. */
+/**
+ * How many bytes of log lines are buffered while the log's disk is full. Later lines are dropped.
+ */
 const WAITING_BYTES_MAX = 2 ** 20;
 const RETRY_MS = 10;
 
@@ -12,7 +14,7 @@ const RETRY_MS = 10;
  * its exit code. Lines that cannot be written are kept, and written before the next one that can.
  */
 export class LogOutput {
-  /** The first one may be partly written. */
+  /** The lines that are not written yet. The first may be the rest of a partly written line. */
   readonly #waiting: Uint8Array[] = [];
   #waitingBytes = 0;
 
@@ -49,10 +51,10 @@ function tryWrite(bytes: Uint8Array): number | null {
     return writeSync(STANDARD_ERROR, bytes);
   } catch (error) {
     if (errorCode(error) !== "EAGAIN") {
-      // There is no other place to report it.
+      // The error is ignored, because the log is the only place where it could be reported.
       return null;
     }
-    // A pipe that its reader has not emptied yet.
+    // Standard error is a full pipe. Wait briefly for its reader, and let the caller retry.
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, RETRY_MS);
     return 0;
   }

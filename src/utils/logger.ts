@@ -35,8 +35,8 @@ function wrap(target: pino.Logger): Logger {
 }
 
 /**
- * The readable form shows what JSON has escaped as it was, so control characters are escaped twice:
- * errors of other programs must not control the terminal.
+ * Escapes control characters twice in a JSON log line, because pino-pretty undoes one level of
+ * escaping. Otherwise the error texts of other programs could control the terminal.
  */
 export function keepEscapes(line: string): string {
   return escapeControls(line).replaceAll(/\\(?:u[\da-f]{4}|.)/gi, (escape) =>

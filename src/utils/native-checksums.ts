@@ -10,8 +10,8 @@ export type NativeChecksums =
   | { readonly kind: "missing"; readonly reason: string };
 
 /**
- * Checksums that use the processor's instructions, which is about four times as fast. The package
- * has binaries for the usual platforms only, so its callers have a portable form too.
+ * Native checksum functions that use the processor's CRC instructions, which is about four times as
+ * fast. The package has binaries only for the usual platforms, so callers need a portable fallback.
  */
 export const NATIVE_CHECKSUMS: NativeChecksums = load();
 

@@ -1,27 +1,36 @@
 import { assert } from "./assert.ts";
 
 const SLOTS_AT_FIRST = 16;
-/** This many slots stay, however few are in use, because the number of clients varies. */
+/**
+ * The map never shrinks below this many slots once it has them, because the number of clients
+ * varies.
+ */
 const SLOTS_KEPT = 1024;
 const NONE = -1;
 
 /**
- * A map for entries that come and go by thousands a second, in the order in which they were added.
- * Keys are whole numbers.
+ * An insertion-ordered map with integer keys, for entries that are added and removed by the
+ * thousands per second.
  *
- * A `Map` is wrong for these: where its table is used up, the old one keeps a pointer to the new
- * one. Once an old table has outlived two collections of young objects, it keeps all later ones
- * alive, and with them each request that stood in one, until the next full collection, which leaves
- * another old table behind. Here the same memory is used again.
+ * A built-in `Map` retains memory under this load. When V8 replaces a Map's hash table, the old
+ * table keeps a pointer to the new one. Once an old table has survived two minor garbage
+ * collections, it keeps all later tables alive, and every request in them, until the next full
+ * collection, which leaves another old table behind. This class reuses the same memory instead.
  */
 export class NumberMap<Value extends object> {
-  /** The slots in the order of adding. A removed one is used again after `#compact`. */
+  /**
+   * The key of each slot, in insertion order. The slots of removed entries are reused after
+   * `#compact`.
+   */
   #keys = new Float64Array(SLOTS_AT_FIRST);
   #values: (Value | undefined)[] = createSlots(SLOTS_AT_FIRST);
-  /** The first slot in use of each bucket, and the next one of the same bucket. */
+  /**
+   * The hash chains: `#heads` has the first slot of each bucket, and `#nexts` the next slot after
+   * each.
+   */
   #heads = new Int32Array(SLOTS_AT_FIRST).fill(NONE);
   #nexts = new Int32Array(SLOTS_AT_FIRST);
-  /** No slot before it is in use. */
+  /** All slots before this index are free. */
   #first = 0;
   #end = 0;
   #size = 0;
@@ -31,7 +40,7 @@ export class NumberMap<Value extends object> {
     return this.#size;
   }
 
-  /** Another one each time, for values that have none of their own. */
+  /** Returns a new key on each call, for values that have no key of their own. */
   nextKey(): number {
     this.#lastKey += 1;
     return this.#lastKey;
@@ -46,7 +55,7 @@ export class NumberMap<Value extends object> {
     return this.#slotOf(key) !== NONE;
   }
 
-  /** A key that is there already keeps its place. */
+  /** Adds or replaces an entry. A key that already exists keeps its position in the order. */
   set(key: number, value: Value): void {
     assert(Number.isSafeInteger(key), "a key must be a whole number, found {}", key);
     const slot = this.#slotOf(key);
@@ -61,7 +70,7 @@ export class NumberMap<Value extends object> {
     this.#size += 1;
   }
 
-  /** False if it was not there. */
+  /** Removes an entry. Returns false if the key was not in the map. */
   delete(key: number): boolean {
     const bucket = this.#bucketOf(key);
     let before = NONE;
@@ -88,7 +97,7 @@ export class NumberMap<Value extends object> {
     return this.values(1)[0];
   }
 
-  /** What the map has now, oldest first; `countMax` of them at most. */
+  /** Returns a copy of the current values, oldest first, and at most `countMax` of them. */
   values(countMax: number = this.#size): Value[] {
     const found: Value[] = [];
     for (let slot = this.#first; found.length < countMax && slot < this.#end; slot += 1) {
@@ -110,7 +119,7 @@ export class NumberMap<Value extends object> {
     return slot;
   }
 
-  /** Multiplied first, since keys often differ by the same step. */
+  /** Hashes a key to its bucket. The multiplication spreads keys that differ by a constant step. */
   #bucketOf(key: number): number {
     const mixed = Math.imul(key, 0x9e37_79b1);
     return (mixed ^ (mixed >>> 15)) & (this.#heads.length - 1);
@@ -126,7 +135,10 @@ export class NumberMap<Value extends object> {
     this.#end += 1;
   }
 
-  /** Frees slots at the end by closing the gaps. The number of slots follows the size. */
+  /**
+   * Closes the gaps that removed entries have left, and grows or shrinks the arrays to fit the
+   * size.
+   */
   #compact(): void {
     const keys = this.#keys;
     const values = this.#values;
@@ -144,7 +156,7 @@ export class NumberMap<Value extends object> {
     for (let slot = 0; slot < end; slot += 1) {
       const value = values[slot];
       if (value !== undefined) {
-        // Before it is written, since it may go to the same slot.
+        // Clear the old slot first, because the entry may be appended to the same slot.
         values[slot] = undefined;
         this.#append(keys[slot] ?? 0, value);
       }
@@ -152,7 +164,10 @@ export class NumberMap<Value extends object> {
   }
 }
 
-/** Enough to leave half of them free, so that closing gaps is as cheap as adding. */
+/**
+ * Returns the number of slots for `size` entries. At least half stay free, so that compacting costs
+ * no more than adding, on average.
+ */
 function slotsFor(size: number, slots: number): number {
   if (size > slots / 2) {
     return slots * 2;

@@ -1,8 +1,8 @@
 import { NumberMap } from "./number-map.ts";
 
 /**
- * Calls back when the signal aborts, until it is disposed. A signal that was aborted before calls
- * nobody: check that as well.
+ * Calls `callback` when the signal aborts, unless the result has been disposed. If the signal is
+ * already aborted, the callback is never called, so the caller must check that too.
  */
 export function onAbort(signal: AbortSignal, callback: () => void): Disposable {
   signal.addEventListener("abort", callback, { once: true });
@@ -17,8 +17,8 @@ interface Listener {
 const SHARED = new WeakMap<AbortSignal, NumberMap<Listener>>();
 
 /**
- * Like `onAbort`, for a signal that each open call listens to. An `AbortSignal` looks through all
- * its listeners before it adds one, so that 40,000 of them would take a minute.
+ * Like `onAbort`, for a signal that every open call listens to. An `AbortSignal` scans all its
+ * listeners before it adds one, so adding 40,000 of them directly would take a minute.
  */
 export function onSharedAbort(signal: AbortSignal, callback: () => void): Disposable {
   let listeners = SHARED.get(signal);
@@ -35,7 +35,7 @@ export function onSharedAbort(signal: AbortSignal, callback: () => void): Dispos
 
 function callAll(listeners: NumberMap<Listener>): void {
   for (const { key, callback } of listeners.values()) {
-    // One that was called before may have disposed it.
+    // An earlier callback may have disposed this listener.
     if (listeners.delete(key)) {
       callback();
     }

@@ -1,6 +1,6 @@
 /**
- * Text from elsewhere as one readable line of at most `lengthMax` characters: without control
- * characters, line breaks, and bytes that were not text.
+ * Converts untrusted text into one readable line of at most `lengthMax` characters. Control
+ * characters, line breaks and invalid bytes become spaces.
  */
 export function oneLine(text: string, lengthMax: number = Infinity): string {
   const line = text.replaceAll(/[\s\p{C}\uFFFD]+/gu, " ").trim();

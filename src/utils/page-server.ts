@@ -1,7 +1,10 @@
 import { type IncomingMessage, type Server, type ServerResponse, createServer } from "node:http";
 import type { Duplex } from "node:stream";
 
-/** Such a port serves only probes and scrapes; slower or larger requests are cut off. */
+/**
+ * The limits for HTTP requests. The port serves only health probes and metrics scrapes, so slower
+ * or larger requests are cut off.
+ */
 const HEADERS_TIMEOUT_MS = 5000;
 const REQUEST_TIMEOUT_MS = 10_000;
 const HEADER_BYTES_MAX = 8192;
@@ -45,7 +48,7 @@ export function createPageServer(
   return server;
 }
 
-/** Closes open connections, too. Idempotent. */
+/** Closes the server and its open connections. It may be called more than once. */
 export async function closePageServer(server: Server): Promise<void> {
   await new Promise<void>((resolve) => {
     // The only possible error is that the server was closed before.
@@ -77,13 +80,19 @@ async function respond(
   response.end(request.method === "HEAD" ? undefined : page.body);
 }
 
-/** Empty if the request target is not a URL; no page has that path. */
+/**
+ * Returns the path of a request target. If the target is not a valid URL, the path is empty, which
+ * matches no page.
+ */
 function pathOf(target: string): string {
   const base = "http://node";
   return URL.canParse(target, base) ? new URL(target, base).pathname : "";
 }
 
-/** Answers anything but a request of HTTP/1.1, and closes the connection. */
+/**
+ * Sends an HTTP error response to a malformed, oversized or slow request, and closes the
+ * connection.
+ */
 export function refuseGarbage(error: NodeJS.ErrnoException, socket: Duplex): void {
   if (error.code === "ECONNRESET" || !socket.writable) {
     socket.destroy();

@@ -1,5 +1,8 @@
 export interface PeekedStream extends AsyncDisposable {
-  /** At least the requested number of bytes, unless the stream is shorter. */
+  /**
+   * The first bytes of the stream: at least as many as were requested, unless the stream is
+   * shorter.
+   */
   readonly start: Buffer;
   /** The whole stream, including its start. It can be read once. */
   readonly pieces: AsyncIterable<Uint8Array>;

@@ -7,8 +7,8 @@ export const CONTROL: RegExp = /(?![\t\n])\p{Cc}|[\u202A-\u202E\u2066-\u2069]/u;
 const EVERY_CONTROL = new RegExp(CONTROL, "gu");
 
 /**
- * Text from elsewhere as a terminal may show it: control characters become `\u001b`. In JSON, that
- * means the same as the character.
+ * Makes untrusted text safe to print on a terminal, by replacing control characters with escapes
+ * such as `\u001b`. Inside a JSON string, the escape means the same as the character.
  */
 export function escapeControls(text: string): string {
   return text.replaceAll(

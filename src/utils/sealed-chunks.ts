@@ -18,14 +18,17 @@ export function sealChunk(chunk: Uint8Array): void {
 }
 
 /**
- * The CRC-32C of any chunk. For a sealed chunk it is that of the bytes when they were sealed, so
- * the receiver also notices later damage in this process.
+ * Returns the CRC-32C of a whole chunk. For a sealed chunk it is derived from the seal, so the
+ * receiver also detects corruption that happened in this process after sealing.
  */
 export function checksumToSend(chunk: Uint8Array): number {
   return SEALED.has(chunk) ? checksumBySeal(chunk) : crc32c(chunk);
 }
 
-/** The caller has just computed this CRC-32C of the whole chunk. */
+/**
+ * Remembers the CRC-32C that the caller has just computed over a whole received chunk, so that
+ * `isSealIntact` need not read the chunk again.
+ */
 export function noteReceivedChecksum(chunk: Uint8Array, checksum: number): void {
   RECEIVED_CHECKSUMS.set(chunk, checksum);
 }

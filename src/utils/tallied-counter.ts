@@ -6,16 +6,16 @@ interface Tally<Label extends string> {
 }
 
 /**
- * A counter of what happens with every request. prom-client makes a string of the labels each time,
- * which costs more than the work for many a request. So the counts are added up here, and passed on
- * when the metrics are read.
+ * A Prometheus counter for events that happen on every request. prom-client builds a string of the
+ * labels on each increment, which can cost more than the request itself. So the counts are added up
+ * here, and passed on when the metrics are read.
  */
 export class TalliedCounter<Label extends string> extends Counter<Label> {
   readonly #tallies: Tally<Label>[] = [];
 
   /**
-   * Returns a function that counts one more with these labels. Ask for it once, not for each
-   * request.
+   * Returns a function that increments the counter with these labels. Call this once and keep the
+   * function, instead of calling it for each request.
    */
   tally(labels: LabelValues<Label>): () => void {
     const tally = { labels, count: 0 };
@@ -25,7 +25,9 @@ export class TalliedCounter<Label extends string> extends Counter<Label> {
     };
   }
 
-  /** The same for each value of the only label. */
+  /**
+   * Like `tally`, for a counter with a single label: the returned function takes the label's value.
+   */
   tallyBy(label: Label): (value: string) => void {
     const tallies = new Map<string, () => void>();
     return (value) => {

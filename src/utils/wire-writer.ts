@@ -12,7 +12,7 @@ export function integerFieldBytes(value: number): number {
   return value === 0 ? 0 : 1 + varintBytes(value);
 }
 
-/** The same for an int64, whose negative values take ten bytes. */
+/** Like `integerFieldBytes`, for an int64 field, whose negative values take ten bytes. */
 export function int64FieldBytes(value: Int64): number {
   return value === 0 ? 0 : 1 + int64Bytes(value);
 }
@@ -22,7 +22,9 @@ export function lengthFieldBytes(length: number): number {
   return 1 + varintBytes(length) + length;
 }
 
-/** The same, but 0 for an empty field, which is not written. */
+/**
+ * Encoded size of a bytes field with a number below 16; 0 if it is empty and therefore not written.
+ */
 export function bytesFieldBytes(value: Uint8Array): number {
   return value.length === 0 ? 0 : lengthFieldBytes(value.length);
 }
@@ -39,7 +41,7 @@ export class WireWriter {
     this.#buffer = Buffer.allocUnsafe(sizeBytes);
   }
 
-  /** A field with its default value is not written. */
+  /** Writes an integer field, unless it is 0, which is proto3's default value. */
   integerField(field: number, value: number): void {
     if (value !== 0) {
       this.varint(field * 8 + VARINT);
@@ -65,13 +67,15 @@ export class WireWriter {
     }
   }
 
-  /** Fields that are encoded already. */
+  /** Appends bytes that are already encoded. */
   encoded(fields: Uint8Array): void {
     this.#buffer.set(fields, this.#offset);
     this.#offset += fields.length;
   }
 
-  /** Writes the prefix of a field of this many bytes. */
+  /**
+   * Writes the tag and the length of a length-delimited field. The caller writes its content next.
+   */
   lengthPrefix(field: number, length: number): void {
     this.varint(field * 8 + LENGTH_DELIMITED);
     this.varint(length);

@@ -7,7 +7,10 @@ import { encodeJson } from "./json.ts";
 import { keyAfter, keyOfRow, rangeOf, rowKey } from "./row-layout.ts";
 import type { RowBounds, Rows } from "./types.ts";
 
-/** What a deleted row has in the draft. JSON is never empty. */
+/**
+ * The value that marks a row as deleted in the draft. It is unambiguous, because JSON is never
+ * empty.
+ */
 const DELETED: Uint8Array = new Uint8Array(0);
 /** The first page is small, because many loops need only one row. */
 const PAGE_ROWS_MIN = 4;
@@ -22,9 +25,9 @@ interface Range {
 }
 
 /**
- * The rows of a view with changes that are not written yet. Results must not depend on how commands
- * are divided into batches, so nothing here shows whether a row is in the view or among the
- * changes.
+ * The rows of a view, overlaid with changes that are not written yet. Results must not depend on
+ * how commands are divided into batches, so nothing here reveals whether a row comes from the view
+ * or from the changes.
  */
 export class DraftRows implements Rows {
   readonly #view: KeyValueView;
@@ -33,7 +36,10 @@ export class DraftRows implements Rows {
   #bytes = 0;
   /** The state before the current command. */
   #before = { changes: this.#changes, bytes: 0 };
-  /** An error that the rules may have caught, and that decides all the same. */
+  /**
+   * A store error or an exceeded size limit in the current command. It is remembered, because it
+   * decides the command's outcome even if the application's code catches the exception.
+   */
   #failure: { readonly kind: "store" | "tooLarge"; readonly error: unknown } | null = null;
   #isOpen = true;
 
@@ -112,7 +118,10 @@ export class DraftRows implements Rows {
     }
   }
 
-  /** The rules may have kept this object, or an iteration of it. */
+  /**
+   * Closes the view and makes any later use fail, since the application's code may have kept this
+   * object or one of its iterators.
+   */
   close(): void {
     this.#isOpen = false;
     this.#view.close();
@@ -130,7 +139,9 @@ export class DraftRows implements Rows {
     this.#changes = this.#changes.written([write]);
   }
 
-  /** The first row in the range as of now. */
+  /**
+   * Returns the first row of the range in the direction of iteration, including unwritten changes.
+   */
   #next(
     range: Range,
     { stored, reverse }: { readonly stored: StoredPages; readonly reverse: boolean },
@@ -185,7 +196,10 @@ class StoredPages {
     this.#scan = scan;
   }
 
-  /** The first row in the range, which never begins before that of the last call. */
+  /**
+   * Returns the first row of the range. The range must never begin before that of the previous
+   * call.
+   */
   next(range: Range): KeyValue | undefined {
     for (;;) {
       const row = this.#page[this.#at];

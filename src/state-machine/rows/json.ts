@@ -2,14 +2,14 @@ import { Buffer } from "node:buffer";
 import { asBuffer } from "../bytes.ts";
 
 /**
- * Deeper values could exhaust the stack of one member and not of another, whose results would then
- * differ.
+ * The maximum nesting of JSON values. Deeper values could overflow the stack on one member but not
+ * on another, and their results would then differ.
  */
 const LEVELS_MAX = 100;
 
 /**
- * Null for bytes that are not JSON or nested too deeply. The messages of JSON.parse differ between
- * releases of Node.js, so they must not become part of a result.
+ * Parses JSON, and returns null if it is invalid or nested too deeply. The parser's message is
+ * dropped, because it differs between releases of Node.js and so must not become part of a result.
  */
 export function decodeJson(bytes: Uint8Array): { readonly value: unknown } | null {
   try {

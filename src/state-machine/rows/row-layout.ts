@@ -5,8 +5,9 @@ import { StateMachineError } from "../errors.ts";
 import type { RowBounds } from "./types.ts";
 
 /**
- * - `0`: the version of the rules in use, as JSON; missing for version 1.
- * - `1, key as UTF-8`: a row of the user, its value as JSON.
+ * A row-based state machine has two kinds of rows:
+ * - Key `0`: the version of the rules in use, as JSON. It is missing for version 1.
+ * - Key `1, key as UTF-8`: a row of the application, with its value as JSON.
  */
 export const VERSION_KEY: Uint8Array = Uint8Array.of(0);
 const ROW_PREFIX = 1;
@@ -48,7 +49,10 @@ export function rangeOf({ prefix = "", start = "", end }: RowBounds): {
   };
 }
 
-/** UTF-8 has no byte 0xff, and the first byte is ROW_PREFIX. So the last byte can be increased. */
+/**
+ * Returns the first key after all keys with this prefix. Incrementing the last byte cannot
+ * overflow, because neither UTF-8 nor ROW_PREFIX has the byte 0xff.
+ */
 function endOfPrefix(prefix: Buffer): Buffer {
   const end = Buffer.from(prefix);
   const last = end.length - 1;

@@ -1,6 +1,9 @@
 import type { CommandRejection, ProposalRefusal } from "../types.ts";
 
-/** Those of the first release: members of two releases must refuse with the same code. */
+/**
+ * The refusal codes that an application's rules may use. They are limited to those of the first
+ * release, because members of different releases must refuse a command with the same code.
+ */
 type RuleCode = Exclude<CommandRejection, "PERMISSION_DENIED" | "UNAUTHENTICATED">;
 
 const CODES: Readonly<Record<RuleCode, true>> = {
@@ -15,16 +18,19 @@ const CODES: Readonly<Record<RuleCode, true>> = {
 /** Errors that the language itself throws, with messages that differ between releases of V8. */
 const BUILT_IN = [TypeError, RangeError, SyntaxError, ReferenceError, URIError, EvalError];
 
-/** How much stack or memory is left differs between members. */
+/** Matches the errors for running out of stack or memory, which may happen on only some members. */
 const OUT_OF_RESOURCES = /call stack|allocation failed/i;
 
-/** What an error of the rules means. */
+/** How an error that the application's rules have thrown is handled. */
 export type RulesFailure =
   /** The rules refuse the command or the query. */
   | { readonly kind: "refused"; readonly refusal: ProposalRefusal }
-  /** The rules did not expect it. Every member gets the same error, so the node continues. */
+  /** The rules failed unexpectedly. Every member gets the same error, so the node continues. */
   | { readonly kind: "unexpected"; readonly refusal: ProposalRefusal }
-  /** Other members may get another result, so this one must stop. */
+  /**
+   * The rules ran out of stack or memory. Other members may get another result, so this one must
+   * stop.
+   */
   | { readonly kind: "outOfResources" };
 
 export function explainFailure(error: unknown): RulesFailure {

@@ -34,14 +34,19 @@ import { MIB } from "../../utils/byte-units.ts";
 
 /** A batch ends after the command that reaches this size. */
 const BATCH_BYTES_MAX: number = 8 * MIB;
-/** Part of the rules: a command is refused by all members or by none. */
+/**
+ * The most bytes that one command may write. It must not vary, so that all members refuse alike.
+ */
 const COMMAND_BYTES_MAX: number = 64 * MIB;
 const PAGE_ROWS = 256;
 const PAGE_BYTES_MAX: number = MIB;
 const FORMAT: ChunkFormat = { mark: "row", version: 1, owner: "state machine's rows" };
 /** The largest value that a command can write, with its key. */
 const ROW_BYTES_MAX: number = COMMAND_BYTES_MAX + 64;
-/** Begins the command that switches to another version of the rules. It is not JSON. */
+/**
+ * The prefix of the command that switches to another version of the rules. It is not valid JSON, so
+ * no application command can look like it.
+ */
 const SWITCH_MARK: Buffer = Buffer.from("\0rules ");
 const NOT_JSON: ProposalRefusal = {
   code: "INVALID_ARGUMENT",
@@ -78,7 +83,10 @@ class RowStateMachine implements StateMachine {
   readonly #store: StateStore;
   readonly #logger: Logger | null;
   #appliedIndex: LogIndex;
-  /** The version that all members know according to the leader, which is this member. */
+  /**
+   * The version of the rules that this member, as the leader, has found all members to know. A
+   * proposal to switch to any other version is refused.
+   */
   #offered = 0;
 
   constructor(
@@ -233,7 +241,11 @@ class RowStateMachine implements StateMachine {
     return result;
   }
 
-  /** @throws The error itself if this member must stop. */
+  /**
+   * Converts an error that the rules have thrown into a refusal.
+   *
+   * @throws The error itself if this member must stop.
+   */
   #refusalOf(error: unknown): ProposalRefusal {
     const failure = explainFailure(error);
     switch (failure.kind) {
@@ -283,7 +295,10 @@ function rejected(rejection: ProposalRefusal): StateMachineError {
   });
 }
 
-/** The rows of another state machine would be lost without a word. */
+/**
+ * Throws if the store holds the rows of another kind of state machine, which would otherwise be
+ * lost silently.
+ */
 function checkOwner(view: KeyValueView): void {
   const [first] = view.scan({ start: new Uint8Array(0), end: null, limit: 1 });
   const [last] = view.scan({ start: new Uint8Array(0), end: null, limit: 1, reverse: true });
@@ -313,7 +328,7 @@ function encodeSwitch(version: number): Buffer {
   return Buffer.concat([SWITCH_MARK, encodeVersion(version)]);
 }
 
-/** Null for any other command. */
+/** Returns the version in a command that switches the rules; null for any other command. */
 function decodeSwitch(data: Uint8Array): number | null {
   const text = data[0] === SWITCH_MARK[0] ? asBuffer(data).toString("latin1") : "";
   const digits = /^\0rules ([1-9]\d{0,8})$/.exec(text)?.[1];

@@ -1,18 +1,18 @@
 /** Bounds of an iteration. Keys are compared as UTF-8 bytes. */
 export interface RowBounds {
-  /** Only keys that begin with it. */
+  /** Limits the iteration to the keys that begin with this prefix. */
   readonly prefix?: string;
-  /** First key, inclusive. */
+  /** The lower bound of the keys, inclusive. */
   readonly start?: string;
-  /** Exclusive. */
+  /** The upper bound of the keys, exclusive. */
   readonly end?: string;
-  /** From the last key to the first. */
+  /** If true, the iteration runs from the last key to the first. */
   readonly reverse?: boolean;
 }
 
 /** Rows with strings as keys and JSON as values, in key order. */
 export interface ReadableRows<Value = unknown> {
-  /** Undefined if there is no such row. */
+  /** Returns the value of a row; undefined if there is no such row. */
   get(key: string): Value | undefined;
   /**
    * Reads rows while you iterate, so stop as soon as you have enough. Each step returns the next
@@ -29,7 +29,10 @@ export interface Rows<Value = unknown> extends ReadableRows<Value> {
 }
 
 export interface CommandContext {
-  /** Grows with each command, and is the same on every member: a source of unique ids. */
+  /**
+   * The command's log index. It grows with each command and is the same on every member, so it can
+   * serve as a unique id.
+   */
   readonly index: number;
   /** The version of the rules that applies to this command; see `RowRules.version`. */
   readonly version: number;
@@ -53,8 +56,8 @@ export interface RowRules {
   query(request: unknown, rows: ReadableRows): unknown;
   /**
    * The newest version of the rules that this code knows; default 1. Increase it when a command
-   * gets a new meaning, and choose the meaning by `context.version`. That becomes the new version
-   * once every member of the cluster knows it.
+   * gets a new meaning, and choose the meaning by `context.version`. The cluster switches
+   * `context.version` to the new version once every member knows it.
    */
   readonly version?: number;
   /** True for commands that free more space than they need: a full volume accepts only these. */

@@ -3,16 +3,23 @@ import { undecodable } from "../bytes.ts";
 import { ByteReader, ByteWriter, varintBytes, writeVarint } from "../../utils/bytes.ts";
 import { StateMachineError } from "../errors.ts";
 
-/** Identifies a proposal for ever; a second one with the same fields is a repetition. */
+/**
+ * Identifies a proposal within a client session. A second proposal with the same client id and
+ * sequence is a retry.
+ */
 export interface SessionRequest {
   readonly clientId: number;
-  /** From 1. */
+  /** The number of the proposal within its session, starting at 1. */
   readonly sequence: number;
-  /** Lower than `sequence`. Results up to here will not be requested again. */
+  /**
+   * The client will not ask again for the results up to this sequence. It is lower than `sequence`.
+   */
   readonly acknowledged: number;
 }
 
-/** The contents of a log entry besides the machine's own command. */
+/**
+ * A decoded log entry: a plain command, the opening of a session, or a command within a session.
+ */
 export type SessionEnvelope =
   | { readonly kind: "plain"; readonly data: Uint8Array }
   | { readonly kind: "open" }
@@ -28,14 +35,16 @@ const KIND_PLAIN = 1;
 const KIND_OPEN = 2;
 const KIND_REQUEST = 3;
 
-/** Runs for every command. */
+/**
+ * True if the bytes begin like a session envelope. It runs for every command, so it must be fast.
+ */
 export function hasMark(data: Uint8Array): boolean {
   return data[0] === MARK[0] && data[1] === MARK[1] && data[2] === MARK[2] && data[3] === MARK[3];
 }
 
 /**
- * The bytes to propose for a command without a session: the command itself, unless it looks like an
- * envelope.
+ * Returns the bytes to propose for a command without a session. That is the command itself, unless
+ * it begins like a session envelope and therefore has to be wrapped in one.
  */
 export function encodePlainProposal(data: Uint8Array): Uint8Array {
   return hasMark(data) ? Buffer.concat([header(KIND_PLAIN), data]) : data;
@@ -66,7 +75,8 @@ export function encodeSessionProposal(request: SessionRequest, data: Uint8Array)
 }
 
 /**
- * Bytes without the mark are a plain command. `data` is a view of `bytes`.
+ * Decodes a log entry. Bytes without the envelope's mark are a plain command. `data` is a view of
+ * `bytes`.
  *
  * @throws StateMachineError UNDECODABLE for an invalid envelope; NEWER_FORMAT.
  */

@@ -3,8 +3,8 @@ import { Counter, Gauge, type Registry } from "prom-client";
 /** The effect of one applied batch on the sessions. */
 export interface SessionActivity {
   /**
-   * Requests that the inner machine applied, repetitions that were answered with the earlier
-   * result, and refused requests.
+   * The numbers of requests that the inner state machine applied, of retries that were answered
+   * with the earlier result, and of refused requests.
    */
   readonly applied: number;
   readonly repeated: number;

@@ -30,8 +30,8 @@ import { checkSessionFormat, SESSION_FORMAT } from "./session-envelope.ts";
 export const SESSION_ROWS_START: Uint8Array = Buffer.alloc(16, 0xff);
 
 /**
- * Larger results are not kept: a repetition gets an error that says so, and is still not applied
- * again. This limit is part of the format.
+ * The largest result that a session keeps for retries. The retry of a command with a larger result
+ * gets an error that says so, and is still not applied again. This limit is part of the format.
  */
 export const KEPT_RESULT_BYTES_MAX: number = 8 * 1024;
 
@@ -74,7 +74,7 @@ export function resultKey(clientId: number, sequence: number): Uint8Array {
   return rowKey(TABLE_RESULTS, [clientId, sequence]);
 }
 
-/** The part of a result that a repetition will receive. */
+/** Returns what is stored for retries: the result itself, or only its size if it is too large. */
 export function toStoredResult(result: CommandResult): StoredResult {
   const bytes =
     result.kind === "applied" ? result.result.length : Buffer.byteLength(result.message);
@@ -149,7 +149,9 @@ export function decodeSessionRow(row: KeyValue):
   throw corruptRow("a row of sessions has a key of the wrong form");
 }
 
-/** The store for the inner machine: hides the rows of the sessions. */
+/**
+ * Wraps the store for the inner state machine, so that it does not see the rows of the sessions.
+ */
 export function hideSessionRows(store: StateStore): StateStore {
   const { readRows } = store;
   return {
@@ -187,8 +189,8 @@ function withoutSessions({ keys }: RowsRequest, rows: readonly RowRead[]): reado
 }
 
 /**
- * The batch for the inner machine. If that writes to the rows of the sessions, it has a bug, and
- * the node stops.
+ * Wraps the batch for the inner state machine. A write to the rows of the sessions is a bug in that
+ * machine, so it throws and stops the node.
  */
 export function guardBatch(batch: StateBatch): StateBatch {
   return {
@@ -199,7 +201,9 @@ export function guardBatch(batch: StateBatch): StateBatch {
   };
 }
 
-/** The stage for the inner machine. */
+/**
+ * Wraps the stage for the inner state machine, and throws if it writes to the rows of the sessions.
+ */
 export function guardStage(stage: StateStage): StateStage {
   return {
     formatVersion: stage.formatVersion,

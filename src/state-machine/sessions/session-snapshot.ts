@@ -6,10 +6,14 @@ import { SESSION_FORMAT } from "./session-envelope.ts";
 import { decodeSessionRow, isSessionKey, sessionRows } from "./session-rows.ts";
 
 /**
- * The chunks of the sessions come before those of the inner machine, which are passed on unchanged.
+ * The chunk format of the sessions. In a snapshot, their chunks come before those of the inner
+ * state machine, which are passed on unchanged.
  */
 const FORMAT: ChunkFormat = { mark: "ses", version: SESSION_FORMAT, owner: "client sessions" };
-/** A key with a kept result is far smaller; a larger length can only be damage. */
+/**
+ * The size limit for a session's row in a snapshot. Real rows are far smaller, so a larger length
+ * can only come from corruption.
+ */
 const ROW_BYTES_MAX: number = 64 * 1024;
 
 /** The sessions of `view` in chunks of at most `chunkBytesMax`; at least one chunk. */

@@ -61,7 +61,7 @@ export class SessionStateMachine implements StateMachine {
   readonly #inner: StateMachine;
   readonly #table: SessionTable;
   readonly #metrics: SessionMetrics | null;
-  /** Applied but possibly not written yet. */
+  /** The batch that has been applied but may not be written to the store yet. */
   #pending: Plan | null = null;
 
   /**
@@ -389,7 +389,7 @@ function refusalOf(error: unknown): ProposalRefusal {
 }
 
 /**
- * The chunks of both sources, one after the other. Both are returned, however the iteration ends.
+ * Concatenates two sources of chunks. Both sources are closed if the iteration fails or ends early.
  */
 function joined(
   {

@@ -14,7 +14,9 @@ export interface SessionLimits {
   readonly sessionsMax: number;
   /** Unacknowledged results that one session may keep. */
   readonly sessionResultsMax: number;
-  /** Unacknowledged results of all sessions. At least `sessionResultsMax`. */
+  /**
+   * The most unacknowledged results of all sessions together. It is at least `sessionResultsMax`.
+   */
   readonly resultsMax: number;
 }
 
@@ -35,7 +37,7 @@ export interface Session {
 /** What to do with one command of a session. */
 export type SessionDecision =
   | { readonly kind: "apply" }
-  /** A repetition: the command was applied at `index`. */
+  /** The command is a retry of one that was already applied at `index`. */
   | { readonly kind: "repeat"; readonly index: LogIndex }
   | { readonly kind: "refuse"; readonly result: CommandResult };
 
@@ -65,7 +67,11 @@ export class SessionTable {
     return this.#sessions;
   }
 
-  /** Loads everything again. @throws StateMachineError NEWER_FORMAT or CORRUPT_ROW. */
+  /**
+   * Reloads all sessions from the store.
+   *
+   * @throws StateMachineError NEWER_FORMAT or CORRUPT_ROW.
+   */
   load(view: KeyValueView): void {
     this.#sessions.clear();
     this.#resultCount = 0;
@@ -131,14 +137,17 @@ export class SessionDraft {
     return this.#evictedCount;
   }
 
-  /** All sessions that differ from the table; null if ended. */
+  /**
+   * The sessions that differ from the table, by client id. The value is null if the session has
+   * ended.
+   */
   get touched(): ReadonlyMap<number, Session | null> {
     return this.#touched;
   }
 
   /**
-   * The client id of a session that begins with the command at `index`. It is the index itself,
-   * which is unique.
+   * Opens a session for the command at `index`, and returns its client id, which is that unique
+   * index. It evicts the longest-idle session if the table is full.
    */
   open(index: LogIndex): number {
     while (this.#size >= this.#table.limits.sessionsMax) {

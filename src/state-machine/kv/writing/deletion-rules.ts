@@ -26,8 +26,9 @@ export const DELETE_KEYS_MAX = 10_000;
 export const DELETE_BYTES_MAX: number = 8 * 1024 * 1024;
 
 /**
- * How many changes may have followed the revision at which a large range was counted, and how many
- * such ranges may wait for their removal. Beyond it every member refuses the deletion.
+ * Limits for deleting a large range: how many changes may have happened since its keys were
+ * counted, and how many deleted ranges may be waiting to be swept. Beyond either, every member
+ * refuses the deletion.
  */
 const CHANGES_SINCE_COUNT_MAX = 10_000;
 const DELETED_RANGES_MAX = 16;
@@ -35,13 +36,18 @@ const DELETED_RANGES_MAX = 16;
 /** The error for a `KvDeleteRangeCommand` with too many keys. */
 export const TOO_MANY_DELETED: string = `the range to delete holds more than ${DELETE_KEYS_MAX} keys or ${DELETE_BYTES_MAX} bytes: delete it in smaller ranges`;
 export const TXN_MOVES_TOO_MUCH: string = `the transaction deletes and puts over more than ${DELETE_KEYS_MAX} keys or ${DELETE_BYTES_MAX} bytes: split it`;
-/** The member that received the request repeats it until the client's deadline. */
+/**
+ * A temporary refusal: the member that received the request retries it until the client's deadline.
+ */
 export const BEING_REMOVED =
   "very many keys of this range were deleted just now and are still being removed: repeat the request in some seconds";
 export const COUNTED_TOO_LONG_AGO =
   "too much has changed since the keys of the range were counted: repeat the request";
 
-/** The number of keys that the command deletes, or why it cannot delete them now. */
+/**
+ * Returns the number of keys that the command deletes, or a message that says why it is refused
+ * now.
+ */
 export function keysToDelete(
   command: KvDeleteLargeRangeCommand,
   state: {
@@ -74,12 +80,15 @@ export function keysToDelete(
 
 export type RangeCommand = KvDeleteRangeCommand | KvTxnCommand;
 
-/** True if one of the command's ranges contains deleted keys that still have rows. */
+/** True if one of the command's ranges contains keys of a deleted range that are not swept yet. */
 export function isAmongDeleted(command: RangeCommand, deletions: LargeDeletions): boolean {
   return deletions.ranges.length > 0 && deletedWithin(command, deletions).length > 0;
 }
 
-/** True if there are too many of these rows to skip them while other commands wait. */
+/**
+ * True if the command's ranges contain so many rows of deleted but unswept keys that skipping them
+ * would delay the other commands too long.
+ */
 export function isCrowded(command: RangeCommand, { view, deletions }: PastRecords): boolean {
   let keys = 0;
   let bytes = 0;
@@ -104,7 +113,10 @@ function deletedWithin(command: RangeCommand, { ranges }: LargeDeletions): reado
   );
 }
 
-/** The ranges of a command, of both branches and inner transactions; no single keys. */
+/**
+ * Returns the key ranges of an operation, including both branches and nested transactions. Single
+ * keys are left out.
+ */
 function boundsOf(operation: KvTxnOperation): readonly KeyBounds[] {
   switch (operation.type) {
     case "put":

@@ -97,7 +97,10 @@ export class KvBatch {
   #forgotten: ForgottenDeletions;
   #lastCompaction: LastCompaction | null = null;
   #compactedChanges: CompactedChanges | null = null;
-  /** True after a command whose effect later commands of this batch would not see. */
+  /**
+   * Set when the batch must end, because later commands in it would not see the last command's
+   * effect.
+   */
   #isComplete = false;
   /** The range that the batch has deleted by a large deletion. */
   #endedRange: KeyBounds | null = null;
@@ -111,7 +114,7 @@ export class KvBatch {
       readonly forgotten: ForgottenDeletions;
       readonly deletions: LargeDeletions;
       readonly auth: AuthState;
-      /** Of the stored rows. */
+      /** The key counts of the stored rows, from before the batch. */
       readonly counts: KeyCounts;
       readonly collectsChanges: boolean;
       readonly storesOnce: boolean;
@@ -163,7 +166,7 @@ export class KvBatch {
     return this.#writer.changeCount;
   }
 
-  /** In order; null if they are not collected. */
+  /** The batch's changes in order; null if they are not collected. */
   get changes(): readonly KvChange[] | null {
     return this.#writer.changes;
   }
@@ -173,7 +176,7 @@ export class KvBatch {
     return this.#compactedChanges;
   }
 
-  /** Null if this batch has none. */
+  /** The last compaction that this batch has applied; null if it has applied none. */
   get lastCompaction(): LastCompaction | null {
     return this.#lastCompaction;
   }
@@ -182,7 +185,10 @@ export class KvBatch {
     return this.#compaction;
   }
 
-  /** The deletions whose rows were removed, also by this batch. */
+  /**
+   * The summary of the deletions whose rows sweeps have removed, including the sweeps of this
+   * batch.
+   */
   get forgotten(): ForgottenDeletions {
     return this.#forgotten;
   }
@@ -303,7 +309,9 @@ export class KvBatch {
           : { op: "put", key, value: this.#latestValue(record) },
       );
     }
-    // Its format tells of the new layout, whose first row may be that of an older change.
+    // The format of the revision's row marks the store as using the new layout. So it is written
+    // even if the revision is unchanged, because the first row of that layout may belong to an
+    // older change.
     const isNewLayout = this.#storesOnce && (this.#hasChanges || remembers);
     if (this.revision !== this.#revisionBefore || isNewLayout) {
       const format = this.#storesOnce ? RECORD_IN_CHANGE : KV_ROW_FORMAT_FIRST;
@@ -318,7 +326,7 @@ export class KvBatch {
       : record;
   }
 
-  /** Releases the view. Must be called however the batch ends. */
+  /** Releases the view of the store. It must be called whether the batch succeeds or fails. */
   close(): void {
     this.#records.close();
   }
@@ -364,7 +372,7 @@ export class KvBatch {
     return {
       latest: this.#records,
       past: () => this.#records.past(),
-      // Commands of the older format pay for the keys that they count, too.
+      // In the older command format, keys that are only counted are charged to the limit too.
       isFree: (use) => command.paysForReadKeys === true && use === "counted",
       revision: () => this.revision,
       compactedRevision: this.#compaction.revision,
@@ -389,7 +397,10 @@ export class KvBatch {
     return { type: "compaction", revision: this.revision };
   }
 
-  /** Large deletions come first: sweeps of a compaction rely on all changes being written. */
+  /**
+   * Applies a sweep. Large deletions are swept first, because sweeping a compaction relies on all
+   * changes having been written.
+   */
   #sweep(): KvCompactionResult {
     if (this.#leases.sweep()) {
       // The view still has the rows of keys that now count as removed.
@@ -409,8 +420,8 @@ export class KvBatch {
   }
 
   /**
-   * Why the caller may not give this command; null if it may. Every member checks it, at the same
-   * place in the log. What only members propose has no caller.
+   * Returns the reason why the caller may not run this command; null if it may. Every member checks
+   * this at the same position in the log. Commands that only members propose have no caller.
    */
   #whyNotCaller(command: KvCommand, caller: Caller): ProposalRefusal | null {
     if (this.#auth.mode === "Off" || command.type === "sweep" || command.type === "leaseExpire") {
@@ -424,7 +435,10 @@ export class KvBatch {
     return isPermitted(command, rights, { ownsLease }) ? null : PERMISSION_DENIED;
   }
 
-  /** True if the caller's rights depend on the keys of a lease, which the batch has changed. */
+  /**
+   * True if the permission check for this command depends on the keys of a lease that this batch
+   * has changed, so that the batch has to be written first.
+   */
   #checksTouchedLease(command: KvCommand, caller: Caller): boolean {
     if (this.#auth.mode === "Off" || caller.kind !== "user") {
       return false;
@@ -488,7 +502,10 @@ export class KvBatch {
     return { type: "put", revision, prevKv };
   }
 
-  /** Refuses a put that needs a missing key or lease. If it needs both, etcd's order counts. */
+  /**
+   * Refuses a put that needs a key or a lease that does not exist. If both are missing, it reports
+   * the same one as etcd: the key in a transaction, and otherwise the lease.
+   */
   #whyNotPut(command: KvPutCommand, previous: Uint8Array | null): KvRefusal | null {
     const lacksKey = previous === null && (command.ignoreValue || command.ignoreLease);
     const lacksLease = command.lease !== 0 && this.#leases.get(command.lease) === null;
@@ -558,7 +575,10 @@ export class KvBatch {
     return { type: "deleteRange", revision, deleted: rows.length, prevKvs };
   }
 
-  /** Refuses a deletion after its records were read, which may be as many as it may delete. */
+  /**
+   * Refuses a deletion whose records have already been read, and charges the batch for the most
+   * memory that those records can take.
+   */
   #readRefusal(message: string): KvRefusal {
     this.#writer.hold(DELETE_BYTES_MAX);
     return refused("RESOURCE_EXHAUSTED", message);

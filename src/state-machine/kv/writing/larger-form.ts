@@ -6,11 +6,11 @@ import type { TxnState } from "./txn-steps.ts";
 type ReadRules = Pick<TxnState, "limits" | "isFree">;
 
 /**
- * The form of a transaction that was refused for its size and may be accepted in that form: with
- * `paysForReadKeys` if it only counts too many keys, else with `isLarge`. Null if its reads alone
- * are too large for any form.
+ * For a transaction that was refused for its size, finds a form with higher limits that may be
+ * accepted: with `paysForReadKeys` if it only counts too many keys, and otherwise with `isLarge`.
+ * Returns null if its reads alone are too large for any form.
  *
- * @param isRefused tells whether these rules refuse the reads of a transaction.
+ * @param isRefused tells whether the reads of a transaction are refused under the given rules.
  */
 export async function findLargerForm(
   txn: KvTxnCommand,

@@ -38,21 +38,24 @@ import { scanPages } from "../rows/pages.ts";
 import { latestRows } from "../rows/records-at.ts";
 import { decodeHead, recordSize } from "../rows/stored-record.ts";
 
-/** The cost of a key that has already left its lease, because its range was deleted. */
+/**
+ * What skipping a lease's key costs of the deletion budget, if a range deletion has already deleted
+ * it.
+ */
 const PASSED_KEY_BYTES = 512;
 
-/** The parts of the apply batch that its leases use. */
+/** The operations of the apply batch that `LeaseBatch` needs. */
 export interface LeaseRows {
   /** The rows from before the batch. */
   view(): KeyValueView;
-  /** The latest records of these keys are read next. */
+  /** Prefetches the latest records of keys that are about to be read. */
   prefetch(keys: readonly Uint8Array[]): void;
-  /** The latest record of a key, also if a large deletion has deleted the key. */
+  /** Returns the latest record of a key, even if a large deletion has deleted the key. */
   stored(keyString: string, key: Uint8Array): Uint8Array | null;
   openRevision(): number;
   write(row: KeyValue): void;
   remove(key: Uint8Array): void;
-  /** Writes what the deletion of a key writes, as the given change. */
+  /** Writes the rows for the deletion of a key, as the change at the given position. */
   deleteKey(row: LiveRow, change: ChangePosition): void;
 }
 
@@ -72,7 +75,7 @@ export class LeaseBatch {
   readonly #changed = new Map<LeaseId, Lease | null>();
   /** The numbers of leases that have gained or lost a key. */
   readonly #touched = new Set<number>();
-  /** The lowest and the highest key that each lease has gained. */
+  /** By lease number, the range that spans all keys that the batch has attached to the lease. */
   readonly #joined = new Map<number, { readonly start: string; readonly end: string }>();
   #lastNumber: number;
   readonly #deletionsBefore: LargeDeletions;
@@ -110,7 +113,9 @@ export class LeaseBatch {
     return changed === undefined ? this.#table.get(id) : changed;
   }
 
-  /** For the table, once the batch is written. */
+  /**
+   * Returns the batch's lease changes, to be passed to `LeaseTable.take` once the batch is written.
+   */
   changes(): Parameters<LeaseTable["take"]>[0] {
     return { changes: this.#changed, lastNumber: this.#lastNumber };
   }
@@ -121,14 +126,15 @@ export class LeaseBatch {
     return lease !== null && this.#touched.has(lease.number);
   }
 
-  /** Whether all keys that the lease had before the batch are among these. */
+  /** Returns whether all keys that the lease had before the batch are within `keys`. */
   areKeysAmong(keys: KeyRanges, id: LeaseId): boolean {
     const lease = this.get(id);
     return lease === null || areLeaseKeysAmong(keys, lease, this.#rows.view());
   }
 
   /**
-   * True if only the rows after this batch can tell whether all keys of the lease are among these.
+   * True if the batch has changed the lease's keys and some of them may be outside `keys`. Only the
+   * rows after the batch is written can then tell.
    */
   mayLeave(keys: KeyRanges, id: LeaseId): boolean {
     const lease = this.get(id);
@@ -183,17 +189,24 @@ export class LeaseBatch {
     return null;
   }
 
-  /** All keys within `bounds` are deleted at one revision, though their rows stay for now. */
+  /**
+   * Marks all keys within `bounds` as deleted at `revision`. Their rows stay until they are swept.
+   */
   endRange({ start, end }: KeyBounds, revision: number): void {
     this.#deletions = this.#deletions.with({ kind: "range", revision, changes: 0, start, end });
   }
 
-  /** True if one of the command's ranges contains deleted keys that still have rows. */
+  /**
+   * True if one of the command's ranges contains keys of a deleted range that are not swept yet.
+   */
   isAmongDeleted(command: RangeCommand): boolean {
     return isAmongDeleted(command, this.#deletions);
   }
 
-  /** True if there are too many of these rows to skip them while other commands wait. */
+  /**
+   * True if the command's ranges contain so many rows of deleted but unswept keys that skipping
+   * them would delay the other commands too long.
+   */
   isCrowded(command: RangeCommand): boolean {
     return (
       this.isAmongDeleted(command) &&
@@ -201,7 +214,7 @@ export class LeaseBatch {
     );
   }
 
-  /** Writes the next deletions of the first large one. False if there is none. */
+  /** Writes the next key deletions of the oldest large deletion. Returns false if there is none. */
   sweep(): boolean {
     const [first] = this.#deletions.all;
     if (first?.kind === "lease") {
@@ -212,7 +225,7 @@ export class LeaseBatch {
     return first !== undefined;
   }
 
-  /** The key leaves one lease and joins another; 0 stands for none. */
+  /** Detaches a key from one lease and attaches it to another. The id 0 stands for no lease. */
   moveKey(key: Uint8Array, leases: { readonly from: LeaseId; readonly to: LeaseId }): void {
     const { from, to } = leases;
     if (from === to) {
@@ -251,7 +264,7 @@ export class LeaseBatch {
     }
   }
 
-  /** Forgets the deletions since `deletions` was read, because their transaction is refused. */
+  /** Restores the large deletions to an earlier state, because a transaction was refused. */
   takeBack(deletions: LargeDeletions): void {
     this.#deletions = deletions;
   }
@@ -275,7 +288,10 @@ export class LeaseBatch {
     }
   }
 
-  /** Returns the lease's number, for the row of a key that joins or leaves it. */
+  /**
+   * Notes that the keys of a lease are changing, and returns its number; null if there is no such
+   * lease.
+   */
   #touch(id: LeaseId): number | null {
     const number = id === 0 ? null : (this.get(id)?.number ?? null);
     if (number !== null) {
@@ -284,7 +300,10 @@ export class LeaseBatch {
     return number;
   }
 
-  /** All keys of the lease are deleted at one revision, even if their rows are not yet. */
+  /**
+   * Ends a lease. All its keys count as deleted at one revision, even if the budget leaves some of
+   * their rows to later sweeps.
+   */
   #end(
     { id, lease }: { readonly id: LeaseId; readonly lease: Lease },
     budget: DeletionBudget,
@@ -301,9 +320,10 @@ export class LeaseBatch {
   }
 
   /**
-   * The first key that still belongs to the lease; null if there is none. Keys before it were
-   * deleted with their range, and leave the lease here. If there are too many, the next one counts
-   * as belonging to the lease; in the worst case, that creates a revision without changes.
+   * Returns the first key that still belongs to the lease; null if there is none. Keys before it
+   * were deleted with their range, and are detached from the lease here. If the budget runs out,
+   * the next key is treated as belonging to the lease; at worst, that creates a revision without
+   * changes.
    */
   #firstKey(number: number, budget: DeletionBudget): Uint8Array | null {
     for (const page of scanPages(this.#rows.view(), leaseKeyBounds(number), 1)) {
@@ -358,7 +378,8 @@ export class LeaseBatch {
         }
         budget.keys -= 1;
         budget.bytes -= key.length + recordSize(record);
-        // Otherwise the key was put again.
+        // A record that is not older than the deletion belongs to a key that was put again, so it
+        // stays.
         if (decodeHead(record).modRevision < range.revision) {
           this.#deleteKey({ ...range, changes }, { keyString: toByteString(key), key, record });
           changes += 1;
@@ -368,7 +389,7 @@ export class LeaseBatch {
     this.#deletions = this.#deletions.without(range);
   }
 
-  /** Removes a key that was deleted with its range before the lease ended. */
+  /** Detaches a key from an ended lease, if a range deletion had already deleted the key. */
   #pass(number: number, key: Uint8Array, budget: DeletionBudget): void {
     this.#rows.remove(leaseKeyKey(number, key));
     budget.bytes -= PASSED_KEY_BYTES;
@@ -393,8 +414,8 @@ export class LeaseBatch {
   }
 
   /**
-   * The number of the record's lease. The lease may have ended since, and its id may be in use
-   * again.
+   * Returns the serial number of the lease that a record is attached to. That lease may have ended
+   * since, and its id may now belong to another lease.
    */
   #leaseNumberOf(record: Uint8Array): number | null {
     const { lease } = decodeHead(record);

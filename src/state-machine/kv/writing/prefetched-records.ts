@@ -2,12 +2,15 @@ import { toByteString } from "../../bytes.ts";
 import type { StateStore } from "../../types.ts";
 import { latestKey } from "../rows/layout.ts";
 
-/** Maximum size of records that are read together; the others are read one by one. */
+/**
+ * The maximum total size of the records that are prefetched together. The rest are read one by one.
+ */
 const PREFETCH_BYTES_MAX: number = 1024 * 1024;
 
 /**
- * The LATEST rows of `keys` by byte string, read in one call unless they are known; null if there
- * is no row. The result is empty for a store that cannot do this.
+ * Prefetches the LATEST rows of `keys` in one read, except those that `known` provides. The result
+ * maps each key, as a byte string, to its row or to null. It is empty if the store has no
+ * `readRows`.
  */
 export function readTogether(
   keys: readonly Uint8Array[],

@@ -15,13 +15,16 @@ export const SWEEP_BYTES_MAX: number = 1024 * 1024;
 interface Sweep {
   /** The keys of the next rows to remove. */
   readonly keys: readonly Uint8Array[];
-  /** Of the deletions that these rows tell of. */
+  /** The key prefixes of the deletions that these rows record. */
   readonly deleted: DeletedPrefixes;
   /** The state of the compaction afterwards. */
   readonly after: Compaction;
 }
 
-/** The result depends only on the rows of `view`, not on how they are read. */
+/**
+ * Finds the rows that the next sweep of a compaction removes. The result depends only on the rows
+ * of `view`, not on how they are paged, so it is the same on all members.
+ */
 export function nextSweep(view: KeyValueView, compaction: Compaction): Sweep {
   const { revision, next } = compaction;
   const end = { revision: revision + 1, sub: 0 };

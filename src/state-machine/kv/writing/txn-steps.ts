@@ -38,9 +38,12 @@ export interface TxnState {
   readonly revision: () => number;
   readonly compactedRevision: number;
   readonly limits: TxnLimits;
-  /** Whether a key costs nothing. All members must refuse the same entries. */
+  /**
+   * Whether a key that is used in this way is exempt from the read limit. The rule must be the same
+   * on all members, so that they refuse the same entries.
+   */
   readonly isFree: (use: KeyUse) => boolean;
-  /** Null if the transaction writes nothing. */
+  /** Executes the transaction's writes; null for a read-only transaction. */
   readonly writes: {
     put(command: KvPutCommand): KvPutResult | KvRefusal;
     deleteRange(command: KvDeleteRangeCommand): KvDeleteRangeResult | KvRefusal;
@@ -63,8 +66,8 @@ const NO_KEY: StoredRecord = {
 };
 
 /**
- * Executes a checked transaction and pauses after each page of rows that it reads. It may be
- * refused after it has already written; then the owner of `state` must undo the writes.
+ * Executes a transaction that has been validated, and yields after each page of rows that it reads.
+ * It may be refused after it has already written; the owner of `state` must then undo the writes.
  */
 export function* txnSteps(
   txn: KvTxnCommand,
@@ -88,7 +91,10 @@ class TxnRun {
     this.#answerBytesLeft = state.limits.answerBytes;
   }
 
-  /** Null if the transaction reads too many keys. */
+  /**
+   * Evaluates the compares, including nested ones, to decide which branches run. Returns null if
+   * the transaction reads too many keys.
+   */
   *decide(txn: KvTxnCommand): Generator<void, Decision | null, void> {
     let succeeded = true;
     for (const compare of txn.compares) {
@@ -145,7 +151,10 @@ class TxnRun {
     };
   }
 
-  /** Not a generator, which would take a tenth of the time of a put. */
+  /**
+   * Executes a put or deletion. It is not a generator, which would add a tenth to the time of a
+   * put.
+   */
   #write(operation: KvPutCommand | KvDeleteRangeCommand): KvTxnOperationResult | KvRefusal {
     const { writes } = this.#state;
     assert(writes !== null, "a transaction without writes changes a key");
@@ -194,7 +203,7 @@ class TxnRun {
     return this.#answerBytesLeft < 0 ? this.tooLarge() : result;
   }
 
-  /** Null if the transaction reads too many keys. */
+  /** Evaluates one compare. Returns null if the transaction reads too many keys. */
   *#holds(compare: KvCompare): Generator<void, boolean | null, void> {
     const { latest } = this.#state;
     if (compare.rangeEnd.length === 0) {

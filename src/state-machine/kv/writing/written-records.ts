@@ -3,13 +3,18 @@ import { fromByteString, toByteString } from "../../bytes.ts";
 import type { KeyBounds } from "../rows/key-bounds.ts";
 import type { LocatedRecord } from "../rows/records-at.ts";
 
-/** A key that a batch has written; null if it was deleted. */
+/**
+ * A key that a batch has written, with its new record. The record is null if the key was deleted.
+ */
 interface WrittenKey {
   readonly keyString: string;
   readonly record: Uint8Array | null;
 }
 
-/** The state of a key in a batch; undefined if the batch has not changed it. */
+/**
+ * The state of a key in a batch, saved for undoing a transaction. `record` and `moved` are
+ * undefined if the batch had not changed them.
+ */
 interface WrittenState {
   readonly keyString: string;
   readonly record: Uint8Array | null | undefined;
@@ -22,26 +27,33 @@ interface WrittenState {
  */
 export class WrittenRecords {
   readonly #records = new Map<string, Uint8Array | null>();
-  /** By key: 1 if its row is new, -1 if it is gone. Keys without an entry have a row as before. */
+  /**
+   * The change in the number of rows by key: 1 if the row is new, -1 if it is gone, else 0 or no
+   * entry.
+   */
   readonly #moved = new Map<string, number>();
-  /** What each `set` since `begin` has replaced, in order. Null if `begin` was not called. */
+  /**
+   * The undo log of the open transaction: the state before each `set`. Null outside a transaction.
+   */
   #before: WrittenState[] | null = null;
 
   entries(): Iterable<readonly [string, Uint8Array | null]> {
     return this.#records;
   }
 
-  /** Undefined if the batch has not changed the key. */
+  /**
+   * Returns the key's new record: null if the batch deleted it, undefined if it has not changed it.
+   */
   get(keyString: string): Uint8Array | null | undefined {
     return this.#records.get(keyString);
   }
 
-  /** How many more rows there are than before the batch, by key. */
+  /** Returns, for each key, the change in its number of rows since before the batch. */
   moved(): Iterable<readonly [string, number]> {
     return this.#moved;
   }
 
-  /** `moved` for the keys within `bounds`, in total. */
+  /** Returns the total change in the number of rows within `bounds` since before the batch. */
   movedWithin(bounds: KeyBounds): number {
     const start = toByteString(bounds.start);
     const end = bounds.end === null ? null : toByteString(bounds.end);
@@ -53,8 +65,8 @@ export class WrittenRecords {
   }
 
   /**
-   * `hadRow`: whether the key had a row before. The row of a key that was deleted with its range
-   * does not count.
+   * Sets the new record of a key, or null to delete it. `hadRow` says whether the key had a row
+   * before; the row of a key that was deleted with its range does not count.
    */
   set(keyString: string, record: Uint8Array | null, hadRow: boolean): void {
     this.#before?.push({
@@ -127,7 +139,7 @@ export class WrittenRecords {
     yield rest;
   }
 
-  /** In key order, including deleted keys. */
+  /** Returns the written keys within `bounds` in key order, including deleted keys. */
   #within(bounds: KeyBounds): readonly WrittenKey[] {
     const start = toByteString(bounds.start);
     const end = bounds.end === null ? null : toByteString(bounds.end);
