@@ -54,13 +54,13 @@ export class InFlight {
       this.#requests += 1;
       return;
     }
-    const turn = createDeferred<void>();
-    this.#waiting.add(turn.resolve);
+    const slot = createDeferred<void>();
+    this.#waiting.add(slot.resolve);
     try {
-      await limits.within(turn.promise);
+      await limits.within(slot.promise);
     } catch (error) {
       // The request may have been given a slot just as it was aborted. If so, release the slot.
-      if (!this.#waiting.delete(turn.resolve)) {
+      if (!this.#waiting.delete(slot.resolve)) {
         this.#leave();
       }
       throw error;
