@@ -2,6 +2,8 @@ import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { RpcContext } from "../../grpc/rpc.ts";
 import type { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
 import { PERMISSION_DENIED } from "../../state-machine/kv/auth/auth-texts.ts";
+import type { Rights } from "../../state-machine/kv/auth/rights.ts";
+import type { ProposalRefusal } from "../../state-machine/types.ts";
 import {
   ANONYMOUS,
   type Caller,
@@ -76,7 +78,7 @@ export class Callers {
       return this.#clusterToken.accepts(value) ? CLUSTER : UNPROVEN;
     }
     // Its user may be deleted, or have another password by now.
-    return "message" in auth.rightsOf(user) ? UNPROVEN : withTenant(user, auth);
+    return authorizationOf(user, auth).kind === "refused" ? UNPROVEN : withTenant(user, auth);
   }
 }
 
@@ -99,8 +101,17 @@ function byCertificate(
       ? withTenant(caller, auth)
       : REVOKED;
   }
+  const rights = authorizationOf(caller, auth);
+  return user.hash !== null && rights.kind === "rights" && rights.isRoot ? UNPROVEN : caller;
+}
+
+/** A caller's permissions, or the reason why the caller may do nothing at all. */
+type Authorization = Rights | (ProposalRefusal & { readonly kind: "refused" });
+
+/** Adds a `kind` to refusals, which `ProposalRefusal`, a public type, does not have. */
+function authorizationOf(caller: Caller, auth: AuthState): Authorization {
   const rights = auth.rightsOf(caller);
-  return user.hash !== null && "isRoot" in rights && rights.isRoot ? UNPROVEN : caller;
+  return "kind" in rights ? rights : { kind: "refused", ...rights };
 }
 
 function withTenant(user: Extract<Caller, { kind: "user" }>, auth: AuthState): Caller {
@@ -113,8 +124,8 @@ export function whyNotCall(rule: MethodRule, caller: Caller, auth: AuthState): R
   if (rule === "open" || rule === "watch") {
     return null;
   }
-  const rights = auth.rightsOf(caller);
-  if ("message" in rights) {
+  const rights = authorizationOf(caller, auth);
+  if (rights.kind === "refused") {
     return rejectionError(rights.code, rights.message);
   }
   // Root that acts as a tenant expects to reach nothing else.
