@@ -42,8 +42,8 @@ export interface ServiceEnvironment extends NodeAccess {
 }
 
 /**
- * How a service joins the process. Each `*-service.ts` exports one as `registration`; `npm run gen`
- * lists them in services.ts.
+ * Says which port serves a service and how to create the service. Each `services/*-service.ts`
+ * exports one as `registration`, which must be listed in `services/services.ts`.
  */
 export interface ServiceRegistration {
   readonly port: "client" | "admin" | "peer";
@@ -54,5 +54,5 @@ export interface ServiceRegistration {
   readonly isEtcd?: true;
   /** Also served by the admin port, for the state of a member that was withdrawn from service. */
   readonly readsWithdrawn?: true;
-  readonly create: (host: ServiceEnvironment) => RpcService;
+  readonly create: (environment: ServiceEnvironment) => RpcService;
 }

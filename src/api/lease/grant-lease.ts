@@ -62,12 +62,12 @@ export async function grantLease(
   const { machine, leases } = dependencies;
   const space = keySpaceOf(call);
   checkLeaseGrant({ ttl }, dependencies);
-  if (space !== null) {
+  if (space.kind === "tenant") {
     checkShare(space.tenant.secret, dependencies);
   }
   const id = wanted === 0 ? unusedId(machine.leases(), space) : wanted;
   const granted = { id, ttl: Math.max(ttl, leases.ttlMin) };
-  const owned = space === null ? {} : { id: space.lease(id), owner: space.tenant.secret };
+  const owned = space.kind === "tenant" ? { id: space.lease(id), owner: space.tenant.secret } : {};
   const command = { type: "leaseGrant", ...granted, ...owned } as const;
   const { header } = await proposeCommand(command, call, dependencies);
   return { ...granted, header };
@@ -84,10 +84,10 @@ function checkShare(owner: number, { machine, leases }: LeaseGrantDependencies):
 }
 
 /** One that no lease has, as far as this node knows. */
-function unusedId(table: ReturnType<KvStateMachine["leases"]>, space: KeySpace | null): LeaseId {
+function unusedId(table: ReturnType<KvStateMachine["leases"]>, space: KeySpace): LeaseId {
   for (;;) {
     const id = randomInt(1, CHOSEN_ID_MAX);
-    if (table.get(space?.lease(id) ?? id) === null) {
+    if (table.get(space.lease(id)) === null) {
       return id;
     }
   }

@@ -89,7 +89,7 @@ export class LeaseQueue {
     const waitsFor = { type: "range", request: withPrefix(prefixOf(request.name)) } as const;
     await this.#check({ type: "txn", compares: [], success: [waitsFor], failure: [] }, call);
     const lease = await this.leaseFor(request.lease, call);
-    const shownLease = keySpaceOf(call)?.lease(lease) ?? lease;
+    const shownLease = keySpaceOf(call).lease(lease);
     const key = Buffer.concat([prefixOf(request.name), Buffer.from(shownLease.toString(16))]);
     const { header, results } = await this.#txn({
       created: { key, revision: 0 },
@@ -117,7 +117,7 @@ export class LeaseQueue {
       ...runningKv(this.#dependencies.access),
       headers: this.#headers,
     });
-    return keySpaceOf(call)?.lease(id) ?? id;
+    return keySpaceOf(call).lease(id);
   }
 
   /**
@@ -330,7 +330,7 @@ export function storedRequest(
   call: CalledBy,
 ): { readonly name: Uint8Array; readonly lease: LeaseId } {
   const space = keySpaceOf(call);
-  return { name: space?.storedName(name) ?? name, lease: space?.lease(lease) ?? lease };
+  return { name: space.storedName(name), lease: space.lease(lease) };
 }
 
 function prefixOf(name: Uint8Array): Buffer {

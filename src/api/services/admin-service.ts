@@ -61,14 +61,14 @@ const ROLES = {
 
 export const registration: ServiceRegistration = {
   port: "admin",
-  create: (host) =>
+  create: (environment) =>
     createAdminService(
       {
-        version: host.version,
+        version: environment.version,
         formatVersions: FORMAT_VERSIONS,
-        advertisePeerAddress: host.advertisePeerAddress,
+        advertisePeerAddress: environment.advertisePeerAddress,
       },
-      { control: host.control, access: host, integrity: host.integrity },
+      { control: environment.control, access: environment, integrity: environment.integrity },
     ),
 };
 

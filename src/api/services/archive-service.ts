@@ -19,7 +19,7 @@ const ID_BYTES = 8;
 export const registration: ServiceRegistration = {
   port: "client",
   isEtcd: true,
-  create: (host) => createArchiveService({ access: host }),
+  create: (environment) => createArchiveService({ access: environment }),
 };
 
 /** `raft.v1.Archive`: the parts of the state that watches do not carry. */

@@ -38,11 +38,11 @@ export interface AuthServiceDependencies {
 export const registration: ServiceRegistration = {
   port: "client",
   isEtcd: true,
-  create: (host) =>
+  create: (environment) =>
     createAuthService({
-      access: host,
-      tokens: tokensOf(host),
-      callers: callersOf(host),
+      access: environment,
+      tokens: tokensOf(environment),
+      callers: callersOf(environment),
       passwords: new Passwords(),
     }),
 };

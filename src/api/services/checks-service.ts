@@ -9,7 +9,7 @@ const ID_LENGTH_MAX = 128;
 
 export const registration: ServiceRegistration = {
   port: "admin",
-  create: (host) => createChecksService(host.integrity),
+  create: (environment) => createChecksService(environment.integrity),
 };
 
 /** `raft.v1.Checks`: starts a scrub or a comparison. */

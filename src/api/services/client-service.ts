@@ -55,12 +55,12 @@ const {
 export const registration: ServiceRegistration = {
   port: "client",
   readsWithdrawn: true,
-  create: (host) =>
-    createClientService(host, {
-      access: host,
-      clock: host.clock,
-      queryBudget: host.isKv
-        ? { budget: host.rangeBudget, readBytesMax: host.rangeReadBytesMax }
+  create: (environment) =>
+    createClientService(environment, {
+      access: environment,
+      clock: environment.clock,
+      queryBudget: environment.isKv
+        ? { budget: environment.rangeBudget, readBytesMax: environment.rangeReadBytesMax }
         : null,
     }),
 };

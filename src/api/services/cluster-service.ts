@@ -16,7 +16,8 @@ export interface ClusterServiceDependencies {
 export const registration: ServiceRegistration = {
   port: "client",
   isEtcd: true,
-  create: (host) => createClusterService({ access: host, control: host.control }),
+  create: (environment) =>
+    createClusterService({ access: environment, control: environment.control }),
 };
 
 /** The service `etcdserverpb.Cluster`. */

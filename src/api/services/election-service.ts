@@ -36,11 +36,11 @@ const EXPIRED = "election: session is expired";
 export const registration: ServiceRegistration = {
   port: "client",
   isEtcd: true,
-  create: (host) =>
-    createElectionService(host, {
-      access: host,
-      clock: host.clock,
-      hubs: host.watchHubs,
+  create: (environment) =>
+    createElectionService(environment, {
+      access: environment,
+      clock: environment.clock,
+      hubs: environment.watchHubs,
     }),
 };
 
@@ -110,7 +110,7 @@ class ElectionService {
     await this.#queue.untilFirstOrLeave(entry, { call: context, gone: EXPIRED });
     const { key, revision: rev, header } = entry;
     const stored = { name, key, rev, lease: entry.lease };
-    return { header, leader: keySpaceOf(context)?.shownMessage(stored) ?? stored };
+    return { header, leader: keySpaceOf(context).shownMessage(stored) };
   }
 
   async proclaim(
@@ -132,7 +132,7 @@ class ElectionService {
     if (record === null) {
       throw new RpcError(RPC_CODE.UNKNOWN, NO_LEADER);
     }
-    return { header, kv: toKeyValue(keySpaceOf(context)?.shownRecord(record) ?? record) };
+    return { header, kv: toKeyValue(keySpaceOf(context).shownRecord(record)) };
   }
 
   /** As in etcd, every value of the first leader that is seen, and of each one after it. */
@@ -160,7 +160,7 @@ class ElectionService {
           seen = kv;
           yield {
             header: this.#queue.headerAt(since.revision),
-            kv: keySpaceOf(context)?.shownMessage(kv) ?? kv,
+            kv: keySpaceOf(context).shownMessage(kv),
           };
         }
       }
@@ -201,8 +201,8 @@ function toQueueEntry(
   const { key, rev, lease } = new v3electionpb.LeaderKey(leader);
   const space = keySpaceOf(context);
   return {
-    key: space?.storedKey(key) ?? key,
+    key: space.storedKey(key),
     revision: checkSignedInteger(rev, "leader.rev"),
-    lease: space?.lease(lease) ?? lease,
+    lease: space.lease(lease),
   };
 }

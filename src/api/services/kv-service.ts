@@ -82,13 +82,13 @@ export const registration: ServiceRegistration = {
   port: "client",
   isEtcd: true,
   readsWithdrawn: true,
-  create: (host) =>
-    createKvService(host, {
-      access: host,
-      clock: host.clock,
-      keyBudget: host.keyBudget,
-      rangeBudget: host.rangeBudget,
-      longRangeBudget: host.longRangeBudget,
+  create: (environment) =>
+    createKvService(environment, {
+      access: environment,
+      clock: environment.clock,
+      keyBudget: environment.keyBudget,
+      rangeBudget: environment.rangeBudget,
+      longRangeBudget: environment.longRangeBudget,
     }),
 };
 
@@ -163,8 +163,7 @@ class KvService {
     context: RpcContext,
   ): Promise<etcdserverpb.PutResponse.$Shape> {
     const space = keySpaceOf(context);
-    const asked = toPutCommand(request);
-    const command = space?.storedPut(asked) ?? asked;
+    const command = space.storedPut(toPutCommand(request));
     if (context.caller !== null) {
       await this.#checkWrite(command, context);
     }
@@ -177,7 +176,7 @@ class KvService {
     }
     const { header, result } = await this.#propose(command, context);
     assert(result.type === "put", "a put is answered as one");
-    return toPutResponse(header, space?.shownPut(result) ?? result);
+    return toPutResponse(header, space.shownPut(result));
   }
 
   async deleteRange(
@@ -185,14 +184,13 @@ class KvService {
     context: RpcContext,
   ): Promise<etcdserverpb.DeleteRangeResponse.$Shape> {
     const space = keySpaceOf(context);
-    const asked = toDeleteRangeCommand(request);
-    const command = space?.storedDeletion(asked) ?? asked;
+    const command = space.storedDeletion(toDeleteRangeCommand(request));
     if (context.caller !== null) {
       await this.#checkWrite(command, context);
     }
     const { header, result } = await proposeDeletion(command, this.#stepsOf(context));
     assert(result.type === "deleteRange", "a deletion is answered as one");
-    return toDeleteRangeResponse(header, space?.shownDeletion(result) ?? result);
+    return toDeleteRangeResponse(header, space.shownDeletion(result));
   }
 
   async range(
@@ -200,8 +198,7 @@ class KvService {
     context: RpcContext,
   ): Promise<RangeAnswer | DividedAnswer> {
     const space = keySpaceOf(context);
-    const asked = toRangeRequest(request);
-    const query = space?.storedRange(asked) ?? asked;
+    const query = space.storedRange(toRangeRequest(request));
     await this.#catchUp([query], { isSerializable: request.serializable, context });
     const limit = new ClientLimit(context, this.#dependencies);
     const canDivide = context.takesParts === true;
@@ -231,7 +228,7 @@ class KvService {
     const space = keySpaceOf(context);
     const asked = toRangeRequest(request);
     checkStreamed(asked);
-    const query = space?.storedRange(asked) ?? asked;
+    const query = space.storedRange(asked);
     using untilStopped = new UntilStopped(context);
     const { signal } = untilStopped;
     const catchingUp = this.#limitStep(context);
@@ -249,8 +246,7 @@ class KvService {
     request: etcdserverpb.TxnRequest,
     context: RpcContext,
   ): Promise<etcdserverpb.TxnResponse.$Properties> {
-    const asked = toTxnCommand(request);
-    const command = keySpaceOf(context)?.storedTxn(asked) ?? asked;
+    const command = keySpaceOf(context).storedTxn(toTxnCommand(request));
     if (!isReadOnlyTxn(command)) {
       if (context.caller !== null) {
         await this.#checkWrite(command, context);
@@ -273,7 +269,7 @@ class KvService {
     context: RpcContext,
   ): Promise<etcdserverpb.CompactionResponse.$Shape> {
     const revision = nearestInteger(request.revision);
-    if (keySpaceOf(context) !== null) {
+    if (keySpaceOf(context).kind === "tenant") {
       return { header: await this.#passCompaction(revision, context) };
     }
     await this.#checkCompaction(revision, context);
@@ -379,7 +375,7 @@ class KvService {
     reservation?.resize(txnAnswerBytes(result));
     return toTxnResponse(
       this.#headers.create(node, { revision: result.revision, term: null }),
-      keySpaceOf(context)?.shownTxn(result) ?? result,
+      keySpaceOf(context).shownTxn(result),
     );
   }
 
@@ -403,7 +399,7 @@ class KvService {
       const held = this.#dependencies.keyBudget.hold(bytes);
       context.onEnd(() => held.release());
     }
-    return toTxnResponse(header, keySpaceOf(context)?.shownTxn(result) ?? result);
+    return toTxnResponse(header, keySpaceOf(context).shownTxn(result));
   }
 
   #headerOf({ revision }: Pick<KvRange, "revision">): etcdserverpb.ResponseHeader.$Shape {
@@ -425,9 +421,6 @@ class KvService {
   }
 }
 
-function shown(range: KvRange | LongRange, space: KeySpace | null): KvRange | LongRange {
-  if (space === null) {
-    return range;
-  }
-  return range.kind === "long" ? { ...range, ...space.shownPages(range) } : space.shownRange(range);
+function shown(range: KvRange | LongRange, space: KeySpace): KvRange | LongRange {
+  return range.kind === "long" ? space.shownPages(range) : space.shownRange(range);
 }

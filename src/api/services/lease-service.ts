@@ -39,11 +39,11 @@ export interface LeaseServiceDependencies {
 export const registration: ServiceRegistration = {
   port: "client",
   isEtcd: true,
-  create: (host) =>
-    createLeaseService(host, {
-      access: host,
-      clock: host.clock,
-      rangeBudget: host.rangeBudget,
+  create: (environment) =>
+    createLeaseService(environment, {
+      access: environment,
+      clock: environment.clock,
+      rangeBudget: environment.rangeBudget,
     }),
 };
 
@@ -116,7 +116,7 @@ class LeaseService {
     { ID }: etcdserverpb.LeaseRevokeRequest,
     context: RpcContext,
   ): Promise<etcdserverpb.LeaseRevokeResponse.$Shape> {
-    const id = keySpaceOf(context)?.lease(ID) ?? ID;
+    const id = keySpaceOf(context).lease(ID);
     if (!(await isLeaseKnown(id, context, runningKv(this.#dependencies.access)))) {
       throw rejectionError("NOT_FOUND", LEASE_NOT_FOUND);
     }
@@ -145,7 +145,7 @@ class LeaseService {
         // Without a leader nothing is kept alive here: the client has to try another member soon.
         ...(context.serverLimit === undefined ? {} : { signal: context.serverLimit }),
         propose: async ({ ID }) => {
-          const id = keySpaceOf(context)?.lease(ID) ?? ID;
+          const id = keySpaceOf(context).lease(ID);
           const { leases } = runningKv(access);
           // Created before the renewal, so that no client sees a lease alive at a revision that has
           // ended it.
@@ -166,7 +166,7 @@ class LeaseService {
   ): Promise<Uint8Array> {
     const { node, machine, leases } = runningKv(this.#dependencies.access);
     const { LeaseTimeToLiveResponse } = etcdserverpb;
-    const id = keySpaceOf(context)?.lease(ID) ?? ID;
+    const id = keySpaceOf(context).lease(ID);
     // The keys are read here, and may have been put at another member.
     await node.read({ deadlineMs: context.deadlineMs });
     const lease = machine.leases().get(id);
@@ -194,7 +194,7 @@ class LeaseService {
     await node.read({ deadlineMs: context.deadlineMs });
     const table = machine.leases();
     const space = keySpaceOf(context);
-    if (space !== null) {
+    if (space.kind === "tenant") {
       const ids = [...(table.owned.get(space.tenant.secret) ?? [])];
       await this.#reserve(ids.length * LISTED_LEASE_BYTES, context);
       const leases = ids.map((id) => ({ ID: space.lease(id) }));
@@ -241,7 +241,7 @@ class LeaseService {
     await machine.readLeaseKeys(id, {
       signal: new ClientLimit(context, this.#dependencies).signal,
       take: (stored) => {
-        const keys = stored.map((key) => space?.shownKey(key) ?? key);
+        const keys = stored.map((key) => space.shownKey(key));
         const chunk = etcdserverpb.LeaseTimeToLiveResponse.encode({ keys }).finish();
         bytes += chunk.length;
         // The answer exists twice when its chunks are joined.

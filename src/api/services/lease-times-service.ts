@@ -8,7 +8,7 @@ import { toRaftStatus } from "../status.ts";
 
 export const registration: ServiceRegistration = {
   port: "peer",
-  create: (host) => createLeaseTimesService({ access: host }),
+  create: (environment) => createLeaseTimesService({ access: environment }),
 };
 
 /** `raft.v1.Leases`: answers the questions that other members have for their clients. */

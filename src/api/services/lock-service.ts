@@ -17,11 +17,11 @@ const EXPIRED = "mutex: session is expired";
 export const registration: ServiceRegistration = {
   port: "client",
   isEtcd: true,
-  create: (host) =>
-    createLockService(host, {
-      access: host,
-      clock: host.clock,
-      hubs: host.watchHubs,
+  create: (environment) =>
+    createLockService(environment, {
+      access: environment,
+      clock: environment.clock,
+      hubs: environment.watchHubs,
     }),
 };
 
@@ -44,13 +44,13 @@ export function createLockService(
             context,
           );
           const header = await queue.untilFirstOrLeave(entry, { call: context, gone: EXPIRED });
-          return { header, key: keySpaceOf(context)?.shownKey(entry.key) ?? entry.key };
+          return { header, key: keySpaceOf(context).shownKey(entry.key) };
         },
       ),
       unaryMethod(
         { name: "Unlock", request: UnlockRequest, response: UnlockResponse },
         async ({ key }, context) => ({
-          header: await queue.delete(keySpaceOf(context)?.storedKey(key) ?? key, context),
+          header: await queue.delete(keySpaceOf(context).storedKey(key), context),
         }),
       ),
     ],

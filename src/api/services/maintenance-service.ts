@@ -44,17 +44,17 @@ export interface MaintenanceDependencies {
 export const registration: ServiceRegistration = {
   port: "client",
   isEtcd: true,
-  create: (host) =>
+  create: (environment) =>
     createMaintenanceService(
-      { version: host.version },
+      { version: environment.version },
       {
-        access: host,
-        control: host.control,
-        clock: host.clock,
-        token: host.adminToken,
-        etcdRelease: () => host.etcdRelease(),
-        meters: host.meters,
-        requestBytesMax: host.requestBytesMax,
+        access: environment,
+        control: environment.control,
+        clock: environment.clock,
+        token: environment.adminToken,
+        etcdRelease: () => environment.etcdRelease(),
+        meters: environment.meters,
+        requestBytesMax: environment.requestBytesMax,
       },
     ),
 };

@@ -34,7 +34,8 @@ export interface ManagedUsersDependencies {
 
 export const registration: ServiceRegistration = {
   port: "admin",
-  create: (host) => createManagedUsersService({ access: host, passwords: new Passwords() }),
+  create: (environment) =>
+    createManagedUsersService({ access: environment, passwords: new Passwords() }),
 };
 
 /** The service `raft.v1.ManagedUsers`. */

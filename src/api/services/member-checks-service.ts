@@ -16,7 +16,7 @@ const { v1 } = raft;
 
 export const registration: ServiceRegistration = {
   port: "peer",
-  create: (host) => createMemberChecksService(host),
+  create: (environment) => createMemberChecksService(environment),
 };
 
 /** `raft.v1.MemberChecks`: gives other members good copies of values, and hashes of the state. */

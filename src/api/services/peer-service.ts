@@ -8,7 +8,7 @@ import { toRaftStatus } from "../status.ts";
 
 export const registration: ServiceRegistration = {
   port: "peer",
-  create: (host) => createPeerService({ access: host }),
+  create: (environment) => createPeerService({ access: environment }),
 };
 
 /**

@@ -11,7 +11,7 @@ export type PortServices = Readonly<Record<ServiceRegistration["port"], readonly
 
 /** Creates every service of the program, for the port that serves it. */
 export function createPortServices(
-  host: ServiceEnvironment,
+  environment: ServiceEnvironment,
   dependencies: {
     /** Its `running` is the node that was withdrawn from service. */
     readonly withdrawn: ServiceEnvironment;
@@ -23,24 +23,27 @@ export function createPortServices(
   const on = (port: ServiceRegistration["port"]): readonly ServiceRegistration[] =>
     all.filter((registration) => registration.port === port);
   const guarded = (service: RpcService): RpcService => requireToken(service, token);
-  const callers = callersOf(host);
+  const callers = callersOf(environment);
   const forClients = (service: RpcService): RpcService =>
-    guardService(meterService(service, host.meters), { access: host, callers });
+    guardService(meterService(service, environment.meters), { access: environment, callers });
   return {
     client: on("client")
-      .filter(({ isEtcd }) => isEtcd !== true || host.isKv)
+      .filter(({ isEtcd }) => isEtcd !== true || environment.isKv)
       .map(({ create, isEtcd }) =>
         isEtcd === true
-          ? honorLeaderRequirement(create(host), { access: host, clock: host.clock })
-          : create(host),
+          ? honorLeaderRequirement(create(environment), {
+              access: environment,
+              clock: environment.clock,
+            })
+          : create(environment),
       )
       .map(forClients),
     admin: [
-      ...on("admin").map(({ create }) => create(host)),
+      ...on("admin").map(({ create }) => create(environment)),
       ...all
         .filter(({ readsWithdrawn }) => readsWithdrawn === true)
         .map(({ create }) => actAsCluster(create(withdrawn))),
     ].map(guarded),
-    peer: on("peer").map(({ create }) => guarded(create(host))),
+    peer: on("peer").map(({ create }) => guarded(create(environment))),
   };
 }

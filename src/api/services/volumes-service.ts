@@ -7,7 +7,7 @@ import { toRaftStatus } from "../status.ts";
 
 export const registration: ServiceRegistration = {
   port: "peer",
-  create: (host) => createVolumesService({ control: host.control }),
+  create: (environment) => createVolumesService({ control: environment.control }),
 };
 
 /** `raft.v1.Volumes`: tells members that start without an operator whose volume this is. */

@@ -24,12 +24,12 @@ export interface WatchServiceDependencies {
 export const registration: ServiceRegistration = {
   port: "client",
   isEtcd: true,
-  create: (host) =>
+  create: (environment) =>
     createWatchService({
-      access: host,
-      clock: host.clock,
-      hubs: host.watchHubs,
-      meters: host.meters,
+      access: environment,
+      clock: environment.clock,
+      hubs: environment.watchHubs,
+      meters: environment.meters,
     }),
 };
 

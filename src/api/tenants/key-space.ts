@@ -27,10 +27,25 @@ interface Keys {
 }
 
 /**
- * Translates between the keys and lease ids that a tenant uses and those that are stored. It
- * protects nothing by itself: the rights of a tenant cover only the stored keys with its prefix.
+ * Translates keys and lease ids between a caller's view and the store. The `stored...` methods
+ * translate requests, and the `shown...` methods translate results. Code that must treat tenants
+ * differently in any other way checks `kind`.
  */
-export class KeySpace {
+export type KeySpace = TenantKeySpace | PassThroughKeySpace;
+
+type Translations = Omit<TenantKeySpace, "kind" | "tenant">;
+
+interface PassThroughKeySpace extends Translations {
+  readonly kind: "passThrough";
+}
+
+/**
+ * A tenant's key space, which adds and removes the tenant's key prefix and maps its lease ids. It
+ * protects nothing by itself. Isolation comes from the permission checks, because a tenant's
+ * permissions cover only the stored keys with its prefix.
+ */
+export class TenantKeySpace {
+  readonly kind = "tenant";
   readonly tenant: Tenant;
   readonly #prefix: Uint8Array;
   readonly #end: Uint8Array;
@@ -114,10 +129,11 @@ export class KeySpace {
     return { ...range, kvs: this.#shownRecords(range.kvs) };
   }
 
-  shownPages(range: OpenRange): Pick<OpenRange, "pages" | "heads"> {
+  shownPages<Range extends OpenRange>(range: Range): Range {
     return {
-      pages: (limit) => mapPages(range.pages(limit), (record) => this.shownRecord(record)),
-      heads: (limit) => mapPages(range.heads(limit), (head) => this.shownMessage(head)),
+      ...range,
+      pages: (limit: number) => mapPages(range.pages(limit), (record) => this.shownRecord(record)),
+      heads: (limit: number) => mapPages(range.heads(limit), (head) => this.shownMessage(head)),
     };
   }
 
@@ -168,17 +184,42 @@ export class KeySpace {
   }
 }
 
-const SPACES = new WeakMap<Tenant, KeySpace>();
+function unchanged<Value>(value: Value): Value {
+  return value;
+}
 
-/** Null if the call means the keys as they are stored. */
-export function keySpaceOf({ caller }: { readonly caller: Caller | null }): KeySpace | null {
+/** The key space of all callers that are not tenants. Each method returns its argument itself. */
+export const PASS_THROUGH: KeySpace = {
+  kind: "passThrough",
+  lease: unchanged,
+  storedName: unchanged,
+  storedKey: unchanged,
+  storedKeys: unchanged,
+  storedRange: unchanged,
+  storedPut: unchanged,
+  storedDeletion: unchanged,
+  storedTxn: unchanged,
+  shownKey: unchanged,
+  shownRecord: unchanged,
+  shownMessage: unchanged,
+  shownRange: unchanged,
+  shownPages: unchanged,
+  shownPut: unchanged,
+  shownDeletion: unchanged,
+  shownTxn: unchanged,
+};
+
+const SPACES = new WeakMap<Tenant, TenantKeySpace>();
+
+/** Returns the key space of the tenant that the caller acts as, or else the pass-through. */
+export function keySpaceOf({ caller }: { readonly caller: Caller | null }): KeySpace {
   const tenant = tenantOfCaller(caller);
   if (tenant === null) {
-    return null;
+    return PASS_THROUGH;
   }
   let space = SPACES.get(tenant);
   if (space === undefined) {
-    space = new KeySpace(tenant);
+    space = new TenantKeySpace(tenant);
     SPACES.set(tenant, space);
   }
   return space;

@@ -3,7 +3,7 @@ import { fromByteString } from "../../state-machine/bytes.ts";
 import type { ChangeRecords, KeyChange } from "../../state-machine/kv/reading/changes.ts";
 import { decodeHead, decodeRecord, toKvRecord } from "../../state-machine/kv/rows/stored-record.ts";
 import { toKeyValue } from "../kv/range-response.ts";
-import type { KeySpace } from "../tenants/key-space.ts";
+import type { TenantKeySpace } from "../tenants/key-space.ts";
 
 const { PUT, DELETE } = mvccpb.Event.EventType;
 /** Approximate heap memory of an event besides its key and its encoded forms. */
@@ -102,7 +102,7 @@ export function withoutPrevious(encoded: Uint8Array): Uint8Array {
 }
 
 /** The same encoded event as a tenant sees it. */
-export function shownIn(space: KeySpace, encoded: Uint8Array): Uint8Array {
+export function shownIn(space: TenantKeySpace, encoded: Uint8Array): Uint8Array {
   const events = etcdserverpb.WatchResponse.decode(encoded).events.map(
     ({ kv, prevKv, ...event }) => ({
       ...event,

@@ -1,6 +1,6 @@
 import { etcdserverpb } from "../../gen/proto.js";
 import { toByteString } from "../../state-machine/bytes.ts";
-import type { KeySpace } from "../tenants/key-space.ts";
+import type { TenantKeySpace } from "../tenants/key-space.ts";
 import { AFTER_ALL_KEYS, type KeyRange } from "./range-tree.ts";
 import type { WatchRequest } from "./watch-hub.ts";
 import { keyOnly } from "./watch-index.ts";
@@ -9,7 +9,7 @@ const { FilterType } = etcdserverpb.WatchCreateRequest;
 
 /** The request of a tenant, for its stored keys and its own history. */
 export function storedWatch(
-  space: KeySpace,
+  space: TenantKeySpace,
   request: etcdserverpb.WatchCreateRequest,
 ): etcdserverpb.WatchCreateRequest {
   const { key, rangeEnd, startRevision } = request;

@@ -42,7 +42,7 @@ export class WatchRights {
    *
    * @throws RpcError UNAVAILABLE if the stream began before clients had to be users.
    */
-  refuse({ start, end }: KeyRange): string | null {
+  whyNotWatch({ start, end }: KeyRange): string | null {
     const rights = this.#current();
     if ("message" in rights) {
       return `rpc error: code = ${GO_CODES[rights.code] ?? "Unknown"} desc = ${rights.message}`;

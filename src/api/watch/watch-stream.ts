@@ -41,9 +41,8 @@ export interface WatchStreamDependencies {
   readonly requests: AsyncIterable<etcdserverpb.WatchRequest>;
   readonly context: Pick<RpcContext, "signal" | "stopping" | "destroyConnection">;
   readonly header: (revision: number) => etcdserverpb.ResponseHeader.$Shape;
-  readonly rights: Pick<WatchRights, "observe" | "refuse">;
-  /** Null unless the client is a tenant. */
-  readonly space: KeySpace | null;
+  readonly rights: Pick<WatchRights, "observe" | "whyNotWatch">;
+  readonly space: KeySpace;
   /** Null unless it is a user. */
   readonly meter: Pick<UserMeter, "watches" | "whyNotWatch"> | null;
 }
@@ -213,7 +212,7 @@ export class WatchStream {
     if (createRequest) {
       const { space } = this.#dependencies;
       const asked = new WatchCreateRequest(createRequest);
-      this.#create(space === null ? asked : storedWatch(space, asked));
+      this.#create(space.kind === "tenant" ? storedWatch(space, asked) : asked);
     } else if (cancelRequest) {
       const { watchId } = new WatchCancelRequest(cancelRequest);
       const watch = this.#watches.get(watchId);
@@ -230,7 +229,7 @@ export class WatchStream {
 
   #create(request: etcdserverpb.WatchCreateRequest): void {
     const wanted = toWatchRequest(request);
-    const refusal = this.#refuse(request, wanted);
+    const refusal = this.#whyNotCreate(request, wanted);
     if (refusal !== null) {
       this.#answer({ watchId: NO_WATCH, created: true, canceled: true, cancelReason: refusal });
       return;
@@ -269,14 +268,14 @@ export class WatchStream {
   }
 
   /** The reason why a watch cannot be created; null if it can. */
-  #refuse(
+  #whyNotCreate(
     { watchId, startRevision }: etcdserverpb.WatchCreateRequest,
     wanted: Pick<Watch, "range">,
   ): string | null {
     if (startRevision < 0) {
       return COMPACTED_REVISION;
     }
-    const forbidden = this.#dependencies.rights.refuse(wanted.range);
+    const forbidden = this.#dependencies.rights.whyNotWatch(wanted.range);
     if (forbidden !== null) {
       return forbidden;
     }
@@ -310,7 +309,7 @@ export class WatchStream {
   #endForbidden(): void {
     try {
       for (const watch of this.#watches.values()) {
-        const cancelReason = this.#dependencies.rights.refuse(watch.range);
+        const cancelReason = this.#dependencies.rights.whyNotWatch(watch.range);
         if (cancelReason !== null) {
           this.#remove(watch);
           this.#answer({ watchId: watch.id, canceled: true, cancelReason });
@@ -393,7 +392,8 @@ export class WatchStream {
     watch.isQuiet = false;
     watch.known = Math.max(watch.known, revision);
     const { space } = this.#dependencies;
-    const shown = space === null ? events : events.map((event) => shownIn(space, event));
+    // Only a tenant's events are encoded again. All other streams share the same encoded bytes.
+    const shown = space.kind === "tenant" ? events.map((event) => shownIn(space, event)) : events;
     return this.#encodeEvents(watch.id, { events: shown, revision, isFragment });
   }
 

@@ -36,7 +36,7 @@ function services(facts: { readonly isKv: boolean }): ReturnType<typeof createPo
   const refuse = (sentence: string) => (): never => {
     throw new RpcError(RPC_CODE.UNAVAILABLE, sentence);
   };
-  const host: ServiceEnvironment = {
+  const environment: ServiceEnvironment = {
     running: refuse("the running node was asked"),
     transport: refuse("the transport was asked"),
     control: {
@@ -83,8 +83,8 @@ function services(facts: { readonly isKv: boolean }): ReturnType<typeof createPo
     etcdRelease: () => ETCD_3_7,
     ...facts,
   };
-  return createPortServices(host, {
-    withdrawn: { ...host, running: refuse("the withdrawn node was asked") },
+  return createPortServices(environment, {
+    withdrawn: { ...environment, running: refuse("the withdrawn node was asked") },
     token: { accepts: (authorization) => authorization === TOKEN },
   });
 }

@@ -1,5 +1,6 @@
 import { Buffer } from "node:buffer";
 import { expect, it } from "vitest";
+import { PASS_THROUGH } from "../../../../src/api/tenants/key-space.ts";
 import { DeliveryGate } from "../../../../src/api/watch/delivery-gate.ts";
 import type { WatchHub } from "../../../../src/api/watch/watch-hub.ts";
 import { WatchStream } from "../../../../src/api/watch/watch-stream.ts";
@@ -51,7 +52,7 @@ async function* createWatches(
 
 it("drops the part of a revision whose rest was compacted, so that no other watch gets it", async () => {
   const stream = new WatchStream({
-    space: null,
+    space: PASS_THROUGH,
     meter: null,
     hub: hubWith([
       {
@@ -72,7 +73,7 @@ it("drops the part of a revision whose rest was compacted, so that no other watc
     requests: createWatches("a", "b"),
     context: fakeContext({}),
     header: (revision) => ({ revision }),
-    rights: { observe: () => ({ [Symbol.dispose]: () => undefined }), refuse: () => null },
+    rights: { observe: () => ({ [Symbol.dispose]: () => undefined }), whyNotWatch: () => null },
   });
 
   const told: string[] = [];
