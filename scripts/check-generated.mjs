@@ -6,7 +6,6 @@ import { root } from "./tools.mjs";
 let failed = 0;
 for (const script of [
   "gen.mjs",
-  "gen-services.mjs",
   "gen-definition.mjs",
   "gen-node-reference.mjs",
   "gen-chart-reference.mjs",
