@@ -23,7 +23,7 @@ export function stepCandidate(
       raft.logger.info(`${hex(raft.id)} no leader at term ${raft.term}; dropping proposal`);
       return ignored("noLeader");
     case "append":
-      // Another node leads this term.
+      // An append of the current term shows that another node has won this term's election.
       return receiveAppend(raft, raft.becomeFollower(raft.term, message.from), message);
     case "heartbeat":
       return receiveHeartbeat(raft, message);

@@ -3,8 +3,8 @@ import type { Raft } from "./raft.ts";
 import type { Entry, LogIndex } from "./types.ts";
 
 /**
- * The configuration changes that are committed above `after`, in order. They are read page by page,
- * because there may be many entries. Returns the last index that was read, which is below the
+ * Yields, in order, the committed configuration changes above index `after`. They are read page by
+ * page, because there may be many entries. Returns the last index that was read, which is below the
  * commit index if an entry is damaged.
  */
 function* committedChanges(raft: Raft, after: LogIndex): Generator<Entry, LogIndex, void> {
@@ -21,15 +21,19 @@ function* committedChanges(raft: Raft, after: LogIndex): Generator<Entry, LogInd
   return log.committed;
 }
 
-/** A damaged entry counts as a change, because the entries after it cannot be read. */
+/**
+ * Returns true if a configuration change is committed above index `after`. A damaged entry counts
+ * as a change, because the entries after it cannot be read.
+ */
 export function hasCommittedChange(raft: Raft, after: LogIndex): boolean {
   const first = committedChanges(raft, after).next();
   return first.done !== true || first.value < raft.log.committed;
 }
 
 /**
- * A node without its applied state gets nothing to apply. But its log may contain a committed entry
- * that all other running nodes lack. Then nobody else can lead, so it must know the voters.
+ * Applies committed configuration changes on a node whose applied state is missing, and which
+ * therefore gets no entries to apply. Such a node must still know the voters: its log may contain a
+ * committed entry that all other running nodes lack, and then nobody else can lead.
  */
 export function followCommittedChanges(raft: Raft): void {
   const changes = committedChanges(raft, raft.configuredTo);

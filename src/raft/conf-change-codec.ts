@@ -8,8 +8,9 @@ import type {
 import { EMPTY_BYTES } from "./types.ts";
 
 /**
- * Encodes configuration changes as eraftpb does for the data of an entry. As in proto3, fields with
- * default values are omitted.
+ * Why a configuration change could not be decoded. This file encodes changes as eraftpb (the
+ * protobuf schema of raft-rs) does in the data of an entry. As in proto3, fields with default
+ * values are omitted.
  */
 
 export type ConfChangeDecodeDetail =
@@ -17,7 +18,7 @@ export type ConfChangeDecodeDetail =
   | { readonly code: "OUT_OF_RANGE"; readonly offset: number; readonly field: string }
   | { readonly code: "WRONG_WIRE_TYPE"; readonly offset: number; readonly wireType: number };
 
-/** The data of an entry is not a configuration change of eraftpb. */
+/** Thrown if the data of an entry is not a valid configuration change in eraftpb's encoding. */
 export class ConfChangeDecodeError extends Error {
   override readonly name = "ConfChangeDecodeError";
   readonly detail: ConfChangeDecodeDetail;
@@ -73,7 +74,8 @@ class ByteWriter {
 }
 
 /**
- * The data for an entry. A version 2 change that leaves a joint configuration has no bytes at all.
+ * Encodes a configuration change as the data of a log entry. A version 2 change that leaves a joint
+ * configuration has no bytes at all.
  */
 export function encodeConfChange(request: ConfChangeRequest): Uint8Array {
   const writer = new ByteWriter();
@@ -102,7 +104,7 @@ export function encodeConfChange(request: ConfChangeRequest): Uint8Array {
   }
 }
 
-/** Reads one message; unknown fields are skipped, as in proto3. */
+/** Reads the fields of one protobuf message. Unknown fields are skipped, as in proto3. */
 class FieldReader {
   readonly #bytes: Uint8Array;
   #offset = 0;
@@ -195,7 +197,10 @@ class FieldReader {
     );
   }
 
-  /** An unknown field may hold any 64-bit value, which a number could not represent. */
+  /**
+   * Skips a varint without decoding it, because an unknown field may hold a 64-bit value that a
+   * JavaScript number cannot represent.
+   */
   #skipVarint(): void {
     while ((this.#take(1)[0] ?? 0) >= 0x80) {
       // The last byte of a varint has its highest bit clear.
@@ -229,7 +234,7 @@ class FieldReader {
 /**
  * Decodes the configuration change in an entry of `type`.
  *
- * @throws ConfChangeDecodeError if the bytes are not one.
+ * @throws ConfChangeDecodeError if the bytes are not a valid configuration change.
  */
 export function decodeConfChange(
   type: "confChange" | "confChangeV2",

@@ -8,9 +8,9 @@ import type { LogIndex, NodeId } from "./types.ts";
  */
 export interface RaftConfig {
   /**
-   * This node's id, an integer from 1. No default. Danger: never reuse the id of another volume.
-   * This volume does not know the votes and acknowledgements given under that id, so committed
-   * entries can be lost.
+   * This node's id, an integer from 1. No default. Danger: never reuse an id that another volume
+   * had. The new volume does not know the votes and acknowledgements given under that id, so
+   * committed entries can be lost.
    */
   readonly nodeId: NodeId;
   /**
@@ -32,38 +32,40 @@ export interface RaftConfig {
    */
   readonly heartbeatTicks: number;
   /**
-   * Bytes of entries in one append message; a single entry is always sent, whatever its size.
-   * Default 1 MiB. 0 means one entry for each message, which is slow. Danger: without a limit, one
-   * message can hold the whole log that a peer lacks, in every queue on its way.
+   * The most bytes of entries in one append message; a single entry is always sent, whatever its
+   * size. Default 1 MiB. 0 means one entry for each message, which is slow. Danger: without a
+   * limit, one message can hold the whole log that a peer lacks, in every queue on its way.
    */
   readonly maxAppendBytes: number;
   /**
-   * Unacknowledged append messages to one peer. Default 256, at least 1. Danger: with 1,
+   * The most unacknowledged append messages to one peer. Default 256, at least 1. Danger: with 1,
    * replication waits for every response; large values fill the transport's queues.
    */
   readonly maxInflightMessages: number;
   /**
-   * Bytes of unacknowledged entries to one peer; the last message may exceed it. Default 16 MiB, at
-   * least 1 and at least `maxAppendBytes`. Danger: the transport must have memory for this much for
-   * every peer at the same time.
+   * The most bytes of unacknowledged entries to one peer; the last message may exceed the limit.
+   * Default 16 MiB, at least 1 and at least `maxAppendBytes`. Danger: the transport must have
+   * memory for this much for every peer at the same time.
    */
   readonly maxInflightBytes: number;
   /**
-   * Bytes of committed entries that are handed out and not yet applied; a single entry is always
-   * handed out. Default 8 MiB, at least 1. Danger: without a limit, a node that restarts far behind
-   * loads the whole rest of the log into memory.
+   * The most bytes of committed entries that are handed to the host and not yet applied; a single
+   * entry is always handed out. Default 8 MiB, at least 1. Danger: without a limit, a node that
+   * restarts far behind loads the whole rest of the log into memory.
    */
   readonly maxCommittedBytesPerReady: number;
   /**
-   * Payload bytes of entries that a leader has proposed in its term and that are not yet applied.
-   * Further ones are refused with `logFull`, except the first one and empty ones, which elections
-   * and joint configurations need. Default 32 MiB, at least 1. Danger: without a limit, a leader
-   * without a quorum accepts proposals until its memory is full.
+   * The most payload bytes that a leader may have proposed in its term and not yet applied. Further
+   * proposals are refused with `logFull`. A proposal is always accepted if nothing is pending, and
+   * so are empty entries, which elections and joint configurations need. Default 32 MiB, at least
+   * 1. Danger: without a limit, a leader without a quorum accepts proposals until its memory is
+   * full.
    */
   readonly maxUncommittedBytes: number;
   /**
-   * Reads that may wait at a leader; further ones are refused with `readQueueFull`. Default 4096,
-   * at least 1. Danger: without a limit they accumulate at a leader that has lost its quorum.
+   * The most reads that may wait at a leader; further ones are refused with `readQueueFull`.
+   * Default 4096, at least 1. Danger: without a limit they accumulate at a leader that has lost its
+   * quorum.
    */
   readonly maxPendingReads: number;
   /**
@@ -105,21 +107,21 @@ export interface RaftConfig {
    */
   readonly readOnly: "safe" | "leaseBased";
   /**
-   * raft-rs: a node refuses its vote to a candidate of lower priority, unless the candidate's log
-   * is longer. Default 0, any integer. Danger: if the preferred nodes are running but cannot win,
-   * elections are delayed or impossible.
+   * This node's election priority, as in raft-rs: a node refuses its vote to a candidate of lower
+   * priority, unless the candidate's log is longer. Default 0, any integer. Danger: if the
+   * preferred nodes are running but cannot win, elections are delayed or impossible.
    */
   readonly priority: number;
   /**
-   * raft-rs: entries that are proposed between two Readies share one append message to each peer,
-   * if `maxAppendBytes` allows. Default true. When false, each proposal is a message of its own, so
-   * `maxInflightMessages` is reached sooner.
+   * As in raft-rs, entries that are proposed between two Readies share one append message to each
+   * peer, if `maxAppendBytes` allows. Default true. When false, each proposal is a message of its
+   * own, so `maxInflightMessages` is reached sooner.
    */
   readonly batchAppend: boolean;
   /**
-   * Followers do not acknowledge a message that only tells them what is committed. Default true;
-   * etcd and raft-rs ask for an answer to each. When true, the next heartbeat finds out that an
-   * acknowledgement was lost, if no entry comes before it.
+   * Followers do not acknowledge an append that only carries a new commit index. Default true; etcd
+   * and raft-rs acknowledge every append. When true, a lost acknowledgement of entries is noticed
+   * only with the next entry or the next heartbeat.
    */
   readonly quietCommits: boolean;
   /**
@@ -137,10 +139,11 @@ export interface RaftConfig {
    */
   readonly lightReady: boolean;
   /**
-   * Above 0, the first campaign after a start takes the calendar's term or, where that is behind,
-   * skips a random number of terms below this one. Otherwise members whose volumes were restored
-   * from an older copy could reuse terms that they no longer know of, and entries of the two
-   * histories could not be told apart. Default 0, as in etcd; a node sets 65536.
+   * If this is above 0, the first election after a start jumps to the term that `calendarTerm`
+   * derives from the wall clock. If that term is too low, the node skips a random number of terms
+   * below this bound instead. Otherwise members whose volumes were restored from an older copy
+   * could reuse terms that they no longer know of, and entries of the two histories could not be
+   * told apart. Default 0, as in etcd; `RaftNode` sets 65536.
    */
   readonly termsSkippedMax: number;
 }
@@ -170,7 +173,7 @@ export const DEFAULT_RAFT_CONFIG: Omit<RaftConfig, "nodeId" | "applied"> = {
 
 /** The allowed values of one option. */
 interface Rule {
-  /** The words after "must be" in a message. */
+  /** Describes the allowed values. It follows the words "must be" in an error message. */
   readonly allowed: string;
   readonly allows: (value: unknown) => boolean;
 }

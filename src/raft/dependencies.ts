@@ -18,8 +18,9 @@ export interface RaftDependencies {
   /** A uniform integer in [0, bound). */
   readonly random: (bound: number) => number;
   /**
-   * A term by the calendar: it grows with real time, and faster than elections raise terms. The
-   * first campaign after a start takes it where it is ahead of the terms known here. Default: none.
+   * Returns a term derived from the wall clock, which grows faster than elections raise terms. The
+   * first election after a start uses this term if it is above the terms that the node knows. By
+   * default there is none.
    */
   readonly calendarTerm?: () => Term;
   readonly logger: RaftLogger;

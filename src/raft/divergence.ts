@@ -44,8 +44,8 @@ export class DivergedError extends Error {
 const HEARTBEATS_A_QUESTION = 10;
 
 /**
- * The first committed index where this log differs from the leader's, as far as the message shows
- * it; null if no difference is known.
+ * Returns the first committed index at which this log differs from the leader's, as far as the
+ * leader's append message shows. Returns null if no difference is known.
  */
 export function findContradiction(
   raft: Raft,
@@ -74,8 +74,8 @@ export function differs({ log }: Raft, index: LogIndex, term: Term): boolean {
 }
 
 /**
- * Whether this log certainly has another entry at `index` than one of `term`. Of compacted entries
- * only the last term is known, but terms never decrease along a log.
+ * Returns true if this log's entry at `index` certainly has a term other than `term`. For compacted
+ * entries only the term of the last one is known, but terms never decrease along a log.
  */
 function isOther(log: RaftLog, index: LogIndex, term: Term): boolean {
   const own = log.term(index);
@@ -87,8 +87,8 @@ function isOther(log: RaftLog, index: LogIndex, term: Term): boolean {
 }
 
 /**
- * Whether a node that grants its vote has committed an entry that is not in this log. Then it could
- * never acknowledge anything to this node as its leader, so its vote must not count: with a
+ * Returns true if a voter has committed an entry that this candidate's log lacks. That voter could
+ * never acknowledge anything to this node as its leader, so its vote must not count. With a
  * majority of such votes, a leader would be elected that can commit nothing.
  */
 export function couldNotFollow(
@@ -109,9 +109,10 @@ export function contradict(raft: Raft, role: FollowerRole, index: LogIndex): voi
 }
 
 /**
- * Asks the leader by a read: it answers only after committing an entry of its own term, and the
- * read index in its response then decides. Repeated from time to time, because messages may get
- * lost.
+ * While this follower's committed entries contradict the leader's log, asks the leader for a read
+ * index. The leader responds only after committing an entry of its own term, so the response shows
+ * whether the divergence is final. The request is repeated every few heartbeats, because messages
+ * may get lost.
  */
 export function askWhetherDecided(raft: Raft, role: FollowerRole): void {
   if (role.contradictedAt === null || role.leader === null) {
@@ -125,9 +126,10 @@ export function askWhetherDecided(raft: Raft, role: FollowerRole): void {
 }
 
 /**
- * The leader has committed an entry of its own term at `index`, and so everything before it.
+ * Checks the leader's read index against this follower's log. The leader has committed an entry of
+ * its own term at `index`, and so everything before it.
  *
- * @throws DivergedError if this node has committed another entry.
+ * @throws DivergedError if this node has committed a different entry at or before that index.
  */
 export function checkDecided(
   raft: Raft,

@@ -79,7 +79,10 @@ export function campaign(raft: Raft, kind: CampaignKind): void {
   }
 }
 
-/** The newest entry known to be committed, for nodes that do not know of it. */
+/**
+ * Returns the index and term of the newest committed entry, which vote messages carry to nodes that
+ * do not know of it yet.
+ */
 function commitFact(raft: Raft): { readonly commit: LogIndex; readonly commitTerm: number } {
   if (!raft.config.commitInVotes) {
     return { commit: 0, commitTerm: 0 };
@@ -109,8 +112,8 @@ export function receiveVoteRequest(raft: Raft, message: VoteRequest): StepResult
     type: isPreVote ? "requestPreVoteResponse" : "requestVoteResponse",
     from: raft.id,
     to: message.from,
-    // A granted pre-vote carries the term that was asked for. The candidate would ignore one with
-    // the current term.
+    // A granted pre-vote carries the term that the candidate asked about, because the candidate
+    // would ignore a response with the current term.
     term: grant ? message.term : raft.term,
     reject: !grant,
     ...commitFact(raft),
@@ -143,7 +146,7 @@ export function commitByVote(
     `${hex(raft.id)} [commit: ${before}] fast-forwarded commit to ${fact.commit} by vote`,
   );
   if (raft.role.name !== "follower" && hasCommittedChange(raft, before)) {
-    // The set of voters may have changed since they were asked.
+    // The newly committed change may have altered the set of voters since the votes were requested.
     raft.becomeFollower(raft.term, null);
   }
 }

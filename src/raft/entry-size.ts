@@ -7,8 +7,8 @@ import type { Entry } from "./types.ts";
 const ENTRY_OVERHEAD_BYTES = 24;
 
 /**
- * The proposer's part of an entry, which counts towards `maxUncommittedBytes`. Entries that a
- * leader creates for itself have none, so they are never refused.
+ * Returns the size of the proposer's part of an entry, which counts towards `maxUncommittedBytes`.
+ * Entries that a leader creates for itself have no payload, so they are never refused.
  */
 export function payloadBytes(entry: Entry): number {
   return entry.data.length + entry.context.length;
@@ -22,7 +22,10 @@ export function payloadBytesOfAll(entries: readonly Entry[]): number {
   return bytes;
 }
 
-/** The size that counts towards the limits on messages and pages. */
+/**
+ * Returns the size of an entry as it counts towards the limits on append messages and on pages of
+ * committed entries.
+ */
 export function entryBytes(entry: Entry): number {
   return entry.data.length + entry.context.length + ENTRY_OVERHEAD_BYTES;
 }
@@ -32,17 +35,17 @@ export function entryBytesOfAll(entries: readonly Entry[]): number {
 }
 
 /**
- * One more than the most entries that can fit into `maxBytes`, so that the reader can tell that the
- * last one does not fit.
+ * Returns how many entries to read from storage for a limit of `maxBytes`. It is one more than can
+ * possibly fit, so that the reader can tell that the last one does not fit.
  */
 export function countOfFitting(maxBytes: number): number {
   return Math.floor(Math.max(0, maxBytes) / ENTRY_OVERHEAD_BYTES) + 1;
 }
 
 /**
- * The end of the longest run of `entries` from `start` that fits into `maxBytes`. It has at least
- * one entry and stops before `end`. It is computed before anything is copied; otherwise a log that
- * is sent in many messages would be copied as many times.
+ * Returns the end (exclusive) of the longest run of `entries` from `start` that fits into
+ * `maxBytes`. The run has at least one entry and stops before `end`. Nothing is copied here,
+ * because a log that is sent in many messages would otherwise be copied as many times.
  */
 export function endOfFitting(
   entries: readonly Entry[],
@@ -59,7 +62,7 @@ export function endOfFitting(
   return run.end;
 }
 
-/** The longest run from the start that fits into `maxBytes`, but at least one entry. */
+/** Returns the longest prefix of `entries` that fits into `maxBytes`, but at least one entry. */
 export function limitBytes(entries: readonly Entry[], maxBytes: number): readonly Entry[] {
   const end = endOfFitting(entries, { start: 0, end: entries.length, maxBytes });
   return end === entries.length ? entries : entries.slice(0, end);

@@ -64,8 +64,9 @@ export function stepFollower(raft: Raft, role: FollowerRole, message: Message): 
 }
 
 /**
- * The read index is the leader's, who had committed an entry of its own term there. This node may
- * serve what it has applied only if it is known to have that entry, and so all before it.
+ * Handles the leader's response to a linearizable read. The leader has committed an entry of its
+ * own term at the read index. This node may serve the read only if it is known to have that entry,
+ * and so all entries before it.
  */
 function receiveReadPoint(
   raft: Raft,
@@ -74,7 +75,7 @@ function receiveReadPoint(
 ): StepResult {
   checkDecided(raft, role, message);
   if (message.index + 1 < raft.log.firstIndex()) {
-    // Compacted in the meantime: the next round returns a later read index.
+    // The read index was compacted in the meantime. The next round returns a later one.
     return ignored("compacted");
   }
   raft.readStates.push({ index: message.index, context: message.context });
@@ -137,8 +138,8 @@ export function receiveAppend(
     return STEPPED;
   }
   if (log.isStateMissing && raft.hasCommittedInTerm()) {
-    // Under constant writes the log would never be committed to its end, and no snapshot could be
-    // requested.
+    // Accept no more entries while the state is missing. Under constant writes the log would never
+    // be committed to its end, and so no snapshot could be requested.
     return ignored("snapshotPending");
   }
   const contradiction = findContradiction(raft, message);
@@ -154,7 +155,8 @@ export function receiveAppend(
     const last = Math.min(message.index + message.entries.length, log.committed);
     role.agreedTo = Math.max(role.agreedTo, last);
     // Committed entries agree with every later leader, so the leader can continue after them. But
-    // that must be certain, or entries would count as present that are not.
+    // after a restore from an old copy this is certain only if the last committed entry has the
+    // current term. Acknowledging more would make the leader count entries that this node lacks.
     const isCertain = log.term(log.committed) === raft.term;
     raft.acknowledgeAppend(message.from, isCertain ? log.committed : role.agreedTo);
     return STEPPED;
@@ -177,8 +179,8 @@ function rejectAppend(raft: Raft, message: MessageOf<"append">): void {
   raft.logger.debug(
     `${hex(raft.id)} [logterm: ${log.term(message.index) ?? 0}, index: ${message.index}] rejected MsgApp [logterm: ${message.logTerm}, index: ${message.index}] from ${hex(message.from)}`,
   );
-  // The leader's log has none of the entries here with a later term than its previous entry. This
-  // skips them at once instead of one by one.
+  // The leader's log cannot contain any of this node's entries whose term is above the term of the
+  // leader's previous entry. The hint skips all of them at once instead of one by one.
   const hint = log.findConflictByTerm(Math.min(message.index, log.lastIndex()), message.logTerm);
   reject(raft, message.from, { index: message.index, hint, requestSnapshot: 0 });
 }
@@ -219,8 +221,8 @@ function reject(
 }
 
 /**
- * raft-rs: asks the leader for a snapshot instead of entries, for example after local data was
- * found to be damaged.
+ * Asks the leader for a snapshot instead of entries, as in raft-rs, for example after local data
+ * was found to be damaged.
  */
 export function requestSnapshot(raft: Raft): StepResult {
   const { role, log } = raft;
@@ -228,7 +230,8 @@ export function requestSnapshot(raft: Raft): StepResult {
     return ignored(role.name === "leader" ? "alreadyLeader" : "noLeader");
   }
   if (role.requestedSnapshot !== 0 && log.isStateMissing) {
-    // The request may have been lost, and a leader sends nothing to a node that has its whole log.
+    // Repeat the request, because it may have been lost, and a leader sends nothing by itself to a
+    // node that has its whole log.
     sendSnapshotRequest(raft, role, role.leader);
     return STEPPED;
   }
@@ -236,9 +239,10 @@ export function requestSnapshot(raft: Raft): StepResult {
     return ignored("snapshotPending");
   }
   if (log.lastIndex() > log.committed || (log.isStateMissing && !raft.hasCommittedInTerm())) {
-    // The snapshot replaces the log, so it must include everything acknowledged. Entries that are
-    // not committed yet may need this node to be committed. So may the leader's first, without
-    // which it may not know yet that those before are.
+    // The snapshot replaces the log, so it must include everything that this node has acknowledged,
+    // and uncommitted entries may still need this node's copy to commit. The same holds for the
+    // leader's first entry: until that commits, the leader may not know that the earlier entries
+    // are committed.
     return ignored("logNotCommitted");
   }
   role.requestedSnapshot = Math.max(log.committed, 1);
@@ -254,7 +258,10 @@ function sendSnapshotRequest(raft: Raft, role: FollowerRole, to: NodeId): void {
   });
 }
 
-/** Also for a candidate, which learns from it that another node leads its term. */
+/**
+ * Makes a candidate follow the sender of a heartbeat, which leads the current term, and responds to
+ * the heartbeat.
+ */
 export function receiveHeartbeat(raft: Raft, message: MessageOf<"heartbeat">): StepResult {
   answerHeartbeat(raft, raft.becomeFollower(raft.term, message.from), message);
   return STEPPED;
@@ -277,9 +284,9 @@ function answerHeartbeat(raft: Raft, role: FollowerRole, message: MessageOf<"hea
 }
 
 /**
- * A leader never sends a commit index that this node has not acknowledged. So entries are missing
- * here: the volume was restored from an older copy. The leader does not send them again, but a
- * snapshot contains them.
+ * Requests a snapshot because this node has lost entries that it once acknowledged. A leader never
+ * sends a commit index that the node has not acknowledged, so the volume must have been restored
+ * from an older copy. The leader does not send those entries again, but a snapshot contains them.
  */
 function askForLostEntries(
   raft: Raft,
@@ -304,7 +311,7 @@ function restoreSnapshot(raft: Raft, role: FollowerRole, message: MessageOf<"sna
     contradict(raft, role, index);
   }
   if (role.contradictedAt !== null) {
-    // A snapshot would replace entries that may exist nowhere else.
+    // Ignore the snapshot, because it would replace committed entries that may exist nowhere else.
     return;
   }
   const isRestored = raft.restore(message.snapshot);

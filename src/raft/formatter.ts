@@ -16,8 +16,8 @@ import type {
 } from "./types.ts";
 
 /**
- * Formats values exactly as etcd does, for the algorithm's log lines, the test scripts that compare
- * them, and debug output.
+ * etcd's names of the message types. This file formats values exactly as etcd does, for the
+ * algorithm's log lines, the test scripts that compare them, and debug output.
  */
 
 const MESSAGE_NAMES: Readonly<Record<MessageType, string>> = {
@@ -94,7 +94,7 @@ export function describeRefusal(reason: MembershipRefusal): string {
   return REFUSALS[reason];
 }
 
-/** The receiver or the sender of a message. */
+/** Formats the id of a message's sender or receiver. */
 function describePeer(id: NodeId): string {
   return id === 0 ? "None" : hex(id);
 }
@@ -118,7 +118,10 @@ export function describeMessage(message: Message): string {
     : line;
 }
 
-/** `Entries:[...]`: a single entry on the same line, several on a line each. */
+/**
+ * Formats entries as `Entries:[...]`, with a single entry on the same line and several on a line
+ * each.
+ */
 export function describeEntryList(entries: readonly Entry[]): string {
   const lines = entries.map(describeEntry);
   return lines.length === 1 ? `Entries:[${lines[0]}]` : `Entries:[\n  ${lines.join("\n  ")}\n]`;
@@ -152,7 +155,10 @@ function describeContent(entry: Entry): string {
   return describeChanges(request.version === "v1" ? [request.change] : request.changes);
 }
 
-/** `v1 l2 r3`: voters, learners, removals. */
+/**
+ * Formats changes like `v1 l2 r3`, where `v` adds a voter, `l` adds a learner and `r` removes a
+ * node.
+ */
 export function describeChanges(changes: readonly ConfChangeSingle[]): string {
   return changes.map(({ type, nodeId }) => `${CHANGE_LETTERS[type]}${nodeId}`).join(" ");
 }
@@ -195,7 +201,7 @@ export function describeConfState(confState: ConfState): string {
   return `Voters:${list(confState.voters)} VotersOutgoing:${list(confState.votersOutgoing)} Learners:${list(confState.learners)} LearnersNext:${list(confState.learnersNext)} AutoLeave:${confState.autoLeave}`;
 }
 
-/** Field by field, with the names of protobuf's text format. */
+/** Formats a configuration field by field, with the names of protobuf's text format. */
 export function describeConfStateFields(confState: ConfState): string {
   const fields = (name: string, ids: readonly NodeId[]): readonly string[] =>
     ids.map((id) => `${name}:${id}`);

@@ -2,9 +2,10 @@ import { assert } from "../utils/assert.ts";
 import type { LogIndex } from "./types.ts";
 
 /**
- * The unacknowledged append messages to one peer, oldest first: the last index and the size of
- * each, in a ring buffer that grows up to the limit. It is full when their number or their bytes
- * reach the limit; a single message may exceed the bytes.
+ * The window of unacknowledged append messages to one peer. It holds the last index and the size of
+ * each message, oldest first, in a ring buffer that grows up to the limit. The window is full when
+ * the number of messages or their bytes reach the limit; a single message may exceed the limit on
+ * bytes.
  */
 export class Inflights {
   readonly #countMax: number;
@@ -48,7 +49,9 @@ export class Inflights {
     this.#bytes += bytes;
   }
 
-  /** The newest message was extended up to `lastIndex`. */
+  /**
+   * Records that the newest append message was extended by `bytes`, and now ends at `lastIndex`.
+   */
   extendNewest(lastIndex: LogIndex, bytes: number): void {
     assert(this.#count > 0, "no append message is on its way");
     const at = (this.#start + this.#count - 1) % this.#indexes.length;

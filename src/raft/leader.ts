@@ -69,7 +69,8 @@ export function stepLeader(raft: Raft, role: LeaderRole, message: Message): Step
       receiveSnapshotStatus(raft, progress, message);
       return STEPPED;
     case "unreachable":
-      // This message and all later ones are lost. Probe to find out what the peer has.
+      // An append to this peer was probably lost, and then all later ones fail too. Probe to find
+      // out which entries the peer has.
       if (progress.state.name === "replicate") {
         progress.becomeProbe();
       }
@@ -93,8 +94,8 @@ export function broadcastAppend(raft: Raft, role?: LeaderRole, options?: SendOpt
 }
 
 /**
- * Heartbeats carry the number of the newest waiting read, so that the responses confirm all of
- * them.
+ * Sends a heartbeat to every peer. Heartbeats carry the number of the newest waiting read, so that
+ * the responses confirm all waiting reads.
  */
 export function broadcastHeartbeat(
   raft: Raft,
@@ -106,8 +107,8 @@ export function broadcastHeartbeat(
   const context = encodeReadSequence(sequence);
   for (const [id, progress] of role.progress) {
     if (id !== raft.id) {
-      // Never above what the peer is known to have: it may lack entries up to the leader's commit
-      // index, or have different ones.
+      // The commit index that is sent never exceeds what the peer is known to have, because the
+      // peer may lack entries up to the leader's commit index, or have different ones.
       const commit = Math.min(progress.match, raft.log.committed);
       raft.send({
         type: "heartbeat",
@@ -130,7 +131,9 @@ export function sendWaitingReads(raft: Raft, role: LeaderRole): void {
   }
 }
 
-/** Steps down if it has not heard from a quorum since the last check (thesis 6.2). */
+/**
+ * Makes the leader step down if it has not heard from a quorum since the last check (thesis 6.2).
+ */
 export function checkQuorum(raft: Raft, role: LeaderRole): void {
   const active = new Map<NodeId, boolean>();
   for (const [id, progress] of role.progress) {
@@ -147,7 +150,10 @@ export function checkQuorum(raft: Raft, role: LeaderRole): void {
 
 // Proposals.
 
-/** Appends proposals and sends them: all or none. */
+/**
+ * Appends proposals to the leader's log and sends them to the peers. Either all are appended or
+ * none.
+ */
 export function propose(
   raft: Raft,
   role: LeaderRole,
@@ -210,8 +216,8 @@ function whyDropped(raft: Raft, role: LeaderRole): DropReason | null {
 }
 
 /**
- * Null if the change may be appended: it can then be applied to the configuration in force at that
- * time.
+ * Returns why the leader must refuse a configuration change, or null if it may be appended. An
+ * accepted change is valid for the configuration that will be in force when it is applied.
  */
 function whyNotConfChange(
   raft: Raft,
@@ -300,7 +306,7 @@ export function followConfiguration(
   });
 }
 
-// Answers.
+// Responses from peers.
 
 interface Answered<T extends Message> {
   readonly role: LeaderRole;
@@ -337,7 +343,8 @@ function receiveRejection(
     `${id} received ${messageName(message.type)}(rejected, hint: (index ${message.rejectHint}, term ${message.logTerm})) from ${hex(message.from)} for index ${message.index}`,
   );
   if (message.requestSnapshot !== 0) {
-    // Append responses that were already on their way repeat a request that has been answered.
+    // Ignore the request while a snapshot is being sent: responses that were already on their way
+    // only repeat it.
     if (progress.state.name !== "snapshot") {
       progress.requestedSnapshot = message.requestSnapshot;
       progress.resume();
@@ -345,8 +352,8 @@ function receiveRejection(
     }
     return;
   }
-  // The peer has no entry with a later term than the hint's, so it lacks all entries here with
-  // later terms (Raft section 5.3).
+  // The peer has no entry with a later term than the hint's, so skip all of the leader's entries
+  // with later terms (Raft section 5.3).
   const probe =
     message.logTerm > 0
       ? raft.log.findConflictByTerm(message.rejectHint, message.logTerm).index
@@ -372,8 +379,8 @@ function receiveAcknowledgement(
       progress.becomeReplicate();
       break;
     case "snapshot":
-      // However the peer got there, perhaps by another snapshot: the log continues from its
-      // position.
+      // If the peer has reached the start of the leader's log, perhaps through another snapshot,
+      // replication can continue from its position.
       if (progress.match + 1 >= raft.log.firstIndex()) {
         raft.logger.debug(
           `${hex(raft.id)} recovered from needing snapshot, resumed sending replication messages to ${hex(from)} [${describeProgress(progress)}]`,
@@ -393,7 +400,7 @@ function receiveAcknowledgement(
   if (from === raft.id) {
     return;
   }
-  // The window has space again: fill it.
+  // The window of unacknowledged messages has space again, so fill it.
   while (sendAppend(raft, from, progress, { evenIfEmpty: false })) {
     // Each iteration sends one message, until nothing is left or the window is full.
   }
@@ -411,8 +418,8 @@ function receiveHeartbeatResponse(
 ): void {
   progress.recentActive = true;
   progress.resume();
-  // Also sent to a peer that has everything but is being probed, because its response ends the
-  // probing.
+  // An append also goes to a peer that has all entries but is being probed, because the peer's
+  // response ends the probing.
   if (progress.match < raft.log.lastIndex() || progress.state.name === "probe") {
     sendAppend(raft, message.from, progress);
   }

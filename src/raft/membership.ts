@@ -118,8 +118,8 @@ export function enterJoint(
     return { kind: "refused", reason: "alreadyJoint" };
   }
   if (confState.voters.length === 0) {
-    // A configuration without voters could get a first voter this way, but nobody could commit the
-    // entry that leaves the joint configuration.
+    // A configuration without voters could get its first voter through a joint configuration, but
+    // nobody could commit the entry that leaves it.
     return { kind: "refused", reason: "noVoters" };
   }
   const draft = new Draft({ ...confState, votersOutgoing: confState.voters });

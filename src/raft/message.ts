@@ -1,15 +1,16 @@
 import type { Entry, LogIndex, NodeId, Snapshot, Term } from "./types.ts";
 
 /**
- * eraftpb's messages, one type for each, with only the fields that it uses. The transport maps the
- * names to eraftpb's numbers.
+ * The fields that all Raft messages have. The message types are those of eraftpb (the protobuf
+ * schema of raft-rs), each with only the fields that it uses. The transport maps their names to
+ * eraftpb's numbers.
  */
 interface Envelope {
   readonly from: NodeId;
   readonly to: NodeId;
   /**
-   * 0 on messages that never leave the node, and on forwarded proposals and reads. RaftCore adds
-   * the term to forwarded proposals.
+   * The sender's term. It is 0 on messages that never leave the node, and on forwarded proposals
+   * and reads. RaftCore adds the term to forwarded proposals.
    */
   readonly term: Term;
 }
@@ -25,13 +26,16 @@ export type Message =
       readonly index: LogIndex;
       readonly entries: readonly Entry[];
       readonly commit: LogIndex;
-      /** There are no entries, and an acknowledgement would tell the leader nothing. */
+      /**
+       * True if the follower need not acknowledge this append, because it has no entries and only
+       * carries the commit index.
+       */
       readonly isQuiet?: boolean | undefined;
     })
   | (Envelope & {
       readonly type: "appendResponse";
       readonly index: LogIndex;
-      /** On a rejection: the term of the hint. */
+      /** In a rejection, the term of the follower's entry at `rejectHint`. */
       readonly logTerm: Term;
       readonly reject: boolean;
       readonly rejectHint: LogIndex;
@@ -67,8 +71,9 @@ export type Message =
       readonly commit: LogIndex;
       readonly context: Uint8Array;
       /**
-       * It is for waiting reads, which other peers will probably confirm. Never sent along: it
-       * tells the node that it may hold the message back for a moment.
+       * True if this heartbeat only confirms waiting reads, which other peers will probably confirm
+       * first. The flag is not transmitted. It tells the sending node that it may delay the message
+       * for a moment.
        */
       readonly isSpare?: boolean | undefined;
     })

@@ -33,20 +33,27 @@ export interface ProgressOptions {
 }
 
 /**
- * Invariant: `match < next`, and every entry below `next` was sent or is known to be on the peer.
+ * A leader's record of how far its log is replicated to one peer. Invariant: `match < next`, and
+ * every entry below `next` was sent or is known to be on the peer.
  */
 export class Progress {
   match: LogIndex;
   next: LogIndex;
   isLearner: boolean;
-  /** True if it has responded since the last quorum check. */
+  /** True if the peer has responded since the last quorum check. */
   recentActive: boolean;
   state: ProgressState = { name: "probe", isPaused: false };
-  /** The highest read number that it has confirmed. */
+  /** The highest read sequence number that the peer has confirmed. */
   ackedRead = 0;
-  /** True if it was among those that confirmed the last reads. */
+  /**
+   * True if the peer was part of the quorum that confirmed the last reads. Heartbeats for reads to
+   * other peers may be delayed.
+   */
   isQuick = true;
-  /** raft-rs: it asked for a snapshot at or above this index; 0 if it did not. */
+  /**
+   * The lowest index at which the peer has requested a snapshot, as in raft-rs; 0 if it has
+   * requested none.
+   */
   requestedSnapshot: LogIndex = 0;
   /**
    * The newest append message, if it can still be extended. Reset when the state changes, because
@@ -54,7 +61,9 @@ export class Progress {
    */
   openAppend: OpenAppend | null = null;
   readonly inflights: Inflights;
-  /** The highest commit index sent to it, limited to what it can have used. */
+  /**
+   * The highest commit index that was sent to the peer, limited to what the peer can have adopted.
+   */
   #sentCommit: LogIndex = 0;
 
   constructor(options: ProgressOptions) {
@@ -87,7 +96,10 @@ export class Progress {
     this.#sentCommit = index;
   }
 
-  /** The snapshot did not arrive: continue from what it is known to have. */
+  /**
+   * Handles a failed snapshot transfer: the leader probes again from the last index that the peer
+   * is known to have.
+   */
   abortSnapshot(): void {
     this.#enter({ name: "probe", isPaused: false });
     this.becomeProbe();
@@ -109,7 +121,9 @@ export class Progress {
     }
   }
 
-  /** An append message was created for it, empty or not. */
+  /**
+   * Records that an append message with `count` entries, possibly none, was created for the peer.
+   */
   sentEntries(count: number, bytes: number): void {
     const state = this.state;
     switch (state.name) {
@@ -135,7 +149,7 @@ export class Progress {
     }
   }
 
-  /** Entries were added to the newest append message, which has not been sent yet. */
+  /** Records that entries were added to the newest append message, which has not been sent yet. */
   extendedEntries(count: number, bytes: number): void {
     this.next += count;
     this.inflights.extendNewest(this.next - 1, bytes);
@@ -149,14 +163,16 @@ export class Progress {
   }
 
   /**
-   * True if `commit` could raise its commit index, because it was sent entries that it does not
-   * know to be committed.
+   * Returns true if sending `commit` could raise the peer's commit index, because the peer was sent
+   * entries that it does not know to be committed.
    */
   canBumpCommit(commit: LogIndex): boolean {
     return commit > this.#sentCommit && this.#sentCommit < this.next - 1;
   }
 
-  /** It has everything up to `index`. Returns false if that was known already. */
+  /**
+   * Records that the peer has all entries up to `index`. Returns false if that was known already.
+   */
   acknowledge(index: LogIndex): boolean {
     if (index <= this.match) {
       return false;
@@ -168,7 +184,8 @@ export class Progress {
   }
 
   /**
-   * A repeated acknowledgement of `match` is the response to a probe, or to a requested snapshot.
+   * Returns true if a repeated acknowledgement of `match` counts as progress, because it is the
+   * response to a probe or to a requested snapshot.
    */
   hasAnswered(): boolean {
     const { state } = this;
@@ -178,8 +195,9 @@ export class Progress {
   }
 
   /**
-   * It rejected an append after `rejected`, and the logs may agree at `hint`. Returns false if the
-   * response belongs to an older message than the last one.
+   * Records that the peer rejected an append that followed index `rejected`, and that the logs may
+   * agree at `hint`. Returns false if the rejection is stale, because it belongs to an older
+   * message.
    */
   reject(rejected: LogIndex, hint: LogIndex): boolean {
     if (this.state.name === "replicate") {

@@ -1,8 +1,8 @@
 import type { ConfState, LogIndex, NodeId } from "./types.ts";
 
 /**
- * Calculates majorities and joint majorities, for which both halves must agree (Raft thesis,
- * section 4.3). Pure.
+ * The pure functions of this file calculate majorities, and joint majorities, for which both halves
+ * of a configuration must agree (Raft thesis, section 4.3).
  */
 
 /**
@@ -35,7 +35,8 @@ export function majorityCommittedIndex(voters: readonly NodeId[], acked: AckedIn
     ascending.push(acked.ackedIndex(id) ?? 0);
   }
   sortAscending(ascending);
-  // A majority has acknowledged at least this element's index; of three voters it is the second.
+  // A majority has acknowledged at least the index at this position. With three voters it is the
+  // middle one.
   return ascending[count - (Math.floor(count / 2) + 1)] ?? 0;
 }
 
@@ -67,8 +68,9 @@ export function jointCommittedIndex(voters: Voters, acked: AckedIndexes): LogInd
 }
 
 /**
- * `votes` has an entry for each node that has responded: true for yes. Without any voters the
- * result is "won".
+ * Returns whether a majority of `voters` has granted its vote, can still do so, or cannot. `votes`
+ * has an entry for each node that has responded, with true for yes. Without any voters the result
+ * is "won".
  */
 export function majorityVoteResult(
   voters: readonly NodeId[],

@@ -8,13 +8,13 @@ import { UnstableLog } from "./unstable-log.ts";
 export interface RaftLogOptions {
   readonly applied: LogIndex;
   readonly commit: LogIndex;
-  /** Bytes of committed entries that are handed out and not yet applied. */
+  /** The most bytes of committed entries that may be handed to the host and not yet applied. */
   readonly maxApplyingBytes: number;
 }
 
 const NO_ENTRIES: readonly Entry[] = [];
 
-/** A page of committed entries that was handed out. */
+/** A batch of committed entries that was handed to the host to be applied. */
 interface Page {
   readonly lastIndex: LogIndex;
   readonly bytes: number;
@@ -34,8 +34,8 @@ export class RaftLog {
   applying: LogIndex;
   applied: LogIndex;
   /**
-   * True if the state that entries are applied to is missing: none are handed out before a snapshot
-   * replaces it.
+   * True if the state that entries are applied to is missing. No entries are handed out for
+   * applying until a snapshot has replaced it.
    */
   isStateMissing = false;
   readonly #storage: RaftStorage;
@@ -43,9 +43,12 @@ export class RaftLog {
   readonly #maxApplyingBytes: number;
   readonly #pages: Page[] = [];
   #applyingBytes = 0;
-  /** True if more is committed than the last page could hold, or the limit is reached. */
+  /**
+   * True while no further entries are handed out for applying, because the last page could not hold
+   * all committed entries or the limit on bytes is reached.
+   */
   #isApplyingPaused = false;
-  /** True while the next entry to apply waits for its repair. */
+  /** True while the next entry to apply is damaged on disk and waits to be repaired. */
   #isNextDamaged = false;
 
   constructor(
@@ -84,7 +87,9 @@ export class RaftLog {
     return this.unstable.lastIndex() ?? this.#storage.lastIndex();
   }
 
-  /** Null if the entry is compacted or does not exist. */
+  /**
+   * Returns the term of the entry at `index`, or null if the entry is compacted or does not exist.
+   */
   term(index: LogIndex): Term | null {
     const unstable = this.unstable.term(index);
     if (unstable !== null) {
@@ -221,8 +226,9 @@ export class RaftLog {
   }
 
   /**
-   * Only entries of the leader's own term are committed by counting acknowledgements (Raft section
-   * 5.4.2).
+   * Commits up to `id` if this log has that entry, and returns true if the commit index rose. A
+   * leader passes its own term, because only entries of that term may be committed by counting
+   * acknowledgements (Raft section 5.4.2).
    */
   maybeCommit(id: EntryId): boolean {
     if (id.term === 0 || id.index <= this.committed || !this.matches(id)) {
@@ -284,7 +290,7 @@ export class RaftLog {
     return allowUnstable ? this.committed : Math.min(this.committed, this.unstable.offset - 1);
   }
 
-  /** `entries` were handed out. */
+  /** Records that `entries` were handed to the host to be applied. */
   acceptApplying(entries: readonly Entry[], allowUnstable: boolean): void {
     const last = entries.at(-1);
     if (last === undefined) {
@@ -303,7 +309,10 @@ export class RaftLog {
       last.index < this.#maxAppliable(allowUnstable);
   }
 
-  /** Returns the payload bytes of the pages that are now completely applied. */
+  /**
+   * Records that the entries up to `index` are applied. Returns the payload bytes of the pages that
+   * are now completely applied.
+   */
   appliedTo(index: LogIndex): number {
     assert(
       index >= this.applied && index <= this.committed,
@@ -362,8 +371,8 @@ export class RaftLog {
       return this.unstable.slice(range, maxBytes);
     }
     const storedEnd = Math.min(high, offset);
-    // Not the whole range: a storage may read everything it is asked for before it checks sizes,
-    // and would do so for every message to a peer that lacks the whole log.
+    // Do not ask for the whole range. A storage may read everything that it is asked for before it
+    // checks sizes, and would do so for every message to a peer that lacks the whole log.
     const readEnd = Math.min(storedEnd, low + countOfFitting(maxBytes));
     const read = this.#storage.entries(low, readEnd, maxBytes);
     if (read.kind === "damaged") {
@@ -387,11 +396,12 @@ export class RaftLog {
       return stored;
     }
     const unstable = this.unstable.slice({ low: offset, high }, room);
-    // A single entry is returned even if it does not fit, but there already is one here.
+    // `slice` returns at least one entry even if it does not fit. Drop that entry, because the
+    // result already has the stored ones.
     return entryBytesOfAll(unstable) > room ? stored : [...stored, ...unstable];
   }
 
-  /** Null while storage is still creating one. */
+  /** Returns the newest snapshot, or null while the storage is still creating one. */
   snapshot(): Snapshot | null {
     return this.unstable.snapshot ?? this.#storage.snapshot();
   }

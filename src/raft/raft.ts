@@ -49,7 +49,10 @@ import {
 } from "./types.ts";
 
 const NO_READ_STATES: readonly ReadState[] = [];
-/** Election timeouts that a node without its applied state leaves to the others. */
+/**
+ * A node whose applied state is missing waits this many times as long as usual before it starts an
+ * election, so that another node wins if it can.
+ */
 const PATIENCE_WITHOUT_STATE = 4;
 
 /**
@@ -77,7 +80,7 @@ export class Raft {
   /** Messages that may be sent before anything is persisted, if the role allows it. */
   messages: Message[] = [];
   /**
-   * Promises: votes and acknowledgements, including those to this node itself. They are sent once
+   * The votes and acknowledgements, including those to this node itself, that may be sent only once
    * what they promise is durable.
    */
   messagesAfterAppend: Message[] = [];
@@ -92,11 +95,17 @@ export class Raft {
   randomizedElectionTicks = 0;
   /** The number of the newest read, across all terms. */
   readSequence = 0;
-  /** Up to here, `confState` has the changes in the log although they are not applied. */
+  /**
+   * On a node whose applied state is missing, `confState` includes the committed changes up to this
+   * index, although they are not applied.
+   */
   followedTo: LogIndex = 0;
   readonly #random: (bound: number) => number;
   readonly #calendarTerm: () => Term;
-  /** 0 once this node has campaigned. */
+  /**
+   * The bound on the terms that the first election after a start skips. It becomes 0 once this node
+   * has been a candidate.
+   */
   #termsSkippedMax: number;
 
   constructor(config: RaftConfig, dependencies: RaftDependencies) {
@@ -114,7 +123,7 @@ export class Raft {
       },
       dependencies,
     );
-    // An empty log cannot come from an old copy of a volume.
+    // No terms are skipped with an empty log, because it cannot come from an old copy of a volume.
     this.#termsSkippedMax =
       this.log.lastIndex() < this.log.firstIndex() ? 0 : config.termsSkippedMax;
     this.confState = normalizeConfState(confState);
@@ -144,7 +153,10 @@ export class Raft {
     return { term: this.term, vote: this.vote, commit: this.log.committed };
   }
 
-  /** Only a voter whose snapshot is installed may lead. */
+  /**
+   * Returns true if this node may become the leader: it is a voter and has no snapshot waiting to
+   * be installed.
+   */
   isPromotable(): boolean {
     return isVoter(this.confState, this.id) && this.log.unstable.snapshot === null;
   }
@@ -183,7 +195,7 @@ export class Raft {
     });
   }
 
-  /** `confState` has all changes up to here. */
+  /** The log index up to which `confState` includes all configuration changes. */
   get configuredTo(): LogIndex {
     return Math.max(this.log.applied, this.followedTo);
   }
@@ -205,8 +217,9 @@ export class Raft {
   }
 
   /**
-   * Without its state, this node leads only if nobody else can: its log may hold committed entries
-   * that the others lack.
+   * The ticks without a leader after which this node starts an election. A node whose applied state
+   * is missing waits longer, so that it leads only if nobody else can. That may be necessary,
+   * because its log may hold committed entries that the others lack.
    */
   get #campaignTicks(): number {
     return this.randomizedElectionTicks * (this.log.isStateMissing ? PATIENCE_WITHOUT_STATE : 1);
@@ -267,7 +280,10 @@ export class Raft {
     }
   }
 
-  /** Returns a result if the message needs no further processing, else null. */
+  /**
+   * Handles a message with a higher term, which usually makes this node a follower in that term.
+   * Returns a result if the message needs no further processing, else null.
+   */
   #enterHigherTerm(message: Message): StepResult | null {
     switch (message.type) {
       case "requestVote":
@@ -309,8 +325,9 @@ export class Raft {
     const { electionElapsed } = this;
     this.becomeFollower(message.term, isFromLeader ? message.from : null);
     if (message.type === "requestVote" && this.log.isStateMissing) {
-      // It waits longer than all others. Without pre-vote, candidates that can never win would
-      // restart that wait for ever. A vote that it grants still restarts it.
+      // A node whose state is missing has the longest election timeout, so keep its timer running.
+      // Without pre-vote, candidates that can never win would restart it for ever. Granting a vote
+      // still restarts it.
       this.electionElapsed = electionElapsed;
     }
     return null;
@@ -322,13 +339,14 @@ export class Raft {
       (config.checkQuorum || config.preVote) &&
       (message.type === "heartbeat" || message.type === "append")
     ) {
-      // If votes are ignored, nobody would ever listen to a node with a higher term. This response
-      // makes the leader step down, and a new election includes the node. With pre-vote only, it
-      // helps a leader that was elected before the others enabled pre-vote.
+      // Respond to a leader of a lower term. With checkQuorum the others ignore this node's vote
+      // requests, so its higher term would isolate it for ever. The response makes the leader step
+      // down, and the new election includes this node. With pre-vote alone, it helps with a leader
+      // that was elected before the others enabled pre-vote.
       this.acknowledgeAppend(message.from, 0);
     } else if (message.type === "requestPreVote") {
-      // A candidate of an older term must learn of this one, or two nodes could refuse each other
-      // for ever.
+      // A candidate of an older term must learn the current term, or two nodes could refuse each
+      // other for ever.
       const last = this.log.lastEntryId();
       this.logger.info(
         `${hex(this.id)} [logterm: ${last.term}, index: ${last.index}, vote: ${hex(this.vote)}] rejected ${messageName(message.type)} from ${hex(message.from)} [logterm: ${message.logTerm}, index: ${message.index}] at term ${this.term}`,
@@ -376,9 +394,10 @@ export class Raft {
   }
 
   /**
-   * After a start, the log may be an older copy. Its members then know nothing of the terms that
-   * came after the copy, and must neither use them again nor stay below them: a vote goes to the
-   * log that ends in the later term.
+   * Returns the term for a new election. The first election after a start skips ahead, because the
+   * volumes may have been restored from older copies. Such members know nothing of the terms that
+   * came after the copy. They must neither reuse those terms nor stay below them, because a vote
+   * goes to the log that ends in the later term.
    */
   #nextTerm(): Term {
     const next = this.term + 1;
@@ -391,7 +410,7 @@ export class Raft {
     return byCalendar > next ? byCalendar : apart;
   }
 
-  /** Term, vote and timers stay the same, because the pre-vote may fail. */
+  /** Starts a pre-vote. Term, vote and timers stay the same, because the pre-vote may fail. */
   becomePreCandidate(): void {
     assert(this.role.name !== "leader", "a leader does not become a pre-candidate");
     this.role = { name: "preCandidate", votes: new Map() };
@@ -421,8 +440,8 @@ export class Raft {
       role.progress.set(id, progress);
     }
     this.role = role;
-    // An entry of the new term, whose commit also commits everything before it (Raft section 5.4.2,
-    // section 8).
+    // Append an empty entry of the new term. Committing it also commits everything before it (Raft
+    // sections 5.4.2 and 8).
     this.appendOwn([
       {
         type: "normal",
@@ -487,10 +506,10 @@ export class Raft {
   }
 
   /**
-   * The output of `term` is durable: entries up to `last`, and the snapshot at `snapshotIndex`,
-   * which is also installed. If the term has changed since, the disk may still have to write a
-   * different entry and then one with this index and term again. So only a later acknowledgement
-   * counts.
+   * Records that a Ready of `term` is durable: the entries up to `last`, and the snapshot at
+   * `snapshotIndex`, which is also installed. The entries are ignored if the term has changed
+   * since, because the disk may still have to write a different entry at that index, and then this
+   * one again. Only a later report counts then.
    */
   persisted(done: {
     readonly term: Term;
@@ -526,9 +545,9 @@ export class Raft {
   // The configuration.
 
   /**
-   * Applies a committed configuration change. An invalid one is ignored, on every node alike.
-   * Leaders append one only if they were told not to check, and stopping would stop all nodes for
-   * ever.
+   * Applies a committed configuration change. An invalid change is ignored, in the same way on
+   * every node, because stopping at it would stop all nodes for ever. A leader appends an invalid
+   * change only if `disableConfChangeValidation` is set.
    */
   applyConfChange(change: ConfChangeRequest): ConfState {
     const result = changeMembership(this.confState, change);

@@ -32,7 +32,10 @@ export interface Proposal {
   readonly data: Uint8Array;
 }
 
-/** The promises of a Ready that are not durable yet. */
+/**
+ * What must be remembered of a Ready that was handed to the host, until the host reports it as
+ * durable.
+ */
 interface OutstandingReady {
   readonly number: number;
   readonly term: Term;
@@ -91,9 +94,9 @@ export class RawNode {
   #readyNumber = 0;
   #outstanding: OutstandingReady | null = null;
   #softState: SoftState;
-  /** As last handed out. */
+  /** The hard state as it was last handed to the host. */
   #hardState: HardState;
-  /** The highest durable term. Nothing of a later term may leave the node. */
+  /** The highest term that is durable. No message of a later term may be sent yet. */
   #durableTerm: Term;
 
   /**
@@ -112,7 +115,7 @@ export class RawNode {
 
   // Inputs.
 
-  /** One tick of time has passed. */
+  /** Advances the algorithm's clock by one tick. */
   tick(): void {
     this.#raft.tick();
   }
@@ -138,7 +141,7 @@ export class RawNode {
     return this.#propose([{ type: "normal", context, data }]);
   }
 
-  /** Proposes at least one entry: all or none, and without a gap between them. */
+  /** Proposes one or more entries. Either all are appended, at consecutive indexes, or none. */
   proposeEntries(proposals: readonly Proposal[]): ProposeResult {
     assert(proposals.length > 0, "a batch of proposals has at least one");
     return this.#propose(proposals.map(({ context, data }) => ({ type: "normal", context, data })));
@@ -163,8 +166,8 @@ export class RawNode {
   }
 
   /**
-   * Asks for a linearizable read; its ReadState carries `context`. It may be lost with a message or
-   * a leader: then ask again with another context.
+   * Asks for a linearizable read, whose ReadState will carry `context`. The request may be lost
+   * with a message or a change of leader. In that case, ask again with another context.
    */
   readIndex(context: Uint8Array): StepResult {
     const { id } = this.#raft;
@@ -192,10 +195,11 @@ export class RawNode {
   }
 
   /**
-   * The host has deleted the state that entries are applied to, or is about to. Until a snapshot
-   * replaces it, this node votes and appends, but gets nothing to apply. Request that snapshot by
-   * `requestSnapshot`, repeatedly. If it has to lead because nobody else can, it must hand
-   * leadership over: it has no snapshot for others. Ignored unless this node follows.
+   * Tells the algorithm that the host has deleted the state that entries are applied to, or is
+   * about to. Until a snapshot replaces the state, this node votes and appends, but gets nothing to
+   * apply. The host must call `requestSnapshot` repeatedly. If the node has to lead because nobody
+   * else can, it must transfer leadership, since it has no snapshot for others. The call is ignored
+   * unless this node is a follower.
    */
   giveUpState(): StepResult {
     const { role, log } = this.#raft;
@@ -213,7 +217,7 @@ export class RawNode {
     return this.#raft.log.isStateMissing;
   }
 
-  /** Messages to `id` were lost. */
+  /** Reports that messages to node `id` were lost. */
   reportUnreachable(id: NodeId): void {
     this.#raft.step({ type: "unreachable", from: id, to: this.#raft.id, term: 0 });
   }
@@ -285,8 +289,8 @@ export class RawNode {
     const number = this.#readyNumber;
     const mustSync = entries.length > 0 || snapshot !== null || isTermOrVoteNew;
     const { immediate, persistedMessages } = outgoing;
-    // Written out twice, because copying an object with a spread costs more than the rest of a
-    // Ready.
+    // The object is written out twice, because copying it with a spread costs more than the rest of
+    // a Ready.
     return immediate === null
       ? {
           kind: "waiting",
@@ -317,8 +321,8 @@ export class RawNode {
   }
 
   /**
-   * `ready` is durable, its snapshot installed and its committed entries applied. Entries that the
-   * light Ready commits need their own `advanceApply`.
+   * Reports that `ready` is durable, its snapshot installed and its committed entries applied.
+   * Entries that the returned light Ready commits need their own `advanceApply`.
    */
   advance(ready: Ready): LightReady {
     const lastCommitted = this.#outstanding?.lastCommitted ?? null;
@@ -330,8 +334,8 @@ export class RawNode {
   }
 
   /**
-   * `ready` is durable and its snapshot installed: from now on this node's own votes and
-   * acknowledgements count.
+   * Reports that `ready` is durable and its snapshot installed. From now on, this node's own votes
+   * and acknowledgements in it count.
    */
   advanceAppend(ready: Ready): LightReady {
     const outstanding = this.#outstanding;
@@ -346,18 +350,18 @@ export class RawNode {
     for (const message of outstanding.ownMessages) {
       this.#raft.step(message);
     }
-    // After the messages, as in etcd: if the node's own vote begins a new term, the entries are
-    // acknowledged with the next Ready.
+    // This comes after the node's own messages, as in etcd. If its own vote begins a new term, the
+    // entries are acknowledged with the next Ready.
     this.#raft.persisted(outstanding);
     return this.#lightReady ? this.#takeLightReady() : EMPTY_LIGHT_READY;
   }
 
-  /** Everything that was handed out is applied. */
+  /** Reports that all committed entries that were handed out are applied. */
   advanceApply(): void {
     this.advanceApplyTo(this.#raft.log.applying);
   }
 
-  /** Everything that was handed out up to `index` is applied. */
+  /** Reports that the committed entries up to `index` are applied. */
   advanceApplyTo(index: LogIndex): void {
     const { applying } = this.#raft.log;
     assert(index <= applying, "applied {}, but only {} was handed out", index, applying);
@@ -432,12 +436,16 @@ export class RawNode {
   }
 
   /**
-   * A leader's messages promise nothing about its own log, so they may be sent before it is
-   * written. Only its term must be durable; otherwise it could lead that term again after a crash,
-   * with other entries. Messages of all other roles wait for the disk.
+   * Takes the outgoing messages, divided by when they may be sent. A leader's messages promise
+   * nothing about its own log, so they may be sent before the log is written. Only its term must be
+   * durable; otherwise it could lead that term again after a crash, with other entries. Messages of
+   * all other roles wait for the disk.
    */
   #takeMessages(): {
-    /** Null if nothing may be sent at once. */
+    /**
+     * The messages that may be sent before the disk write; null if this node's role or term allows
+     * none.
+     */
     readonly immediate: readonly Message[] | null;
     readonly persistedMessages: readonly Message[];
     readonly own: readonly Message[];

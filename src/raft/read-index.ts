@@ -34,9 +34,9 @@ export class ReadQueue {
   readonly #postponed: ReadRequest[] = [];
   readonly #numbered: NumberedRead[] = [];
   readonly #countMax: number;
-  /** The newest number that was sent with a heartbeat. */
+  /** The highest read sequence number that was sent with a heartbeat. */
   sentSequence = 0;
-  /** The newest number that a quorum has confirmed. */
+  /** The highest read sequence number that a quorum has confirmed. */
   confirmedSequence = 0;
 
   constructor(countMax: number) {
@@ -47,7 +47,10 @@ export class ReadQueue {
     return this.#postponed.length + this.#numbered.length >= this.#countMax;
   }
 
-  /** 0 if no read waits for heartbeats. */
+  /**
+   * Returns the sequence number of the newest read that waits for heartbeat responses, or 0 if none
+   * waits.
+   */
   newestSequence(): number {
     return this.#numbered.at(-1)?.sequence ?? 0;
   }
@@ -68,7 +71,7 @@ export class ReadQueue {
     this.#numbered.push(read);
   }
 
-  /** Reads up to `sequence`, oldest first. */
+  /** Removes and returns the reads up to `sequence`, oldest first. */
   takeUpTo(sequence: number): readonly NumberedRead[] {
     let count = 0;
     while ((this.#numbered[count]?.sequence ?? Number.POSITIVE_INFINITY) <= sequence) {
@@ -91,7 +94,10 @@ export function receiveRead(raft: Raft, role: LeaderRole, request: ReadRequest):
   return STEPPED;
 }
 
-/** An entry of the leader's own term is committed: reads that waited for this can continue. */
+/**
+ * Resumes the reads that waited for the leader to commit an entry of its own term, if it has now
+ * done so.
+ */
 export function releasePostponedReads(raft: Raft, role: LeaderRole): void {
   if (role.reads.hasPostponed() && raft.hasCommittedInTerm()) {
     for (const request of role.reads.takePostponed()) {

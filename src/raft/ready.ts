@@ -25,15 +25,18 @@ export interface ReadState {
 export type Ready = LeadingReady | WaitingReady;
 
 /**
- * From a leader whose term is durable. Its messages promise nothing about its own log and may be
- * sent at once.
+ * A Ready from a leader whose term is durable. Its `messages` promise nothing about the leader's
+ * own log, so they may be sent at once.
  */
 export interface LeadingReady extends ReadyWork {
   readonly kind: "leading";
   readonly messages: readonly Message[];
 }
 
-/** From any other node: all its messages are promises and wait for the disk. */
+/**
+ * A Ready from a node that is not a leader with a durable term. All its messages must wait for the
+ * disk, so they are in `persistedMessages`.
+ */
 export interface WaitingReady extends ReadyWork {
   readonly kind: "waiting";
   readonly messages: readonly [];
@@ -41,30 +44,33 @@ export interface WaitingReady extends ReadyWork {
 
 /** The contents of every Ready, in the order of processing. */
 export interface ReadyWork {
-  /** 1, 2, 3, ... for each node. */
+  /** The sequence number of this Ready on its node, counting from 1. */
   readonly number: number;
-  /** Null if unchanged since the last Ready. */
+  /** The new leader and role; null if both are unchanged since the last Ready. */
   readonly softState: SoftState | null;
-  /** Null if term, vote and commit index are unchanged. */
+  /** The hard state to persist; null if term, vote and commit index are unchanged. */
   readonly hardState: HardState | null;
   readonly readStates: readonly ReadState[];
-  /** To append, after removing all stored entries from the first one's index on. */
+  /**
+   * The entries to append, after removing all stored entries from the index of the first one on.
+   */
   readonly entries: readonly Entry[];
   readonly snapshot: Snapshot | null;
-  /** Committed and durable on this node. */
+  /** The entries to apply. They are committed, and durable on this node. */
   readonly committedEntries: readonly Entry[];
-  /** May be sent only when this Ready is durable. */
+  /** The messages that may be sent only when this Ready is durable. */
   readonly persistedMessages: readonly Message[];
   /**
-   * True if term or vote changed, or if there are entries or a snapshot. Otherwise a crash may undo
-   * the new commit index, which any quorum restores.
+   * True if the write must be synced, because term or vote changed or there are entries or a
+   * snapshot. If it is false, a crash may undo the new commit index. That is harmless, because any
+   * quorum restores it.
    */
   readonly mustSync: boolean;
 }
 
 /** The result of `advanceAppend`: the node's own acknowledgement may commit more entries. */
 export interface LightReady {
-  /** Null if unchanged; it need not be stored. */
+  /** The new commit index, or null if it is unchanged. It need not be stored. */
   readonly commitIndex: LogIndex | null;
   readonly committedEntries: readonly Entry[];
   readonly messages: readonly Message[];

@@ -6,17 +6,23 @@ import type { Raft } from "./raft.ts";
 import type { LeaderRole } from "./role.ts";
 import type { Entry, LogIndex, NodeId } from "./types.ts";
 
-/** How a leader brings its log to its peers. */
+/** The options for an append message from a leader to a peer. */
 
 export interface SendOptions {
-  /** Also sends a message without entries, which carries the commit index or acts as a probe. */
+  /**
+   * If true, a message is sent even without entries, to carry the commit index or to act as a
+   * probe.
+   */
   readonly evenIfEmpty: boolean;
-  /** Without entries, it is sent only for the commit index. */
+  /**
+   * If true, a message without entries only serves to carry the commit index, so it may need no
+   * acknowledgement.
+   */
   readonly tellsCommit?: true;
 }
 
 const EVEN_IF_EMPTY: SendOptions = { evenIfEmpty: true };
-/** For a message that only tells a peer what else is committed. */
+/** The options for an append that only tells a peer the new commit index. */
 export const COMMIT: SendOptions = { evenIfEmpty: true, tellsCommit: true };
 
 /** The newest append message to a peer. It can be extended until it is sent. */
@@ -61,8 +67,8 @@ export function sendAppend(
   if (previousTerm === null || progress.requestedSnapshot !== 0) {
     return sendSnapshot(raft, to, progress);
   }
-  // Even with a full window an empty message is sent; otherwise lost messages would stop the peer
-  // for ever.
+  // An empty message is sent even if the window is full. Otherwise replication to the peer would
+  // stop for ever if the messages in the window were lost.
   const isFull = progress.state.name === "replicate" && progress.inflights.isFull();
   const entries = isFull ? [] : log.entriesFrom(progress.next, config.maxAppendBytes);
   if (entries === null) {
@@ -72,7 +78,8 @@ export function sendAppend(
     return false;
   }
   const bytes = entryBytesOfAll(entries);
-  // A peer that is being probed, or whose window is full, must answer to get more.
+  // Never send a quiet append to a peer that is being probed or whose window is full, because it
+  // gets more entries only after it has responded.
   const isQuiet =
     config.quietCommits &&
     options.tellsCommit === true &&
@@ -116,8 +123,8 @@ function extendOpenAppend(
     progress.state.name !== "replicate" ||
     open.message.index + open.entries.length + 1 !== progress.next ||
     open.bytes + more.bytes > raft.config.maxAppendBytes ||
-    // The message is not in the window: either it has no entries, or a late response has already
-    // confirmed them.
+    // Entries cannot be added to a message that is not in the window of unacknowledged messages.
+    // That is so if it has no entries, or if a late response has already confirmed them.
     (more.entries.length > 0 && progress.inflights.newestIndex() !== progress.next - 1)
   ) {
     return false;

@@ -8,9 +8,12 @@ import type { EntryId, NodeId } from "./types.ts";
 export type ConfChangeRefusal = "pending" | "alreadyJoint" | "notJoint" | "malformed" | "invalid";
 
 /**
- * `noLeader`: there is no leader to forward it to. `logFull`: `maxUncommittedBytes` is reached.
- * `transferring`: leadership is being transferred. `notMember`: this leader has been removed.
- * `forwardingDisabled`: this node does not lead and may not forward.
+ * Why a proposal was dropped:
+ * - `noLeader`: there is no leader to forward it to.
+ * - `logFull`: `maxUncommittedBytes` is reached.
+ * - `transferring`: leadership is being transferred.
+ * - `notMember`: this leader has been removed.
+ * - `forwardingDisabled`: this node does not lead and may not forward.
  */
 export type DropReason =
   | "noLeader"
@@ -24,21 +27,22 @@ export type ProposeResult =
       readonly kind: "appended";
       /** The first entry; the others of a batch follow it without a gap. */
       readonly entry: EntryId;
-      /** Not null if an empty normal entry has replaced the configuration change. */
+      /** Why the configuration change was replaced by an empty normal entry; null if it was not. */
       readonly refusal: ConfChangeRefusal | null;
     }
   | { readonly kind: "forwarded"; readonly to: NodeId }
   | { readonly kind: "dropped"; readonly reason: DropReason };
 
 /**
- * - `localMessage`: a type that is never sent between nodes.
- * - `unknownPeer`: a response from a node outside the configuration.
+ * Why the algorithm ignored an input:
+ * - `localMessage`: its type is never sent between nodes.
+ * - `unknownPeer`: it is a response from a node outside the configuration.
  * - `alreadyLeader`, `notPromotable` (not a voter, or its snapshot is not installed),
  *   `unappliedConfChange`: no election is started.
  * - `snapshotPending`: a snapshot was already requested.
  * - `logNotCommitted`: a snapshot cannot be requested now; try again.
- * - `lowerTerm`, `lease`: outdated, or refused by the rules on terms.
- * - `malformed`: no node that follows the algorithm sends this.
+ * - `lowerTerm`, `lease`: the message is outdated, or asks for a vote while a leader is heard from.
+ * - `malformed`: no node that follows the algorithm sends such a message.
  * - `compacted`: the read index is below the start of this log.
  */
 export type IgnoreReason =

@@ -19,11 +19,14 @@ export interface FollowerRole {
    * none.
    */
   contradictedAt: LogIndex | null;
-  /** Heartbeats received since the contradiction was found. */
+  /** The number of heartbeats received since `contradictedAt` was first set. */
   heartbeatsContradicted: number;
 }
 
-/** Asks whether it would win an election, without raising the term (thesis 9.6). */
+/**
+ * The role of a node that asks whether it would win an election, without raising the term (thesis
+ * 9.6).
+ */
 export interface PreCandidateRole {
   readonly name: "preCandidate";
   readonly votes: Map<NodeId, boolean>;
@@ -37,8 +40,9 @@ export interface CandidateRole {
 export class LeaderRole {
   readonly name = "leader";
   /**
-   * All members, including this node, in ascending order of ids, so that the messages sent do not
-   * depend on the order of arrival.
+   * The replication progress of all members, including this node. It is in ascending order of ids,
+   * so that the order of outgoing messages does not depend on the order in which members were
+   * added.
    */
   progress: Map<NodeId, Progress> = new Map();
   /** No configuration change is proposed while one at or below this index may be unapplied. */

@@ -16,11 +16,14 @@ export interface ProgressStatus {
   readonly isLearner: boolean;
   readonly isPaused: boolean;
   /**
-   * True if it has responded since the last quorum check, which is at most two election timeouts
-   * ago.
+   * True if the member has responded since the last quorum check, which is at most two election
+   * timeouts ago.
    */
   readonly recentActive: boolean;
-  /** Null unless the state is `snapshot`. */
+  /**
+   * The index of the snapshot that is being sent to the member; null unless the state is
+   * `snapshot`.
+   */
   readonly pendingSnapshot: LogIndex | null;
   readonly inflightMessages: number;
   readonly isInflightFull: boolean;
@@ -37,7 +40,10 @@ export interface RaftStatus {
   readonly leader: NodeId | null;
   readonly role: RoleName;
   readonly confState: ConfState;
-  /** In ascending order of ids, including this node; null unless this node leads. */
+  /**
+   * The replication progress of all members, including this node, in ascending order of ids; null
+   * unless this node leads.
+   */
   readonly progress: readonly ProgressStatus[] | null;
   /**
    * A configuration change at or below this index may still be unapplied; 0 unless this node leads.

@@ -5,7 +5,10 @@ export interface InitialState {
   readonly confState: ConfState;
 }
 
-/** `compacted`: below the first index kept. `unavailable`: above the last index. */
+/**
+ * Why an index cannot be read: it is below the first index that is kept (`compacted`), or above the
+ * last index (`unavailable`).
+ */
 export type LogReadFailure = "compacted" | "unavailable";
 export type TermResult =
   | { readonly kind: "term"; readonly term: Term }
@@ -31,7 +34,10 @@ export interface RaftStorage {
    * least one. The result ends before a damaged entry.
    */
   entries(low: LogIndex, high: LogIndex, maxBytes: number): EntriesResult;
-  /** Also works for `firstIndex() - 1`, the last index of the snapshot that the log starts from. */
+  /**
+   * Returns the term of the entry at `index`. It also works for `firstIndex() - 1`, the last index
+   * of the snapshot that the log starts from.
+   */
   term(index: LogIndex): TermResult;
   /** Index of the first entry; if there is none, one above the snapshot's index. */
   firstIndex(): LogIndex;

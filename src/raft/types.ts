@@ -9,7 +9,7 @@ export type Term = number;
  * snapshot.
  */
 export type LogIndex = number;
-/** A small integer from 1 on, assigned once by the operator and never reused. */
+/** The id of a node: a small integer from 1 on, assigned once by the operator and never reused. */
 export type NodeId = number;
 
 /** Term and index together identify an entry; an index alone does not. */

@@ -13,7 +13,7 @@ const NO_ENTRIES: readonly Entry[] = [];
  *    durable             | handed out, not acknowledged   | to be handed out
  */
 export class UnstableLog {
-  /** Index of the first entry here, even if there is none yet. */
+  /** The index of the first unstable entry, or the index that it will have if there is none yet. */
   offset: LogIndex;
   offsetInProgress: LogIndex;
   snapshot: Snapshot | null = null;
@@ -31,7 +31,10 @@ export class UnstableLog {
     return this.#entries.length;
   }
 
-  /** The first index of the log if it starts from a snapshot held here. */
+  /**
+   * Returns the first index of the log if it starts from the uninstalled snapshot held here, else
+   * null.
+   */
   firstIndex(): LogIndex | null {
     return this.snapshot === null ? null : this.snapshot.metadata.index + 1;
   }
@@ -50,7 +53,7 @@ export class UnstableLog {
     return this.#entries[index - this.offset]?.term ?? null;
   }
 
-  /** Entries that were not handed out yet. */
+  /** Returns the entries that were not yet handed to the host for writing. */
   nextEntries(): readonly Entry[] {
     return this.hasNextEntries()
       ? this.#entries.slice(this.offsetInProgress - this.offset)
@@ -65,15 +68,17 @@ export class UnstableLog {
     return this.snapshotInProgress ? null : this.snapshot;
   }
 
-  /** Everything here has been handed out for writing. */
+  /**
+   * Records that all unstable entries and the snapshot have been handed to the host for writing.
+   */
   acceptInProgress(): void {
     this.offsetInProgress = this.offset + this.#entries.length;
     this.snapshotInProgress = this.snapshot !== null;
   }
 
   /**
-   * Everything up to `id` is durable. An entry that was replaced after it was handed out has
-   * another term here, and stays.
+   * Records that the log up to `id` is durable, and drops those entries. If the entry was replaced
+   * after it was handed out, it now has another term, and nothing is dropped.
    */
   stableTo(id: EntryId): void {
     const term = this.term(id.index);

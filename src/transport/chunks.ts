@@ -1,5 +1,6 @@
 /**
- * Releases what the chunks hold open if nobody reads them to their end; has no effect if they were.
+ * Closes a stream of snapshot chunks, to release what it holds open if nobody reads it to the end.
+ * This has no effect on a stream that was read completely.
  */
 export async function endChunks(chunks: AsyncIterable<Uint8Array>): Promise<void> {
   await chunks[Symbol.asyncIterator]().return?.();

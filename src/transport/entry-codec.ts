@@ -2,11 +2,11 @@ import { EMPTY_BYTES, type Entry, type EntryType } from "../raft/index.ts";
 import type { PeerMessageReader } from "./peer-message-reader.ts";
 import { bytesFieldBytes, integerFieldBytes, type WireWriter } from "../utils/wire-writer.ts";
 
-/** Encodes and decodes eraftpb's Entry. */
+/** The entry types, indexed by their number in eraftpb (the protobuf schema of raft-rs). */
 
 const ENTRY_TYPES: readonly EntryType[] = ["normal", "confChange", "confChangeV2"];
 
-/** The encoded size, without field number and length. */
+/** Returns the encoded size of an entry, without its field number and length prefix. */
 export function entryBytes(entry: Entry): number {
   return (
     (entry.type === "normal" ? 0 : 2) +

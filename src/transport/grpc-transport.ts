@@ -29,26 +29,37 @@ import {
   type VolumeReport,
 } from "./types.ts";
 
-/** Streams that peers may have open for one method; far more than a cluster has members. */
+/**
+ * The most streams that peers may have open for one gRPC method. It is far more than a cluster has
+ * members.
+ */
 const INCOMING_STREAMS_MAX = 64;
-/** Of a peer that reports none. */
+/** The version of the state machine's rules that is assumed for a peer that reports none. */
 const RULES_VERSION_FIRST = 1;
 const BACKOFF_BASE_MS = 50;
 const BACKOFF_MAX_MS = 2000;
-/** A shorter silence may only mean that the machine is busy. */
+/**
+ * The shortest silence after which a peer may count as gone. A shorter silence may only mean that
+ * its machine is busy.
+ */
 const SILENCE_MS_MIN = 1000;
 const SNAPSHOT_SILENCE_MS_DEFAULT = 30_000;
 
 export interface GrpcTransportOptions {
   readonly clusterId: string;
-  /** This node. The address is where peers reach it, or empty if it is not known. */
+  /**
+   * This node's own identity. Its address is where peers reach it, or empty if that is not known.
+   */
   readonly self: PeerAddress;
   readonly versions: VersionRange;
   /** The newest version of the state machine's rules that this node knows. Default 1. */
   readonly rulesVersion?: number;
   readonly tickMs: number;
   readonly electionTimeoutMs: number;
-  /** Messages that may wait for one peer in each of its two lanes. */
+  /**
+   * The most messages that may wait for one peer, in each of the two lanes of its queue (entries
+   * and control messages).
+   */
   readonly queueMessagesMax: number;
   readonly queueBytesMax: number;
   /**
@@ -56,22 +67,34 @@ export interface GrpcTransportOptions {
    * above the epochs of earlier runs.
    */
   readonly epochStart: number;
-  /** Default 30 seconds. */
+  /**
+   * A snapshot transfer is given up if it makes no progress for this long. The default is 30
+   * seconds.
+   */
   readonly snapshotSilenceMaxMs?: number;
 }
 
 export interface GrpcTransportDependencies {
   readonly dialer: PeerDialer;
-  /** Called after the peers of another configuration were set. */
+  /** Called after `setPeers` has replaced the list of peers. */
   readonly peersChanged?: () => void;
-  /** How clients reach this node, which its peers report to them. Default: unknown. */
+  /**
+   * Returns this node's name and client address, which its peers pass on to clients. By default
+   * they are unknown.
+   */
   readonly introduction?: () => Introduction;
-  /** Whether a cluster was replaced by a new one. Default: none is known to be. */
+  /**
+   * Returns true if a recovery has replaced the given cluster by a new one. By default no cluster
+   * counts as replaced.
+   */
   readonly isAbandoned?: (clusterId: string) => boolean;
-  /** Called when a member of another cluster says that this node's was replaced. */
+  /**
+   * Called when a member of another cluster reports that a recovery has replaced this node's
+   * cluster.
+   */
   readonly abandoned?: () => void;
   readonly clock: Clock;
-  /** Yields numbers in [0, 1). */
+  /** Returns a random number in [0, 1). */
   readonly random: () => number;
   readonly logger: Logger;
   readonly metrics: TransportMetrics;
@@ -83,10 +106,10 @@ interface Timings {
 }
 
 /**
- * The transport of a process: `raft.v1.Transport`. Outgoing messages use one stream to each peer,
- * which this side opens. Incoming messages arrive on one stream from each peer, which the server
- * passes to `serveMessages`. Snapshots have streams of their own. Every stream begins with a hello,
- * and is refused if the identities do not match.
+ * The transport between processes, over the gRPC service `raft.v1.Transport`. Outgoing messages use
+ * one stream to each peer, which this side opens. Incoming messages arrive on one stream from each
+ * peer, which the server passes to `serveMessages`. Snapshots have streams of their own. Every
+ * stream begins with a hello, and is refused if the identities do not match.
  */
 export class GrpcTransport implements Transport {
   readonly #options: GrpcTransportOptions;
@@ -94,13 +117,22 @@ export class GrpcTransport implements Transport {
   readonly #timings: Timings;
   readonly #links = new Map<NodeId, PeerLink>();
   readonly #metrics = new Map<NodeId, PeerMetrics>();
-  /** By the peers' addresses in the member book. */
+  /**
+   * The IP address and port at which each peer was last reported to be, keyed by its address in the
+   * member book.
+   */
   #places: ReadonlyMap<string, string> = new Map();
-  /** Kept while a peer is away, and also of those that no link is open to yet. */
+  /**
+   * The last known IP address of each peer. It is kept while the peer is disconnected, and also for
+   * peers to which no link is open yet.
+   */
   readonly #lastHosts = new Map<NodeId, string>();
   readonly #messageStreams = new StreamRegistry({ streamsMax: INCOMING_STREAMS_MAX });
   readonly #snapshotStreams = new StreamRegistry({ streamsMax: INCOMING_STREAMS_MAX });
-  /** The last one of each peer, also while it is away. */
+  /**
+   * The last name and client address that each peer has reported. They are kept while the peer is
+   * disconnected.
+   */
   readonly #introductions = new Map<NodeId, Introduction>();
   readonly #snapshotSender: SnapshotSender;
   readonly #snapshotReceiver: SnapshotReceiver;
@@ -214,7 +246,10 @@ export class GrpcTransport implements Transport {
     this.#dependencies.peersChanged?.();
   }
 
-  /** Replaces the places that were reported before. Other peers are reached by their address. */
+  /**
+   * Sets the IP addresses at which peers are currently found, replacing all that were reported
+   * before. Peers that are not listed are reached by their address in the member book.
+   */
   setPeerPlaces(places: readonly PeerPlace[]): void {
     const before = this.#places;
     this.#places = new Map(places.map(({ address, foundAt }) => [address, foundAt]));
@@ -242,13 +277,19 @@ export class GrpcTransport implements Transport {
     return this.#messageStreams.find(nodeId)?.formatVersion ?? null;
   }
 
-  /** The newest version of the state machine's rules that a peer knows; null if it is away. */
+  /**
+   * Returns the newest version of the state machine's rules that a peer supports, or null if it is
+   * not connected.
+   */
   rulesVersionOf(nodeId: NodeId): number | null {
     const stream = this.#messageStreams.find(nodeId);
     return stream === undefined ? null : (stream.rulesVersion ?? RULES_VERSION_FIRST);
   }
 
-  /** Of this node and of every peer that has introduced itself since this node started. */
+  /**
+   * Returns the name and client address of this node, and of every peer that has introduced itself
+   * since this node started.
+   */
   introductions(): ReadonlyMap<NodeId, Introduction> {
     const own = this.#dependencies.introduction?.();
     return own === undefined
@@ -256,7 +297,7 @@ export class GrpcTransport implements Transport {
       : new Map([...this.#introductions, [this.#options.self.nodeId, own]]);
   }
 
-  /** `host:port` where a peer is reached now; null if it is not a peer. */
+  /** Returns the `host:port` at which a peer is reached now, or null if the node is not a peer. */
   reachedAddressOf(nodeId: NodeId): string | null {
     return this.#links.get(nodeId)?.reached.address ?? null;
   }
@@ -278,7 +319,8 @@ export class GrpcTransport implements Transport {
     const hello = await this.#readHello(source, decodeMessagesHello);
     const stream = this.#admit(this.#messageStreams, { hello, source, context });
     try {
-      // It listens there, too: what a restarted member needs to answer while DNS is down.
+      // The peer also listens on the IP address that it called from. Remember it, so that a
+      // restarted member can respond while DNS is down.
       const host = hostOf(context.peer ?? "");
       if (host !== null) {
         this.#lastHosts.set(hello.from.nodeId, host);
@@ -399,13 +441,19 @@ export class GrpcTransport implements Transport {
     };
   }
 
-  /** A peer must support the version that the cluster uses. */
+  /**
+   * Returns the format versions for a hello. The minimum is raised to the version that the cluster
+   * uses, because every peer must support that one.
+   */
   #versions(): VersionRange {
     const { min, max } = this.#options.versions;
     return { min: Math.max(min, this.#receiver?.formatVersion?.() ?? min), max };
   }
 
-  /** A member that was downgraded to an older release reports nothing, but has not moved. */
+  /**
+   * Remembers a peer's name and client address. A hello without them keeps the earlier ones,
+   * because a member that was downgraded to an older release reports nothing but has not moved.
+   */
   #noteIntroduction({ from, introduction }: Hello): void {
     if (introduction !== undefined) {
       this.#introductions.set(from.nodeId, introduction);
@@ -518,8 +566,8 @@ export class GrpcTransport implements Transport {
   }
 
   /**
-   * Detects half-open connections: each peer sends a sign of life in every interval, so silence
-   * means that it is gone.
+   * Ends the incoming streams of half-open connections. Each peer sends a keepalive in every
+   * interval, so silence means that it is gone.
    */
   #watchStreams(snapshotSilenceMaxMs: number): void {
     const nowMs = this.#dependencies.clock.now();
@@ -539,7 +587,8 @@ export class GrpcTransport implements Transport {
 
 /** The IP address in `address:port` of a connection; null if the connection is gone. */
 function hostOf(peer: string): string | null {
-  // The form in which IPv4 clients appear to a port that listens for both.
+  // Strip the prefix `::ffff:`, with which IPv4 clients appear on a port that listens for both IPv4
+  // and IPv6.
   const host = peer.slice(0, Math.max(0, peer.lastIndexOf(":"))).replace(/^::ffff:(?=\d+\.)/, "");
   return isIP(host) === 0 ? null : host;
 }

@@ -3,7 +3,7 @@ import { OTHER_CLUSTER } from "./other-cluster.ts";
 import { TransportError } from "./transport-error.ts";
 import type { Introduction, PeerAddress } from "./types.ts";
 
-/** Format versions of log entries, snapshots, streams and records on disk. */
+/** A range of format versions, which cover log entries, snapshots, streams and records on disk. */
 export interface VersionRange {
   /** The lowest version that a peer must support: the one that the cluster uses. */
   readonly min: number;
@@ -11,16 +11,19 @@ export interface VersionRange {
   readonly max: number;
 }
 
-/** The first message of every stream: the identity of the caller, and the one that it expects. */
+/**
+ * The first message of every stream between peers. It has the caller's identity, and the identity
+ * that the caller expects the receiver to have.
+ */
 export interface Hello {
   readonly clusterId: string;
-  /** `address` is empty if the caller does not know its own. */
+  /** The caller's identity. Its `address` is empty if the caller does not know its own. */
   readonly from: PeerAddress;
   readonly toNodeId: NodeId;
   readonly toStoreId: string;
   readonly versions: VersionRange;
   readonly epoch: number;
-  /** Missing if the caller's release does not report how clients reach it. */
+  /** How clients reach the caller. It is missing if the caller's release does not report that. */
   readonly introduction?: Introduction;
   /** The newest version of the state machine's rules that the caller knows. */
   readonly rulesVersion?: number;
@@ -32,12 +35,19 @@ export interface HelloPolicy {
   readonly nodeId: NodeId;
   readonly storeId: string;
   readonly versions: VersionRange;
-  /** Undefined for a node that is not in the configuration. */
+  /**
+   * Returns a peer's address and volume id, or undefined for a node that is not in the
+   * configuration.
+   */
   peer(nodeId: NodeId): PeerAddress | undefined;
   isRemoved(nodeId: NodeId): boolean;
 }
 
-/** @throws TransportError with the sentence that the caller is refused with. */
+/**
+ * Checks the identities and format versions in a peer's hello.
+ *
+ * @throws TransportError with the sentence that the caller is refused with.
+ */
 export function checkHello(hello: Hello, policy: HelloPolicy): void {
   checkMeant(hello, policy);
   checkCaller(hello, policy);
@@ -57,7 +67,10 @@ export function checkHello(hello: Hello, policy: HelloPolicy): void {
   }
 }
 
-/** Addresses are reused, so another node may answer at this one now. */
+/**
+ * Checks that the caller meant to reach this cluster, node and volume. Addresses are reused, so the
+ * caller may expect another node at this one.
+ */
 function checkMeant(hello: Hello, policy: HelloPolicy): void {
   const caller = `node ${hello.from.nodeId}`;
   if (hello.clusterId !== policy.clusterId) {

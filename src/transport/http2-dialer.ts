@@ -18,13 +18,17 @@ import type { PeerCall, PeerCallListener, PeerDialer, PeerTarget } from "./peer-
 import { PeerNames } from "./peer-names.ts";
 import { TransportError } from "./transport-error.ts";
 
-/** Trailing metadata of a refused stream: the newest epoch that the peer has seen. */
+/**
+ * The trailer of a refused stream that holds the newest stream epoch that the receiver has seen
+ * from the caller.
+ */
 export const EPOCH_TRAILER = "raft-stream-epoch";
 /** Trailing metadata of a refused stream: present if its sender was removed from the cluster. */
 export const REMOVED_TRAILER = "raft-removed";
 /**
- * Trailing metadata of a refused stream: present if the sender's cluster was replaced by a new one.
- * It needs no proof: whoever answers has received the token with the call.
+ * The trailer of a refused stream that is present if a recovery has replaced the caller's cluster
+ * by a new one. The claim needs no authentication, because whoever responds has already received
+ * the token with the call.
  */
 export const ABANDONED_TRAILER = "raft-abandoned";
 
@@ -32,16 +36,19 @@ const ANSWER_BYTES_MAX = 64 * 1024;
 export interface Http2DialerDependencies {
   /** Returns the `authorization` header. Called for each call, because the token may change. */
   readonly authorization: () => string;
-  /** Asked for each call, because it may change. Default: plaintext. */
+  /**
+   * Returns the TLS settings. It is called for each call to a peer, because they may change. The
+   * default is plaintext.
+   */
   readonly security?: () => OutgoingSecurity;
-  /** Default: those of the system's resolver. */
+  /** Resolves the host names of peers. By default the system's resolver is used. */
   readonly names?: PeerNames;
 }
 
 /**
- * A PeerDialer that speaks gRPC over HTTP/2 of our own. With node:http2 a busy member uses half as
- * much CPU again to send its messages; the client of grpc-js also copies them once more, and
- * notices a dead connection only when the kernel does.
+ * A PeerDialer that speaks gRPC over this project's own HTTP/2 implementation. With node:http2, a
+ * busy member uses 50 % more CPU to send its messages. The client of grpc-js also copies them once
+ * more, and notices a dead connection only when the kernel does.
  */
 export class Http2Dialer implements PeerDialer {
   readonly #authorization: () => string;
@@ -118,7 +125,7 @@ class Http2PeerCall implements PeerCall, ClientStreamListener {
    * refused at once.
    */
   #statusHeaders: HeaderFields | null = null;
-  /** The first error; later ones are its consequences. */
+  /** The first error of the call. Later errors are only its consequences, and are ignored. */
   #failure: Error | null = null;
 
   constructor(
@@ -177,7 +184,10 @@ class Http2PeerCall implements PeerCall, ClientStreamListener {
     this.#stream.destroy();
   }
 
-  /** The peer has sent its status. Our side of the stream would not close by itself. */
+  /**
+   * Handles response headers or trailers. If they carry the peer's final status, the call is
+   * cancelled, because this side of the stream would not close by itself.
+   */
   receiveHeaders(fields: HeaderFields): void {
     const status = fields.get(":status");
     if (fields.has("grpc-status") || (status !== undefined && status !== "200")) {

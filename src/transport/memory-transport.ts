@@ -32,7 +32,7 @@ interface Link {
   readonly queue: BoundedQueue<Message>;
   isScheduled: boolean;
   isIntroduced: boolean;
-  /** What came with the last messages. */
+  /** The reports on nearly full volumes that came with the last delivery on this link. */
   tightVolumes: readonly MemberVolume[];
 }
 
@@ -53,7 +53,10 @@ export class MemoryNetwork {
   readonly #members = new Map<NodeId, MemoryTransport>();
   readonly #links = new Map<string, Link>();
   readonly #cut = new Set<string>();
-  /** By link; only one transfer to a peer at a time. */
+  /**
+   * The snapshot transfers in progress, by the name of their link. A link carries only one at a
+   * time.
+   */
   readonly #transfers = new Map<string, MemoryTransfer>();
 
   constructor(options: MemoryNetworkOptions, dependencies: MemoryNetworkDependencies) {
@@ -61,7 +64,9 @@ export class MemoryNetwork {
     this.#schedule = dependencies.schedule;
   }
 
-  /** A member's connection to the network. Others can reach it while it is started. */
+  /**
+   * Creates a member's transport on this network. Other members can reach it while it is started.
+   */
   createTransport(
     peer: PeerAddress,
     options: { readonly formatVersion?: number } = {},
@@ -69,7 +74,7 @@ export class MemoryNetwork {
     return new MemoryTransport(peer, this, options);
   }
 
-  /** Null if no message could pass between the two. */
+  /** Returns the format version that `nodeId` supports, or null if `askedBy` cannot reach it. */
   formatVersionOf(nodeId: NodeId, askedBy: NodeId): number | null {
     const isCut = this.#cut.has(linkName(nodeId, askedBy));
     return isCut ? null : (this.#members.get(nodeId)?.formatVersion ?? null);
@@ -83,7 +88,7 @@ export class MemoryNetwork {
     );
   }
 
-  /** Drops everything between the two, in both directions, until `heal`. */
+  /** Drops all traffic between two members, in both directions, until `heal` is called. */
   cut(left: NodeId, right: NodeId): void {
     for (const link of [linkName(left, right), linkName(right, left)]) {
       this.#cut.add(link);
@@ -96,14 +101,18 @@ export class MemoryNetwork {
     this.#cut.clear();
   }
 
-  /** @throws RangeError if another transport is started with this id. */
+  /**
+   * Connects a transport to the network when it starts.
+   *
+   * @throws RangeError if another transport is started with this id.
+   */
   attach(transport: MemoryTransport): void {
     const { nodeId } = transport.peer;
     if (this.#members.has(nodeId)) {
       throw new RangeError(`node ${nodeId} is on the network already`);
     }
     this.#members.set(nodeId, transport);
-    // Its streams are new: messages to or from its previous run are lost.
+    // A restarted member has new streams, so messages to or from its previous run are lost.
     for (const [name, { ends }] of this.#links) {
       if (ends.includes(nodeId)) {
         this.#links.delete(name);
@@ -121,8 +130,8 @@ export class MemoryNetwork {
   }
 
   /**
-   * Returns false if the message is certainly lost: there is no such member on that volume, the
-   * link is cut, or the queue is full.
+   * Queues a message for delivery. Returns false if the message is certainly lost: there is no such
+   * member on that volume, the link is cut, or the queue is full.
    */
   carry(message: Message, to: PeerAddress): boolean {
     const name = linkName(message.from, message.to);
@@ -141,8 +150,8 @@ export class MemoryNetwork {
   }
 
   /**
-   * Rejects if the snapshot has not arrived. In any case its chunks are read to their end or
-   * returned.
+   * Delivers a snapshot, and rejects if it did not arrive. In either case its chunks are read to
+   * the end or closed.
    */
   async carrySnapshot(transfer: SnapshotTransfer, to: PeerAddress | undefined): Promise<void> {
     const { message, chunks } = transfer;
@@ -270,22 +279,24 @@ export class MemoryTransport implements Transport {
     return this.#network.volumeReports(this.peer.nodeId);
   }
 
-  /** Called by the network, with each delivery. */
+  /**
+   * Returns this member's reports on nearly full volumes. The network calls it for each delivery.
+   */
   tightVolumes(): readonly MemberVolume[] {
     return this.#receiver?.tightVolumes?.() ?? [];
   }
 
-  /** Called by the network, before a peer's first message. */
+  /** Tells the node about a peer. The network calls it before that peer's first message. */
   introduce(peer: PeerAddress): void {
     this.#receiver?.discovered(peer);
   }
 
-  /** Called by the network. Messages that arrive after `close` are lost. */
+  /** Passes a message from the network to the node. Messages that arrive after `close` are lost. */
   deliver(message: Message): void {
     this.#receiver?.receive(message);
   }
 
-  /** Called by the network. */
+  /** Passes a snapshot from the network to the node. */
   async deliverSnapshot(transfer: SnapshotTransfer, signal: AbortSignal): Promise<void> {
     if (this.#receiver === null) {
       throw new Error(`node ${this.peer.nodeId} is closed`);

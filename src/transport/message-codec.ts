@@ -20,7 +20,10 @@ import {
   WireWriter,
 } from "../utils/wire-writer.ts";
 
-/** eraftpb's MessageType, by number. Null: a message that never leaves its node. */
+/**
+ * The message types, indexed by their number in eraftpb (the protobuf schema of raft-rs). Null
+ * stands for a type that never leaves its node.
+ */
 const MESSAGE_TYPES: readonly (WireMessage["type"] | null)[] = [
   null,
   null,
@@ -121,7 +124,7 @@ export function sizeMessage(message: PeerMessage | MessageOf<"snapshot">): Sized
     bytesFieldBytes(fields.context) +
     integerFieldBytes(fields.requestSnapshot) +
     integerFieldBytes(fields.commitTerm) +
-    // Its number needs two bytes.
+    // The tag of the priority field takes two bytes, because its field number is 16.
     (fields.priority === 0 ? 0 : 1 + int64FieldBytes(fields.priority)) +
     (fields.isQuiet ? 3 : 0);
   for (const entry of fields.entries) {
@@ -133,7 +136,10 @@ export function sizeMessage(message: PeerMessage | MessageOf<"snapshot">): Sized
   return { fields, typeNumber, sizeBytes };
 }
 
-/** Fields are written in the order of their numbers, as other encoders do. */
+/**
+ * Encodes a message into `writer`. Fields are written in the order of their numbers, as other
+ * protobuf encoders do.
+ */
 export function writeMessage(
   writer: WireWriter,
   { fields, typeNumber }: Pick<SizedMessage, "fields" | "typeNumber">,
@@ -308,7 +314,7 @@ function toFields(message: Message): Fields {
       break;
     case "transferLeader":
     case "timeoutNow":
-    // Messages that a node sends only to itself were refused above.
+    // The remaining types never leave their node, and `sizeMessage` has already refused them.
     case "hup":
     case "beat":
     case "unreachable":

@@ -7,7 +7,10 @@ import { malformed } from "./transport-error.ts";
 import type { PeerMetrics } from "./transport-metrics.ts";
 import type { MemberVolume, PeerMessage } from "./types.ts";
 
-/** A member forwards these to its leader on behalf of the original sender. */
+/**
+ * The message types that a member forwards to its leader on behalf of the original sender, so that
+ * their `from` may be another node than the caller.
+ */
 const PASSED_ON: ReadonlySet<PeerMessage["type"]> = new Set([
   "propose",
   "readIndex",
@@ -19,7 +22,10 @@ export interface MessageReceiverDependencies {
   readonly clock: Clock;
   readonly metrics: PeerMetrics;
   readonly receive: (message: PeerMessage) => void;
-  /** With each frame: what counts from now on. */
+  /**
+   * Called for each frame with the nearly full volumes that it reports, which replace those
+   * reported before.
+   */
   readonly onVolumesReported: (volumes: readonly MemberVolume[]) => void;
 }
 
@@ -34,7 +40,10 @@ export async function* receiveMessages(
   options: {
     readonly nodeId: NodeId;
     readonly hello: Hello;
-    /** One response covers all frames received in this time. */
+    /**
+     * The shortest interval between two responses. One response acknowledges all frames received
+     * since the last.
+     */
     readonly answerIntervalMs: number;
   },
   dependencies: MessageReceiverDependencies,

@@ -5,7 +5,10 @@ import type { PeerMessage } from "./types.ts";
 
 interface WaitingMessage {
   readonly sized: SizedMessage;
-  /** Kept if the sender wants the proposal back in case it is never sent. */
+  /**
+   * The original message if it is a proposal, kept so that it can be returned to the node if it is
+   * never sent; otherwise null.
+   */
   readonly proposal: MessageOf<"propose"> | null;
 }
 
@@ -25,7 +28,7 @@ export class OutgoingQueue {
   readonly #control: BoundedQueue<WaitingMessage>;
   readonly #entries: BoundedQueue<WaitingMessage>;
 
-  /** The limits apply to each lane. */
+  /** Creates a queue whose limits apply to each of its two lanes separately. */
   constructor(options: BoundedQueueOptions) {
     this.#control = new BoundedQueue(options);
     this.#entries = new BoundedQueue(options);
@@ -39,7 +42,7 @@ export class OutgoingQueue {
     return this.#control.bytes + this.#entries.bytes;
   }
 
-  /** Returns false if the lane is full. */
+  /** Queues a message. Returns false if its lane is full. */
   push(message: PeerMessage, sized: SizedMessage): boolean {
     const proposal = message.type === "propose" ? message : null;
     const lane = message.type === "append" || proposal !== null ? this.#entries : this.#control;

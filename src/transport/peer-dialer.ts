@@ -2,10 +2,16 @@ import type { TransportError } from "./transport-error.ts";
 
 export type PeerMethod = "Messages" | "SendSnapshot";
 
-/** Events of a call to a peer. Never called from within `open` or `write`. */
+/**
+ * Receives the events of a call to a peer. Its methods are never called from within `open` or
+ * `write`.
+ */
 export interface PeerCallListener {
   answered(bytes: Uint8Array): void;
-  /** Called once, as the last event. Null if the peer ended the call with success. */
+  /**
+   * Called once, as the last event of the call. `error` is null if the peer ended the call
+   * successfully.
+   */
   ended(error: TransportError | null): void;
 }
 
@@ -18,19 +24,20 @@ export interface PeerCall {
    * taken them, which its flow control may delay. It is not called if the call ends first.
    */
   write(pieces: readonly Uint8Array[], written: () => void): void;
-  /** Nothing more will be written; the peer may still respond. */
+  /** Ends the request stream. The peer may still respond. */
   end(): void;
   /** Ends the call and its connection at once; `ended` follows. Idempotent. */
   cancel(): void;
 }
 
 export interface PeerTarget {
-  /** `host:port` */
+  /** The peer's address as `host:port`. */
   readonly address: string;
   readonly method: PeerMethod;
   /**
-   * The IP address where the peer was last found. It is used while the name in `address` has none.
-   * Somebody else may answer there now, so only an accepted hello says that it is the peer.
+   * The IP address at which the peer was last found. It is used while the name in `address` does
+   * not resolve. Another node may have this IP address by now, so only an accepted hello proves
+   * that the peer was reached.
    */
   readonly lastHost?: string | null;
 }

@@ -15,19 +15,20 @@ import type { PeerMetrics } from "./transport-metrics.ts";
 import type { MemberVolume, PeerAddress, PeerContact, PeerMessage } from "./types.ts";
 
 /**
- * Further entries wait for the next frame, so that control messages can go first. A larger message
- * gets a frame of its own.
+ * The most bytes of messages in one frame. Further entries wait for the next frame, so that control
+ * messages can overtake them. A larger message gets a frame of its own.
  */
 const FRAME_BYTES = 256 * 1024;
 /**
- * Bytes written to the connection that it has not taken yet. It is limited, because a heartbeat has
- * to wait for them.
+ * The most bytes that may be written to the connection and not yet accepted by it. This is limited
+ * because a heartbeat has to wait behind those bytes.
  */
 const IN_FLIGHT_BYTES_MAX = 512 * 1024;
 const IN_FLIGHT_FRAMES_MAX = 4;
 /**
- * The peer answers a frame now and then, and which one is known only from its answer. So the times
- * of the last frames are kept; an answer to an older one is not measured.
+ * How many of the latest frames have their send time kept, to measure the round trip. The peer
+ * responds only to some frames, and only its response tells to which. A response to an older frame
+ * is not measured.
  */
 const TIMED_FRAMES = 1024;
 /** The status code with which a peer refuses a hello that it will never accept. */
@@ -38,9 +39,9 @@ export interface PeerLinkOptions {
   readonly peer: PeerAddress;
   readonly queueMessagesMax: number;
   readonly queueBytesMax: number;
-  /** After this silence the peer counts as gone and the connection is closed. */
+  /** If the peer is silent for this long, it counts as gone and the connection is closed. */
   readonly silenceMaxMs: number;
-  /** Interval between signs of life. */
+  /** The interval between keepalive frames on an idle stream. */
   readonly pingIntervalMs: number;
   /** Minimum interval between two reports that the peer is unreachable. */
   readonly reportIntervalMs: number;
@@ -54,24 +55,33 @@ export interface PeerLinkDependencies {
   readonly logger: Logger;
   /** Creates the hello for the next stream to the peer. Each stream has a new epoch. */
   readonly createHello: (peer: PeerAddress) => Hello;
-  /** Where the peer was last reported to be, if that is known apart from its address. */
+  /**
+   * Returns the IP address and port at which the peer was last reported to be, or null if only its
+   * regular address is known.
+   */
   readonly foundAt: (peer: PeerAddress) => string | null;
   /**
-   * The IP addresses at which the peers were last found, by node. Members that know each other need
-   * no DNS.
+   * The IP address at which each peer was last found. With these, members that know each other can
+   * reconnect while DNS is down.
    */
   readonly lastHosts: Map<NodeId, string>;
-  /** Sent with each frame. */
+  /** Returns the reports on nearly full volumes, which are sent with each frame. */
   readonly tightVolumes: () => readonly MemberVolume[];
-  /** The peer has seen this epoch of ours, so the next one must be higher. */
+  /**
+   * Called when the peer reports the newest stream epoch that it has seen from this node. The next
+   * stream must use a higher one.
+   */
   readonly sawEpoch: (epoch: number) => void;
   readonly unreachable: (nodeId: NodeId) => void;
-  /** The proposal was never written to a connection. */
+  /**
+   * Returns a proposal to the node if it was never written to a connection, so that it can safely
+   * be sent again.
+   */
   readonly unsent: (proposal: MessageOf<"propose">) => void;
   /**
-   * The peer has refused the stream because of the identities of the two nodes; `reason` is its
-   * message. `isRemoved`: because this node was removed from the cluster. `isAbandoned`: because
-   * that was replaced by a new one.
+   * Called when the peer has refused the stream because of the identity of either node. `reason` is
+   * the peer's message. `isRemoved` is true if this node was removed from the cluster, and
+   * `isAbandoned` if a recovery has replaced the cluster by a new one.
    */
   readonly refused: (
     nodeId: NodeId,
@@ -81,6 +91,8 @@ export interface PeerLinkDependencies {
 }
 
 /**
+ * The state of the connection to a peer:
+ *
  *     waiting --timer, retryNow--> opening --accepted--> open
  *        ^                            |                   |
  *        +------ended, silent---------+-------------------+
@@ -105,7 +117,10 @@ type LinkState =
     }
   | { readonly name: "closed" };
 
-/** The stream of messages to one peer, with its queue, frames, reconnects and signs of life. */
+/**
+ * Keeps the outgoing stream of messages to one peer: it queues messages, packs them into frames,
+ * reconnects and sends keepalives.
+ */
 export class PeerLink {
   readonly #options: PeerLinkOptions;
   readonly #dependencies: PeerLinkDependencies;
@@ -114,7 +129,7 @@ export class PeerLink {
   #state: LinkState = { name: "closed" };
   #isFlushScheduled = false;
   #frameNumber = 0;
-  /** By frame number, modulo its length. */
+  /** The send times of the latest frames, indexed by frame number modulo TIMED_FRAMES. */
   readonly #sentAtMs = new Float64Array(TIMED_FRAMES);
   #framesInFlight = 0;
   #bytesInFlight = 0;
@@ -123,9 +138,9 @@ export class PeerLink {
   #isSentSinceWatch = false;
   #reportedAtMs = Number.NEGATIVE_INFINITY;
   #reportTimer: Disposable | null = null;
-  /** Where the last connection was tried in vain. */
+  /** The address at which the last connection attempt failed. */
   #failedAddress: string | null = null;
-  /** The last attempt ended because the peer is in another cluster. */
+  /** True if the last connection attempt failed because the peer is in another cluster. */
   #isElsewhere = false;
   /** The last logged failure; a repetition is not logged. */
   #loggedFailure: string | null = null;
@@ -145,7 +160,10 @@ export class PeerLink {
     return this.#options.peer;
   }
 
-  /** The peer, with the address at which it is reached: while it is connected, without a name. */
+  /**
+   * The peer, with the address at which it is reached. While the link is connected, that has the
+   * connection's IP address instead of a host name.
+   */
   get reached(): PeerAddress {
     const state = this.#state;
     if (state.name !== "open") {
@@ -183,7 +201,7 @@ export class PeerLink {
     }
   }
 
-  /** Does not wait for the end of the turn to send what is queued. */
+  /** Sends the queued messages now, instead of in the microtask that is scheduled for it. */
   flush(): void {
     if (this.#isFlushScheduled) {
       this.#flush();
@@ -191,8 +209,8 @@ export class PeerLink {
   }
 
   /**
-   * The peer is reachable again, or found in another place: reset the backoff and reconnect. A
-   * connection that is being opened elsewhere is given up, because it may lead nowhere.
+   * Resets the backoff and reconnects, because the peer is reachable again or has a new IP address.
+   * A connection that is being opened to another address is given up, because it may lead nowhere.
    */
   retryNow(): void {
     this.#dependencies.backoff.reset();
@@ -210,7 +228,7 @@ export class PeerLink {
     }
   }
 
-  /** Gives up the present connection, which may have ended unnoticed, for a new one. */
+  /** Closes the current connection, which may have died unnoticed, and opens a new one. */
   redial(): void {
     if (this.#state.name === "opening" || this.#state.name === "open") {
       this.#state.call.cancel();
@@ -240,7 +258,10 @@ export class PeerLink {
     return this.#dependencies.lastHosts.get(this.peer.nodeId) ?? null;
   }
 
-  /** The two addresses take turns while neither works. */
+  /**
+   * Returns the address for the next connection attempt. It alternates between the peer's reported
+   * IP address and its regular address while neither works.
+   */
   #nextAddress(): string {
     const foundAt = this.#dependencies.foundAt(this.peer);
     return foundAt === null || foundAt === this.#failedAddress ? this.peer.address : foundAt;
@@ -295,7 +316,7 @@ export class PeerLink {
     this.#heardAtMs = clock.now();
     const laterFrames = this.#frameNumber - frameNumber;
     const sentAtMs = this.#sentAtMs[frameNumber % TIMED_FRAMES];
-    // The first answer is to the hello, which is not a frame.
+    // The first response has number 0 and acknowledges the hello, which is not a frame.
     if (
       frameNumber > 0 &&
       laterFrames >= 0 &&
@@ -319,8 +340,8 @@ export class PeerLink {
   }
 
   /**
-   * The stream is closed. It is unknown whether the messages in transit have arrived, and they are
-   * not sent again.
+   * Handles the end of the stream, and schedules a reconnect. It is unknown whether the messages in
+   * transit have arrived, and they are not sent again.
    */
   #lose(error: TransportError | null): void {
     const { backoff, clock, metrics, sawEpoch, refused, lastHosts } = this.#dependencies;
@@ -340,7 +361,7 @@ export class PeerLink {
       if (epoch !== null) {
         sawEpoch(epoch);
       } else if (grpcCode === GRPC_FAILED_PRECONDITION || grpcCode === GRPC_UNIMPLEMENTED) {
-        // Another node may have that address now.
+        // Forget the peer's last IP address, because another node may have it now.
         lastHosts.delete(this.peer.nodeId);
         refused(this.peer.nodeId, reason, { isRemoved, isAbandoned });
       }
@@ -377,8 +398,8 @@ export class PeerLink {
   }
 
   /**
-   * Counts lost messages, if any, and reports the peer as unreachable: at once, or at the end of
-   * the interval if there was a report before.
+   * Counts lost messages, if any, and reports the peer as unreachable. If the last report was less
+   * than `reportIntervalMs` ago, the report is delayed until that interval has passed.
    */
   #drop(count: number): void {
     const { clock, metrics } = this.#dependencies;
@@ -401,7 +422,10 @@ export class PeerLink {
     this.#dependencies.unreachable(this.peer.nodeId);
   }
 
-  /** All messages that are sent in one turn of the event loop share a frame. */
+  /**
+   * Schedules sending in a microtask, so that all messages that are queued until then share a
+   * frame.
+   */
   #scheduleFlush(): void {
     if (!this.#isFlushScheduled && this.#state.name === "open") {
       this.#isFlushScheduled = true;
@@ -443,8 +467,9 @@ export class PeerLink {
   }
 
   /**
-   * A broken connection looks the same as an idle one. So each interval has a sign of life, which
-   * the peer answers.
+   * Sends a keepalive frame if the stream was idle in this interval, and closes the connection if
+   * the peer has been silent for too long. Without keepalives, which the peer responds to, a broken
+   * connection would look the same as an idle one.
    */
   #watchPeer(): void {
     const { clock } = this.#dependencies;

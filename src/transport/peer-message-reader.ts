@@ -124,7 +124,9 @@ export class PeerMessageReader {
     }
   }
 
-  /** Skips a field of this many bytes. */
+  /**
+   * Reads the length of a length-delimited field, moves past its content, and returns the length.
+   */
   #length(name: string): number {
     this.#expect(LENGTH_DELIMITED, name);
     const length = this.#varint(name);

@@ -2,9 +2,12 @@ import { type LookupAddress, lookup as lookUpName } from "node:dns";
 import type { LookupFunction } from "node:net";
 import type { Clock } from "../utils/clock.ts";
 
-/** How long a connection waits for its name when another address is known. */
+/** How long a connection waits for DNS before it falls back to the peer's last known IP address. */
 const PATIENCE_MS = 250;
-/** Longer than the pause between two attempts. An older answer may lead to where a pod was. */
+/**
+ * How long a DNS result that came too late is kept for the next connection. This is longer than the
+ * pause between two attempts. An older result may point to an address that the pod no longer has.
+ */
 const LATE_MAX_MS = 10_000;
 
 export type FoundAddresses = readonly LookupAddress[];
@@ -22,21 +25,24 @@ interface PendingLookup {
 
 export interface PeerNamesDependencies {
   readonly clock: Pick<Clock, "now" | "after">;
-  /** Default: the system's resolver. */
+  /** Resolves a host name. The default is the system's resolver. */
   readonly lookup?: NameLookup;
 }
 
 /**
- * Finds the addresses of peers' names, one name at a time. The system's resolver blocks a thread
- * for as long as DNS does not answer, and there are only four, which the database needs, too: a few
- * unanswered names would stop every write of this node.
+ * Resolves the host names of peers, one name at a time. The system's resolver blocks a thread for
+ * as long as DNS does not respond. Node.js has only four such threads, which the database needs
+ * too, so a few unanswered lookups would stop every write of this node.
  */
 export class PeerNames {
   readonly #clock: Pick<Clock, "now" | "after">;
   readonly #lookup: NameLookup;
-  /** In the order in which they are looked up. */
+  /** The pending lookups by host name, in the order in which the names will be resolved. */
   readonly #waiting = new Map<string, PendingLookup[]>();
-  /** Answers that came when nobody waited for them any more: the next connection uses them. */
+  /**
+   * DNS results that arrived after their connection had stopped waiting. The next connection to
+   * that name uses them.
+   */
   readonly #late = new Map<string, { readonly addresses: FoundAddresses; readonly atMs: number }>();
   #isBusy = false;
 
@@ -46,8 +52,9 @@ export class PeerNames {
   }
 
   /**
-   * For one connection. `lastHost` is the IP address where the peer was found before, which is used
-   * while the name has no address. `isWanted` is false once the connection is given up.
+   * Returns the DNS lookup function for one connection. `lastHost` is the IP address at which the
+   * peer was found before, which is used while the name does not resolve. `isWanted` returns false
+   * once the connection is given up.
    */
   lookupFor(options: {
     readonly lastHost: string | null;

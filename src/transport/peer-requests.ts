@@ -48,7 +48,10 @@ export class PeerRequests {
     }
   }
 
-  /** Ends this wait and all later ones. Only the first error counts. */
+  /**
+   * Rejects the pending call of `next`, and all later ones, with `error`. Only the first error
+   * counts.
+   */
   fail(error: Error): void {
     this.#failure ??= error;
     this.#rejectWait?.(this.#failure);

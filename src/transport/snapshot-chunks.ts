@@ -61,8 +61,8 @@ export async function* encodeChunks(
 }
 
 /**
- * Returns the chunks of a received snapshot. It ends normally only if everything has arrived
- * unchanged.
+ * Reads and verifies the chunks of a received snapshot. The iteration ends normally only if
+ * everything has arrived unchanged.
  */
 export class ChunkReader implements AsyncIterable<Uint8Array> {
   readonly #requests: PeerRequests;

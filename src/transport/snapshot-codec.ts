@@ -9,7 +9,7 @@ import {
   type WireWriter,
 } from "../utils/wire-writer.ts";
 
-/** Encodes and decodes eraftpb's Snapshot: the description of a state, not the state itself. */
+/** Returns the size of `values` as a packed protobuf field, without field number and length. */
 
 function packedBytes(values: readonly number[]): number {
   return values.reduce((bytes, value) => bytes + varintBytes(value), 0);
@@ -33,7 +33,10 @@ function metadataBytes({ metadata }: Snapshot): number {
   );
 }
 
-/** The encoded size, without field number and length. */
+/**
+ * Returns the encoded size of eraftpb's Snapshot, without field number and length. A Snapshot only
+ * describes a state, and does not contain it.
+ */
 export function snapshotBytes(snapshot: Snapshot): number {
   return bytesFieldBytes(snapshot.data) + lengthFieldBytes(metadataBytes(snapshot));
 }

@@ -18,7 +18,7 @@ interface Arrival {
   readonly message: MessageOf<"snapshot">;
   readonly requests: PeerRequests;
   readonly abort: AbortController;
-  /** Resolves when the node has finished with it. */
+  /** Resolves when the node has finished with this snapshot, whether it took it or not. */
   readonly settled: Promise<void>;
 }
 

@@ -16,7 +16,9 @@ import type { PeerMetrics } from "./transport-metrics.ts";
 import type { PeerAddress, SnapshotTransfer } from "./types.ts";
 
 export interface SnapshotSenderOptions {
-  /** Concurrent transfers to all peers together; each holds a view of the state. */
+  /**
+   * The most concurrent transfers to all peers together. Each one holds a view of the state open.
+   */
   readonly transfersMax: number;
   /** A transfer is given up if the peer neither reads a chunk nor responds for this long. */
   readonly silenceMaxMs: number;
@@ -43,8 +45,8 @@ export class SnapshotSender {
   }
 
   /**
-   * Resolves to true if the snapshot has arrived, else to false; never rejects. The chunks are read
-   * to their end or returned.
+   * Sends a snapshot to a peer. Resolves with "finished" if it has arrived, else with "failed";
+   * never rejects. The chunks are read to their end or closed.
    */
   async send(
     transfer: SnapshotTransfer,
@@ -122,7 +124,7 @@ class OutgoingTransfer {
   readonly #dependencies: SnapshotSenderDependencies;
   readonly #call: PeerCall;
   readonly #watch: Disposable;
-  /** Resolves with the first response. */
+  /** Resolves with the peer's first response, which accepts the hello. */
   readonly #accepted = createDeferred<Uint8Array>();
   readonly #ended = createDeferred<void>();
   readonly #abort = new AbortController();
@@ -137,8 +139,8 @@ class OutgoingTransfer {
     this.#silenceMaxMs = options.silenceMaxMs;
     this.#dependencies = dependencies;
     this.#movedAtMs = clock.now();
-    // Whoever awaits this sees the error. Until somebody does, it must not count as an unhandled
-    // rejection.
+    // A rejection reaches whoever awaits these promises later. Until then it must not count as an
+    // unhandled rejection.
     this.#accepted.promise.catch(() => undefined);
     this.#ended.promise.catch(() => undefined);
     this.#call = dialer.open(

@@ -15,8 +15,9 @@ import {
 } from "../utils/wire-writer.ts";
 
 /**
- * The messages of raft.v1.Transport. Hellos and responses are rare and use the generated code.
- * Frames are encoded by hand, without any object between a message and its bytes.
+ * A batch of Raft messages on a stream of raft.v1.Transport. Frames are encoded by hand, without
+ * any object between a message and its bytes. Hellos and responses are rare, and use the generated
+ * code.
  */
 
 export interface Frame {
@@ -31,7 +32,7 @@ const FRAME_NUMBER = 1;
 const FRAME_MESSAGES = 2;
 const FRAME_TIGHT_VOLUMES = 3;
 
-/** Of almost every frame. */
+/** A shared empty list, because almost every frame reports no nearly full volume. */
 const NO_VOLUMES: readonly MemberVolume[] = [];
 
 /** Encodes a MessagesRequest that holds a frame. */
@@ -132,7 +133,10 @@ export function decodeSnapshotHello(bytes: Uint8Array): Hello {
   return fromProto(decode(raft.v1.SendSnapshotRequest, bytes).hello);
 }
 
-/** The response of both methods: the number up to which everything has arrived. */
+/**
+ * Encodes the response that both gRPC methods use: the number of the frame or chunk up to which
+ * everything has arrived.
+ */
 export function encodeReceived(received: number): Uint8Array {
   return raft.v1.MessagesResponse.encode({ received }).finish();
 }
@@ -176,7 +180,7 @@ export type SnapshotPart =
 const SNAPSHOT_MESSAGE = 2;
 const SNAPSHOT_CHUNK = 3;
 const SNAPSHOT_OMITS_HASH = 5;
-/** These constants are the field numbers of the message raft.v1.SnapshotChunk. */
+/** Field numbers of raft.v1.SnapshotChunk. */
 const CHUNK_NUMBER = 1;
 const CHUNK_DATA = 2;
 const CHUNK_CRC32C = 3;
@@ -193,7 +197,10 @@ export function encodeSnapshotMessage(
   return writer.finish();
 }
 
-/** Returns the request in pieces, so that the data is not copied. */
+/**
+ * Encodes the request for one snapshot chunk. It is returned in pieces, so that the data is not
+ * copied.
+ */
 export function encodeSnapshotChunk(chunk: {
   readonly number: number;
   readonly data: Uint8Array;

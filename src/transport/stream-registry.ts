@@ -12,7 +12,7 @@ export interface IncomingStream {
   /** The newest version of the state machine's rules that the peer knows. */
   readonly rulesVersion?: number;
   readonly requests: PeerRequests;
-  /** From the last frame. */
+  /** The nearly full volumes that the peer reported in its last frame. */
   tightVolumes?: readonly MemberVolume[];
 }
 
@@ -31,7 +31,7 @@ export class StreamRegistry {
   }
 
   /**
-   * Replaces the peer's previous stream, which is ended.
+   * Registers a peer's new stream, and ends its previous one.
    *
    * @throws TransportError STALE_STREAM | TOO_MANY
    */

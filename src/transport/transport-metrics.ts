@@ -1,7 +1,7 @@
 import { Counter, Gauge, Histogram, type Registry } from "prom-client";
 import type { NodeId } from "../raft/index.ts";
 
-/** From members in one rack to a link that stalls. */
+/** The buckets for round trips range from members in one rack to a link that stalls. */
 const ROUND_TRIP_BUCKETS_SECONDS = [
   0.000_1, 0.000_25, 0.000_5, 0.001, 0.002_5, 0.005, 0.01, 0.025, 0.05, 0.1, 0.15, 0.25, 0.5, 1,
   2.5,
@@ -93,7 +93,7 @@ export class TransportMetrics {
     const roundTrip = this.#roundTripSeconds.labels(labels);
     const connects = this.#connectsTotal.labels(labels);
     const connected = this.#connected.labels(labels);
-    // Also for a peer that is never reached.
+    // Set the gauge now, so that it also exists for a peer that is never reached.
     connected.set(0);
     const dropped = this.#droppedTotal.labels(labels);
     const queue = this.#queueMessages.labels(labels);

@@ -5,14 +5,14 @@ import type { LogIndex, NodeId } from "../raft/types.ts";
 export type PeerMessage = Exclude<Message, { readonly type: "snapshot" }>;
 
 /**
- * The largest chunk of a snapshot. Several chunks of a quarter of this size need less memory in
+ * The largest allowed chunk of a snapshot. Chunks of a quarter of this size need less memory in
  * transit.
  */
 export const SNAPSHOT_CHUNK_BYTES_MAX: number = 1024 * 1024;
 
 /**
- * Concurrent snapshot transfers to all peers together: each reads the whole state and holds a view
- * of it. A transport rejects further ones.
+ * The most concurrent snapshot transfers to all peers together. Each reads the whole state and
+ * holds a view of it open. A transport rejects further transfers.
  */
 export const SNAPSHOTS_OUTGOING_MAX = 2;
 
@@ -24,24 +24,26 @@ export interface PeerAddress {
 }
 
 /**
- * How clients reach a member. It tells its peers, because clients ask any member for all of them.
+ * How clients reach a member. Each member sends this to its peers, because a client may ask any
+ * member for the list of all members.
  */
 export interface Introduction {
-  /** Empty if it was given none. */
+  /** The member's name; empty if it was given none. */
   readonly name: string;
   /**
-   * `host:port` of the client port. Without a host it is that of the peer address in the member
-   * book. Empty if unknown.
+   * The `host:port` of the client port, or empty if it is unknown. If the host is omitted, it is
+   * the host of the member's peer address in the member book.
    */
   readonly clientAddress: string;
 }
 
 /**
- * Where a peer is found now. A name in DNS may lead to the place before for a minute: records live
- * 30 seconds in many clusters, and caches keep them as long again.
+ * The IP address at which a peer is found now. It bypasses DNS, which may return the peer's
+ * previous address for a minute: records live 30 seconds in many Kubernetes clusters, and caches
+ * keep them as long again.
  */
 export interface PeerPlace {
-  /** As in the member book. */
+  /** The peer's address as it is in the member book. */
   readonly address: string;
   /** `host:port` with an IP address as host. */
   readonly foundAt: string;
@@ -52,19 +54,24 @@ export interface MemberVolume {
   readonly nodeId: NodeId;
   readonly volumeBytes: number;
   readonly freeBytes: number;
-  /** Kept free of new values. */
+  /** The part of the volume that is kept free of new values. */
   readonly marginBytes: number;
-  /** The margin is reached, and not much has been freed since. */
+  /** True if the free space has fallen to the margin, and not much has been freed since. */
   readonly isShort: boolean;
-  /** Files are being merged: some more will be free soon. */
+  /** True while RocksDB merges files, so that more space will be free soon. */
   readonly isSettling: boolean;
-  /** The last entry of its log: later ones will take some of the free space. 0 if unknown. */
+  /**
+   * The last index of the member's log, or 0 if it is unknown. Later entries will take some of the
+   * free space.
+   */
   readonly lastIndex: LogIndex;
 }
 
 /**
- * `member`: the peer has accepted this node's stream, as a member of the same cluster. `elsewhere`:
- * it answers, but its cluster is another one, or is being replaced. `none`: it is not reached.
+ * Whether a peer is reached:
+ * - `member`: it has accepted this node's stream, as a member of the same cluster.
+ * - `elsewhere`: it responds, but belongs to another cluster, or its cluster is being replaced.
+ * - `none`: it is not reached.
  */
 export type PeerContact = "member" | "elsewhere" | "none";
 
@@ -73,8 +80,8 @@ export interface TransportReceiver {
   /** A message from a peer whose identity was checked. A `propose` is never delivered twice. */
   receive(message: Message): void;
   /**
-   * A peer with a checked identity has opened a stream; called before its first message. Its
-   * address is used until a member book names it.
+   * Called when a peer with a checked identity has opened a stream, before its first message. The
+   * address that it gave is used until a member book lists the peer.
    */
   discovered(peer: PeerAddress): void;
   unreachable(nodeId: NodeId): void;
@@ -84,9 +91,9 @@ export interface TransportReceiver {
    */
   unsent?(proposal: MessageOf<"propose">): void;
   /**
-   * A peer has refused this node's stream because of the identities of the two nodes, and will
-   * refuse it again; `reason` is its message. `isRemoved`: because this node was removed from the
-   * cluster.
+   * Called when a peer has refused this node's stream because of the identity of either node, and
+   * will refuse it again. `reason` is the peer's message. `isRemoved` is true if this node was
+   * removed from the cluster.
    */
   refused?(nodeId: NodeId, reason: string, details?: { readonly isRemoved: boolean }): void;
   /**
@@ -95,11 +102,14 @@ export interface TransportReceiver {
    */
   isRemoved?(nodeId: NodeId): boolean;
   /**
-   * The format version that the cluster uses; a peer that does not support it is refused. Without
-   * this method: 1.
+   * Returns the format version that the cluster uses. A peer that does not support it is refused.
+   * Without this method, version 1 is assumed.
    */
   formatVersion?(): number;
-  /** The volumes with little free space that each frame to a peer reports. Without it: none. */
+  /**
+   * Returns the volumes with little free space, which each frame to a peer reports. Without this
+   * method, none are reported.
+   */
   tightVolumes?(): readonly MemberVolume[];
   snapshotSent(nodeId: NodeId, outcome: "finished" | "failed"): void;
   /**
@@ -115,8 +125,8 @@ export interface TransportReceiver {
 }
 
 /**
- * The message describes the state; the state itself comes in chunks of at most
- * SNAPSHOT_CHUNK_BYTES_MAX, which can be read only once.
+ * A snapshot in transit. The message only describes the state. The state itself comes in chunks of
+ * at most SNAPSHOT_CHUNK_BYTES_MAX, which can be read only once.
  */
 export interface SnapshotTransfer {
   readonly message: MessageOf<"snapshot">;
@@ -135,10 +145,13 @@ export interface VolumeReport {
  * returned by `unsent`.
  */
 export interface Transport {
-  /** Called once, before any `send`. */
+  /**
+   * Starts the transport, which reports to `receiver` from then on. It is called once, before any
+   * `send`.
+   */
   start(receiver: TransportReceiver): Promise<void>;
   send(message: PeerMessage): void;
-  /** Lets leave at once what was sent lately, and would leave when the current work pauses. */
+  /** Transmits the queued messages now, instead of when the current synchronous work ends. */
   flush?(): void;
   /**
    * Sends a snapshot on its own stream, where other messages to the same peer can overtake it. Only
@@ -149,13 +162,13 @@ export interface Transport {
   /** Replaces the list of peers by that of the committed member book. */
   setPeers(peers: readonly PeerAddress[]): void;
   /**
-   * Whether a peer is reached. If a transport lacks this method, its node does not look for the
-   * other members before an election (`ElectionGuard`).
+   * Returns whether a peer is reached. If a transport lacks this method, its node does not wait for
+   * the other members before an election (see `ElectionGuard`).
    */
   contactOf?(nodeId: NodeId): PeerContact;
-  /** After this time, an attempt to reach a peer is given up. Default 0. */
+  /** How long one attempt to connect to a peer may take before it is given up. The default is 0. */
   readonly attemptMs?: number;
-  /** Connects to a peer anew, at once. */
+  /** Closes the connection to a peer and opens a new one at once. */
   redial?(nodeId: NodeId): void;
   /**
    * The newest format version that a peer has reported on its current connection; null if it is not
