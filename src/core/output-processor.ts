@@ -101,7 +101,11 @@ export class OutputProcessor {
     });
   }
 
-  /** @throws StorageError | InvariantError | RaftError STATE_MACHINE, all of them fatal. */
+  /**
+   * Carries out the five steps of one output, in order.
+   *
+   * @throws StorageError | InvariantError | RaftError STATE_MACHINE, all of them fatal.
+   */
   async process(output: RaftOutput): Promise<void> {
     this.sendImmediateMessages(output);
     const staged = output.snapshot === null ? null : this.applySnapshot(output.snapshot);
@@ -323,7 +327,10 @@ export class OutputProcessor {
     return this.#bringIntoForce(entry, decodeConfChange("confChange", entry.data), before);
   }
 
-  /** Applies a change of several members, or of none, which leaves a joint configuration. */
+  /**
+   * Applies a ConfChangeV2, which changes several members. An empty one leaves a joint
+   * configuration.
+   */
   applyConfChangeV2(entry: Entry, before: MemberBook): AppliedConfiguration {
     return this.#bringIntoForce(entry, decodeConfChange("confChangeV2", entry.data), before);
   }

@@ -88,7 +88,9 @@ export class RaftCore {
     }
   }
 
-  /** Steps a message from a peer. Types that never travel between nodes are ignored. */
+  /**
+   * Passes a peer's message to the algorithm. Types that never travel between nodes are ignored.
+   */
   receiveRaftMessage(message: Message): StepResult {
     this.#assertStepping("a message");
     this.#activity.received(message);

@@ -22,7 +22,7 @@ interface Mark {
 export class StateMarks {
   readonly #marks = new Set<Mark>();
 
-  /** The lowest marked index. It is infinite if there is none. */
+  /** The lowest marked log index, or Infinity if there is no mark. */
   get next(): LogIndex {
     let next = Number.POSITIVE_INFINITY;
     for (const { index } of this.#marks) {

@@ -36,7 +36,9 @@ export interface MessageRouterOptions {
   /** The most proposals that are appended in one turn of the run loop. */
   readonly batchEntriesMax: number;
   readonly batchBytesMax: number;
-  /** How many entries a learner may lack when it becomes a voter. */
+  /**
+   * The most log entries that a learner may lag behind the leader and still be promoted to a voter.
+   */
   readonly learnerLagEntriesMax: number;
 }
 
@@ -301,7 +303,10 @@ export class MessageRouter {
     this.#snapshotReports.clear();
   }
 
-  /** Carries out one Ready and its light Ready, from step 1 to the last `advanceApply`. */
+  /**
+   * Processes the algorithm's next Ready, if any, and the light Ready that follows it: sends the
+   * messages, persists the entries and applies those that are committed.
+   */
   async processRaftOutput(): Promise<void> {
     const { core, processor, reads, storage, crashPoint } = this.#dependencies;
     const output = core.processReady();

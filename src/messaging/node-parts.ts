@@ -25,8 +25,8 @@ import { DeadlineTimers } from "../utils/deadline.ts";
 import { MessageRouter } from "./message-router.ts";
 
 /**
- * How many entries a learner may lack when it becomes a voter. Under load even a healthy member
- * lacks this many for a moment.
+ * The most log entries that a learner may lag behind the leader and still be promoted to a voter.
+ * Under load even a healthy member lags this far for a moment.
  */
 const LEARNER_LAG_ENTRIES_MAX = 1000;
 /**

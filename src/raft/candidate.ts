@@ -12,7 +12,7 @@ import type { CandidateRole, PreCandidateRole } from "./role.ts";
 
 type VoteResponse = MessageOf<"requestVoteResponse" | "requestPreVoteResponse">;
 
-/** Steps a message of the current term on a candidate or pre-candidate. */
+/** Handles a message of the current term on a candidate or pre-candidate. */
 export function stepCandidate(
   raft: Raft,
   role: CandidateRole | PreCandidateRole,

@@ -15,7 +15,7 @@ export interface RaftLogger {
 /** What the algorithm needs from outside. */
 export interface RaftDependencies {
   readonly storage: RaftStorage;
-  /** A uniform integer in [0, bound). */
+  /** Returns a uniformly random integer in [0, bound). */
   readonly random: (bound: number) => number;
   /**
    * Returns a term derived from the wall clock, which grows faster than elections raise terms. The

@@ -13,7 +13,7 @@ import { ignored, STEPPED, type StepResult } from "./results.ts";
 import type { FollowerRole } from "./role.ts";
 import type { LogIndex, NodeId } from "./types.ts";
 
-/** Steps a message on a follower: one of the current term, or one without a term. */
+/** Handles a message on a follower. The message has the current term, or no term. */
 export function stepFollower(raft: Raft, role: FollowerRole, message: Message): StepResult {
   switch (message.type) {
     case "propose":
@@ -146,7 +146,7 @@ export function receiveAppend(
   if (contradiction !== null) {
     contradict(raft, role, contradiction);
     if (contradiction === message.index) {
-      // The leader then goes back to the point where the logs diverge.
+      // The rejection makes the leader search backwards for the point where the logs diverge.
       rejectAppend(raft, message);
     }
     return STEPPED;

@@ -163,7 +163,7 @@ export function describeChanges(changes: readonly ConfChangeSingle[]): string {
   return changes.map(({ type, nodeId }) => `${CHANGE_LETTERS[type]}${nodeId}`).join(" ");
 }
 
-/** A change of either version, printed as version 2. */
+/** Formats a configuration change of either version in the form of a ConfChangeV2. */
 export function describeConfChange(request: ConfChangeRequest): string {
   const context = request.context.length > 0 ? ` context:${quote(request.context)}` : "";
   const isFirst = request.version === "v1";

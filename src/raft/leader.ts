@@ -40,7 +40,7 @@ import {
 /** The proposer's part of an entry; the leader adds term and index. */
 export type ProposedEntry = Pick<Entry, "type" | "data" | "context">;
 
-/** Steps a message on a leader: one of the current term, or one without a term. */
+/** Handles a message on a leader. The message has the current term, or no term. */
 export function stepLeader(raft: Raft, role: LeaderRole, message: Message): StepResult {
   switch (message.type) {
     case "propose": {
@@ -485,7 +485,7 @@ function transferLeader(
     return;
   }
   raft.logger.info(`${id} [term ${raft.term}] starts to transfer leadership to ${to}`);
-  // The transfer has one election timeout from now.
+  // Restart the timer, so that the transfer has a whole election timeout to complete.
   raft.electionElapsed = 0;
   role.transferee = transferee;
   if (progress.match === raft.log.lastIndex()) {

@@ -43,7 +43,10 @@ export function isMember(confState: ConfState, id: NodeId): boolean {
   return isVoter(confState, id) || confState.learners.includes(id);
 }
 
-/** Voters of both halves, ascending. */
+/**
+ * Returns the ids of all voters in ascending order, including the outgoing voters of a joint
+ * configuration.
+ */
 export function voterIds(confState: ConfState): readonly NodeId[] {
   return isJoint(confState)
     ? ascending(new Set([...confState.voters, ...confState.votersOutgoing]))
@@ -73,7 +76,10 @@ export function leavesJoint(request: ConfChangeRequest): boolean {
   return request.version === "v2" && request.transition === "auto" && request.changes.length === 0;
 }
 
-/** Applies a change of either version in the way that its transition asks for. */
+/**
+ * Returns the result of a configuration change. Depending on the request, that is a simple change,
+ * or it enters or leaves a joint configuration.
+ */
 export function changeMembership(
   confState: ConfState,
   request: ConfChangeRequest,

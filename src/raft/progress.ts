@@ -20,7 +20,7 @@ export type ProgressState =
   | { readonly name: "probe"; isPaused: boolean }
   /** Appends are sent without waiting for acknowledgements. `isPaused` when the window is full. */
   | { readonly name: "replicate"; isPaused: boolean }
-  /** A snapshot is being sent, and no appends. */
+  /** A snapshot is being sent to the peer, and it gets no appends meanwhile. */
   | { readonly name: "snapshot"; readonly pendingIndex: LogIndex };
 
 export interface ProgressOptions {

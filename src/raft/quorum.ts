@@ -59,7 +59,10 @@ function sortAscending(values: LogIndex[]): void {
   }
 }
 
-/** The highest index that a majority of each half has acknowledged. */
+/**
+ * Returns the highest index that a majority of the voters has acknowledged. In a joint
+ * configuration, a majority of the outgoing voters must have acknowledged it too.
+ */
 export function jointCommittedIndex(voters: Voters, acked: AckedIndexes): LogIndex {
   const incoming = majorityCommittedIndex(voters.voters, acked);
   return voters.votersOutgoing.length === 0

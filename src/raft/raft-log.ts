@@ -30,7 +30,7 @@ interface Page {
 export class RaftLog {
   readonly unstable: UnstableLog;
   committed: LogIndex;
-  /** The last index that was handed out to be applied. */
+  /** The last index that was handed to the host to be applied. */
   applying: LogIndex;
   applied: LogIndex;
   /**

@@ -93,7 +93,7 @@ export class Raft {
   electionElapsed = 0;
   heartbeatElapsed = 0;
   randomizedElectionTicks = 0;
-  /** The number of the newest read, across all terms. */
+  /** The sequence number of the newest linearizable read. It keeps growing across terms. */
   readSequence = 0;
   /**
    * On a node whose applied state is missing, `confState` includes the committed changes up to this
@@ -468,7 +468,10 @@ export class Raft {
 
   // The log.
 
-  /** Appends entries as leader. Its own acknowledgement follows when they are durable. */
+  /**
+   * Appends entries to this leader's log. The leader's acknowledgement to itself counts only once
+   * they are durable.
+   */
   appendOwn(entries: Parameters<RaftLog["append"]>[0]): void {
     this.log.append(entries);
     const index = this.log.lastIndex();
@@ -485,7 +488,7 @@ export class Raft {
     this.acknowledgeAppend(this.id, index);
   }
 
-  /** The reads that have become ready since the last call. */
+  /** Removes and returns the linearizable reads that were confirmed since the last call. */
   takeReadStates(): readonly ReadState[] {
     if (this.readStates.length === 0) {
       return NO_READ_STATES;

@@ -27,7 +27,7 @@ export type { RaftStatus } from "./status.ts";
 
 /** A proposal for the log. */
 export interface Proposal {
-  /** Identifies the entry to its proposer. */
+  /** Opaque bytes by which the proposer recognises its entry when it is applied. */
   readonly context: Uint8Array;
   readonly data: Uint8Array;
 }
@@ -56,7 +56,7 @@ const EMPTY_LIGHT_READY: LightReady = {
   messages: NO_MESSAGES,
 };
 
-/** Types that are never sent between nodes. */
+/** The message types that are never sent between nodes. */
 const LOCAL_TYPES: ReadonlySet<Message["type"]> = new Set([
   "hup",
   "beat",
@@ -66,7 +66,7 @@ const LOCAL_TYPES: ReadonlySet<Message["type"]> = new Set([
   "forgetLeader",
 ]);
 
-/** Responses, which are accepted only from members. */
+/** The message types that are responses. They are accepted only from members. */
 const RESPONSE_TYPES: ReadonlySet<Message["type"]> = new Set([
   "appendResponse",
   "requestVoteResponse",
@@ -75,12 +75,13 @@ const RESPONSE_TYPES: ReadonlySet<Message["type"]> = new Set([
   "readIndexResponse",
 ]);
 
-/** Types that are sent without a term. */
+/** The message types that are sent without a term. */
 const TERMLESS_TYPES: ReadonlySet<Message["type"]> = new Set(["propose", "readIndex"]);
 
 /**
- * One member's Raft, synchronous and without any effect of its own: it is fed by `tick`, `step`,
- * `propose` and the like, and `ready` says what is to be done. raft-rs's surface:
+ * The interface to one member's Raft algorithm. It is synchronous and does no I/O: the host feeds
+ * it by `tick`, `step`, `propose` and the like, and `ready` returns what the host has to do. The
+ * calls are those of raft-rs:
  *
  *   ready() -> send messages; install snapshot; persist; send persistedMessages ->
  *   advanceAppend(ready) -> apply committedEntries of both, send the light ready's messages ->
@@ -125,7 +126,7 @@ export class RawNode {
     return this.#raft.campaign();
   }
 
-  /** Steps a message from another node. */
+  /** Handles a message from another node. */
   step(message: Message): StepResult {
     const { type, from, term } = message;
     if (LOCAL_TYPES.has(type) || (term === 0 && !TERMLESS_TYPES.has(type))) {

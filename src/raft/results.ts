@@ -25,7 +25,9 @@ export type DropReason =
 export type ProposeResult =
   | {
       readonly kind: "appended";
-      /** The first entry; the others of a batch follow it without a gap. */
+      /**
+       * The id of the first appended entry. The other entries of a batch follow it without a gap.
+       */
       readonly entry: EntryId;
       /** Why the configuration change was replaced by an empty normal entry; null if it was not. */
       readonly refusal: ConfChangeRefusal | null;

@@ -76,7 +76,11 @@ export interface ConfChangeSingle {
   readonly nodeId: NodeId;
 }
 
-/** `auto` uses a simple change for one member and a joint configuration for more. */
+/**
+ * How a ConfChangeV2 takes effect. `auto` uses a simple change for one member and a joint
+ * configuration for more. `implicit` and `explicit` always use a joint configuration, and only
+ * after `explicit` must the application itself propose to leave it.
+ */
 export type ConfChangeTransition = "auto" | "implicit" | "explicit";
 
 /** A change of one member, eraftpb's ConfChange. */

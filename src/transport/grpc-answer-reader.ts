@@ -13,7 +13,11 @@ export class GrpcAnswerReader {
     this.#messages = new MessageReader({ messageBytesMax: options.answerBytesMax });
   }
 
-  /** Returns the messages that these bytes complete. @throws TransportError MALFORMED */
+  /**
+   * Takes the next bytes of the stream, and returns the messages that are now complete.
+   *
+   * @throws TransportError MALFORMED
+   */
   read(bytes: Buffer): readonly Uint8Array[] {
     try {
       return Array.from(this.#messages.read(bytes), (message) => {

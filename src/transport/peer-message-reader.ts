@@ -86,7 +86,10 @@ export class PeerMessageReader {
     return new PeerMessageReader(this.#bytes, this.#offset - length, this.#offset);
   }
 
-  /** Adds one element, or all elements of a packed field. */
+  /**
+   * Reads a repeated integer field into `into`: one element, or all elements if the field is
+   * packed.
+   */
   integers(name: string, into: number[]): void {
     if (this.#wireType === LENGTH_DELIMITED) {
       const packed = this.message(name);

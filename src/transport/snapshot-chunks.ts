@@ -12,7 +12,9 @@ import { malformed, TransportError } from "./transport-error.ts";
 import { SNAPSHOT_CHUNK_BYTES_MAX } from "./types.ts";
 
 interface Hashing {
-  /** Whether the end marker has a SHA-256 of all chunks, which older releases require. */
+  /**
+   * Whether the snapshot's end marker has a SHA-256 of all chunks, which older releases require.
+   */
   readonly isHashed: boolean;
 }
 

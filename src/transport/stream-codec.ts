@@ -146,7 +146,7 @@ export function decodeReceived(bytes: Uint8Array): number {
   return integer(decode(raft.v1.MessagesResponse, bytes).received, "number of what was received");
 }
 
-/** The first response to a snapshot's stream, which accepts its hello. */
+/** Encodes the first response on a snapshot stream, which accepts the sender's hello. */
 export function encodeSnapshotAccepted(): Uint8Array {
   return raft.v1.SendSnapshotResponse.encode({ hashIsOptional: true }).finish();
 }

@@ -3,7 +3,7 @@ import type { NodeId } from "../raft/index.ts";
 export type TransportErrorDetail =
   /** A peer sent bytes that are not a valid message, or not one that is allowed here. */
   | { readonly code: "MALFORMED"; readonly field: string }
-  /** A hello for another cluster, node or volume. */
+  /** A peer's hello (the first message of a stream) names the wrong cluster, node or volume. */
   | { readonly code: "WRONG_IDENTITY"; readonly field: "clusterId" | "nodeId" | "storeId" }
   | { readonly code: "REMOVED"; readonly nodeId: NodeId }
   /** A stream that the peer has already replaced by a newer one. `epoch` is the newest one seen. */
@@ -11,7 +11,7 @@ export type TransportErrorDetail =
   | { readonly code: "NEWER_FORMAT"; readonly min: number; readonly max: number }
   /** The node has not started yet, or is closed. */
   | { readonly code: "NOT_RUNNING" }
-  /** Replaced by a newer stream of the same peer, or by a newer snapshot. */
+  /** The stream was replaced by a newer stream of the same peer, or by a newer snapshot. */
   | { readonly code: "SUPERSEDED" }
   /** Nothing was received for too long. */
   | { readonly code: "SILENT"; readonly silenceMs: number }
@@ -35,7 +35,7 @@ export type TransportErrorDetail =
 
 export type TransportErrorCode = TransportErrorDetail["code"];
 
-/** An error between two members. None of them is fatal to the node. */
+/** An error in the communication between two members. It is never fatal to the node. */
 export class TransportError extends Error {
   override readonly name = "TransportError";
   readonly detail: TransportErrorDetail;

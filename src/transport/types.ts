@@ -45,7 +45,7 @@ export interface Introduction {
 export interface PeerPlace {
   /** The peer's address as it is in the member book. */
   readonly address: string;
-  /** `host:port` with an IP address as host. */
+  /** The peer's current `host:port`, with an IP address as the host. */
   readonly foundAt: string;
 }
 

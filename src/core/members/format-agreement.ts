@@ -26,7 +26,10 @@ export type FormatPlan =
 
 /** The format versions that the cluster uses and supports, as far as one member knows. */
 export interface FormatStatus {
-  /** The version that the cluster uses; older programs can no longer be started. */
+  /**
+   * The format version that the cluster uses. Releases that do not support it can no longer be
+   * started.
+   */
   readonly used: number;
   /** The highest version that all members support, including learners. */
   readonly knownByAll: number;

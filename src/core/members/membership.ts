@@ -31,7 +31,9 @@ export interface MembershipFacts {
   readonly memberBook: MemberBook;
   /** The index of the configuration on which the caller planned the change. */
   readonly configurationIndex: LogIndex;
-  /** How many entries a learner may lack when it becomes a voter. */
+  /**
+   * The most log entries that a learner may lag behind the leader and still be promoted to a voter.
+   */
   readonly learnerLagEntriesMax: number;
 }
 

@@ -25,7 +25,7 @@ export interface ReadsOptions {
   readonly nodeId: NodeId;
   readonly startNonce: number;
   readonly pendingMax: number;
-  /** Ticks until an unanswered round is repeated with a new sequence number. */
+  /** The ticks after which an unanswered ReadIndex round is repeated with a new sequence number. */
   readonly retryTicks: number;
 }
 

@@ -130,7 +130,7 @@ export class IncomingSnapshots {
     return { from: message.from, index: indexOf(message), bytesReceived: progress.bytes };
   }
 
-  /** True if no snapshot is being received or waiting to be stepped. */
+  /** True if no snapshot is being received, or waiting for the algorithm to accept or ignore it. */
   get isIdle(): boolean {
     return this.#receiving === null && this.#arrived === null && this.#offered === null;
   }

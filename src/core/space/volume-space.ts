@@ -8,7 +8,10 @@ import { assertNever } from "../../utils/assert.ts";
  */
 export const COPIES = 4;
 
-/** What a proposal does to the space, which decides how much of the margin it may use. */
+/**
+ * What a proposal does to the disk space. This decides how much of the volume's margin (its reserve
+ * of free space) the proposal may use.
+ */
 export type SpaceUse =
   /** The proposal adds data. */
   | "grow"
