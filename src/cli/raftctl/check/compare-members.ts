@@ -50,7 +50,7 @@ export async function compareMembers(
     }
     tried.add(coordinator);
     outcome = await compareAt(coordinator, { answers, run, report });
-    const obstacle = obstacleOf(outcome, expected);
+    const obstacle = whyNotFinal(outcome, expected);
     if (obstacle === null || attempt === ATTEMPTS_MAX) {
       return outcome;
     }
@@ -60,7 +60,7 @@ export async function compareMembers(
 }
 
 /** Returns null if the outcome is final. */
-function obstacleOf(outcome: ComparisonOutcome, expected: ReadonlySet<number>): string | null {
+function whyNotFinal(outcome: ComparisonOutcome, expected: ReadonlySet<number>): string | null {
   if (outcome.kind !== "finished") {
     return outcome.kind === "failed" ? outcome.why : null;
   }

@@ -34,7 +34,7 @@ interface Wanted {
   /** Null if the cluster should stay as it was. */
   readonly manifest: ManifestFile | null;
   /** Reports why an existing cluster refuses a field, with the manifest's line. */
-  readonly refuse: (error: unknown) => never;
+  readonly rethrow: (error: unknown) => never;
 }
 
 /**
@@ -51,7 +51,7 @@ export async function prepareCluster(
   const { command, environment, signal } = context;
   const root = rootFolder(command, environment);
   const stateMachine = await stateMachineOf(context);
-  const { key, manifest, refuse } = await wantedOf(context);
+  const { key, manifest, rethrow } = await wantedOf(context);
   const written = manifest?.written ?? null;
   const folder = clusterFolder(root, key);
   const holder = await runLock(folder).holder();
@@ -88,11 +88,11 @@ export async function prepareCluster(
       folder,
       name: key.name,
       before: before.resource,
-      after: preview(before, document, refuse).spec,
+      after: preview(before, document, rethrow).spec,
     });
     await store
       .apply((resource) => mergeFile(resource, document), Date.now(), signal)
-      .catch(refuse);
+      .catch(rethrow);
   }
   if (stateMachine !== null && stateMachine !== before.stateMachine) {
     const isRun = holder !== null;
@@ -154,12 +154,12 @@ async function checkFields(
 function preview(
   { resource }: LocalState,
   document: JsonObject,
-  refuse: (error: unknown) => never,
+  rethrow: (error: unknown) => never,
 ): RaftCluster {
   try {
     return applied(resource, mergeFile(resource, document), Date.now());
   } catch (error) {
-    return refuse(error);
+    return rethrow(error);
   }
 }
 
@@ -175,20 +175,20 @@ async function wantedOf(context: CommandContext): Promise<Wanted> {
     return {
       key: { namespace: namespaceOf(command), name: name ?? NAME_DEFAULT },
       manifest: null,
-      refuse: (error) => {
+      rethrow: (error) => {
         throw error;
       },
     };
   }
   const manifest = await readManifest(file, { terminal, signal, cluster: name });
-  const { metadata, refuse } = manifest;
+  const { metadata, rethrow } = manifest;
   const namespace = command.values.get("namespace");
   if (namespace !== undefined && namespace !== metadata.namespace) {
     throw usage(
       `the manifest is for namespace ${metadata.namespace}, but --namespace is ${namespace}: omit the option`,
     );
   }
-  return { key: { namespace: metadata.namespace, name: metadata.name }, manifest, refuse };
+  return { key: { namespace: metadata.namespace, name: metadata.name }, manifest, rethrow };
 }
 
 /**

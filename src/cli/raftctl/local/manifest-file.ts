@@ -37,7 +37,7 @@ export interface ManifestFile extends RaftClusterManifest {
    * Throws an existing cluster's refusal of a field with the file's name and line; other errors are
    * thrown unchanged.
    */
-  readonly refuse: (error: unknown) => never;
+  readonly rethrow: (error: unknown) => never;
 }
 
 /**
@@ -81,7 +81,7 @@ export async function readManifest(path: string, input: ManifestInput): Promise<
     written,
     placeOf,
     notes: notesAbout(fields),
-    refuse: (error) => {
+    rethrow: (error) => {
       const field =
         error instanceof HostError && error.detail.code === "INVALID" ? error.detail.what : "";
       if (!(error instanceof HostError) || !field.startsWith("spec.")) {

@@ -177,10 +177,10 @@ it("what an existing cluster refuses is told with file, line and cluster", async
   const refused = new HostError("spec.storage.size cannot shrink", detail);
   const other = new Error("another");
 
-  expect(() => manifest?.refuse(refused)).toThrow(
+  expect(() => manifest?.rethrow(refused)).toThrow(
     "standard input:6: spec.storage.size cannot shrink; the cluster demo exists: keep what it has",
   );
-  expect(() => manifest?.refuse(other)).toThrow(other);
+  expect(() => manifest?.rethrow(other)).toThrow(other);
 });
 
 it("what only clusters on Kubernetes have is refused with its line", async () => {
