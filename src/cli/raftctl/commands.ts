@@ -192,7 +192,7 @@ export const COMMANDS: readonly CommandRow[] = [
     ...ONE_FOLDER,
     options: ["data-dir", "encryption-key", ...S3, "json"],
     summary:
-      "restore the newest backup on trial, in --data-dir or a temporary folder, and compare it with the cluster's hash",
+      "test the newest backup: restore it in --data-dir or a temporary folder, and compare it with the cluster's hash",
     synonyms: "test trial validate",
     run: async (context) => (await import("./snapshot/snapshot-verify.ts")).snapshotVerify(context),
   },
@@ -329,7 +329,7 @@ export const COMMANDS: readonly CommandRow[] = [
     name: "force-delete",
     ...OPTIONAL_NAME,
     options: ["namespace", ...KUBECTL_OPTIONS],
-    summary: "finish the deletion of clusters in Kubernetes that no operator finishes",
+    summary: "finish deleting clusters in Kubernetes when no operator is left to do it",
     run: async (context) => (await import("./member/force-delete.ts")).forceDelete(context),
   },
   {

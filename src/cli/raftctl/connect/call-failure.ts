@@ -41,7 +41,7 @@ export function callFailed(facts: {
   const { method, writes, endpoint, error } = facts;
   if (isOtherMachine(error)) {
     return new CliError(
-      `${endpoint} has no keys and values, but a state machine of its own: write to it with propose, and read with query`,
+      `${endpoint} runs a custom state machine instead of the key-value store: write to it with propose, and read with query`,
       EXIT_CODE.failure,
       { cause: error },
     );

@@ -64,7 +64,7 @@ const WHY_CLOSED: Readonly<Record<Phase, string>> = {
   handshake: "it closes the connection, as if it did not use TLS",
   // With TLS 1.3, a client has finished its handshake before the server judges its certificate.
   encrypted:
-    "it closes the connection, as if it required a certificate of you: give one with --cert and --key",
+    "it closes the connection, as if it required a client certificate: give one with --cert and --key",
 };
 
 function encrypt(
@@ -108,7 +108,7 @@ function whyNot(
       return "its certificate is signed by a CA that is not trusted: give that CA with --cacert";
     case "ERR_SSL_TLSV13_ALERT_CERTIFICATE_REQUIRED":
     case "ERR_SSL_SSLV3_ALERT_HANDSHAKE_FAILURE":
-      return "it requires a certificate of you: give one with --cert and --key";
+      return "it requires a client certificate: give one with --cert and --key";
     case "ERR_SSL_TLSV1_ALERT_UNKNOWN_CA":
     case "ERR_SSL_SSLV3_ALERT_BAD_CERTIFICATE":
       return "it refuses your certificate: give one that a CA of the cluster has signed, with --cert and --key";

@@ -69,7 +69,7 @@ async function ask(
   const endMs = performance.now() + options.timeoutMs;
   if (await new KvClient(options).hasKeys()) {
     throw new CliError(
-      `the cluster has keys and values, and no state machine of its own: use ${hintLine(context, instead)}`,
+      `the cluster runs the key-value store, not a custom state machine: use ${hintLine(context, instead)}`,
       EXIT_CODE.failure,
     );
   }

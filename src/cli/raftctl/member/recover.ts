@@ -208,7 +208,7 @@ function whatIsLost(chosen: Survivor, survivors: readonly Survivor[]): string {
   const best = survivors[0] ?? chosen;
   const isBest = compareLogs(best.node, chosen.node) === 0;
   return isBest
-    ? `${chosen.podName} has all that any survivor has; writes that only lost members have are lost`
+    ? `${chosen.podName} has the newest data of all survivors; writes that reached only the lost members are lost`
     : `${best.podName} has newer entries than ${chosen.podName}, which would be lost: --from ${best.podName} keeps them`;
 }
 

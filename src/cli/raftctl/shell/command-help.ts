@@ -17,7 +17,9 @@ export function helpText({ invocation, commands }: Program, group?: string): str
     .flatMap(({ alias, name }) => (alias === undefined ? [] : [`${alias} is ${name}`]))
     .join(", ");
   return [
-    ...(group === undefined ? ["Runs local Raft clusters, and reads and writes any.", ""] : []),
+    ...(group === undefined
+      ? ["Runs local Raft clusters, and reads, writes, checks and backs up any cluster.", ""]
+      : []),
     ...rows,
     "",
     ...(aliases === "" ? [] : [`As in etcdctl: ${aliases}.`]),

@@ -80,22 +80,22 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
   "to-revision": {
     type: "string",
     placeholder: "N",
-    help: "the state at this revision, as far back as the history in the file or the folder",
+    help: "use the state at this revision, which must be in the history of the file or folder",
   },
   "to-time": {
     type: "string",
     placeholder: "TIME",
-    help: "from FOLDER/, the state at this second, such as 2026-03-10T14:31:59Z",
+    help: "with FOLDER/, use the state at this second (point-in-time recovery), such as 2026-03-10T14:31:59Z",
   },
   timeline: {
     type: "string",
     placeholder: "NAME",
-    help: "from FOLDER/, use this timeline of those that backups shows, instead of the newest",
+    help: "with FOLDER/, use this timeline instead of the newest; the backups command lists them",
   },
   "from-tenant": {
     type: "string",
     placeholder: "TENANT",
-    help: "take the keys of this tenant from a cluster's backup (default: the same one)",
+    help: "take the keys of this tenant from a cluster's backup (default: TENANT)",
   },
   "bump-revision": {
     type: "string",
@@ -159,7 +159,7 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
   login: {
     type: "string",
     placeholder: "NAME[:PASSWORD]",
-    help: "the user to log in as (default $ETCDCTL_USER, or for a local cluster or one in Kubernetes its owner)",
+    help: "the user to log in as (default $ETCDCTL_USER; a local cluster or one in Kubernetes is accessed as its owner)",
   },
   password: {
     type: "string",
@@ -217,7 +217,7 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
   keep: {
     type: "string",
     placeholder: "N",
-    help: "then delete all but the N newest snapshots in FOLDER/",
+    help: "after saving, delete all but the N newest snapshots in FOLDER/",
   },
   "keep-days": {
     type: "string",
@@ -237,7 +237,7 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
   "buffer-mib": {
     type: "string",
     placeholder: "N",
-    help: "the size of that buffer (default 2048)",
+    help: "the size limit of the buffer in --buffer-dir, in MiB (default 2048)",
   },
   listen: {
     type: "string",
@@ -251,7 +251,7 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
   },
   "no-wait": { type: "boolean", help: "return at once, without waiting until it is done" },
   from: { type: "string", placeholder: "POD", help: "the survivor, whose data the cluster keeps" },
-  yes: { type: "boolean", help: "do it without asking" },
+  yes: { type: "boolean", help: "do not ask for confirmation" },
   replicas: { type: "string", placeholder: "N", help: "the number of members, from 1 to 9" },
   watch: { type: "boolean", short: "w", help: "keep the output up to date until Ctrl-C" },
   interval: {

@@ -191,7 +191,7 @@ export function unattended(
   }
   const up = hintLine(context, `local up ${cluster.key.name}`);
   return isUp(cluster)
-    ? `no program looks after the members, so none is restarted: ${up} does`
+    ? `the members run unsupervised, so none is restarted if it fails: run ${up}`
     : `the cluster is stopped: start it with ${up}`;
 }
 

@@ -36,7 +36,7 @@ describe("why a connection fails", () => {
     ["nothing", () => secureServer(false), trusting(own), null],
     ["another authority", () => secureServer(false), trusting(other), /not trusted: .*--cacert/],
     ["another name", () => secureServer(false), trusting(own, ["demo"]), /is for .*, not for demo/],
-    ["no certificate", () => secureServer(true), trusting(own), /certificate of you: .*--cert/],
+    ["no certificate", () => secureServer(true), trusting(own), /a client certificate: .*--cert/],
     ["TLS to a plaintext port", closing, trusting(own), /did not use TLS/],
     ["plaintext to a TLS port", closing, null, /required TLS: .*--cacert/],
   ])("%s", async (_what, create, security, reason) => {

@@ -122,6 +122,6 @@ describe("a cluster with keys and values", () => {
     const ran = await raftctl([name, "x"]);
 
     expect(ran.code).toBe(1);
-    expect(ran.notes).toMatch(new RegExp(`has keys and values.* use raftctl ${instead}`));
+    expect(ran.notes).toMatch(new RegExp(`runs the key-value store.* use raftctl ${instead}`));
   });
 });
