@@ -14,7 +14,10 @@ export const EXIT_CODE = {
   software: 70,
   /** EX_IOERR: storage failed or is damaged. */
   io: 74,
-  /** EX_TEMPFAIL: stopped before all pending requests were answered; it can be started again. */
+  /**
+   * EX_TEMPFAIL: the program stopped before all pending requests were answered. It can be started
+   * again.
+   */
   temporary: 75,
   /** EX_CONFIG: the platform, a file or the environment must be changed first. */
   configuration: 78,

@@ -1,8 +1,9 @@
 import { fileURLToPath } from "node:url";
 
 /**
- * The command that starts one of this package's programs: compiled, or from source by tsx. The path
- * holds from here and from the folder that the build puts this module in.
+ * Returns the command line that starts one of this package's programs, either compiled or from
+ * source with tsx. The relative path is valid both from this source file and from the folder that
+ * the build puts this module in.
  */
 export function programCommand(name: "raft-node" | "raftctl"): readonly [string, ...string[]] {
   const isSource = import.meta.url.endsWith(".ts");

@@ -44,5 +44,5 @@ async function main(): Promise<ExitCode> {
   }
 }
 
-// Open client sockets would keep the process alive.
+// Exit explicitly, because open client sockets would keep the process alive.
 process.exit(await main());

@@ -6,15 +6,21 @@ import type { LogLevel } from "../utils/logger.ts";
 
 /** The validated options from the command line and the environment. */
 export interface OperatorOptions {
-  /** Null: KUBECONFIG, ~/.kube/config, or the pod's ServiceAccount. */
+  /**
+   * The path of the kubeconfig. If null, KUBECONFIG, ~/.kube/config or the pod's ServiceAccount is
+   * used.
+   */
   readonly kubeconfig: string | null;
-  /** Empty: all namespaces. */
+  /** The namespaces that the operator works in. An empty list means all namespaces. */
   readonly watchNamespaces: readonly string[];
   readonly defaultNodeImage: string;
-  /** Architectures that it runs on, as in the label `kubernetes.io/arch` of Kubernetes nodes. */
+  /**
+   * The CPU architectures that the default image runs on, as in the label `kubernetes.io/arch` of
+   * Kubernetes nodes.
+   */
   readonly defaultNodeArchitectures: readonly string[];
   readonly leaderElect: boolean;
-  /** Null: the operator's own namespace. */
+  /** The namespace of the Lease for leader election. Null means the operator's own namespace. */
   readonly leaseNamespace: string | null;
   readonly leaseName: string;
   readonly listenHttp: HostPort;
@@ -25,7 +31,9 @@ export interface OperatorOptions {
   readonly reconcileTimeoutMs: number;
   readonly drainMs: number;
   readonly logLevel: LogLevel;
-  /** Kill the process the nth time that it passes this point. */
+  /**
+   * For crash tests: the process kills itself the nth time that it passes this point in the code.
+   */
   readonly crashPoint: CrashPoint | null;
 }
 
@@ -138,7 +146,10 @@ export function operatorOptionsHelp(): string {
   ].join("\n");
 }
 
-/** Never throws and starts nothing: each problem is returned as one sentence. */
+/**
+ * Parses the operator's arguments and environment variables. It never throws and starts nothing:
+ * each problem is returned as one sentence.
+ */
 export function parseOperatorOptions(input: {
   readonly args: readonly string[];
   readonly environment: Readonly<Record<string, string | undefined>>;

@@ -31,5 +31,5 @@ async function main(): Promise<ExitCode> {
   }
 }
 
-// Open watch connections would keep the process alive.
+// Exit explicitly, because open watch connections would keep the process alive.
 process.exit(await main());

@@ -20,7 +20,7 @@ for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
     stop.abort(new Error(`stopped by ${signal}`));
   });
 }
-// A closed terminal accepts no more messages, but the command continues to its end.
+// Ignore write errors: if the terminal is closed, messages are lost but the command still finishes.
 process.stderr.on("error", () => undefined);
 // Programs such as head close the pipe when they have read enough; that is not an error.
 process.stdout.on("error", (error) => {
@@ -44,7 +44,8 @@ process.exitCode = await run(
   },
   { terminal: processTerminal(process.env), clock: new SystemClock() },
 );
-// Output that a stalled reader does not take would keep a stopped command from ending.
+// After Ctrl-C, force the exit: output that a stalled reader never takes would keep the process
+// alive.
 if (stop.signal.aborted && process.stdout.writableLength > 0) {
   setTimeout(() => process.exit(), LAST_OUTPUT_MS).unref();
 }

@@ -57,7 +57,7 @@ function createProcess(
   );
 }
 
-/** Runs until SIGTERM or SIGINT; a second signal ends the process at once. */
+/** Runs the operator until SIGTERM or SIGINT. A second signal ends the process at once. */
 export async function runOperator(options: OperatorOptions): Promise<ExitCode> {
   const logger = createLogger({ level: options.logLevel, name: "raft-operator" });
   const stop = new AbortController();
@@ -71,7 +71,8 @@ export async function runOperator(options: OperatorOptions): Promise<ExitCode> {
     };
     process.on("SIGTERM", receiveSignal);
     process.on("SIGINT", receiveSignal);
-    // This is a bug, and the state that it left behind cannot be trusted.
+    // An uncaught exception ends the operator: it is a bug, and the state that it left behind
+    // cannot be trusted.
     process.on("uncaughtException", reject);
   });
   try {

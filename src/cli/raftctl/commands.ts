@@ -9,7 +9,7 @@ interface CommandRow extends CommandSpec {
 }
 
 const LOCAL = ["dir", "namespace"] as const;
-/** For commands that send requests to the members of a cluster. */
+/** The options of all commands that send requests to the members of a cluster. */
 const REQUEST = ["cluster", ...LOCAL, "timeout", "json"] as const;
 const TLS = ["cacert", "cert", "key", "insecure-skip-tls-verify"] as const;
 const KUBERNETES = ["kubernetes", ...KUBECTL_OPTIONS] as const;

@@ -23,9 +23,9 @@ export interface ProgramInput {
 }
 
 /**
- * Runs one command line. Errors that the user can fix become messages with an exit code; all others
- * are bugs and are thrown. A command that is interrupted by the signal has not failed, unless it
- * reports what it leaves behind.
+ * Runs one command line of raftctl. Errors that the user can fix become messages with an exit code;
+ * all others are bugs and are thrown. A command that is interrupted by the signal only prints
+ * "stopped", unless it throws a CliError to say what it leaves behind.
  */
 export async function run(
   input: ProgramInput,
@@ -58,7 +58,10 @@ export async function run(
 
 const SYSTEM_CODES: ReadonlySet<unknown> = new Set(["EACCES", "EPERM", "EROFS", "ENOTDIR"]);
 
-/** Null for a bug. */
+/**
+ * Converts an error that the user can fix to a CliError. Returns null for any other error, which is
+ * a bug.
+ */
 function failureOf(error: unknown): CliError | null {
   if (error instanceof CliError) {
     return error;

@@ -3,7 +3,7 @@ import type { Alias, Pair, YAMLMap } from "yaml";
 import { isJsonObject, within } from "../../operator/crd/schema.ts";
 import { YamlError } from "./source-text.ts";
 
-/** Where and how a value was written. */
+/** The line and the source text of a value in a YAML file, for error messages. */
 export interface SourceValue {
   readonly line: number;
   /** A scalar as written, but without quotes; empty for a mapping or list. */
@@ -11,8 +11,8 @@ export interface SourceValue {
 }
 
 /**
- * Limit for the values that the aliases of a document may stand for; a manifest that an API server
- * accepts has far fewer.
+ * The most values that the aliases of one YAML document may expand to. A manifest that an API
+ * server accepts has far fewer.
  */
 const ALIASED_MAX = 20_000;
 
@@ -21,7 +21,7 @@ export class Converter {
   readonly sources: Map<string, SourceValue> = new Map();
   readonly #lineOf: (offset: number) => number;
   readonly #anchors = new Map<string, { readonly value: unknown; readonly size: number }>();
-  /** Number of values so far, including those that aliases stand for. */
+  /** The number of values converted so far, including those that aliases expand to. */
   #size = 0;
   #aliased = 0;
 
@@ -29,7 +29,10 @@ export class Converter {
     this.#lineOf = lineOf;
   }
 
-  /** `key` is the name of the field, if the value has one. @throws YamlError */
+  /**
+   * Converts a YAML node to JSON, and records its source under `path`. `key` is the node of the
+   * field's name, if the value has one. @throws YamlError
+   */
   read(node: unknown, path: string, key: unknown = node): unknown {
     const text = isScalar(node) ? (node.source ?? "") : "";
     this.sources.set(path, { line: this.#line(text === "" ? key : node), text });
@@ -53,7 +56,8 @@ export class Converter {
       return node.items.map((item, at) => this.read(item, `${path}[${at}]`));
     }
     const value = isScalar(node) ? node.value : null;
-    // What the decoder puts in place of bytes that are not UTF-8. In comments they do no harm.
+    // The decoder has put U+FFFD in place of bytes that are not UTF-8. Only values are checked,
+    // because such bytes do no harm in comments.
     if (typeof value === "string" && value.includes("\uFFFD")) {
       throw new YamlError(
         "has characters that are not in UTF-8: save it as UTF-8",
@@ -81,8 +85,9 @@ export class Converter {
   }
 
   /**
-   * `<<`: merges the fields of other mappings; of several mappings the first one wins. Unlike in
-   * other YAML readers, it overrides fields that are written above it.
+   * Applies a YAML merge key (`<<`), which copies the fields of other mappings. If several mappings
+   * have a field, the first one wins. As in kubectl, and unlike in other YAML readers, merged
+   * fields override those written above the merge key.
    */
   #merge(fields: Map<string, unknown>, { key, value }: Pair, path: string): void {
     for (const source of [this.read(value, within(path, "<<"), key)].flat().toReversed()) {

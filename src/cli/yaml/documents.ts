@@ -8,14 +8,22 @@ import { explain, quote } from "./syntax-error.ts";
 /** One document of a file, as JSON. */
 export interface YamlDocument {
   readonly value: unknown;
-  /** By path, such as `spec.raft.tickMs` or `items[0].kind`; the document's own path is empty. */
+  /**
+   * The source of each value by its path, such as `spec.raft.tickMs` or `items[0].kind`. The path
+   * of the whole document is empty.
+   */
   readonly sources: ReadonlyMap<string, SourceValue>;
 }
 
-/** Far more would exhaust the call stack, which can end the process instead of throwing. */
+/**
+ * The limit for nesting in a YAML document. Much deeper nesting would exhaust the call stack, which
+ * can end the process instead of throwing.
+ */
 const NESTING_MAX = 300;
 
-/** The library's own tags for floats also match names such as `e3`. */
+/**
+ * The rule for floats. It replaces those of the YAML library, which also match names such as `e3`.
+ */
 const FLOAT: ScalarTag = {
   tag: "tag:yaml.org,2002:float",
   default: true,
@@ -32,7 +40,7 @@ const FLOAT: ScalarTag = {
  * @throws YamlError for the first problem.
  */
 export function readDocuments(text: string): readonly YamlDocument[] {
-  // Refused by kubectl, too.
+  // Refuse YAML directives, and content on the line of a `---`, as kubectl does.
   const odd = /^(?:%|---[^\S\n]*[^\s#]).*/m.exec(text);
   if (odd !== null) {
     throw new YamlError(
@@ -40,7 +48,7 @@ export function readDocuments(text: string): readonly YamlDocument[] {
       text.slice(0, odd.index).split("\n").length,
     );
   }
-  // Programs print JSON documents one after the other, without dashes.
+  // Insert `---` between consecutive JSON documents, which programs print without a separator.
   const separated = text.replaceAll(/^\{(?<=\}\s*\{)/gm, "--- {");
   const lineCounter = new LineCounter();
   const lineOf = (offset: number): number => lineCounter.linePos(offset).line;
@@ -62,12 +70,15 @@ export function readDocuments(text: string): readonly YamlDocument[] {
   });
 }
 
-/** Those of YAML 1.1, but without times: kubectl reads `1:30` and `2001-01-01` as strings. */
+/**
+ * Returns the scalar types that kubectl recognizes: those of YAML 1.1, but without times, since
+ * kubectl reads `1:30` and `2001-01-01` as strings.
+ */
 function kubectlTags(tags: Tags): Tags {
   const isKept = (tag: Tags[number]): boolean =>
     typeof tag === "string" ||
     !(/float|timestamp/.test(tag.tag) || ("format" in tag && tag.format === "TIME"));
-  // Octal numbers as in YAML 1.2, `0o17`.
+  // "intOct" adds octal numbers in the form of YAML 1.2, such as `0o17`.
   return [...tags.filter(isKept), "intOct", FLOAT];
 }
 

@@ -1,7 +1,7 @@
 /** A problem in a file, with its line and a message for the user. */
 export class YamlError extends Error {
   override readonly name = "YamlError";
-  /** From 1; null if the problem concerns the whole file. */
+  /** The line number, counted from 1. Null if the problem concerns the whole file. */
   readonly line: number | null;
 
   constructor(message: string, line: number | null, options?: ErrorOptions) {
@@ -24,7 +24,8 @@ export function decodeText(bytes: Uint8Array): string {
       null,
     );
   }
-  // Files that were joined have a byte order mark in each document.
+  // Remove byte order marks from all line starts, because concatenated files have one in each
+  // document.
   return text.replaceAll(/\r\n?/g, "\n").replaceAll(/^\uFEFF/gm, "");
 }
 

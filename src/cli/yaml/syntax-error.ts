@@ -12,7 +12,8 @@ export function explain(
   error: YAMLError,
   { text, document }: { readonly text: string; readonly document: Document.Parsed },
 ): readonly [message: string, offset: number] {
-  // The parser takes the comments above a field for a part of it.
+  // Skip leading comments, because the parser counts the comments above a field as part of the
+  // field.
   const comments = /^(?:\s*#.*\n)+\s*/.exec(text.slice(error.pos[0]))?.[0] ?? "";
   const offset = error.pos[0] + comments.length;
   if (/closing .quote|end with a/.test(error.message)) {
@@ -49,13 +50,16 @@ function explainLine({ code, message }: YAMLError, line: string): string {
     : `${quote(line)} cannot be read as YAML: ${message}`;
 }
 
-/** For `replicas 3` and `replicas:3`, asks for what was meant; empty for other text. */
+/**
+ * Returns a "did you mean" hint for a field that is written as `replicas 3` or `replicas:3`.
+ * Returns an empty string for any other text.
+ */
 export function meantField(text: string): string {
   const [, name, value] = /^(?:- +)?([\w./-]+)(?:\s+|:)(\S.*)$/.exec(text) ?? [];
   return name === undefined ? "" : `: did you mean ${name}: ${value}?`;
 }
 
-/** Where the quote or bracket begins that is still open at an offset. */
+/** Returns the offset of the quote or bracket that is still open at `offset`. */
 function lastOpened(document: Document.Parsed, offset: number, isQuote: boolean): number {
   let opened = offset;
   visit(document, {

@@ -4,12 +4,16 @@ import { BackupError } from "../../../backup/backup-error.ts";
 import { pause } from "../shell/pause.ts";
 import { destinationFailed } from "../snapshot/snapshot-destination.ts";
 
-/** If a bucket takes longer to answer, the archiver starts and reports that in its status. */
+/**
+ * The timeout of the encryption check at startup. If the bucket responds more slowly, the archiver
+ * starts anyway and reports that in its status.
+ */
 const FIRST_CHECK_MAX_MS = 10_000;
 
 /**
- * Ends the command if its keys do not allow it to write to the folder. The archiver would take that
- * for a failed upload and retry for ever, and its pod would replace one that works.
+ * Checks that the command's encryption keys allow it to write to the backup folder, and returns the
+ * folder to use. Without this check, the archiver would treat wrong keys as a failed upload and
+ * retry for ever, and its pod would replace a working pod.
  *
  * If the folder cannot be read now, the returned folder repeats the check with each listing, until
  * it has a result. The archiver lists its folder before it follows the cluster or deletes a file.
@@ -36,7 +40,8 @@ export async function checkedForWriting(
       pause(FIRST_CHECK_MAX_MS, AbortSignal.any([signal, answered.signal])),
     ]);
   } catch (error) {
-    // The archiver meets the same failure in its first listing, and reports it.
+    // A BackupError is ignored here, because the archiver gets the same error when it first lists
+    // the folder, and reports it then.
     if (!(error instanceof BackupError)) {
       throw error;
     }

@@ -17,10 +17,13 @@ import { CliError } from "../shell/cli-error.ts";
 import { type Command, usage } from "../shell/command-line.ts";
 import type { Terminal } from "../shell/terminal.ts";
 
-/** The status of a RaftCluster must stay small. */
+/**
+ * The most periods or gaps that `/status` lists. They are copied into the status of a RaftCluster,
+ * which must stay small.
+ */
 const PERIODS_MAX = 20;
 
-/** Null without `--listen`. @throws CliError */
+/** Returns the address given with `--listen`, or null without that option. @throws CliError */
 export function listenAddress(command: Command): HostPort | null {
   const text = command.values.get("listen");
   if (text === undefined) {
@@ -77,7 +80,7 @@ export async function serveArchivePages(
   }
 }
 
-/** The document at `/status`. */
+/** Builds the JSON document that the archiver serves at `/status`. */
 export function statusOf(state: ArchiveState, { destination, key }: ArchiveFolder): object {
   const { reason, message, revision, clusterRevision, bufferedBytes, oldestKept } = state;
   const { periods, byRevisionOnly, gaps } = timelineText(state);

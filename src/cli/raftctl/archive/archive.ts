@@ -34,14 +34,17 @@ const HOUR_MS = 3_600_000;
 const CLEANING_INTERVAL_MS = 600_000;
 const FILE_BYTES = 8 * MIB;
 
-/** Its timers keep the process alive, also while it has no connection. */
+/** The archiver's clock. Its timers keep the process alive, even while no connection is open. */
 const WALL_CLOCK: WallClock = {
   now: () => Date.now(),
   steadyMs: () => performance.now(),
   sleep: pause,
 };
 
-/** Follows a cluster into a folder, until it is stopped. */
+/**
+ * Runs `raftctl archive`, which writes every change of a cluster to a backup folder until it is
+ * stopped.
+ */
 export async function archive(context: CommandContext): Promise<ExitCode> {
   const { command, terminal } = context;
   const [path = ""] = command.arguments;
@@ -116,7 +119,10 @@ async function keepClean(
   return { [Symbol.dispose]: () => clearInterval(timer) };
 }
 
-/** A bucket has no unfinished files, so the list is empty for it. */
+/**
+ * Returns the folder's path if it is on this machine. For an S3 bucket the list is empty, because a
+ * bucket has no unfinished files to clean up.
+ */
 function localPathOf({ destination, key }: ArchiveFolder): readonly string[] {
   const location = destination.locationOf(key);
   return location.startsWith("s3://") ? [] : [location];
@@ -134,7 +140,10 @@ function archiverOptions(command: Command): ArchiverOptions {
   };
 }
 
-/** What an earlier run has left for another folder must not be uploaded to this one. */
+/**
+ * Returns the buffer for one backup folder. Each backup folder has its own subfolder of `root`, so
+ * that files that an earlier run buffered for another destination are not uploaded to this one.
+ */
 function bufferFor({ destination, key }: ArchiveFolder, root: string): FolderDestination {
   const name = createHash("sha256").update(destination.locationOf(key)).digest("hex");
   return new FolderDestination(join(root, name.slice(0, 16)));

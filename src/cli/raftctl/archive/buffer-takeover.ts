@@ -23,9 +23,10 @@ type Context = Pick<CommandContext, "environment"> & {
 };
 
 /**
- * Copies the buffers of the archivers at `$RAFT_ARCHIVE_PEERS`, and then offers this one's at
- * `$RAFT_ARCHIVE_HANDOVER`. The operator sets both. They are variables rather than options because
- * older images must ignore them. Returns null without them, or without the cluster's admin token.
+ * Copies the buffered files of the archivers at `$RAFT_ARCHIVE_PEERS`, and then offers this
+ * archiver's buffer to its successor at `$RAFT_ARCHIVE_HANDOVER`. The operator sets both. They are
+ * environment variables rather than options because older images must ignore them. Returns null if
+ * either variable or the cluster's admin token is missing.
  *
  * @throws CliError or BackupError
  */
@@ -43,8 +44,8 @@ export async function takeOverBuffers(
   const { destination, key } = folder;
   const buffer = { disk, folder: destination.locationOf(key), secret };
   if ((await findOffers(context, buffer, peers)).length > 0) {
-    // Kubernetes stops the old pod once this one is ready. If this one cannot use the bucket, it
-    // fails here instead, so that the old one keeps following the cluster.
+    // Kubernetes stops the old pod once the new pod is ready. Test the access to the bucket first,
+    // so that a new pod without access fails here and the old pod keeps archiving.
     await destination.list(`${key}access-check/`);
     for (const offer of await findOffers(context, buffer, peers)) {
       const count = await copyOffer(buffer, offer);
@@ -61,7 +62,10 @@ export async function takeOverBuffers(
   }
 }
 
-/** An address may belong to this pod itself, to an older release, or to a pod that is gone. */
+/**
+ * Asks each IP address of `host` for an archiver's buffered files. Failures are only reported,
+ * because an address may belong to this pod itself, to an older release, or to a pod that is gone.
+ */
 async function findOffers(
   { terminal }: Context,
   buffer: SharedBuffer,

@@ -31,12 +31,15 @@ const OBSERVE = clientMethod<raft.v1.ObserveRequest.$Shape, raft.v1.ObserveRespo
   "Observe",
   { request: raft.v1.ObserveRequest, response: raft.v1.ObserveResponse },
 );
-/** Enough for a list of millions of leases. */
+/** The timeout for listing all leases. It is long enough for millions of leases. */
 const LEASES_MAX_MS = 30_000;
-/** A member that takes longer is left for another one, well before ten seconds are lost. */
+/**
+ * The timeout of an Observe call. After it the archiver switches to another member, well before its
+ * backup is ten seconds behind.
+ */
 const OBSERVE_MAX_MS = 4000;
 
-/** The cluster that a command line names, for an archive. */
+/** Gives the archiver the changes and snapshots of the cluster that the command line selects. */
 export class ClusterSource implements ChangeSource {
   readonly #context: CommandContext;
   readonly #folder: ArchiveFolder;
@@ -77,9 +80,12 @@ export class ClusterSource implements ChangeSource {
     return await clusterOfSnapshot({ ...this.#folder, key: `${this.#folder.key}${snapshotName}` });
   }
 
-  /** Each attempt begins with another member, and uses the current certificates and members. */
+  /**
+   * Returns the client options for the next connection attempt. Each attempt begins with a
+   * different member, and uses the current certificates and members.
+   */
   async #nextOptions(signal: AbortSignal): Promise<KvClientOptions> {
-    // Port-forwards stay open, so they are made only once.
+    // In Kubernetes the endpoints are not looked up again, because their port-forwards stay open.
     if (this.#attempts > 0 && !isInKubernetes(this.#context)) {
       this.#options = (await clientTarget({ ...this.#context, signal })).options;
     }
@@ -101,7 +107,8 @@ class ObservedMember implements SourceConnection {
   constructor(member: PinnedConnection, signal: AbortSignal) {
     this.#member = member;
     this.#signal = signal;
-    // The channel would connect again by itself, possibly to a member with another history.
+    // Remember any loss of the connection, because gRPC would silently reconnect, possibly to a
+    // member with a different history.
     const channel = member.client.getChannel();
     channel.watchConnectivityState(connectivityState.READY, Infinity, () => {
       this.#wasInterrupted = true;
@@ -166,7 +173,10 @@ function toRow({ key, value }: raft.v1.StateRow.$Properties): KeyValue {
   return { key: key ?? new Uint8Array(0), value: value ?? new Uint8Array(0) };
 }
 
-/** Turns what would end another command into a SourceError, after which the archive tries again. */
+/**
+ * Runs a request to the cluster. Errors that would end any other command become a SourceError,
+ * after which the archiver tries again.
+ */
 async function asking<T>(ask: () => Promise<T>): Promise<T> {
   try {
     return await ask();

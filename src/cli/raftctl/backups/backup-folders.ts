@@ -8,17 +8,20 @@ import type { RaftCluster } from "../../../operator/crd/api-types.ts";
 /** The fields of `spec.bootstrap.restore` that say where a folder is and how it is read. */
 export interface FolderAccess {
   readonly source: Destination;
-  /** Ends with a slash, and includes the destination's prefix. */
+  /** The folder's path. It includes the destination's prefix and ends with a slash. */
   readonly path: string;
   readonly encryption?: { readonly secretName: string };
 }
 
-/** A folder with the backups of an earlier cluster of the same name, or at an earlier place. */
+/**
+ * A folder with the backups of an earlier cluster of the same name, or with backups from before the
+ * destination was changed.
+ */
 export interface EarlierFolder {
-  /** `s3://BUCKET/PATH`, or `volume CLAIM: PATH`. */
+  /** The folder's display name: `s3://BUCKET/PATH` or `volume CLAIM: PATH`. */
   readonly folder: string;
   readonly knownFrom: "status" | "RaftBackup" | "recovery" | "restore";
-  /** The folder is known to reach at least this time; null if no time is known. */
+  /** The folder's backups are known to cover at least up to this time. Null if no time is known. */
   readonly until: string | null;
   readonly restore: FolderAccess;
 }
@@ -28,7 +31,10 @@ interface Settings {
   readonly encryption?: FolderAccess["encryption"] | undefined;
 }
 
-/** The folder that new backups go to; null without `spec.backup` or before the cluster exists. */
+/**
+ * Returns the folder that the cluster's new backups go to. Returns null if `spec.backup` is not set
+ * or the cluster has no ID yet.
+ */
 export function currentFolder({ metadata, spec, status }: RaftCluster): FolderAccess | null {
   const clusterID = status?.clusterID;
   return spec.backup === undefined || clusterID === undefined
@@ -36,7 +42,7 @@ export function currentFolder({ metadata, spec, status }: RaftCluster): FolderAc
     : accessTo(spec.backup, folderOf(spec.backup.destination, { ...metadata, clusterID }));
 }
 
-/** The folder that a complete backup is in; null for any other backup. */
+/** Returns the folder that contains a RaftBackup's file, or null if the backup is not complete. */
 export function folderOfBackup({ spec, status }: RaftBackup): FolderAccess | null {
   const location = status?.phase === "Complete" ? status.location : undefined;
   return location === undefined ? null : accessTo(spec, parentOf(splitLocation(location).path));
@@ -47,8 +53,9 @@ export function nameOf({ source: { s3, volume }, path }: FolderAccess): string {
 }
 
 /**
- * Collects the earlier folders that the resources mention, the newest last. `backups` are those of
- * this cluster name, the oldest first. They outlive a deleted cluster, unlike its status.
+ * Collects the earlier backup folders that a RaftCluster and its RaftBackups mention, the newest
+ * last. `backups` are the RaftBackups with this cluster name, the oldest first. Unlike the
+ * cluster's status, they still exist after the cluster is deleted.
  */
 export function earlierFolders(
   cluster: RaftCluster | null,
@@ -65,7 +72,8 @@ export function earlierFolders(
     }),
   ];
   const found = new Map<string, EarlierFolder>();
-  // A later mention has the better settings: a RaftBackup tells how its file was really written.
+  // If a folder is mentioned twice, the later settings win: RaftBackups come last, and record how
+  // their files were really written.
   for (const next of mentions) {
     const known = found.get(next.folder);
     const encryption = next.restore.encryption ?? known?.restore.encryption;
@@ -105,7 +113,8 @@ function mentionedBy(
     const key = folderOf(backup.destination, { ...metadata, clusterID });
     return [mention(accessTo(backup, key), "recovery")];
   });
-  // A cluster may also begin with an uploaded file, or with the backup of another cluster.
+  // The folder that the cluster was restored from counts only if it has this cluster's namespace
+  // and name. It may instead hold an uploaded file, or the backups of another cluster.
   const parts = parentOf(path).split("/");
   const isOwn = parts.at(-4) === metadata.namespace && parts.at(-3) === metadata.name;
   const restored = restoredFrom.map((one) => mention(accessTo(one, parentOf(path)), "restore"));
@@ -137,7 +146,7 @@ function splitLocation(location: string): { readonly bucket?: string; readonly p
   return bucket === undefined ? { path: location } : { bucket, path };
 }
 
-/** A path that already ends with a slash stays as it is. */
+/** Returns the path up to its last slash, so a path that ends with a slash stays as it is. */
 function parentOf(path: string): string {
   return path.slice(0, path.lastIndexOf("/") + 1);
 }

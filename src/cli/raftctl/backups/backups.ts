@@ -18,10 +18,14 @@ import { asCliError } from "../snapshot/snapshot-status.ts";
 import { timelineLines, timelineNames } from "./timeline-lines.ts";
 import { listFolder, type UnreadableFiles, unreadableText } from "../snapshot/unreadable-files.ts";
 
-/** Shows what can be restored. Exit code 1 if nothing can. */
+/**
+ * Runs `raftctl backups`, which shows what can be restored. The exit code is 1 if nothing can be
+ * restored.
+ */
 export async function backups(context: CommandContext): Promise<ExitCode> {
   const [given] = context.command.arguments;
-  // No name of a cluster has a slash or begins with a dot, and only Kubernetes needs a name.
+  // The argument is a folder or a cluster name. A name never has a slash or a leading dot, and only
+  // a cluster in Kubernetes is selected by name.
   const isFolder = (path: string): boolean =>
     /^\.|\//.test(path) || (!isInKubernetes(context) && existsSync(path));
   if (given !== undefined && isFolder(given)) {
@@ -32,7 +36,7 @@ export async function backups(context: CommandContext): Promise<ExitCode> {
       `${given === undefined ? "" : `the folder ${given} does not exist: `}give a folder of backups, such as backups/ or s3://BUCKET/FOLDER/, or add --kubernetes for a cluster there`,
     );
   }
-  // Takes half a second to load, which other commands should not pay for.
+  // The Kubernetes client is imported lazily, because it takes half a second to load.
   const { clusterBackups } = await import("./kubernetes-backups.ts");
   return await clusterBackups(context, given ?? null);
 }
@@ -49,7 +53,8 @@ async function folderBackups(context: CommandContext, path: string): Promise<Exi
     ({ unreadable } = listing);
     const index = archiveIndexOf(listing.readable);
     const all = historiesOf(index);
-    // Snapshots that are left out would make the archive look as if it had been removed.
+    // If some files are unreadable, skip the test for a removed archive: the missing snapshots
+    // would make the archive look as if it had been removed.
     const listed = unreadable.length > 0 ? all : withoutRemovedArchive(all, note);
     timeline = timelineText(timelineOf(listed));
     const [first] = await newestFirst(folder, listed, { signal, note });

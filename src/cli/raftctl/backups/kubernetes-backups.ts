@@ -20,7 +20,7 @@ import { timelineLines, timelineNames } from "./timeline-lines.ts";
 /** The CRD allows this many characters in the name of a RaftCluster. */
 const NAME_LENGTH_MAX = 40;
 
-/** What the resources tell about the backups of one cluster name. */
+/** What the RaftCluster and RaftBackup resources say about the backups of one cluster name. */
 interface KnownBackups {
   readonly name: string;
   readonly namespace: string;
@@ -38,7 +38,10 @@ type Restore =
   | FolderAccess
   | ({ readonly backupName: string } & Pick<FolderAccess, "encryption">);
 
-/** Reads only Kubernetes resources, so it needs no credentials for the bucket. */
+/**
+ * Shows the backups of a cluster in Kubernetes. It reads only Kubernetes resources, so it needs no
+ * credentials for the bucket.
+ */
 export async function clusterBackups(
   context: CommandContext,
   name: string | null,
@@ -136,7 +139,11 @@ function backupLines(backups: readonly RaftBackup[]): readonly string[] {
   ]);
 }
 
-/** Null if the present cluster has no backup. Earlier folders have manifests of their own. */
+/**
+ * Returns the value of `spec.bootstrap.restore` for the current cluster's newest backup, or null if
+ * it has no backup. Folders of earlier clusters are not considered, because the output has separate
+ * manifests for them.
+ */
 function newestRestore({ cluster, backups, timeline, earlier }: KnownBackups): Restore | null {
   const toTime = timeline.periods.at(-1)?.until;
   const current = cluster === null ? null : currentFolder(cluster);
@@ -175,7 +182,10 @@ function whyNoBackup({ name, cluster, earlier }: KnownBackups): string {
   return `${none} yet${message === undefined ? due : `: ${message}`}`;
 }
 
-/** Folders that are read with the same settings share one manifest. */
+/**
+ * Returns the output about earlier backup folders: a table, and manifests that restore from them.
+ * Folders that are read with the same settings share one manifest.
+ */
 function earlierSections(
   context: CommandContext,
   known: KnownBackups,
@@ -195,7 +205,10 @@ function earlierSections(
   ];
 }
 
-/** A cluster that was deleted and created again may have left folders that no resource names. */
+/**
+ * Returns a hint about where to look for more backups, because a cluster that was deleted and
+ * created again may have left folders that no resource mentions.
+ */
 function unknownFoldersLines(known: KnownBackups): readonly string[] {
   const current = known.cluster === null ? null : currentFolder(known.cluster);
   if (current === null || (known.earlier.length === 0 && newestRestore(known) !== null)) {
@@ -211,7 +224,7 @@ function restoreLines(
   { what, restore }: { readonly what: string; readonly restore: Restore },
 ): readonly string[] {
   const { replicas, storage, image, tls, auth } = cluster?.spec ?? {};
-  // With 0 replicas, the new cluster would be suspended too.
+  // `replicas: 0` is not copied, because the restored cluster would then be suspended too.
   const kept = { replicas: replicas === 0 ? undefined : replicas, storage, image, tls, auth };
   const fields = (values: object, indent: string): string[] =>
     Object.entries(values)

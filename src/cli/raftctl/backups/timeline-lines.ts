@@ -1,7 +1,10 @@
 import type { PeriodText, TimelineText } from "../../../backup/archive/timeline.ts";
 import { table } from "../shell/terminal.ts";
 
-/** A table of the periods and what is between them, the oldest first. */
+/**
+ * Formats the periods that can be restored, and the gaps between them, as a table with the oldest
+ * first.
+ */
 export function timelineLines(shown: TimelineText): readonly string[] {
   const { periods, byRevisionOnly = [], gaps } = shown;
   const rows = [

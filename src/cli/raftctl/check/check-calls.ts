@@ -11,7 +11,10 @@ import { askNodes } from "../status/node-answers.ts";
 import { pause } from "../shell/pause.ts";
 
 const CALL_MAX_MS = 10_000;
-/** A small store is checked within moments, and a large one need not be asked that often. */
+/**
+ * The polling interval grows from `firstMs` to `lastMs`: the check of a small store finishes
+ * quickly, and that of a large store need not be polled so often.
+ */
 const POLL = { firstMs: 100, lastMs: 1000 };
 
 /** What the scrubs and the comparison of one `raftctl check` share. */
@@ -23,8 +26,8 @@ export interface CheckRun {
 }
 
 /**
- * Says what a part of the check is doing. A change of `phase` is worth a line in a log, whereas
- * `detail` changes all the time.
+ * Reports what one part of `raftctl check` is doing. Each new `phase` gets a line in the log,
+ * whereas `detail` may change all the time.
  */
 export type ReportProgress = (phase: string, detail?: string) => void;
 
@@ -35,12 +38,18 @@ export async function ask(
   return await askNodes(endpoints, { deadlineMs: Math.min(CALL_MAX_MS, patienceMs), signal });
 }
 
-/** Returns null if the node did not answer or has no identity. */
+/**
+ * Returns a node's status, or null if the node did not respond or has not been assigned to a
+ * cluster.
+ */
 export function assignedOf(answer: NodeAnswer | undefined): AssignedNodeStatus | null {
   return answer?.status?.state === "Assigned" ? answer.status : null;
 }
 
-/** Returns why the check may not have started, or null if the member accepted the request. */
+/**
+ * Asks a member to start a scrub or a comparison. Returns null if the member accepted the request,
+ * and otherwise the reason why the check may not have started.
+ */
 export async function startCheck(
   endpoint: AdminEndpoint,
   { method, id }: { readonly method: typeof START_SCRUB; readonly id: string },
@@ -59,9 +68,9 @@ export async function startCheck(
 }
 
 /**
- * Tells checks that were requested after a certain moment from older ones. Any such check has read
- * all data after that moment, so it is as good as our own. Insisting on our own id would let two
- * users who check at once overwrite each other's results for ever.
+ * Returns true if the check was requested after `oldIds` were collected. Such a check has read all
+ * data after that moment, so its result is as good as that of our own request. Insisting on our own
+ * id would let two users who check at once overwrite each other's results for ever.
  */
 export function isNewerThan(
   oldIds: ReadonlySet<string>,
@@ -83,8 +92,8 @@ export class Polling {
   }
 
   /**
-   * Waits until the next poll. Returns false instead if `state` has stayed the same for the whole
-   * patience. Throws the signal's reason after Ctrl-C.
+   * Waits until the next poll. Returns false instead if `state` has not changed for `patienceMs`.
+   * Throws the signal's reason after Ctrl-C.
    */
   async next(state: string): Promise<boolean> {
     const { clock, patienceMs, signal } = this.#run;
@@ -100,7 +109,7 @@ export class Polling {
     return true;
   }
 
-  /** Says that the patience ran out while the loop was in this phase. */
+  /** Returns the message for a timeout without progress in the given phase. */
   gaveUp(phase: string): string {
     return `gave up after ${this.#run.patienceMs / 1000} s (--timeout) without progress while ${phase}`;
   }

@@ -27,7 +27,8 @@ export class CheckProgress implements Disposable {
     command,
   }: Pick<CommandContext, "terminal" | "clock" | "command">) {
     this.#terminal = terminal;
-    // The screen is standard output, which has only the document with --json.
+    // With --json there is no live display, because standard output must contain only the JSON
+    // document.
     const screen = command.flags.has("json") ? null : terminal.screen;
     this.#live = screen === null ? null : new LiveScreen({ screen });
     this.#timer = screen === null ? clock.every(LOG_INTERVAL_MS, () => this.#logAll()) : null;

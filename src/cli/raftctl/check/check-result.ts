@@ -31,7 +31,7 @@ interface MemberResult {
   readonly bytesRead: number | null;
   readonly repairedValues: number;
   readonly damage: DamageView | null;
-  /** The hash of its state in the comparison; null if it gave none. */
+  /** The hash of the member's state in the comparison, or null if the member gave no hash. */
   readonly hash: string | null;
   /** True if the member was withdrawn from service because it differs from the majority. */
   readonly diverged: boolean;
@@ -43,7 +43,10 @@ export interface CheckFacts {
   /** The members at the end of the check, and their answers. */
   readonly view: ClusterView;
   readonly answers: readonly NodeAnswer[];
-  /** By the name of the endpoint, with the id that the member had when it was scrubbed. */
+  /**
+   * The outcome of each scrub by endpoint name, with the node id that the member had when it was
+   * scrubbed.
+   */
   readonly scrubs: ReadonlyMap<string, { readonly nodeId: string | null } & ScrubOutcome>;
   readonly compared: ComparisonOutcome;
 }
@@ -68,7 +71,7 @@ function memberResult(
 ): MemberResult {
   const { pod, nodeId, integrity } = member;
   const recorded = scrubs.get(pod);
-  // The pod may have got a new member since its scrub.
+  // Ignore the scrub if the pod's member has been replaced since then.
   const scrub = recorded?.nodeId === nodeId || nodeId === null ? recorded : undefined;
   const passed = scrub?.kind === "passed" ? scrub : null;
   const damage = integrity?.damage ?? null;
@@ -134,7 +137,7 @@ function worstOf(
   return members.some(({ scrub }) => scrub === "Repaired") ? "Repaired" : "Clean";
 }
 
-/** The table of members, and a sentence with the verdict. */
+/** Formats the result of a check as a table of the members and a sentence with the verdict. */
 export function resultLines(result: CheckResult): readonly string[] {
   const { cluster, members, comparisonProblem } = result;
   const rows = members.map((member) =>

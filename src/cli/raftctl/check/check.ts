@@ -89,9 +89,11 @@ async function runChecks(
     progress.reporter("comparison"),
   );
   progress.finish("comparison", compared.kind);
-  // The comparison may have met more damage, and the membership may have changed.
+  // Ask for the status again, because the comparison may have found more damage, and the membership
+  // may have changed.
   const { answers } = await look();
-  // A member that has gone away since keeps what it last said, so that its damage is not forgotten.
+  // For a damaged member that no longer responds, keep its last status, so that the damage is still
+  // reported.
   const latest = answers.map((answer) => {
     const earlier = scrubbed.find((each) => each.answer.endpoint === answer.endpoint);
     return answer.status === null && earlier?.outcome.kind === "damaged"
@@ -111,7 +113,10 @@ interface Members {
   readonly answers: readonly NodeAnswer[];
 }
 
-/** Leaves out nodes that are known not to be members, such as the pods of an abandoned cluster. */
+/**
+ * Selects the cluster's members from the responses. It leaves out nodes that are known not to be
+ * members, such as the pods of an abandoned cluster.
+ */
 function membersOf({ name, resource }: Asked, all: readonly NodeAnswer[]): Members {
   const clusterIds = new Set(all.flatMap((answer) => assignedOf(answer)?.clusterId ?? []));
   const clusterId = resource?.status?.clusterID;
@@ -130,7 +135,8 @@ function membersOf({ name, resource }: Asked, all: readonly NodeAnswer[]): Membe
     if (role !== "-") {
       return role === "Leader" || role === "Voter" || role === "Learner";
     }
-    // A silent node can only be looked up in the configuration by the address that its peers use.
+    // A node that did not respond can be found in the Raft configuration only by its peer address.
+    // If that address is unknown, the node may be a member and is kept.
     const endpoint = own.find((answer) => answer.endpoint.name === pod)?.endpoint;
     return nodeId !== null || !isConfigurationKnown || endpoint?.peerAddress === null;
   });

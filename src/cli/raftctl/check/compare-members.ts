@@ -17,7 +17,10 @@ import {
 import { percentOf } from "../status/last-checks.ts";
 
 const ATTEMPTS_MAX = 3;
-/** The pause is random so that two users who check at once do not collide again. */
+/**
+ * The pause before a comparison is retried. It is random so that two users who check at once do not
+ * collide again.
+ */
 const RETRY = { minMs: 500, spreadMs: 1000 };
 
 export type ComparisonOutcome =
@@ -26,9 +29,9 @@ export type ComparisonOutcome =
   | { readonly kind: "failed" | "stalled"; readonly why: string };
 
 /**
- * Has one of the members compare the hashes of all. It tries again, preferably with another member,
- * if the comparison is lost or lacks the hash of a node in `expected`. Both happen when a member
- * restarts.
+ * Asks one member to compare the state hashes of all members. If the comparison is lost or lacks
+ * the hash of a node in `expected`, it is retried, preferably on another member. Both happen when a
+ * member restarts.
  */
 export async function compareMembers(
   members: {
@@ -59,7 +62,7 @@ export async function compareMembers(
   }
 }
 
-/** Returns null if the outcome is final. */
+/** Returns the reason for retrying a comparison, or null if its outcome is final. */
 function whyNotFinal(outcome: ComparisonOutcome, expected: ReadonlySet<number>): string | null {
   if (outcome.kind !== "finished") {
     return outcome.kind === "failed" ? outcome.why : null;
@@ -90,7 +93,10 @@ function chooseCoordinator(
   return best?.endpoint ?? null;
 }
 
-/** Every member is told of each result, so a comparison that any of them runs already is old. */
+/**
+ * Returns the ids of the running and the last comparison of every member. They all count as old,
+ * whichever member runs them, because each result is sent to every member.
+ */
 function idsIn(answers: readonly NodeAnswer[]): ReadonlySet<string> {
   return new Set(
     answers.flatMap((answer) => {
@@ -103,7 +109,7 @@ function idsIn(answers: readonly NodeAnswer[]): ReadonlySet<string> {
 async function compareAt(
   endpoint: AdminEndpoint,
   parts: {
-    /** What all members said just before. */
+    /** The status of all members just before this comparison starts. */
     readonly answers: readonly NodeAnswer[];
     readonly run: CheckRun;
     readonly report: ReportProgress;
@@ -127,7 +133,8 @@ async function compareAt(
       runningComparison: running,
       runningScrub: scrub,
     } = assignedOf(answer)?.integrity ?? {};
-    // While ours is running, the result of another user's comparison may be a less complete one.
+    // Accept a new result only once our own comparison has ended, because the result of another
+    // user's comparison may be less complete.
     if (last && isNewerThan(oldIds, last) && !running?.ids.includes(id)) {
       return { kind: "finished", comparison: last };
     }
@@ -136,7 +143,8 @@ async function compareAt(
       return { kind: "failed", why: `${endpoint.name} did not finish the comparison: ${why}` };
     }
     const isConfirming = running.round > 1;
-    // Another user's scrub comes first, and may take much longer than the patience.
+    // A running scrub of another user delays the comparison, possibly for much longer than the
+    // timeout, so its progress counts as progress too.
     const [phase, detail] =
       scrub && running.bytesHashed === 0
         ? [`waiting for another scrub of ${endpoint.name}`, percentOf(scrub)]

@@ -16,17 +16,23 @@ import {
 import { countOf } from "../status/integrity-view.ts";
 import { percentOf } from "../status/last-checks.ts";
 
-/** A member that restarts during every scrub must not keep the command running for ever. */
+/**
+ * The most scrubs that are started on one member. The limit keeps a member that restarts during
+ * every scrub from making the command run for ever.
+ */
 const STARTS_MAX = 4;
 
 export type ScrubOutcome =
-  /** The member has read all its data, and has repaired these values on the way. */
+  /** The member has read all its data, and has repaired `repairedValues` values while doing so. */
   | { readonly kind: "passed"; readonly bytesRead: number; readonly repairedValues: number }
-  /** `status` has the damage that remains. */
+  /** Some damage could not be repaired. `status` describes it. */
   | { readonly kind: "damaged"; readonly status: AssignedNodeStatus }
   | { readonly kind: "unchecked"; readonly why: string };
 
-/** `state` must change whenever the member makes progress. */
+/**
+ * A scrub without a result yet. `state` must change whenever the member makes progress, because an
+ * unchanged state leads to a timeout.
+ */
 interface Waiting {
   readonly kind: "waiting";
   readonly phase: string;
@@ -35,8 +41,8 @@ interface Waiting {
 }
 
 /**
- * Has one member read all its data, and follows it through restarts until there is a result.
- * `first` is the member's answer from before the check.
+ * Runs a scrub, in which one member reads and verifies all its data, and polls the member until
+ * there is a result, even across restarts. `first` is the member's status from before the check.
  */
 export async function scrubMember(
   first: NodeAnswer,

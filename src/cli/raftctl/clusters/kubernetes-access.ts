@@ -6,8 +6,8 @@ import type { Command } from "../shell/command-line.ts";
 import { KUBECTL_OPTIONS } from "../shell/options.ts";
 
 /**
- * How to reach Kubernetes, by the same options as kubectl. Without one it is what kubectl would
- * use.
+ * Returns the settings for connecting to Kubernetes, from the same options that kubectl has. For an
+ * option that is not given, kubectl's default applies.
  *
  * @throws ClusterConfigError if the options or the kubeconfig name no cluster.
  */

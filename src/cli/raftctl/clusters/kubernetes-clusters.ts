@@ -23,14 +23,17 @@ import { CliError } from "../shell/cli-error.ts";
 import { type Command, usage } from "../shell/command-line.ts";
 import { kubernetesAccess } from "./kubernetes-access.ts";
 
-/** Another program may write the resource at the same time. */
+/**
+ * A write is retried after a conflict, because another program may write the resource at the same
+ * time.
+ */
 const WRITE_ATTEMPTS_MAX = 5;
 
 /** The RaftClusters of one namespace of the Kubernetes cluster that kubectl uses. */
 export class KubernetesClusters {
   readonly #client: KubeClient;
   readonly #namespace: string;
-  /** For connections that the client does not make. */
+  /** The kubeconfig, for connections that bypass this class, such as port-forwards. */
   readonly config: KubeConfig;
 
   /** @throws CliError if the command and the kubeconfig name no Kubernetes cluster. */
@@ -57,8 +60,8 @@ export class KubernetesClusters {
   }
 
   /**
-   * Returns them as they are stored, without a check against the current CRD. Null: all of the
-   * namespace.
+   * Returns the RaftCluster with this name, or all RaftClusters of the namespace if `name` is null.
+   * They are returned as stored, without validation against the current CRD.
    *
    * @throws CliError if there is no such cluster; HostError if the API server cannot return it.
    */
@@ -78,10 +81,10 @@ export class KubernetesClusters {
   }
 
   /**
-   * Lets the deletion of the resource finish without an operator. Returns the finalizers of other
-   * programs, for which it still waits.
+   * Removes the operator's finalizer, so that the resource can be deleted without an operator.
+   * Returns the finalizers of other programs, which still block the deletion.
    *
-   * @throws HostError if the API server refuses it.
+   * @throws HostError if the API server refuses the change.
    */
   async removeFinalizer(
     { metadata }: KubeObject,
@@ -119,7 +122,10 @@ export class KubernetesClusters {
     return await this.#client.get({ kind: RAFT_USERS, ...key }, signal);
   }
 
-  /** @throws CliError if it does not exist, or if the user may not read it. */
+  /**
+   * Returns the decoded data of a Secret. @throws CliError if the Secret does not exist, or if the
+   * user may not read it.
+   */
   async readSecret(
     name: string,
     signal: AbortSignal,
@@ -149,8 +155,9 @@ export class KubernetesClusters {
   }
 
   /**
-   * Lets the deletions of the namespace's RaftUsers finish, and returns their names. None if their
-   * CRD is not installed, or if the user may not list them.
+   * Removes the operator's finalizer from the namespace's RaftUsers that are being deleted, and
+   * returns their names. The list is empty if the CRD is not installed, or if the user may not list
+   * RaftUsers.
    *
    * @throws HostError
    */
@@ -179,7 +186,10 @@ export class KubernetesClusters {
     return (await this.#client.list(RAFT_BACKUPS, { namespace: this.#namespace }, signal)).items;
   }
 
-  /** The events about an object; none if the user may not read them. */
+  /**
+   * Returns the Kubernetes events about an object, or an empty list if the user may not read
+   * events.
+   */
   async events(uid: string, signal: AbortSignal): Promise<readonly KubeObject[]> {
     const scope = { namespace: this.#namespace, fieldSelector: `regarding.uid=${uid}` };
     try {
@@ -192,7 +202,10 @@ export class KubernetesClusters {
     }
   }
 
-  /** Asks the operator for a new cluster from this survivor. @throws HostError */
+  /**
+   * Asks the operator to recover from a loss of quorum by starting a new cluster with the data of
+   * the pod `survivor`. @throws HostError
+   */
   async requestRecovery(
     { metadata: { name, uid } }: RaftCluster,
     survivor: string,
@@ -203,7 +216,11 @@ export class KubernetesClusters {
     await this.#client.mergePatch(ref, { metadata: { uid, annotations } }, signal);
   }
 
-  /** @throws CliError if there is no such cluster; HostError if the API server cannot return it. */
+  /**
+   * Returns the RaftCluster with this name, or the only one in the namespace if `name` is null.
+   *
+   * @throws CliError if there is no such cluster; HostError if the API server cannot return it.
+   */
   async read(name: string | null, signal: AbortSignal): Promise<RaftCluster> {
     const namespace = this.#namespace;
     const items = await this.find(name, signal);

@@ -34,7 +34,8 @@ export class KubernetesNodes {
   }
 
   /**
-   * The cluster with this name, or that of `--cluster`, or the only one of the namespace.
+   * Finds the cluster by `name`, or else by `--cluster`, or else takes the only cluster in the
+   * namespace.
    *
    * @throws CliError, HostError
    */
@@ -45,7 +46,10 @@ export class KubernetesNodes {
     return new KubernetesNodes(context, { clusters, resource });
   }
 
-  /** The client ports of the members, those that are ready first. */
+  /**
+   * Opens port-forwards to the client ports of the ready members, or of all members if none is
+   * ready.
+   */
   async clients(): Promise<{
     readonly endpoints: readonly string[];
     readonly security: ChannelSecurity | null;
@@ -64,7 +68,8 @@ export class KubernetesNodes {
       endpoints: await Promise.all(
         names.map((pod) => this.#forward({ podName: pod, port: CLIENT_PORT }, failed)),
       ),
-      // Plaintext needs no right to read the Secret, and leaves this machine only inside of TLS.
+      // Use TLS only if the cluster requires it. Plaintext needs no permission to read the Secret,
+      // and the port-forward itself is encrypted.
       security: tls?.policy?.client === "Require" ? await this.#security() : null,
     };
   }
@@ -84,7 +89,10 @@ export class KubernetesNodes {
     }
   }
 
-  /** The admin ports of all recorded members, and of those that an abandoned cluster has left. */
+  /**
+   * Opens port-forwards to the admin ports of all members in the status, and of the nodes that
+   * remain from a cluster that was abandoned in a recovery.
+   */
   async admins(): Promise<readonly AdminEndpoint[]> {
     const { members = [], abandoned, tls } = this.resource.status ?? {};
     const { name } = this.resource.metadata;

@@ -32,27 +32,36 @@ export interface LocalCluster {
   readonly folder: string;
   readonly state: LocalState;
   readonly resource: RaftCluster;
-  /** The pid of the program that runs it; null if there is none. */
+  /**
+   * The pid of the `raftctl local up` process that supervises the cluster, or null if there is
+   * none.
+   */
   readonly runBy: number | null;
   /** Node processes that still run although the program that ran the cluster was killed. */
   readonly unsupervisedPids: readonly number[];
-  /** Null if its members are reached in plaintext. */
+  /** The TLS settings, or null if the members are reached in plaintext. */
   readonly tls: LocalTls | null;
 }
 
 export interface AdminEndpoint {
   readonly name: string;
   readonly address: string;
-  /** The address by which members know it; null if unknown. */
+  /** The address by which the other members know this node, or null if it is unknown. */
   readonly peerAddress: string | null;
   readonly token: string;
-  /** Default: plaintext. */
+  /** The TLS settings. Without them, the connection uses plaintext. */
   readonly security?: ChannelSecurity | null;
-  /** For a node that is reached through something else: why that failed; null if it did not. */
+  /**
+   * For a node that is reached through a port-forward: returns why the forwarding failed, or null
+   * if it did not fail.
+   */
   readonly whyAway?: () => string | null;
   /** Absent if the node belongs to no local cluster. */
   readonly local?: {
-    /** Null if its process is running, or if no program runs the cluster. */
+    /**
+     * Why the node's process failed. Null if the process is running, or if no program supervises
+     * the cluster.
+     */
     readonly failure: PodFailure | null;
     readonly dataFolder: string;
     readonly metricsUrl: string;
@@ -77,7 +86,9 @@ export function namespaceOf(command: Command): string {
   return namespace;
 }
 
-/** The name becomes part of a path, so it must be valid. @throws CliError */
+/**
+ * Checks the name of a cluster or namespace, which becomes part of a file path. @throws CliError
+ */
 export function requireName(what: string, name: string): void {
   if (!/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(name)) {
     throw usage(
@@ -86,7 +97,7 @@ export function requireName(what: string, name: string): void {
   }
 }
 
-/** All clusters of a namespace that have a resource. */
+/** Lists the local clusters of a namespace, without deleted clusters whose data was kept. */
 export async function listClusters(
   root: string,
   namespace: string,
@@ -122,7 +133,7 @@ export async function listKept(root: string, namespace: string): Promise<readonl
   return names.filter((_name, at) => kept[at] === true);
 }
 
-/** True if only the cluster's data is left. */
+/** Returns true if the cluster was deleted but its volumes were kept. */
 export async function isKept(root: string, key: ClusterKey): Promise<boolean> {
   const folder = clusterFolder(root, key);
   return (await new LocalStore({ folder }).read()).resource === null && hasVolumes(folder, key);
@@ -146,7 +157,7 @@ export function chooseCluster(
   return choose(context, name, "name one of them");
 }
 
-/** True if any of its processes runs. */
+/** Returns true if the cluster's supervisor or any of its nodes is running. */
 export function isUp({ runBy, unsupervisedPids }: LocalCluster): boolean {
   return runBy !== null || unsupervisedPids.length > 0;
 }
@@ -187,7 +198,7 @@ async function choose(
   return only;
 }
 
-/** What to do for a command that needs a cluster; nothing for one that ends a cluster. */
+/** Returns the advice that ends the message "no local cluster", which depends on the command. */
 function noneAdvice(context: ChoiceContext): string {
   const { name, spec } = context.command;
   if (name === "local stop") {
@@ -205,7 +216,10 @@ function noneAdvice(context: ChoiceContext): string {
   return `: start one with ${hintLine(context, "local up")}${elsewhere}`;
 }
 
-/** The variables of etcdctl and raftctl for the cluster, as a command for a shell. */
+/**
+ * Returns a shell command that exports the variables with which etcdctl and raftctl connect to the
+ * cluster.
+ */
 export function exportLine(cluster: LocalCluster): string {
   const variables = Object.entries(clientFiles(cluster)).map(
     ([name, path]) => ` ETCDCTL_${name.toUpperCase()}=${quoteWord(path)}`,
@@ -226,7 +240,10 @@ export function endpointsLine(cluster: LocalCluster): string {
   return `clients of raft.v1.Client connect to ${place}${how}`;
 }
 
-/** What clients need for TLS: the options of etcdctl with their files. */
+/**
+ * Returns the files that clients need for TLS, by the name of the etcdctl option that takes each
+ * file.
+ */
 export function clientFiles({ tls }: LocalCluster): Readonly<Record<string, string>> {
   if (tls === null || tls.client === null) {
     return {};

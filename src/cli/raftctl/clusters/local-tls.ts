@@ -6,11 +6,11 @@ import {
 import type { LocalState } from "../../../operator/local-host/local-store.ts";
 import { secureContextOf } from "../../../tls/secure-socket.ts";
 
-/** How the members of a local cluster are reached. */
+/** The TLS settings for connecting to the members of a local cluster. */
 export interface LocalTls {
-  /** For the client ports; null is plaintext. */
+  /** The settings for the client ports. Null means plaintext. */
   readonly client: ChannelSecurity | null;
-  /** For the admin ports; null is plaintext. */
+  /** The settings for the admin ports. Null means plaintext. */
   readonly admin: ChannelSecurity | null;
   /** The folder with ca.crt, tls.crt and tls.key. */
   readonly folder: string;
@@ -19,8 +19,9 @@ export interface LocalTls {
 }
 
 /**
- * Follows the last policy that the nodes got, not the spec: they may still be changing to it. Null
- * while connections use plaintext, and until every node has a certificate.
+ * Reads the TLS settings of a local cluster. They follow the last policy that the nodes received,
+ * because the nodes may not match the spec yet. Returns null while connections use plaintext, and
+ * until every node has a certificate.
  */
 export async function readLocalTls(
   folder: string,

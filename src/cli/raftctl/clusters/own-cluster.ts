@@ -6,7 +6,10 @@ import type { OwnNode } from "../shell/own-node.ts";
 
 type Access = Pick<AdminEndpoint, "token" | "security">;
 
-/** The admin ports of all members that this one knows; its own if it knows none, or is away. */
+/**
+ * Asks the node in whose pod raftctl runs for the admin endpoints of all members. Returns only that
+ * node's own endpoint if it knows no members or does not respond.
+ */
 export async function adminsOfCluster(
   { adminAddress }: OwnNode,
   access: Access,

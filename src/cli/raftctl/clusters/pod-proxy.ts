@@ -58,7 +58,10 @@ export class PodProxy {
     }
   }
 
-  /** The API server answers for a pod that it cannot ask, with an object of its own. */
+  /**
+   * Throws if the response is not from the pod: when the API server cannot reach a pod, it responds
+   * itself with a `Status` object.
+   */
   #requireAnswerOfPod(podName: string, { status, text }: PodResponse): void {
     const failure = status < 400 || !text.startsWith("{") ? null : statusObject(text);
     if (failure === null) {
@@ -77,7 +80,7 @@ export class PodProxy {
   }
 }
 
-/** The message if the text is a `Status` of Kubernetes, else null. */
+/** Returns the message of a Kubernetes `Status` object, or null if the text is anything else. */
 function statusObject(text: string): string | null {
   try {
     const body: unknown = JSON.parse(text);

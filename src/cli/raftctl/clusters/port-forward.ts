@@ -10,9 +10,9 @@ export interface ForwardTarget {
 }
 
 /**
- * Listens on a free port of loopback, and connects each connection to the pod through the API
- * server, with the user's own permissions. Nothing is sent before somebody connects. It ends with
- * the process, and keeps none alive.
+ * Listens on a free loopback port, and forwards each connection to the pod through the API server,
+ * with the user's own permissions. Nothing is sent before a client connects. The listener stays
+ * open until the process exits, but does not keep the process alive.
  *
  * @param failed gets a sentence for each connection that fails.
  * @returns `host:port`.
@@ -46,7 +46,7 @@ async function connect(
     failed,
   }: { readonly forward: PortForward; readonly failed: (sentence: string) => void },
 ): Promise<void> {
-  // A reset is followed by "close", which ends the other half.
+  // Socket errors can be ignored: a "close" event follows, which ends the WebSocket too.
   socket.on("error", () => undefined);
   const problems = new Writable({
     write: (chunk: Buffer, _encoding, done) => {

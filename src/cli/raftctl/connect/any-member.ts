@@ -7,16 +7,23 @@ import type { PinnedConnection } from "./pinned-connection.ts";
 import { pause } from "../shell/pause.ts";
 
 /**
- * The pauses before the second and the third round. A member usually repairs a damaged value within
- * a second, and a Service's address may lead to another member next time.
+ * The pauses before the second and the third round of attempts. Retrying is worthwhile because a
+ * member usually repairs a damaged value within a second, and a Service's address may lead to
+ * another member next time.
  */
 const ROUND_PAUSES_MS = [1000, 3000];
-/** A member that is busy with a large snapshot may answer keepalive pings late. */
+/**
+ * How long a member may be silent during a long read. The limit is generous because a member that
+ * is busy with a large snapshot may answer keepalive pings late.
+ */
 const SILENCE_MAX_MS = 40_000;
 /** Each member gets at least this long to become ready for the read, even after slow ones. */
 const PREPARE_MIN_MS = 1000;
 
-/** Every member would refuse the request in the same way, so asking another one is pointless. */
+/**
+ * The gRPC status codes that every member would return for the same request, so that trying another
+ * member is pointless.
+ */
 const SAME_EVERYWHERE: ReadonlySet<number> = new Set([
   RPC_CODE.INVALID_ARGUMENT,
   RPC_CODE.NOT_FOUND,
@@ -31,16 +38,22 @@ export class UnusableDataError extends CliError {}
 /** A read that needs a single member from its beginning to its end, such as a backup. */
 export interface LongRead<Prepared, Result> {
   readonly options: KvClientOptions;
-  /** Prints why a member was given up, before the next attempt begins. */
+  /** Prints why the attempt on one member failed, before the next attempt begins. */
   readonly note: (sentence: string) => void;
-  /** The pauses between rounds. A caller that retries by itself passes none. */
+  /**
+   * The pauses between the rounds in which the members are tried. A caller that retries by itself
+   * passes an empty list.
+   */
   readonly roundPausesMs?: readonly number[];
   /** Checks that the member can serve the read. A member that fails here gets no second round. */
   readonly prepare: (
     member: PinnedConnection,
     limit: { readonly timeoutMs: number },
   ) => Promise<Prepared>;
-  /** It may be called again for another member, so it must leave nothing behind if it fails. */
+  /**
+   * Does the read. It may be called again for another member, so it must leave nothing behind if it
+   * fails.
+   */
   readonly read: (prepared: Prepared) => Promise<Result>;
 }
 
@@ -108,7 +121,8 @@ async function attemptAt<Prepared, Result>(
   { endpoint, deadline }: { readonly endpoint: string; readonly deadline: number },
   { options, prepare, read }: LongRead<Prepared, Result>,
 ): Promise<Attempt<Result>> {
-  // Calls that outlive a failed attempt would keep the member reading, and this process alive.
+  // Cancel all calls when the attempt ends. Otherwise they would keep the member reading, and this
+  // process alive.
   const ended = new AbortController();
   const client = new KvClient({
     ...options,

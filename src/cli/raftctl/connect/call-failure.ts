@@ -6,8 +6,8 @@ import { EXIT_CODE } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 
 /**
- * After these codes a write may have taken effect. A connection that breaks after the request also
- * reports UNAVAILABLE.
+ * The gRPC status codes after which a write may or may not have taken effect. UNAVAILABLE is
+ * included because it is also reported when the connection breaks after the request was sent.
  */
 const UNKNOWN_OUTCOME: ReadonlySet<number> = new Set([
   RPC_CODE.UNAVAILABLE,
@@ -17,17 +17,23 @@ const UNKNOWN_OUTCOME: ReadonlySet<number> = new Set([
   RPC_CODE.INTERNAL,
 ]);
 
-/** True if it is safe to ask another member. */
+/** Returns true if it is safe to retry the failed call on another member. */
 export function mayAskAnother(method: { readonly writes: boolean }, error: CallError): boolean {
   return error.code === RPC_CODE.UNAVAILABLE && (!method.writes || isNotDone(error));
 }
 
-/** Only the member itself can report this; a broken connection tells nothing. */
+/**
+ * Returns true if the member reported in a trailer that the request had no effect. A broken
+ * connection gives no such guarantee.
+ */
 function isNotDone({ metadata }: CallError): boolean {
   return metadata.get(NOT_DONE_TRAILER).length > 0;
 }
 
-/** Members with another state machine do not serve the etcd API. */
+/**
+ * Returns true if the error means that the member runs a custom state machine, and therefore does
+ * not serve the etcd API.
+ */
 export function isOtherMachine(error: unknown): boolean {
   return isCallError(error) && error.code === RPC_CODE.UNIMPLEMENTED;
 }

@@ -10,11 +10,17 @@ import { isCallError } from "../../../grpc/unary-client.ts";
 import { onAbort } from "../../../utils/on-abort.ts";
 import { WakeUp } from "../../../utils/wake-up.ts";
 
-/** Received changes that wait. Beyond this, the member keeps them in its history. */
+/**
+ * The most bytes of received changes that are queued. Beyond this, the stream is paused, and the
+ * member keeps further changes in its history.
+ */
 const WAITING_BYTES_MAX = 16 * 1024 * 1024;
-/** A deletion of about half a million keys. After a larger one, a snapshot is cheaper. */
+/**
+ * The largest revision that is archived as changes, which corresponds to deleting about half a
+ * million keys. For a larger revision, a new snapshot is cheaper.
+ */
 const REVISION_BYTES_MAX = 128 * 1024 * 1024;
-/** The memory of a change, besides its key and value. */
+/** The estimated memory that one change takes in addition to its key and value. */
 const CHANGE_BYTES = 200;
 
 interface Received {
@@ -23,7 +29,7 @@ interface Received {
   bytes: number;
 }
 
-/** A watch of all keys that gives whole revisions. */
+/** Watches all keys over gRPC, and returns the changes one complete revision at a time. */
 export class GrpcChangeWatch implements ChangeWatch {
   readonly #call: ClientDuplexStream<
     etcdserverpb.WatchRequest.$Properties,
@@ -32,11 +38,11 @@ export class GrpcChangeWatch implements ChangeWatch {
   readonly #endpoint: string;
   readonly #listening: Disposable;
   readonly #woken = new WakeUp();
-  /** The next one is the last. */
+  /** The revisions that `next` returns first, in reverse order so that it can use `pop`. */
   #taken: Received[] = [];
   #waiting: Received[] = [];
   #waitingBytes = 0;
-  /** More of it may follow. */
+  /** The revision that is being received. More of its changes may follow in the next response. */
   #partial: Received | null = null;
   #end: WatchStep | SourceError | null = null;
 
@@ -46,7 +52,7 @@ export class GrpcChangeWatch implements ChangeWatch {
   ) {
     this.#endpoint = connection.endpoint;
     const metadata = connection.metadata.clone();
-    // A member that is cut off from the others ends the watch.
+    // With this header, a member that has no leader ends the watch instead of staying silent.
     metadata.set("hasleader", "true");
     this.#call = connection.client.makeBidiStreamRequest(
       "/etcdserverpb.Watch/Watch",

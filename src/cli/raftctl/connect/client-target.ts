@@ -25,11 +25,18 @@ const CONNECT_UNSUPERVISED_MS = 1000;
 /** The members that a command for the client port is sent to. */
 export interface ClientTarget {
   readonly options: KvClientOptions;
-  /** Null unless it is a local cluster that was found by its name. */
+  /**
+   * The local cluster that is meant. Null if the cluster is in Kubernetes or was given by its
+   * endpoints.
+   */
   readonly cluster: LocalCluster | null;
 }
 
-/** @throws CliError if it is not clear which cluster is meant, or if it is not running. */
+/**
+ * Decides which members a command connects to, and with which credentials.
+ *
+ * @throws CliError if it is not clear which cluster is meant, or if it is not running.
+ */
 export async function clientTarget(context: CommandContext): Promise<ClientTarget> {
   const { command, signal } = context;
   const timeoutMs = timeoutSeconds(command) * 1000;
@@ -56,15 +63,16 @@ export async function clientTarget(context: CommandContext): Promise<ClientTarge
   const security = localSecurity(context, cluster.tls?.client);
   const access = await ownerAccess(context, async () => readToken(cluster.folder));
   const options = { endpoints, timeoutMs, signal, security, ...access };
-  // Nodes may outlive the program that ran them. One that has ended is not restarted, so there is
-  // nothing to wait for.
+  // Nodes may outlive their supervisor. Without a supervisor, a node that has exited is not
+  // restarted, so a short connection timeout is enough.
   const unsupervised = { connectMaxMs: CONNECT_UNSUPERVISED_MS, hint: stopped };
   return { options: cluster.runBy === null ? { ...options, ...unsupervised } : options, cluster };
 }
 
 /**
- * For a cluster of the user's own: its token permits everything, unless options name a user of it.
- * The variables may be for another cluster.
+ * Returns the credentials for a cluster that the user owns: the user given with `--login`, or else
+ * the admin token, which permits everything. `$ETCDCTL_USER` is ignored, because it may be meant
+ * for another cluster.
  */
 async function ownerAccess(
   { command, environment }: Pick<CommandContext, "command" | "environment">,
@@ -74,7 +82,10 @@ async function ownerAccess(
   return login === null ? { token: (await findToken()) ?? undefined } : { login };
 }
 
-/** The operator mounts the token for its backups. It may not exist yet. */
+/**
+ * Reads an admin token, such as the one that the operator mounts into backup pods. Returns
+ * undefined if the file is empty or does not exist yet.
+ */
 export async function readTokenFile(path: string): Promise<string | undefined> {
   try {
     return (await readFile(path, "utf8")).trim() || undefined;
@@ -94,7 +105,7 @@ async function kubernetesOptions(
   context: CommandContext,
   timeoutMs: number,
 ): Promise<KvClientOptions> {
-  // Takes half a second to load, which other commands should not pay for.
+  // The Kubernetes client is imported lazily, because it takes half a second to load.
   const { KubernetesNodes } = await import("../clusters/kubernetes-nodes.ts");
   const nodes = await KubernetesNodes.find(context);
   const { name } = nodes.resource.metadata;
@@ -113,8 +124,9 @@ async function kubernetesOptions(
 }
 
 /**
- * The endpoints of `--endpoint`, or those of ETCDCTL_ENDPOINTS if there is no local cluster, or in
- * a member's pod that member. Null for a local cluster.
+ * Returns the endpoints of `--endpoint`, or those of ETCDCTL_ENDPOINTS if there is no local
+ * cluster. Inside a member's pod, the default is that member. Returns null if a local cluster is to
+ * be used.
  */
 async function givenEndpoints(context: CommandContext): Promise<GivenEndpoints | null> {
   const { command, environment } = context;
@@ -167,8 +179,9 @@ async function endpointsOf(
 }
 
 /**
- * The token of a local cluster, of the one to back up, or of the member in whose pod this runs. No
- * other server may see it.
+ * Returns the admin token for these endpoints: the token of the local cluster that they belong to,
+ * the token in `$RAFT_ADMIN_TOKEN_FILE` (set in backup pods), or that of the member in whose pod
+ * raftctl runs. A token must never be sent to any other server.
  */
 async function ownToken(
   { environment, ownNode = null }: Pick<CommandContext, "environment" | "ownNode">,

@@ -6,14 +6,17 @@ import { opensslReason } from "../../../tls/openssl-reason.ts";
 import { errorCode } from "../../../utils/thrown.ts";
 
 const TRY_MAX_MS = 1000;
-/** How each HTTP/2 connection begins, with empty settings. The server answers with its own. */
+/**
+ * The HTTP/2 connection preface, with an empty SETTINGS frame. A server responds with its own
+ * settings.
+ */
 const GREETING = Buffer.concat([
   Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"),
   Buffer.from([0, 0, 0, 4, 0, 0, 0, 0, 0]),
 ]);
 
 export interface ConnectionProblem {
-  /** Without the address. */
+  /** Why the connection failed. The text does not include the address. */
   readonly reason: string;
   /** True if something listens at the address. */
   readonly isReachable: boolean;
@@ -62,7 +65,8 @@ const WHY_CLOSED: Readonly<Record<Phase, string>> = {
   connecting: "connection closed",
   plaintext: "it closes the connection, as if it required TLS: give its CA with --cacert",
   handshake: "it closes the connection, as if it did not use TLS",
-  // With TLS 1.3, a client has finished its handshake before the server judges its certificate.
+  // With TLS 1.3, the client finishes its handshake before the server verifies the client's
+  // certificate, so a rejection looks like a closed connection.
   encrypted:
     "it closes the connection, as if it required a client certificate: give one with --cert and --key",
 };

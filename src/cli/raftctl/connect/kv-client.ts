@@ -25,34 +25,43 @@ export interface KeyValueRow {
 }
 
 export interface KvClientOptions {
-  /** They are tried in order. If one reports that it has done nothing, the next one is asked. */
+  /**
+   * The endpoints are tried in order. If a member reports that it did not execute the request, the
+   * next endpoint is tried.
+   */
   readonly endpoints: readonly string[];
   readonly timeoutMs: number;
   /** Cancels the current call; the outcome of a write is unknown then. */
   readonly signal: AbortSignal;
   /** Maximum time for connecting to one endpoint, if that is less than its share of `timeoutMs`. */
   readonly connectMaxMs?: number;
-  /** How long a member may be silent during a request: its machine may be gone. */
+  /** How long a member may be silent during a request before its machine is assumed to be gone. */
   readonly silenceMaxMs?: number;
   /** What the user can do if no endpoint can be reached. */
   readonly hint?: string;
   /**
-   * The cluster's token, which the admin port needs. The client port permits everything with it,
-   * and its snapshots then do not wait for other readers.
+   * The cluster's admin token, which the admin port requires. On the client port, the token permits
+   * everything, and snapshots requested with it do not wait for other readers.
    */
   readonly token?: string | undefined;
   /** The user to log in as, in place of the token. */
   readonly login?: Login | null;
-  /** Default: plaintext. */
+  /** The TLS settings. Without them, connections use plaintext. */
   readonly security?: ChannelSecurity | null;
 }
 
 /** The least time that each of several endpoints gets to accept a connection. */
 const CONNECT_SHARE_MIN_MS = 500;
-/** A node whose volume is nearly full still accepts a few puts of less than 256 bytes. */
+/**
+ * The size of the value in a trial put. It must not be tiny, because a node whose volume is nearly
+ * full still accepts a few puts of less than 256 bytes.
+ */
 const ORDINARY_BYTES = 1024;
 const ANSWER_BYTES_MAX = 256 * 1024 * 1024;
-/** The keepalive pings are half as far apart; etcd accepts one every 5 seconds. */
+/**
+ * The default time after which a silent member counts as gone. Keepalive pings are sent at half
+ * this interval, since etcd accepts at most one every 5 seconds.
+ */
 const SILENCE_MAX_MS = 10_000;
 
 /** The methods that change data. They are never retried if their response is lost. */
@@ -65,7 +74,7 @@ const WRITES: ReadonlySet<unknown> = new Set([PUT, DELETE, TXN, COMPACT]);
  */
 export class KvClient {
   readonly #options: KvClientOptions;
-  /** Null until the first request. */
+  /** The credentials that are sent with each request. Null until the first request. */
   #metadata: Metadata | null = null;
 
   constructor(options: KvClientOptions) {
@@ -92,7 +101,7 @@ export class KvClient {
     return answer.kvs.map(toRow);
   }
 
-  /** A read with all that the API offers. @throws CliError */
+  /** Sends a Range request with any options of the etcd API. @throws CliError */
   async range(request: etcdserverpb.IRangeRequest): Promise<etcdserverpb.RangeResponse> {
     return await this.#call(RANGE, request);
   }
@@ -111,8 +120,9 @@ export class KvClient {
   }
 
   /**
-   * Succeeds if a put of ordinary size would, without changing data or revision: the put is for a
-   * key that does not exist, on the condition that it does. @throws CliError
+   * Tests whether a put of ordinary size would succeed, without changing data or revision. `key`
+   * must not exist: the put is sent in a transaction whose condition is that it does. @throws
+   * CliError
    */
   async tryPut(key: Uint8Array): Promise<void> {
     const { CompareTarget, CompareResult } = etcdserverpb.Compare;
@@ -124,7 +134,10 @@ export class KvClient {
     });
   }
 
-  /** False if the cluster runs another state machine. @throws CliError */
+  /**
+   * Returns true if the cluster is a key-value store, and false if it runs a custom state machine.
+   * @throws CliError
+   */
   async hasKeys(): Promise<boolean> {
     try {
       await this.#call(RANGE, { key: Uint8Array.of(0), countOnly: true, serializable: true });
@@ -156,7 +169,7 @@ export class KvClient {
       .map(({ memberID }) => memberID ?? 0);
   }
 
-  /** Connects to the first member that is there, and logs in. @throws CliError */
+  /** Connects to the first member that accepts a connection, and logs in. @throws CliError */
   async open(): Promise<PinnedConnection> {
     const { endpoints, timeoutMs } = this.#options;
     const deadline = Date.now() + timeoutMs;
@@ -238,8 +251,8 @@ export class KvClient {
   }
 
   /**
-   * What shows on whose behalf requests are sent. Logs in once, since commands are short. Like
-   * clients of etcd, it goes on without a token where nobody needs to be a user.
+   * Returns the gRPC metadata with the credentials for requests. It logs in only once, since
+   * commands are short. Like etcd's clients, it continues without a token if authentication is off.
    */
   async #logIn(client: Client, deadline: number): Promise<Metadata> {
     const { signal, token, login } = this.#options;
@@ -260,7 +273,7 @@ export class KvClient {
     return this.#metadata;
   }
 
-  /** Null if no endpoint accepts a connection. */
+  /** Connects to the first endpoint that accepts a connection. Returns null if none does. */
   async #connect(
     endpoints: readonly string[],
     deadline: number,
@@ -285,8 +298,9 @@ export class KvClient {
   }
 
   /**
-   * The error for a cluster of which no endpoint accepts a connection. A server that refuses the
-   * connection says more about the cause than all that are away.
+   * Returns the error for the case that no endpoint accepts a connection. If a server is reachable
+   * but rejects the connection, its reason is reported, because that says more than the unreachable
+   * endpoints do.
    */
   async unreachable(): Promise<CliError> {
     const { endpoints, hint = "is the cluster running?", security = null } = this.#options;

@@ -8,8 +8,9 @@ export interface Login {
 }
 
 /**
- * The user that the options name, else the one of etcdctl's variables. As in etcdctl, the password
- * follows the name after a colon, or is given apart.
+ * Returns the user and password from `--login`, or else from etcdctl's environment variables, or
+ * null if there is no user. As in etcdctl, the password follows the name after a colon, or is given
+ * separately.
  *
  * @throws CliError if there is a name without a password, or the reverse.
  */

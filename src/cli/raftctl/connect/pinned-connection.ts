@@ -6,13 +6,16 @@ import { callFailed } from "./call-failure.ts";
 interface Parts {
   readonly client: Client;
   readonly endpoint: string;
-  /** Shows on whose behalf the calls are made. */
+  /** The credentials that are sent with each call. */
   readonly metadata: Metadata;
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
 }
 
-/** A connection of its own to one member, for an operation of many calls. None is repeated. */
+/**
+ * A dedicated connection to one member, for an operation that consists of many calls. No call is
+ * retried.
+ */
 export class PinnedConnection implements Disposable {
   readonly client: Client;
   readonly endpoint: string;
@@ -26,7 +29,7 @@ export class PinnedConnection implements Disposable {
     this.#parts = parts;
   }
 
-  /** @throws CliError; the reason of the signal's abort. */
+  /** Makes a unary call. @throws CliError, or the signal's reason if it is aborted. */
   async call<Request, Response>(
     method: ClientMethod<Request, Response>,
     request: Request,
@@ -41,7 +44,7 @@ export class PinnedConnection implements Disposable {
     }
   }
 
-  /** The same, for the metadata after the response. @throws as `call` */
+  /** Makes a unary call and returns the trailers of the response. @throws as `call` */
   async trailersOf<Request>(
     method: ClientMethod<Request, unknown>,
     request: Request,
@@ -57,7 +60,7 @@ export class PinnedConnection implements Disposable {
         request,
         metadata,
         { deadline: Date.now() + timeoutMs },
-        // A failure comes before the status.
+        // gRPC reports a failure before the "status" event, so the rejection wins.
         (error) => error !== null && reject(this.#failure(method, error)),
       );
       const listening = onAbort(signal, () => running.cancel());
@@ -68,7 +71,10 @@ export class PinnedConnection implements Disposable {
     });
   }
 
-  /** Has no deadline: it is enough that the member is there. @throws as `call` */
+  /**
+   * Makes a server-streaming call. It has no deadline, and continues as long as the member stays
+   * connected. @throws as `call`
+   */
   async *stream<Request, Response>(
     method: ClientMethod<Request, Response>,
     request: Request,

@@ -13,7 +13,7 @@ import type { CommandContext } from "../shell/context.ts";
 
 type TlsContext = Pick<CommandContext, "command" | "environment">;
 
-/** How etcdctl's variables are called. */
+/** The environment variables of etcdctl that correspond to the TLS options. */
 const VARIABLES = {
   cacert: "ETCDCTL_CACERT",
   cert: "ETCDCTL_CERT",
@@ -21,9 +21,9 @@ const VARIABLES = {
 } as const;
 
 /**
- * How to connect to the client port. The options come first, then http:// for plaintext. Without
- * either, `local` is used, which a local cluster has, and inside of a pod the certificate of its
- * node.
+ * Returns the TLS settings for the client port, or null for plaintext. The TLS options take
+ * precedence, and then `http://` in an endpoint selects plaintext. Without either, the settings in
+ * `local` (those of a local cluster) are used, or inside a pod the certificate of its node.
  *
  * @throws CliError, CertificateError
  */
@@ -45,14 +45,17 @@ export function clientSecurity(
     : own;
 }
 
-/** The same for the admin port, which knows no URLs. @throws CliError, CertificateError */
+/**
+ * Returns the TLS settings for the admin port: from the options, or else from the certificate of
+ * the node in this pod. Null means plaintext. @throws CliError, CertificateError
+ */
 export function adminSecurity(context: TlsContext): ChannelSecurity | null {
   return givenSecurity(context) ?? ownSecurity(context);
 }
 
 /**
- * For a local cluster, whose own certificate is used unless options say otherwise. The variables
- * may be for another cluster.
+ * Returns the TLS settings for a local cluster: its own certificate, unless options say otherwise.
+ * etcdctl's environment variables are ignored, because they may be meant for another cluster.
  *
  * @throws CliError, CertificateError
  */
@@ -84,11 +87,15 @@ function givenSecurity({ command, environment }: TlsContext): ChannelSecurity | 
   return { secureContext: createClientContext(files), isVerified };
 }
 
-/** Null outside of a pod, or if its node has no certificate. */
+/**
+ * Returns TLS settings with the certificate of the node in whose pod raftctl runs. Returns null
+ * outside a pod, or if the node has no certificate.
+ */
 function ownSecurity({ environment }: TlsContext): ChannelSecurity | null {
   const folder = environment["RAFT_TLS_DIR"] ?? "";
   const credentials = folder === "" ? null : named(`${folder}:`, () => readCredentials(folder));
-  // Any member will do: they share the certificate, and commands in a pod name it as localhost.
+  // Expect the names in our own certificate instead of the endpoint's host. All members share that
+  // certificate, and commands in a pod connect to localhost.
   return credentials === null
     ? null
     : { secureContext: secureContextOf(credentials), hosts: credentials.names };

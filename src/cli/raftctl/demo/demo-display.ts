@@ -21,7 +21,7 @@ export interface DemoFigures {
 export interface DemoPicture {
   readonly seconds: number;
   readonly steps: readonly DemoStep[];
-  /** Null before there is a cluster. */
+  /** The state of the members, or null before the cluster exists. */
   readonly view: ClusterView | null;
   readonly notes: ReadonlyMap<string, string>;
   readonly figures: DemoFigures;
@@ -30,9 +30,9 @@ export interface DemoPicture {
 export interface DemoDisplay extends Disposable {
   /** Shows the current state. */
   show(picture: DemoPicture): void;
-  /** A step has begun or ended. */
+  /** Reports that a step has begun or ended. */
   step(step: DemoStep): void;
-  /** Something happened that is worth a line. */
+  /** Adds a line about an event to the demo's log. */
   event(text: string): void;
 }
 
@@ -43,10 +43,10 @@ const MARKS: Readonly<Record<DemoStep["state"], string>> = {
   failed: "[!]",
 };
 const LOG_LINES_MAX = 50;
-/** Often enough for a log that is read later. */
+/** The interval at which the write statistics are printed when the output is not a terminal. */
 const FIGURES_EVERY_S = 5;
 
-/** The whole screen, with as many log lines as fit. */
+/** Returns the lines of the demo's whole screen, with as many log lines as fit. */
 export function drawDemo(
   picture: DemoPicture,
   log: readonly string[],
@@ -93,7 +93,7 @@ export class LiveDemoDisplay implements DemoDisplay {
   }
 
   step(): void {
-    // The next redraw shows it.
+    // Nothing to do: the next redraw shows the step.
   }
 
   event(text: string): void {

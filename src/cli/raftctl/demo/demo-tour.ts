@@ -29,10 +29,12 @@ export const DEMO_KEY = { namespace: "default", name: "demo" } as const;
 export interface DemoResult {
   readonly seconds: number;
   readonly acknowledged: number;
-  /** Null before all writes were read back. */
+  /**
+   * The number of acknowledged writes that are missing. Null until all writes have been read back.
+   */
   readonly lost: number | null;
   readonly longestGapMs: number;
-  /** Unacknowledged writes that were repeated. */
+  /** The number of writes that were retried because they were not acknowledged. */
   readonly repeated: number;
   readonly steps: readonly DemoStep[];
 }
@@ -57,20 +59,31 @@ const STEPS = {
 type StepName = keyof typeof STEPS;
 
 const WRITERS = 4;
-/** Writers without a pause would take CPU from the nodes, which then start and elect slowly. */
+/**
+ * The shortest pause between two writes of a writer. Without it, the writers would take CPU from
+ * the nodes, which would then start and elect a leader slowly.
+ */
 const WRITE_PAUSE_MS = 40;
-/** Enough to show that writes continue. */
+/** The number of acknowledged writes that a step waits for, to show that writes continue. */
 const WRITES_SEEN = 100;
-/** Far more than a busy machine needs; a node that cannot start is noticed before. */
+/**
+ * The timeout of a step. It is far more than a busy machine needs, since a node that cannot start
+ * is detected earlier by its restarts.
+ */
 const STEP_MAX_MS = 300_000;
-/** After this many failed starts, a process will not succeed. */
+/**
+ * The demo fails once a node has been restarted this often, because it is unlikely ever to start.
+ */
 const RESTARTS_MAX = 4;
 /** Interval between status requests to all nodes. */
 const LOOK_EVERY_MS = 300;
 const ASK_MAX_MS = 1000;
 const READ_MAX_MS = 20_000;
 
-/** The steps of the demo, on a cluster that is run elsewhere. The display shows what happens. */
+/**
+ * Runs the steps of `raftctl demo` and shows them on the display. The caller runs the cluster's
+ * operator.
+ */
 export class DemoTour {
   readonly #root: string;
   readonly #signal: AbortSignal;
@@ -109,7 +122,7 @@ export class DemoTour {
     }
   }
 
-  /** The node processes at the last look. */
+  /** The node processes as of the last poll. */
   get processes(): readonly ProcessIdentity[] {
     return (this.#cluster?.state.pods ?? []).flatMap(({ process }) =>
       process === null ? [] : [process],
@@ -122,7 +135,7 @@ export class DemoTour {
   }
 
   /**
-   * Runs all steps up to the deletion, which is carried out by the program that runs the cluster.
+   * Runs all steps and finally requests the cluster's deletion, which the operator carries out.
    *
    * @throws CliError if a step takes too long or an acknowledged write is lost.
    */
@@ -150,7 +163,8 @@ export class DemoTour {
   }
 
   /**
-   * Called after the cluster has stopped. @throws CliError if the deletion left anything behind.
+   * Completes the last step after the cluster has stopped. @throws CliError if the deletion left
+   * anything behind.
    */
   async end(): Promise<void> {
     const left = await readdir(join(this.#root, DEMO_KEY.namespace));
@@ -277,7 +291,10 @@ export class DemoTour {
     this.#show();
   }
 
-  /** `seconds` is the start time while the step runs, and its duration afterwards. */
+  /**
+   * Updates a step and reports it to the display. The stored `seconds` is the start time while the
+   * step runs, and its duration afterwards.
+   */
   #changeStep(name: StepName, change: Partial<DemoStep>): void {
     const before = this.#steps.get(name);
     if (before !== undefined) {
@@ -331,7 +348,7 @@ export class DemoTour {
       const seen = withVolumes(answered, volumes);
       const { view, changes } = this.#changes.observe(seen, this.#clock.now());
       this.#view = view;
-      // Membership changes are reported by the operator.
+      // Membership changes are not shown here, because the operator reports them as events.
       for (const { kind, pod, text } of changes) {
         if (kind === "contact" || kind === "leadership") {
           this.#display.event(`${pod} ${text}`);
@@ -357,7 +374,10 @@ export class DemoTour {
     });
   }
 
-  /** Computes the duration of the running step. */
+  /**
+   * Returns the steps for display, with the running step's start time replaced by its duration so
+   * far.
+   */
   #shownSteps(): readonly DemoStep[] {
     return [...this.#steps.values()].map((step) =>
       step.state === "running" && step.seconds !== null
@@ -366,7 +386,10 @@ export class DemoTour {
     );
   }
 
-  /** The status is from the operator's last reconcile, so the nodes are asked too. */
+  /**
+   * Returns true if the cluster is ready with `size` voters. The nodes' own responses are checked
+   * too, because the resource's status dates from the operator's last reconcile.
+   */
   #isReady(size: number): boolean {
     const resource = this.#cluster?.resource;
     const members = this.#view?.members ?? [];

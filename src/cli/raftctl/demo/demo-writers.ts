@@ -6,7 +6,7 @@ import type { KeyValueRow } from "../connect/kv-client.ts";
 import { WriteMeter } from "./write-meter.ts";
 
 export interface DemoWritersOptions {
-  /** Each writer has one write in progress. */
+  /** The number of concurrent writers. Each has at most one write in progress. */
   readonly writers: number;
   /** Shortest pause between two writes of one writer. */
   readonly pauseMs: number;
@@ -40,7 +40,10 @@ const RETRY_MS = 25;
  */
 const PAUSE_SHARE = 3;
 const PAUSE_MS_MAX = 1000;
-/** Number of digits at the end of each key; the digits before them select a page. */
+/**
+ * The number of final digits in which the keys of one page differ. Keys are read back in pages, by
+ * the prefix before these digits.
+ */
 const PAGE_DIGITS = 3;
 const PAGE_ROWS = 10 ** PAGE_DIGITS;
 
@@ -65,7 +68,7 @@ export class DemoWriters {
     this.#counts = Array.from({ length: options.writers }, () => 0);
   }
 
-  /** Unacknowledged writes that were repeated. */
+  /** The number of writes that were retried because they were not acknowledged. */
   get repeated(): number {
     return this.#repeated;
   }
@@ -75,7 +78,10 @@ export class DemoWriters {
     return this.#counts;
   }
 
-  /** True once stopping has begun: pauses after that do not count as gaps. */
+  /**
+   * True once the writers have been told to stop. The time after that does not count as a gap
+   * between writes.
+   */
   get stopped(): boolean {
     return this.#stop.signal.aborted;
   }
@@ -84,7 +90,7 @@ export class DemoWriters {
     this.#running = Promise.all(this.#counts.map((_count, writer) => this.#write(writer)));
   }
 
-  /** Resolves when no write is in progress. @throws only for a bug. */
+  /** Stops the writers, and resolves when no write is in progress. @throws only for a bug. */
   async stop(): Promise<void> {
     this.#stop.abort();
     await this.#running;
@@ -132,8 +138,8 @@ export class DemoWriters {
 }
 
 /**
- * Counts acknowledged writes that are missing or have another value. Reads page by page and calls
- * back after each.
+ * Counts the acknowledged writes that are missing or have a wrong value. It reads page by page, and
+ * calls `progress` after each page.
  */
 export async function countLost(
   reader: RangeReader,

@@ -120,7 +120,10 @@ function tellResult({ terminal }: CommandContext, result: DemoResult, json: bool
   );
 }
 
-/** Never resolves, so that it ends the race only if the operator fails. */
+/**
+ * Rejects if `ended` rejects, and never resolves. In a `Promise.race`, it therefore wins only if
+ * the operator fails.
+ */
 function failEarly(ended: Promise<unknown>): Promise<never> {
   return new Promise((_resolve, reject) => {
     ended.catch(reject);
@@ -128,8 +131,8 @@ function failEarly(ended: Promise<unknown>): Promise<never> {
 }
 
 /**
- * Makes sure that no nodes are left if the process ends at once, by a second Ctrl-C or a closed
- * pipe.
+ * Kills the demo's nodes and removes its folder if the process exits abruptly, after a second
+ * Ctrl-C or a closed pipe.
  */
 function endWithProcess(tour: DemoTour, root: string): Disposable {
   const end = (): void => {

@@ -40,7 +40,7 @@ export class WriteMeter {
     return Math.max(this.#longestGapMs, this.#lastMs === null ? 0 : nowMs - this.#lastMs);
   }
 
-  /** Average rate over the last seconds. */
+  /** Returns the average number of acknowledged writes per second over the last three seconds. */
   perSecond(nowMs: number): number {
     const total = this.#recent(nowMs).reduce((sum, { count }) => sum + count, 0);
     const sinceMs = Math.max(BUCKET_MS, Math.min(WINDOW_MS, nowMs - (this.#firstMs ?? nowMs)));

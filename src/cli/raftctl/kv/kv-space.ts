@@ -12,12 +12,16 @@ import { findTroubles, troubleSentence } from "../status/local-trouble.ts";
 /** The members that a command about keys is sent to. */
 export interface KvTarget {
   readonly client: KvClient;
-  /** Null if the endpoints were given. */
+  /**
+   * The local cluster that is meant. Null if the cluster is in Kubernetes or was given by its
+   * endpoints.
+   */
   readonly cluster: LocalCluster | null;
 }
 
 /**
- * Writes, and adds to a refusal for lack of disk space which volumes are short, and what helps.
+ * Runs a write. If it is refused for lack of disk space, the error is extended to say which volumes
+ * are nearly full and what the user can do.
  *
  * @throws CliError
  */
@@ -37,7 +41,10 @@ export async function explainingSpace<T>(
   }
 }
 
-/** Other refusals with this code concern a limit of the request. */
+/**
+ * Returns true if a write was refused for lack of disk space. The message is checked because
+ * RESOURCE_EXHAUSTED is also the code for a request that exceeds a limit.
+ */
 function isShortOfSpace(cause: unknown): boolean {
   return (
     isCallError(cause) &&
@@ -46,7 +53,10 @@ function isShortOfSpace(cause: unknown): boolean {
   );
 }
 
-/** Without them, the hint would change the data of a local cluster instead. */
+/**
+ * The options that select the cluster. A suggested command must repeat them, or it would change the
+ * data of a local cluster instead.
+ */
 const PLACE = [
   "endpoint",
   "endpoints",

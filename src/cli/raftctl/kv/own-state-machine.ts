@@ -16,14 +16,14 @@ const COMMAND = { what: "command", verb: "send", done: "sent" };
 const REQUEST = { what: "request", verb: "send", done: "sent" };
 const EMPTY = new Uint8Array();
 
-/** Sends a command to a state machine of the user's own. */
+/** Runs `raftctl propose`, which sends a command to a custom state machine. */
 export async function propose(context: CommandContext): Promise<ExitCode> {
   const command =
     (await givenBytes(context, COMMAND)) ?? (await readStandardInput(context, COMMAND));
   return await ask(context, "kv put", (client, limits) => client.propose(command, limits));
 }
 
-/** Reads such a state machine. */
+/** Runs `raftctl query`, which reads from a custom state machine. */
 export async function query(context: CommandContext): Promise<ExitCode> {
   const request = (await givenBytes(context, REQUEST)) ?? EMPTY;
   const serializable = context.command.flags.has("serializable");
@@ -32,7 +32,10 @@ export async function query(context: CommandContext): Promise<ExitCode> {
   );
 }
 
-/** Null if neither an argument nor a file is given. @throws CliError */
+/**
+ * Returns the bytes to send, from the argument or from `--file`, or null if neither is given.
+ * @throws CliError
+ */
 async function givenBytes(
   context: CommandContext,
   words: typeof COMMAND,
@@ -57,7 +60,10 @@ async function givenBytes(
   }
 }
 
-/** Sends one request and prints the answer. `instead` is the command for keys and values. */
+/**
+ * Sends one request to a custom state machine and prints the response. `instead` is the command to
+ * suggest if the cluster turns out to be a key-value store.
+ */
 async function ask(
   context: CommandContext,
   instead: string,
@@ -94,7 +100,10 @@ async function ask(
   return EXIT_CODE.ok;
 }
 
-/** An interrupted command that has done nothing has not failed: its signal says why it ended. */
+/**
+ * Converts an error of the client to the error that ends the command. A request that was
+ * interrupted and had no effect is not a failure, so the signal's reason is returned for it.
+ */
 function toCliError(error: RaftClientError, signal: AbortSignal): unknown {
   if (error.outcome === "unknown") {
     return new CliError(`${error.message}: read before you write again`, EXIT_CODE.temporary, {

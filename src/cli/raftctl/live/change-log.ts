@@ -5,25 +5,37 @@ import type { Change } from "./live-state.ts";
 
 const CHANGES_MAX = 100;
 
-/** The newest changes: those seen between two readings, and those that the operator reported. */
+/**
+ * The recent changes that the live page lists: differences between two polls of the cluster, and
+ * events that the operator reported.
+ */
 export class ChangeLog {
   readonly #members = new MemberChanges();
   #changes: readonly Change[] = [];
   #count = 0;
-  /** By pod, for members that are not ready. Null: since before the first look. */
+  /**
+   * For each pod whose member is not ready, the time since when. The time is null if the member was
+   * already not ready at the first poll.
+   */
   #awaySince: ReadonlyMap<string, number | null> | null = null;
 
-  /** Newest first. */
+  /** The recorded changes, newest first. */
   get newest(): readonly Change[] {
     return this.#changes;
   }
 
-  /** Null if the member is ready, or has been away for longer than this log exists. */
+  /**
+   * Returns since when a member has not been ready. Returns null if it is ready, or was already not
+   * ready when this log began.
+   */
   awaySince(pod: string): number | null {
     return this.#awaySince?.get(pod) ?? null;
   }
 
-  /** Returns the view with what was last known of members that do not answer. */
+  /**
+   * Records the changes since the previous poll. Returns the view, completed with the last known
+   * state of members that do not respond.
+   */
   add(
     seen: ClusterView,
     { reports, unixMs }: { readonly reports: readonly Change[]; readonly unixMs: number },

@@ -8,32 +8,38 @@ import type { KeyHistory, KeyItem, KeyList, KeyView } from "./key-views.ts";
 const LIST_KEYS_MAX = 100;
 const HISTORY_VERSIONS_MAX = 20;
 const NAME_BYTES_MAX = 512;
-/** Longer keys do not fit into the address of a request. */
+/** The longest key that the page can open. Longer keys do not fit into the URL of a request. */
 const ID_BYTES_MAX = 16 * 1024;
-/** As much of a value as is sent unasked. */
+/** A value is cut to this size unless the page asks for all of it. */
 const VALUE_BYTES_MAX = 16 * 1024;
 
-/** A revision that was looked for: 0 stands for the latest. */
+/**
+ * The revision at which keys are read, where 0 means the latest, and the signal that cancels the
+ * read.
+ */
 export interface At {
   readonly revision: number;
   readonly signal: AbortSignal;
 }
 
-/** Reads keys and their history for people. */
+/** Reads keys, values and their history, and formats them for the live page. */
 export class KeyBrowser {
   readonly #store: KeyStore;
   readonly #hasLeader: () => boolean;
 
   constructor(dependencies: {
     readonly store: KeyStore;
-    /** Without a leader, only the state of single members can be read. */
+    /**
+     * Says whether the cluster has a leader. Without one, reads are serializable: they return a
+     * single member's state, which may be outdated.
+     */
     readonly hasLeader: () => boolean;
   }) {
     this.#store = dependencies.store;
     this.#hasLeader = dependencies.hasLeader;
   }
 
-  /** The keys with a prefix, after one that was shown before. */
+  /** Lists one page of the keys with a prefix. `after` is the last key of the previous page. */
   async list(
     { prefix, after }: { readonly prefix: Uint8Array; readonly after: Uint8Array | null },
     at: At,
@@ -76,7 +82,10 @@ export class KeyBrowser {
     };
   }
 
-  /** The versions up to a revision, each found by looking right before the next one. */
+  /**
+   * Lists the versions of a key up to a revision, newest first. Each older version is found by
+   * reading the key at the revision just before the newer one was written.
+   */
   async history(key: Uint8Array, { revision, signal }: At): Promise<KeyHistory> {
     const versions: { revision: number; version: number }[] = [];
     let next = revision;
@@ -127,7 +136,9 @@ function idOf(key: Uint8Array): string | null {
   return key.length > ID_BYTES_MAX ? null : Buffer.from(key).toString("base64url");
 }
 
-/** On one line, so that a line end in a key is seen. */
+/**
+ * Formats a key for display on one line. Line breaks and tabs are escaped so that they are visible.
+ */
 function nameOf(key: Uint8Array): string {
   const shown = cutText(key, NAME_BYTES_MAX);
   const text = escapeUnprintable(shown) ?? Buffer.from(shown).toString("utf8");
@@ -135,7 +146,10 @@ function nameOf(key: Uint8Array): string {
   return shown.length < key.length ? `${line}… (${key.length} bytes)` : line;
 }
 
-/** Not within a character, which would make the rest look like binary data. */
+/**
+ * Cuts bytes to at most `bytesMax`, but never within a UTF-8 character, which would make the text
+ * look like binary data.
+ */
 function cutText(bytes: Uint8Array, bytesMax: number): Uint8Array {
   let end = Math.min(bytes.length, bytesMax);
   while (end < bytes.length && end > bytesMax - 3 && ((bytes[end] ?? 0) & 0xc0) === 0x80) {

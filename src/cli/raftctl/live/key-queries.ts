@@ -4,7 +4,10 @@ import type { At, KeyBrowser } from "./key-browser.ts";
 import type { KeyProblem } from "./key-views.ts";
 import type { KeyQueries } from "./live-server.ts";
 
-/** The addresses under which the page asks for keys. */
+/**
+ * Returns the handler for the URL paths at which the live page reads keys: `keys`, `value` and
+ * `history`.
+ */
 export function keyQueries(browser: KeyBrowser): KeyQueries {
   return async (path, query, signal) => {
     const revision = query.get("revision") ?? "0";
@@ -26,7 +29,7 @@ export function keyQueries(browser: KeyBrowser): KeyQueries {
   };
 }
 
-/** Null if there is no such page. */
+/** Returns the function that answers the request for a URL path, or null if the path is unknown. */
 function questionOf(
   browser: KeyBrowser,
   path: string,

@@ -6,13 +6,13 @@ import type { KvClient } from "../connect/kv-client.ts";
 
 export interface KeyRange {
   readonly key: Uint8Array;
-  /** Absent: only this key. */
+  /** The exclusive end of the range. Without it, only `key` is read. */
   readonly rangeEnd?: Uint8Array;
-  /** 0: the latest. */
+  /** The revision to read at. 0 means the latest. */
   readonly revision: number;
   readonly limit: number;
   readonly keysOnly: boolean;
-  /** True: the state of the member that is asked, which may be outdated. */
+  /** If true, the member responds from its own state, which may be outdated. */
   readonly serializable: boolean;
 }
 
@@ -22,7 +22,7 @@ export interface KeyRow {
   readonly createRevision: number;
   readonly modRevision: number;
   readonly version: number;
-  /** "0": none. */
+  /** The id of the key's lease, or "0" if it has none. */
   readonly lease: string;
 }
 
@@ -33,10 +33,10 @@ export type KeyRows =
       readonly rows: readonly KeyRow[];
       readonly more: boolean;
     }
-  /** History before some later revision was removed. */
+  /** The requested revision has been removed by compaction. */
   | { readonly kind: "compacted" };
 
-/** Reads keys; it has no way to write them. */
+/** Read-only access to a cluster's keys, for the live page. */
 export interface KeyStore {
   /** @throws CliError, HostError, or the signal's reason. */
   range(request: KeyRange, signal: AbortSignal): Promise<KeyRows>;
@@ -61,7 +61,10 @@ export async function rangeOf(client: KvClient, request: KeyRange): Promise<KeyR
   }
 }
 
-/** Revisions of the future have the same code. */
+/**
+ * Returns true if an error says that the revision was compacted. The message is checked because a
+ * future revision gives the same code.
+ */
 export function isCompacted(code: number, message: string): boolean {
   return code === RPC_CODE.OUT_OF_RANGE && message.includes("compacted");
 }

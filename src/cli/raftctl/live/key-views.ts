@@ -1,19 +1,25 @@
-/** Keys as the live page shows them. Bytes that are no printable text are escaped. */
+/** One page of keys, as the live page shows them. Bytes that are not printable text are escaped. */
 export interface KeyList {
-  /** Of the state that was read. */
+  /** The revision at which the keys were read. */
   readonly revision: number;
-  /** True if one member was asked for its own state, because there is no leader. */
+  /**
+   * True if the cluster has no leader, so that the keys come from a single member and may be
+   * outdated.
+   */
   readonly isOutdated: boolean;
   readonly keys: readonly KeyItem[];
-  /** The last of these keys, if there are more after it. */
+  /**
+   * The id of the last listed key, from which the next page continues. Null if there are no more
+   * keys.
+   */
   readonly next: string | null;
 }
 
 export interface KeyItem {
-  /** Its bytes in base64url; null for a key that is too long for an address. */
+  /** The key's bytes in base64url, or null if the key is too long for a URL. */
   readonly id: string | null;
   readonly name: string;
-  /** How often it was written since it was created. */
+  /** How often the key was written since it was created. */
   readonly version: number;
   readonly modRevision: number;
 }
@@ -28,19 +34,22 @@ export type KeyView =
       /** True if `text` has escaped bytes: `\xNN`. */
       readonly isEscaped: boolean;
       readonly bytes: number;
-      /** Less than `bytes` if the rest was left out. */
+      /** The number of bytes that `text` shows. It is less than `bytes` if the value was cut. */
       readonly shownBytes: number;
       readonly createRevision: number;
       readonly modRevision: number;
       readonly version: number;
-      /** The id of its lease; null without one. */
+      /** The id of the key's lease, or null if it has none. */
       readonly lease: string | null;
     };
 
 /** Versions of a key since it was created, newest first. */
 export interface KeyHistory {
   readonly versions: readonly { readonly revision: number; readonly version: number }[];
-  /** What comes before them: nothing, versions that compaction has removed, or more. */
+  /**
+   * What precedes the oldest listed version: nothing, versions that compaction has removed, or more
+   * versions that were not listed.
+   */
   readonly before: "nothing" | "compacted" | "more";
 }
 

@@ -23,10 +23,11 @@ const READ_MAX_MS = 10_000;
 type Clients = Pick<KvClientOptions, "endpoints" | "security" | "token">;
 
 /**
- * Reads keys by the JSON API through the API server. It uses port-forwards where that cannot work:
- * where members require a certificate of clients or check users, for which the cluster's Secrets
- * have a certificate and a token, or where a network policy names the clients, of which the API
- * server is none.
+ * Reads keys from the members' JSON API, through the pod proxy of the Kubernetes API server. It
+ * uses port-forwards instead in the cases where the proxy cannot work:
+ * - Members require a client certificate or check users. The cluster's Secrets have the certificate
+ *   and the token for that.
+ * - A network policy lists the allowed clients, which do not include the API server.
  */
 export class KubernetesKeys implements KeyStore {
   readonly #context: CommandContext;
@@ -52,7 +53,8 @@ export class KubernetesKeys implements KeyStore {
     const policy = status?.tls?.policy;
     const isSecure = policy?.client === "Require";
     const needsCertificate = isSecure && policy.clientCertificates === "Require";
-    // In mode Allow, too: the owner looks there for clients that are no users yet.
+    // Authenticate in mode Allow too, because the owner uses that mode to find clients that are
+    // still anonymous.
     const hasUsers = this.#needsUser || (status?.auth?.mode ?? "Off") !== "Off";
     if (needsCertificate || hasUsers || spec.networkPolicy?.clients !== undefined) {
       return await this.#readForwarded(metadata.name, request, signal);
@@ -87,7 +89,9 @@ export class KubernetesKeys implements KeyStore {
     return await rangeOf(new KvClient({ ...clients, timeoutMs: READ_MAX_MS, signal }), request);
   }
 
-  /** They are kept, because each is a port of this machine. */
+  /**
+   * Opens the port-forwards once and reuses them, because each one occupies a port of this machine.
+   */
   async #forwards(name: string): Promise<Clients> {
     this.#clients ??= KubernetesNodes.find(this.#context, name).then(async (nodes) => ({
       ...(await nodes.clients()),
@@ -101,7 +105,10 @@ export class KubernetesKeys implements KeyStore {
     }
   }
 
-  /** Null if the cluster requires a user. */
+  /**
+   * Reads keys from one pod through the API server's proxy. Returns null if the cluster requires
+   * authentication.
+   */
   async #ask(
     pod: { readonly podName: string; readonly isSecure: boolean },
     request: KeyRange,
@@ -164,7 +171,7 @@ function base64(bytes: Uint8Array): string {
   return Buffer.from(bytes).toString("base64");
 }
 
-/** Null for anything but JSON, such as the page of a proxy. */
+/** Parses a response body. Returns null if it is not JSON, such as the error page of a proxy. */
 function parsed(text: string): unknown {
   try {
     return JSON.parse(text);

@@ -11,7 +11,10 @@ import { conditionsOf, reportsOf } from "./operator-report.ts";
 import { askPods } from "../status/pod-answers.ts";
 import { PodProxy } from "../clusters/pod-proxy.ts";
 
-/** @throws CliError, HostError if there is no such cluster. */
+/**
+ * Returns the live page's data source for a cluster in Kubernetes. @throws CliError, HostError if
+ * there is no such cluster.
+ */
 export async function kubernetesSource(context: CommandContext): Promise<LiveSource> {
   const { command, clock } = context;
   const clusters = new KubernetesClusters(command, { clock });
@@ -21,7 +24,8 @@ export async function kubernetesSource(context: CommandContext): Promise<LiveSou
   const find = (signal: AbortSignal): Promise<RaftCluster> => clusters.read(name, signal);
   const proxy = new PodProxy({ namespace }, { config, clock });
   return {
-    // Each one is a request for each member, through an API server that others use, too.
+    // Poll less often than for a local cluster: each poll sends a request for each member through
+    // an API server that others use too.
     intervalMs: 2000,
     place: `in namespace ${namespace} of ${config.getCurrentCluster()?.server ?? "Kubernetes"}`,
     keys: new KubernetesKeys(context, { proxy, find }),
@@ -35,7 +39,7 @@ export async function kubernetesSource(context: CommandContext): Promise<LiveSou
       return {
         view: withAnswers(viewOfResource(resource, Date.now()), answers),
         conditions: conditionsOf(resource),
-        // Without events, the conditions still tell the last of them.
+        // If there are no events, the latest ones are derived from the conditions.
         reports: events.length === 0 ? reportsOf(resource) : events.map(changeOf),
         notices:
           refused?.kind === "forbidden"
@@ -46,7 +50,10 @@ export async function kubernetesSource(context: CommandContext): Promise<LiveSou
   };
 }
 
-/** A series is one event that has happened several times. */
+/**
+ * Converts a Kubernetes event to an entry of the change log. An event that happened several times
+ * has a `series` with the count and the latest time.
+ */
 function changeOf(event: KubeObject): Change {
   const time =
     textAt(event, "series", "lastObservedTime") ??

@@ -7,7 +7,7 @@ import { ChangeLog } from "./change-log.ts";
 import type { LiveMessage, LiveReading, LiveSource, LiveState } from "./live-state.ts";
 import { writeStateOf } from "./write-state.ts";
 
-/** Two minutes at the usual interval. */
+/** The number of commit rates that are kept for the chart: two minutes at one poll a second. */
 const RATES_MAX = 120;
 
 export interface LiveFeedOptions {
@@ -15,8 +15,8 @@ export interface LiveFeedOptions {
 }
 
 /**
- * Reads the cluster for all open pages together, and only while there is one: a page that was
- * forgotten must not load the cluster.
+ * Polls the cluster once for all open live pages. It polls only while a page is open, so that a
+ * forgotten `raftctl ui` puts no load on the cluster.
  */
 export class LiveFeed {
   readonly #options: LiveFeedOptions;
@@ -38,12 +38,12 @@ export class LiveFeed {
     this.#unixMs = dependencies.unixMs;
   }
 
-  /** False if the members have no leader, as far as is known. */
+  /** False if the latest poll found no leader. True if it found one, or if nothing is known. */
   get hasLeader(): boolean {
     return this.#last?.kind !== "state" || this.#last.state.members.some(isLeader);
   }
 
-  /** Passes on the latest message, if there is one, and all that follow. */
+  /** Calls `receive` with the latest message, if there is one, and with every later message. */
   subscribe(receive: (message: LiveMessage) => void): Disposable {
     if (this.#last !== null) {
       receive(this.#last);
@@ -53,7 +53,7 @@ export class LiveFeed {
     return { [Symbol.dispose]: () => this.#receivers.delete(receive) };
   }
 
-  /** Runs until the signal aborts. */
+  /** Polls the cluster while there are subscribers, until the signal aborts. */
   async run(signal: AbortSignal): Promise<void> {
     signal.addEventListener("abort", () => this.#wanted.ring(), { once: true });
     while (!signal.aborted) {
@@ -70,7 +70,10 @@ export class LiveFeed {
     }
   }
 
-  /** Null if the signal aborted meanwhile. */
+  /**
+   * Polls the cluster once and returns the message for the pages, or null if the signal aborted
+   * meanwhile.
+   */
   async #read(signal: AbortSignal): Promise<LiveMessage | null> {
     try {
       const reading = await this.#source.read(signal);

@@ -6,10 +6,13 @@ import type { PageFile } from "./page-files.ts";
 import { isOwnRequest, pathBehind } from "./request-guard.ts";
 
 const HEADERS_TIMEOUT_MS = 10_000;
-/** The address holds the key that is looked at. */
+/** The limit for request headers is large because the URL contains the key that the user views. */
 const HEADER_BYTES_MAX = 64 * 1024;
 
-/** Nothing is loaded from elsewhere, and no text of the cluster can run as a script. */
+/**
+ * Response headers that keep the page from loading anything from other origins, and from running
+ * any text of the cluster as a script.
+ */
 const SECURITY_FIELDS = {
   "content-security-policy": [
     "default-src 'none'",
@@ -30,7 +33,10 @@ const SECURITY_FIELDS = {
   "cache-control": "no-store",
 } as const;
 
-/** Answers a query about keys with what becomes JSON; null if there is no such page. */
+/**
+ * Handles an HTTP request about keys. Returns the status and the body to send as JSON, or null if
+ * the path is unknown.
+ */
 export type KeyQueries = (
   path: string,
   query: URLSearchParams,
@@ -38,9 +44,9 @@ export type KeyQueries = (
 ) => Promise<{ readonly status: number; readonly body: unknown } | null>;
 
 export interface LiveServerOptions {
-  /** 0: any free one. */
+  /** The port to listen on. 0 picks any free port. */
   readonly port: number;
-  /** Whoever knows it may read everything. */
+  /** The secret part of the page's URL. Whoever knows it can read everything. */
   readonly token: string;
 }
 
@@ -59,7 +65,7 @@ export class LiveServer {
       readonly files: ReadonlyMap<string, PageFile>;
       readonly feed: LiveFeed;
       readonly keys: KeyQueries;
-      /** Gets what is a bug. */
+      /** Called with any unexpected error, which means a bug. */
       readonly failed: (error: unknown) => void;
     },
   ) {
@@ -80,14 +86,14 @@ export class LiveServer {
     this.#server.on("clientError", refuseGarbage);
   }
 
-  /** Returns the address of the page. @throws ListenError */
+  /** Starts listening and returns the URL of the page. @throws ListenError */
   async start(): Promise<string> {
     const address = { host: "127.0.0.1", port: this.#options.port };
     const { port } = await listen(this.#server, { purpose: "the live page", address });
     return `http://127.0.0.1:${port}/${this.#options.token}/`;
   }
 
-  /** Closes open connections, too. */
+  /** Stops listening and closes all open connections. */
   async close(): Promise<void> {
     await closePageServer(this.#server);
   }
@@ -97,7 +103,7 @@ export class LiveServer {
     const url = URL.canParse(target, "http://page") ? new URL(target, "http://page") : null;
     const path = url === null ? null : pathBehind(this.#options.token, url.pathname);
     if (url === null || path === null || !isOwnRequest(request.headers)) {
-      // The same for every reason, and for every path.
+      // Every rejected request gets the same response, whatever the reason or the path.
       response.writeHead(404, { ...SECURITY_FIELDS, "content-length": 0 }).end();
       return;
     }
@@ -128,7 +134,8 @@ export class LiveServer {
     response.writeHead(200, { ...SECURITY_FIELDS, "content-type": contentType });
     response.flushHeaders();
     const subscription = this.#feed.subscribe((message) => {
-      // Each message is complete, so a browser that reads slowly misses some.
+      // Drop messages while the browser reads slowly. That is safe because each message has the
+      // complete state.
       if (!response.writableNeedDrain) {
         response.write(`${JSON.stringify(message)}\n`);
       }

@@ -4,23 +4,26 @@ import type { KeyStore } from "./key-store.ts";
 export type { VolumeUse };
 
 export interface LiveMember extends MemberView {
-  /** Since when it has not been ready; null if it is, or if that is unknown. */
+  /**
+   * The time since when the member has not been ready. Null if it is ready, or if the time is
+   * unknown.
+   */
   readonly awaySinceMs: number | null;
 }
 
 /** What the live page shows. It is sent whole with each update, so that no update can be missed. */
 export interface LiveState {
   readonly cluster: string;
-  /** Where it runs, for people who have several. */
+  /** Says where the cluster runs, so that users can tell several clusters apart. */
   readonly place: string;
   readonly writes: WriteState;
   readonly members: readonly LiveMember[];
   readonly operator: OperatorState;
-  /** Problems that belong to no member; each a sentence. */
+  /** One sentence for each problem that does not belong to a single member. */
   readonly notices: readonly string[];
-  /** Newest first. */
+  /** The recent changes in the cluster, newest first. */
   readonly changes: readonly Change[];
-  /** Entries committed per second, oldest first. Null: unknown. */
+  /** The entries committed per second at each poll, oldest first. An unknown rate is null. */
   readonly rates: readonly (number | null)[];
   readonly rateEveryMs: number;
 }
@@ -37,7 +40,7 @@ export type WriteState =
   | { readonly kind: "unknown"; readonly why: string };
 
 export interface OperatorState {
-  /** What it waits for; empty if the cluster runs as specified. */
+  /** What the operator is waiting for. Empty if the cluster runs as specified. */
   readonly doing: string;
   readonly conditions: readonly LiveCondition[];
 }
@@ -47,23 +50,23 @@ export interface LiveCondition {
   readonly status: string;
   readonly reason: string;
   readonly message: string;
-  /** RFC 3339. */
+  /** The time of the condition's last transition, in RFC 3339 format. */
   readonly since: string;
-  /** True if it keeps the cluster from running as specified. */
+  /** True if the condition needs attention, because the cluster does not run as specified. */
   readonly isConcern: boolean;
 }
 
 export interface Change {
-  /** Of the same change in a later reading. */
+  /** Stays the same when a later poll reports the same change, so that it is listed only once. */
   readonly id: string;
   readonly unixMs: number;
   readonly subject: string;
-  /** Continues a sentence after the subject. */
+  /** The rest of a sentence that begins with `subject`. */
   readonly text: string;
   readonly isWarning: boolean;
 }
 
-/** One line of the stream. */
+/** One line of the JSON stream that the server sends to the live page. */
 export type LiveMessage =
   | { readonly kind: "state"; readonly unixMs: number; readonly state: LiveState }
   /** The cluster could not be read this time; what was shown before is outdated. */
@@ -73,14 +76,14 @@ export type LiveMessage =
 export interface LiveReading {
   readonly view: ClusterView;
   readonly conditions: readonly LiveCondition[];
-  /** What the operator has reported, as far back as it is known. */
+  /** The events that the operator has reported, as far back as they are known. */
   readonly reports: readonly Change[];
   readonly notices: readonly string[];
 }
 
 export interface LiveSource {
   readonly place: string;
-  /** Between two readings. */
+  /** The interval at which the cluster is polled. */
   readonly intervalMs: number;
   readonly keys: KeyStore;
   /** @throws CliError, HostError, or the signal's reason. */

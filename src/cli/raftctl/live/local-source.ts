@@ -19,11 +19,17 @@ import { rangeOf } from "./key-store.ts";
 import type { LiveSource } from "./live-state.ts";
 import { conditionsOf, reportsOf } from "./operator-report.ts";
 
-/** For a node that works. The next reading must not wait for one that is gone. */
+/**
+ * The timeout of a status request. It is enough for a working node, and short so that a node that
+ * is gone does not delay the next poll.
+ */
 const ANSWER_MAX_MS = 2000;
 const READ_MAX_MS = 10_000;
 
-/** @throws CliError if there is no such cluster. */
+/**
+ * Returns the live page's data source for a local cluster. @throws CliError if there is no such
+ * cluster.
+ */
 export async function localSource(context: CommandContext): Promise<LiveSource> {
   const { command, environment } = context;
   const [name] = command.arguments;
@@ -49,7 +55,8 @@ export async function localSource(context: CommandContext): Promise<LiveSource> 
         askNodes(endpoints, options),
         askVolumes(endpoints, options),
       ]);
-      // Without a program that runs the cluster, its status is as old as that program.
+      // Ignore the resource's status if no supervisor runs, because nothing has updated it since
+      // the supervisor ended.
       const current = cluster.runBy === null ? null : cluster.resource;
       const full = diskProblem(cluster.folder);
       return {

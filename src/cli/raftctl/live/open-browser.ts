@@ -1,6 +1,9 @@
 import { spawn } from "node:child_process";
 
-/** The program that opens an address in the user's browser; null where there is no screen. */
+/**
+ * Returns the program that opens a URL in the user's browser, or null if there is no graphical
+ * display.
+ */
 export function openerOf(
   platform: NodeJS.Platform,
   environment: Readonly<Record<string, string | undefined>>,
@@ -12,7 +15,10 @@ export function openerOf(
   return hasScreen ? "xdg-open" : null;
 }
 
-/** Does not wait. The user has the address, too, so a failure changes nothing. */
+/**
+ * Opens the URL in a browser without waiting. A failure is ignored, because the URL is also printed
+ * for the user.
+ */
 export function openBrowser(opener: string, address: string): void {
   const child = spawn(opener, [address], { detached: true, stdio: "ignore" });
   child.on("error", () => undefined);

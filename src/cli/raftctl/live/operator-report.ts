@@ -2,7 +2,9 @@ import type { Condition, ConditionType, RaftCluster } from "../../../operator/cr
 import { transitionEvents } from "../../../operator/verdicts/transition-events.ts";
 import type { Change, LiveCondition } from "./live-state.ts";
 
-/** The status of each condition that needs nobody's attention; null: any. */
+/**
+ * For each condition type, the status that needs no attention. Null means that any status is fine.
+ */
 const CALM: Readonly<Record<ConditionType, Condition["status"] | null>> = {
   Ready: "True",
   Available: "True",
@@ -22,7 +24,10 @@ const CALM: Readonly<Record<ConditionType, Condition["status"] | null>> = {
   BackupsScheduled: null,
 };
 
-/** Where the status alone does not say whether anything is wrong. */
+/**
+ * The condition reasons that need attention, for conditions whose status alone does not show
+ * whether anything is wrong.
+ */
 const CONCERNS: ReadonlySet<string> = new Set([
   "CertificateProblem",
   "AuthModeRefused",
@@ -45,8 +50,8 @@ export function conditionsOf({ status }: RaftCluster): readonly LiveCondition[] 
 }
 
 /**
- * What the operator would have reported as events, from the conditions alone: no host but
- * Kubernetes keeps events.
+ * Derives from a cluster's conditions the events that the operator would have reported. This is
+ * needed because only Kubernetes stores events.
  */
 export function reportsOf(cluster: RaftCluster): readonly Change[] {
   const { conditions = [], ...rest } = cluster.status ?? {};

@@ -9,7 +9,7 @@ export interface PageFile {
   readonly body: Uint8Array;
 }
 
-/** By the path in the address; the empty one is the page itself. */
+/** The files of the live page by URL path. The empty path is the page itself. */
 const FILES = {
   "": { name: "index.html", contentType: "text/html; charset=utf-8" },
   "page.js": { name: "page.js", contentType: "text/javascript; charset=utf-8" },

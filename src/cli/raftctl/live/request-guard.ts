@@ -2,25 +2,33 @@ import { createHash, timingSafeEqual } from "node:crypto";
 import type { IncomingHttpHeaders } from "node:http";
 
 /**
- * The names of this machine for itself. With any port, because an SSH tunnel may have another one
- * at its end. A page that leads its own name to this address sends that name.
+ * The accepted values of the Host header: the loopback names, with any port, because an SSH tunnel
+ * may use a different port at its end. This stops DNS rebinding, where a foreign page points its
+ * own name at this address and so sends that name.
  */
 const OWN_HOSTS = /^(?:127\.0\.0\.1|localhost|\[::1\])(?::\d{1,5})?$/;
 
-/** Whether a browser sends the request for this page or its user, not for a page of others. */
+/**
+ * Returns true if the request comes from the live page itself or from its user, and false if
+ * another website made the browser send it.
+ */
 export function isOwnRequest(headers: IncomingHttpHeaders): boolean {
   const { host = "", origin } = headers;
   if (!OWN_HOSTS.test(host) || (origin !== undefined && origin !== `http://${host}`)) {
     return false;
   }
-  // Requests for images and scripts name no origin, but browsers say whether it is another one.
+  // Requests for images and scripts have no Origin header, but Sec-Fetch-Site says whether they
+  // come from another origin.
   const site = headers["sec-fetch-site"] ?? "none";
   const isLink =
     headers["sec-fetch-mode"] === "navigate" && headers["sec-fetch-dest"] === "document";
   return site === "none" || site === "same-origin" || isLink;
 }
 
-/** The part of the path behind `/TOKEN/`; null without the token. */
+/**
+ * Returns the part of the URL path after `/TOKEN/`, or null if the path does not begin with the
+ * right token.
+ */
 export function pathBehind(token: string, pathname: string): string | null {
   const [, given = "", path] = /^\/([^/]*)\/(.*)$/.exec(pathname) ?? [];
   return path !== undefined && timingSafeEqual(digest(given), digest(token)) ? path : null;

@@ -56,7 +56,7 @@ async function sourceOf(context: CommandContext): Promise<LiveSource> {
   if (!isInKubernetes(context)) {
     return await localSource(context);
   }
-  // Takes half a second to load, which local clusters do not need.
+  // The Kubernetes client is imported lazily, because it takes half a second to load.
   const { kubernetesSource } = await import("./kubernetes-source.ts");
   return await kubernetesSource(context);
 }

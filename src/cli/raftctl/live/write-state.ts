@@ -1,7 +1,7 @@
 import type { MemberView } from "../status/cluster-view.ts";
 import type { WriteState } from "./live-state.ts";
 
-/** Whether clients can write, judged from what the members report; nothing is written for it. */
+/** Judges from the members' status whether clients can write. It does not try a write. */
 export function writeStateOf(members: readonly MemberView[]): WriteState {
   const leader = members.find(({ role }) => role === "Leader");
   const voters = members.filter(({ role }) => role === "Leader" || role === "Voter");

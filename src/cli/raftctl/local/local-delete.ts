@@ -39,7 +39,10 @@ export async function localDelete(context: CommandContext): Promise<ExitCode> {
   return EXIT_CODE.ok;
 }
 
-/** Waits for the program that runs the cluster to delete it, or does so itself if there is none. */
+/**
+ * Waits until the cluster's supervisor has deleted the cluster. If no supervisor runs, this process
+ * does the deletion itself.
+ */
 async function finishDeletion(
   context: CommandContext,
   request: { readonly root: string; readonly key: ClusterKey; readonly timeoutMs: number },

@@ -10,7 +10,10 @@ import {
   isUp,
 } from "../clusters/local-clusters.ts";
 
-/** Scripts need the addresses of this cluster, and the default ones may be another program's. */
+/**
+ * Runs `raftctl local env`, which prints how clients connect to a local cluster. Scripts need this
+ * because the default address may belong to another program.
+ */
 export async function localEnv(context: CommandContext): Promise<ExitCode> {
   const { command, terminal } = context;
   const cluster = await chooseCluster(context, command.arguments[0]);

@@ -3,11 +3,17 @@ import { isJsonObject, within } from "../../../operator/crd/schema.ts";
 /** What `local up` does with a field of the spec. */
 export type LocalUse =
   | { readonly kind: "applies" }
-  /** The cluster runs without it, and a note says so. */
+  /** The field has no effect on a local cluster, and a note tells the user so. */
   | { readonly kind: "noted"; readonly why: string }
-  /** The cluster would not be what the manifest asks for. `why` continues the field's name. */
+  /**
+   * The manifest is refused, because a local cluster cannot do what the field asks for. `why` is
+   * the rest of a sentence that begins with the field's name.
+   */
   | { readonly kind: "refused"; readonly why: string }
-  /** `prepareCluster` refuses or notes it, depending on the cluster that exists. */
+  /**
+   * `prepareCluster` decides whether to refuse the field or to print a note, depending on the
+   * existing cluster.
+   */
   | { readonly kind: "depends" };
 
 const APPLIES: LocalUse = { kind: "applies" };
@@ -24,8 +30,9 @@ function applying(parent: string, names: string): readonly (readonly [string, Lo
 }
 
 /**
- * Every field of the CRD's spec. The entry with the longest matching path counts. An entry that
- * applies names a single value, except for `spec.options`, so that a new field needs a decision.
+ * Says for every field of the CRD's spec how a local cluster treats it. The entry with the longest
+ * matching path counts. Entries of kind "applies" name single values rather than objects (except
+ * `spec.options`), so that each new field needs an explicit decision.
  */
 export const LOCAL_USES: ReadonlyMap<string, LocalUse> = new Map([
   ...applying("spec", "replicas terminationGracePeriodSeconds logLevel connectionsMax"),
@@ -71,7 +78,10 @@ export interface FieldUse {
   readonly use: LocalUse;
 }
 
-/** Classifies the fields of a valid spec as the user wrote it, so without defaults. */
+/**
+ * Returns how a local cluster treats each field of a valid spec. The spec must be as the user wrote
+ * it, without defaults.
+ */
 export function localUsesOf(spec: unknown): readonly FieldUse[] {
   return usesBelow(spec, "spec", undefined);
 }

@@ -31,7 +31,7 @@ const HEAD = [
   "RUN BY",
   "CLIENT ENDPOINTS",
 ];
-/** Only shown if there is one. */
+/** The heading of the last column, which is shown only if a cluster has a problem. */
 const PROBLEM = "PROBLEM";
 
 export async function localGet(context: CommandContext): Promise<ExitCode> {
@@ -87,7 +87,10 @@ export async function localGet(context: CommandContext): Promise<ExitCode> {
   return EXIT_CODE.ok;
 }
 
-/** The status of a stopped cluster is outdated, so it is not shown. */
+/**
+ * Returns a cluster's row for the table of `local get`. The resource's status is not shown for a
+ * stopped cluster, because it is outdated.
+ */
 function row(cluster: LocalCluster): readonly string[] {
   const { key, resource, runBy, unsupervisedPids } = cluster;
   const { spec, status } = resource;
@@ -116,7 +119,10 @@ function isUnsupervised({ unsupervisedPids }: LocalCluster): boolean {
   return unsupervisedPids.length > 0;
 }
 
-/** Says where the kept data is, and the two ways to continue. */
+/**
+ * Returns the message that says where a deleted cluster's volumes are kept, and how to adopt or
+ * remove them.
+ */
 export function keptSentence(
   context: CommandContext,
   { root, key }: { readonly root: string; readonly key: ClusterKey },

@@ -26,23 +26,29 @@ import { errorCode } from "../../../utils/thrown.ts";
 
 /** The default name of a new cluster. */
 const NAME_DEFAULT = "demo";
-/** Images that contain the same nodes as this program starts. */
+/**
+ * Matches this project's own container images, whose node is the same as the one that raftctl
+ * starts locally.
+ */
 const OWN_IMAGE = /(^|\/)raftcluster([:@]|$)/;
 
 interface Wanted {
   readonly key: ClusterKey;
-  /** Null if the cluster should stay as it was. */
+  /** The manifest to apply, or null if the cluster should stay as it was. */
   readonly manifest: ManifestFile | null;
-  /** Reports why an existing cluster refuses a field, with the manifest's line. */
+  /**
+   * Throws the error for a field that the existing cluster refuses, with the field's line in the
+   * manifest.
+   */
   readonly rethrow: (error: unknown) => never;
 }
 
 /**
- * Writes the resource of the cluster to run: from the manifest, the named one as it was, or a new
- * one with three members.
+ * Writes the RaftCluster resource that `local up` will run. It comes from the manifest, if there is
+ * one. Otherwise an existing cluster keeps its resource, and a new cluster gets three members.
  *
- * @throws CliError if it cannot run like this or, unless `mayRun`, if it is already running.
- * Nothing is changed then.
+ * @throws CliError if the cluster cannot run as specified or, unless `mayRun`, if it is already
+ * running. Nothing is changed then.
  */
 export async function prepareCluster(
   context: CommandContext,
@@ -150,7 +156,10 @@ async function checkFields(
   }
 }
 
-/** Runs first, so that no change is announced that is then refused. */
+/**
+ * Returns the resource as it would be after applying the manifest, without writing it. This dry run
+ * ensures that no change is announced and then refused.
+ */
 function preview(
   { resource }: LocalState,
   document: JsonObject,
@@ -192,8 +201,8 @@ async function wantedOf(context: CommandContext): Promise<Wanted> {
 }
 
 /**
- * The spec of a cluster that has no resource: that of the deleted cluster if its volumes were kept,
- * else three members.
+ * Returns the manifest for a cluster that has no resource. If a deleted cluster's volumes were
+ * kept, its spec is reused. Otherwise the cluster has three members.
  */
 async function newDocument(
   { terminal }: Pick<CommandContext, "terminal">,
@@ -211,15 +220,16 @@ async function newDocument(
 }
 
 /**
- * A cluster with the defaults of everything. Without a spec, a file that comes later may still
- * choose the size of the volumes.
+ * Returns the manifest of a cluster with all defaults. It has no spec, so that a manifest that is
+ * applied later may still choose the size of the volumes.
  */
 export function plainDocument(key: ClusterKey): JsonObject {
   return { apiVersion: `${API_GROUP}/${API_VERSION}`, kind: KIND, metadata: { ...key } };
 }
 
 /**
- * The absolute path of the module, so that it is found from any folder.
+ * Returns the absolute path of the module given with `--state-machine`, so that it is found from
+ * any working directory, or null without that option.
  *
  * @throws CliError if there is no such file.
  */
@@ -244,7 +254,10 @@ async function stateMachineOf({ command }: CommandContext): Promise<string | nul
   );
 }
 
-/** Another state machine would misread the rows of the previous one. @throws CliError */
+/**
+ * Checks that `--state-machine` is not given for a cluster that already holds keys and values,
+ * which a custom state machine would misread. @throws CliError
+ */
 async function checkStateMachine(facts: {
   readonly key: ClusterKey;
   readonly folder: string;

@@ -32,15 +32,15 @@ export interface ReadyRequest {
   readonly key: ClusterKey;
   readonly signal: AbortSignal;
   /**
-   * Members already serve clients, but others are missing or a volume is full; called whenever
-   * that changes.
+   * Called when the cluster is only partly ready: some members serve clients, but others are
+   * missing or a volume is full. It is called again whenever that state changes.
    */
   readonly partly?: (sentence: string, endpoints: readonly string[]) => void;
 }
 
 /**
- * Resolves once every member has accepted a write, or the cluster is suspended, or with null if it
- * is deleted meanwhile. Rejects with the signal's reason.
+ * Waits until every member has accepted a write or the cluster is suspended, and returns the
+ * cluster. Returns null if the cluster is deleted meanwhile. Rejects with the signal's reason.
  */
 export async function untilReady(request: ReadyRequest): Promise<LocalCluster | null> {
   const { root, key, signal, partly } = request;
@@ -56,7 +56,8 @@ export async function untilReady(request: ReadyRequest): Promise<LocalCluster | 
     }
     const sentence = servingSentence(cluster.resource);
     if (isFull(cluster.resource) && areAllThere(cluster) && !hasReportedFull) {
-      // It accepts no write until somebody frees space, and for that they need the addresses.
+      // Report the endpoints now: the cluster accepts no write until the user frees space, and the
+      // user needs the endpoints to do so.
       hasReportedFull = true;
       partly?.("serving only reads and deletions, because a volume is full", clientUrls(cluster));
     }
@@ -75,7 +76,7 @@ export async function untilReady(request: ReadyRequest): Promise<LocalCluster | 
   }
 }
 
-/** Suspended by its manifest, and without any process. */
+/** Returns true if the cluster's manifest suspends it and all its node processes have stopped. */
 export function isAsleep({ resource: { metadata, spec, status }, state }: LocalCluster): boolean {
   const isObserved = status?.observedGeneration === metadata.generation;
   return isSuspended(spec) && isObserved && state.pods.length === 0;
@@ -88,8 +89,9 @@ function isFull({ status }: RaftCluster): boolean {
 const READY = "ready";
 
 /**
- * Null if no member accepts clients, or for the moment when all members are there but the cluster
- * is not Ready yet, or not encrypted.
+ * Describes how far the cluster serves clients, for example "ready" or "serving with 2 of 3
+ * members". Returns null if no member serves clients, or while all members exist but the cluster is
+ * not yet Ready or not yet encrypted.
  */
 export function servingSentence(resource: RaftCluster): string | null {
   if (conditionStatus(resource, "Ready") === "True") {
@@ -111,7 +113,10 @@ export function servingSentence(resource: RaftCluster): string | null {
     : null;
 }
 
-/** Until the next reconcile, the status is still that of the previous run. */
+/**
+ * Returns true if the processes of all members are running. The processes are checked directly,
+ * because until the next reconcile the status is still that of the previous run.
+ */
 function areAllThere({ resource: { metadata, spec, status }, state }: LocalCluster): boolean {
   return (
     status?.observedGeneration === metadata.generation &&
@@ -125,7 +130,7 @@ function areAllThere({ resource: { metadata, spec, status }, state }: LocalClust
   );
 }
 
-/** The members that accept a connection and a write; each is asked. */
+/** Tries a write on each member, and returns the URLs of the members that accept it. */
 async function writableUrls(
   cluster: LocalCluster,
   signal: AbortSignal,
@@ -146,8 +151,8 @@ interface Access {
 }
 
 /**
- * Like any write this needs a majority, and space on every volume, which a delete would not. It
- * changes neither data nor revision.
+ * Returns true if the member accepts a trial put that changes neither data nor revision. Like a
+ * real put, and unlike a delete, it needs both a majority and free space on every volume.
  */
 async function writeNothing(endpoint: string, access: Access): Promise<boolean> {
   const client = new KvClient({ endpoints: [endpoint], timeoutMs: WRITE_MAX_MS, ...access });
@@ -164,8 +169,9 @@ async function writeNothing(endpoint: string, access: Access): Promise<boolean> 
 }
 
 /**
- * Every state machine accepts this. One with its own store refuses sessions, but that is a response
- * too.
+ * Tests whether a member with a custom state machine is ready, by opening a client session. A state
+ * machine with its own store does not support sessions, but its refusal also shows that the member
+ * responds.
  */
 async function openSession(endpoint: string, { security, signal }: Access): Promise<boolean> {
   const channel = openChannel(endpoint, { isShared: true, security });

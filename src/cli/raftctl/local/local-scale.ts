@@ -16,8 +16,8 @@ import { announceShrinking } from "./local-shrinking.ts";
 const POLL_MS = 200;
 
 /**
- * Like `kubectl scale` in Kubernetes: changes only `spec.replicas`, and the program that runs the
- * cluster does the rest.
+ * Runs `raftctl local scale`. Like `kubectl scale`, it changes only `spec.replicas`, and the
+ * cluster's supervisor does the rest.
  */
 export async function localScale(context: CommandContext): Promise<ExitCode> {
   const { command, terminal, signal } = context;
@@ -53,7 +53,8 @@ export async function localScale(context: CommandContext): Promise<ExitCode> {
 }
 
 /**
- * The resource with another size, checked by the rules and messages of the CRD.
+ * Returns the cluster's manifest with a new number of replicas, validated with the rules and
+ * messages of the CRD.
  *
  * @throws CliError
  */
@@ -71,7 +72,8 @@ function scaled({ key, resource }: LocalCluster, replicas: string): RaftClusterM
       replicas: /^\d{1,9}$/.test(replicas) ? Number(replicas) : replicas,
     },
   };
-  // An old value that the CRD now refuses does not prevent scaling.
+  // The existing resource is passed so that an unchanged value that the CRD no longer allows does
+  // not prevent scaling.
   const parsed = parseManifest(wanted, resource);
   if (parsed.kind === "invalid") {
     throw usage(parsed.problems.map(({ message }) => message).join("\n"));
@@ -79,7 +81,10 @@ function scaled({ key, resource }: LocalCluster, replicas: string): RaftClusterM
   return parsed.manifest;
 }
 
-/** @throws CliError with the reason for the delay when the time is over. */
+/**
+ * Waits until the cluster is Ready with its new size. @throws CliError with the reason for the
+ * delay after the timeout.
+ */
 async function untilScaled(context: CommandContext, { key }: LocalCluster): Promise<void> {
   const root = rootFolder(context.command, context.environment);
   const seconds = timeoutSeconds(context.command);

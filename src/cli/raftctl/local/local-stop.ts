@@ -30,7 +30,10 @@ export async function localStop(context: CommandContext): Promise<ExitCode> {
   return EXIT_CODE.ok;
 }
 
-/** That program stops its nodes in order before it ends. */
+/**
+ * Sends SIGTERM to the cluster's supervisor and waits for it to exit. The supervisor stops its
+ * nodes gracefully first.
+ */
 async function endSupervisor(
   { signal }: CommandContext,
   { key, folder }: LocalCluster,
@@ -55,8 +58,8 @@ async function endSupervisor(
 }
 
 /**
- * Stops nodes whose supervisor was killed. The lock prevents another one from adopting them
- * meanwhile.
+ * Stops nodes whose supervisor was killed. The lock prevents a new supervisor from adopting the
+ * nodes meanwhile.
  */
 async function endOrphans(
   { signal }: CommandContext,

@@ -10,13 +10,13 @@ import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { raftctlCommand } from "../shell/node-command.ts";
 
-/** Those with which a command reports that it has not succeeded. */
+/** The exit codes that mean failure. */
 const EXIT_CODES = Object.values(EXIT_CODE).filter((code) => code !== EXIT_CODE.ok);
 
 export interface Supervisor {
   readonly pid: number;
   readonly logFile: string;
-  /** Resolves if the supervisor ends while this program is waiting for the cluster. */
+  /** Resolves if the supervisor process exits while raftctl is still waiting for the cluster. */
   readonly ended: Promise<SupervisorEnd>;
 }
 
@@ -27,16 +27,16 @@ export interface SupervisorEnd {
 }
 
 /**
- * The log of a program that runs a cluster in the background, with what it would print to a
- * terminal.
+ * Returns the path of the log file of a supervisor that runs in the background. The file gets what
+ * the supervisor would otherwise print to the terminal.
  */
 export function supervisorLog(root: string, key: ClusterKey): string {
   return join(logFolder(clusterFolder(root, key)), "raftctl.log");
 }
 
 /**
- * Starts `local up NAME` in its own session, so that it survives the end of this program and of its
- * terminal.
+ * Starts `raftctl local up NAME` as a detached process in its own session, so that it keeps running
+ * after this process exits and its terminal is closed.
  */
 export function startSupervisor(
   { environment }: Pick<CommandContext, "environment">,
@@ -51,7 +51,8 @@ export function startSupervisor(
   try {
     const child = spawn(program, [...first, "local", "up", key.name, ...place], {
       detached: true,
-      // If the working folder were deleted, no process could be started any more.
+      // Run in the cluster's folder. The user's working directory might be deleted, and then no
+      // node process could be started.
       cwd: clusterFolder(root, key),
       stdio: ["ignore", log, log],
       env: { ...environment },

@@ -40,8 +40,8 @@ interface ClusterLocation {
 }
 
 /**
- * Runs a cluster until the signal and prints what happens. With --detach, a program in the
- * background runs it.
+ * Runs `raftctl local up`, which runs a cluster until Ctrl-C and prints its events. With --detach,
+ * a supervisor process in the background runs the cluster.
  */
 export async function localUp(context: CommandContext): Promise<ExitCode> {
   const { command } = context;
@@ -92,13 +92,16 @@ async function runHere(context: CommandContext, location: ClusterLocation): Prom
 
 export function printEvent(terminal: Terminal, event: ClusterEvent): void {
   const now = new Date().toISOString();
-  // A file may be read days later, so it gets the date too.
+  // Output to a file may be read days later, so it includes the date.
   const time = terminal.screen === null ? `${now.slice(0, 19)}Z` : now.slice(11, 19);
   const mark = event.type === "Warning" ? "! " : "";
   terminal.note(`${time} ${mark}${event.reason}: ${event.message}`);
 }
 
-/** Prints once how clients connect. Never rejects: the cluster continues even if this fails. */
+/**
+ * Waits until the cluster is ready, and then prints how clients connect. It never rejects, because
+ * the cluster must keep running even if this fails.
+ */
 async function printWhenReady(
   context: CommandContext,
   location: ClusterLocation,
@@ -130,8 +133,8 @@ async function printReady(context: CommandContext, cluster: LocalCluster): Promi
   }
   const count = cluster.state.pods.length;
   const members = count === 1 ? "1 member accepts" : `${count} members accept`;
-  // Printed in a single call: a reader that closes the pipe after the first line must not end this
-  // program at the second.
+  // Both lines are printed in one call. Otherwise a reader that closes the pipe after the first
+  // line would make this process exit at the second.
   terminal.out(
     `${cluster.key.name} is ready: ${members} connections and writes\n${endpointsLine(cluster)}`,
   );
@@ -154,8 +157,8 @@ async function printReady(context: CommandContext, cluster: LocalCluster): Promi
 }
 
 /**
- * Starts the program that runs the cluster if there is none, and waits until every member accepts
- * writes.
+ * Starts a supervisor in the background unless the cluster has one, and waits until every member
+ * accepts writes.
  */
 async function leaveRunning(
   context: CommandContext,
@@ -215,7 +218,10 @@ async function failWhenStuck(
   );
 }
 
-/** Never settles if another program has started to run the cluster at the same time. */
+/**
+ * Rejects when the supervisor that this command started exits. It never settles if the supervisor
+ * exited because another one had taken over the cluster at the same time.
+ */
 async function failWhenEnded(
   { terminal }: CommandContext,
   { root, key }: ClusterLocation,
@@ -230,7 +236,10 @@ async function failWhenEnded(
   throw new CliError(problem, exitCode);
 }
 
-/** @throws CliError if RAFT_CRASH_AT names no point of the operator. */
+/**
+ * Returns the hook that kills the local operator at the crash point in RAFT_CRASH_AT, for crash
+ * tests. @throws CliError if that is not a crash point of the operator.
+ */
 function crashPointHook(environment: NodeJS.ProcessEnv): CrashPointHook {
   const parsed = parseCrashPoint(environment["RAFT_CRASH_AT"], OPERATOR_CRASH_POINTS);
   if (parsed.kind === "invalid") {

@@ -34,14 +34,15 @@ export interface ManifestFile extends RaftClusterManifest {
   /** Sentences about the fields that have no effect on a local cluster. */
   readonly notes: readonly string[];
   /**
-   * Throws an existing cluster's refusal of a field with the file's name and line; other errors are
-   * thrown unchanged.
+   * Rethrows an error. If it says that the existing cluster refuses a field of the spec, the
+   * message gets the file name and line of that field.
    */
   readonly rethrow: (error: unknown) => never;
 }
 
 /**
- * Reads and checks a file's RaftCluster as kubectl does, and tells what else is in the file.
+ * Reads the RaftCluster in a manifest file and validates it as kubectl does. Other resources in the
+ * file are mentioned in a note.
  *
  * @throws CliError with a sentence for each problem.
  */
@@ -96,7 +97,10 @@ export async function readManifest(path: string, input: ManifestInput): Promise<
   };
 }
 
-/** @throws CliError if it is not clear which one is meant. */
+/**
+ * Picks the RaftCluster to run from the resources of a manifest file. @throws CliError if there is
+ * none, or if it is not clear which one is meant.
+ */
 function chooseCluster(
   resources: readonly Resource[],
   { name, input }: { readonly name: string; readonly input: ManifestInput },
@@ -120,7 +124,8 @@ function chooseCluster(
     );
   }
   if (chosen === undefined) {
-    // A single resource was meant to be a RaftCluster, and its problems tell what is missing.
+    // If the file has a single resource, assume that it was meant to be a RaftCluster. Its
+    // validation then says what is wrong.
     if (resources.length === 1 && clusters.length === 0) {
       return first;
     }
@@ -137,7 +142,10 @@ function chooseCluster(
   return chosen;
 }
 
-/** An API server accepts manifests of at most 3 MiB, but a file may contain many. */
+/**
+ * The size limit of a manifest file. An API server accepts manifests of at most 3 MiB, but a file
+ * may contain many.
+ */
 const BYTES_MAX = 64 * 2 ** 20;
 
 async function readBytes(path: string, { terminal, signal }: ManifestInput): Promise<Uint8Array> {

@@ -7,7 +7,10 @@ interface FieldProblem {
   readonly message: string;
 }
 
-/** Names the line of a problem, and how to write the value if its form in YAML is the cause. */
+/**
+ * Formats a validation problem with its line number. If YAML's syntax is the cause, such as missing
+ * quotes, it adds how to write the value.
+ */
 export function explainProblem(resource: Resource, { path, message }: FieldProblem): string {
   const { line, text } = sourceOf(resource, path);
   return `${line}: ${message}${advice(message, text)}`;

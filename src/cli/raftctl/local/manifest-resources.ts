@@ -8,17 +8,20 @@ import { YamlError } from "../../yaml/source-text.ts";
 export interface Resource {
   readonly kind: string;
   readonly name: string;
-  /** For messages: `Namespace store`. */
+  /** The resource's kind and name for messages, such as `Namespace store`. */
   readonly title: string;
   readonly line: number;
-  /** Without the fields that only an API server writes. */
+  /** The parsed resource, without the metadata fields that only an API server writes. */
   readonly value: unknown;
   readonly document: YamlDocument;
-  /** Its position in the document: empty, or `items[0]` in a list. */
+  /** The resource's path in the YAML document: empty, or for example `items[0]` in a list. */
   readonly path: string;
 }
 
-/** Written by the API server, and so present in every exported manifest. */
+/**
+ * The metadata fields that the API server writes. They are present in every exported manifest, and
+ * are ignored here.
+ */
 const SERVER_FIELDS: ReadonlySet<string> = new Set([
   "creationTimestamp",
   "deletionGracePeriodSeconds",
@@ -59,13 +62,17 @@ export function findResources(documents: readonly YamlDocument[]): readonly Reso
   return resources;
 }
 
-/** The source of a field or, if that is missing, of the innermost mapping around it. */
+/**
+ * Returns the line and source text of a field. For a missing field, it returns those of the
+ * innermost mapping around it.
+ */
 export function sourceOf(
   { document, path }: Pick<Resource, "document" | "path">,
   field: string,
 ): SourceValue {
   let at = within(path, field);
-  // Names may contain dots, so each one is tried.
+  // Field names may contain dots themselves, so the path is shortened at every dot until it
+  // matches.
   while (at !== "" && !document.sources.has(at)) {
     at = at.slice(0, Math.max(at.lastIndexOf("."), at.lastIndexOf("["), 0));
   }

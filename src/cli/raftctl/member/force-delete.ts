@@ -5,14 +5,14 @@ import { CliError } from "../shell/cli-error.ts";
 import { type CommandContext, kubectlLine } from "../shell/context.ts";
 
 /**
- * Finishes the deletion of RaftClusters for which no operator is left, and without a name that of
- * RaftUsers too. Otherwise their namespace could not be deleted either. It deletes only what is
- * already being deleted.
+ * Runs `raftctl force-delete`, which finishes the deletion of RaftClusters when no operator is left
+ * to do it. Otherwise their namespace could not be deleted either. Without a name, it does the same
+ * for RaftUsers. It only affects resources that are already being deleted.
  */
 export async function forceDelete(context: CommandContext): Promise<ExitCode> {
   const { command, terminal, signal } = context;
   const [name = null] = command.arguments;
-  // Takes half a second to load, which other commands should not pay for.
+  // The Kubernetes client is imported lazily, because it takes half a second to load.
   const { KubernetesClusters } = await import("../clusters/kubernetes-clusters.ts");
   const clusters = new KubernetesClusters(command, { clock: context.clock });
   const found = await clusters.find(name, signal);

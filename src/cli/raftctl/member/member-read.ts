@@ -8,12 +8,12 @@ import { printRows, rowToJson } from "../kv/kv.ts";
 import type { AdminEndpoint } from "../clusters/local-clusters.ts";
 import { askedOf, requirePods } from "../status/node-answers.ts";
 
-/** Keys in one request; values may be large. */
+/** The number of keys that are read in one request. It is small because values may be large. */
 const PAGE_KEYS = 100;
 
 /**
- * Prints all data of a diverged member, page by page; its state does not change any more.
- * `--timeout` applies to each page.
+ * Runs `raftctl member read`, which prints all data of a diverged member. Reading page by page is
+ * consistent, because such a member's state no longer changes. `--timeout` applies to each page.
  */
 export async function memberRead(context: CommandContext): Promise<ExitCode> {
   const { command, terminal, signal } = context;

@@ -6,7 +6,10 @@ import { confirm } from "../shell/confirm.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { asCliError } from "../snapshot/snapshot-status.ts";
 
-/** Begins a new cluster with the volume of a node that does not run. */
+/**
+ * Runs `raftctl member recover`, which turns the volume of a stopped node into a new cluster with
+ * one member.
+ */
 export async function memberRecover(context: CommandContext): Promise<ExitCode> {
   const { command, terminal } = context;
   const dataDir = command.values.get("data-dir");

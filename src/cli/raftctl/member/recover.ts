@@ -18,7 +18,10 @@ import { table } from "../shell/terminal.ts";
 const ASK_DEADLINE_MS = 5000;
 const LOOK_EVERY_MS = 1000;
 
-/** The resource, and the nodes behind it. */
+/**
+ * Access to the cluster that is to be recovered, whether it is local or in Kubernetes: its
+ * RaftCluster resource and its nodes.
+ */
 interface FailedCluster {
   readonly endpoints: readonly AdminEndpoint[];
   read(): Promise<RaftCluster>;
@@ -31,8 +34,9 @@ interface Survivor {
 }
 
 /**
- * Shows what each surviving member has, and asks the operator to begin a new cluster with one of
- * them. Only a person knows that the others never return.
+ * Runs `raftctl recover`: shows the log position of each surviving member, and asks the operator to
+ * start a new cluster with the data of the chosen one. This is never automatic, because only a
+ * person can know that the lost members will not return.
  */
 export async function recover(context: CommandContext): Promise<ExitCode> {
   const { command, terminal, clock, signal } = context;
@@ -66,7 +70,7 @@ export async function recover(context: CommandContext): Promise<ExitCode> {
 }
 
 async function inKubernetes(context: CommandContext): Promise<FailedCluster> {
-  // Takes half a second to load, which other commands should not pay for.
+  // The Kubernetes client is imported lazily, because it takes half a second to load.
   const { KubernetesNodes } = await import("../clusters/kubernetes-nodes.ts");
   const nodes = await KubernetesNodes.find(context, context.command.arguments[0]);
   const { clusters, resource } = nodes;
@@ -107,7 +111,10 @@ function withRequest(resource: RaftCluster, survivor: string): RaftCluster {
   return nextVersion(resource, { annotations });
 }
 
-/** Members of the cluster that answer and can use their database, with the longest log first. */
+/**
+ * Returns the cluster's members that respond and whose database is usable, with the most up-to-date
+ * log first.
+ */
 function survivorsIn(answers: readonly NodeAnswer[], { status }: RaftCluster): readonly Survivor[] {
   return answers
     .flatMap(({ endpoint, status: node }) =>
@@ -122,7 +129,7 @@ function isStopped({ integrity }: AssignedNodeStatus): boolean {
   return integrity?.damage?.stopped === true;
 }
 
-/** As for a vote: the later last term wins, then the longer log. */
+/** Compares two logs as a Raft election does: the later last term wins, and then the longer log. */
 function compareLogs(one: AssignedNodeStatus, other: AssignedNodeStatus): number {
   return (
     (one.lastTerm ?? 0) - (other.lastTerm ?? 0) || (one.lastIndex ?? 0) - (other.lastIndex ?? 0)
@@ -159,7 +166,10 @@ function describeSurvivors(
   ];
 }
 
-/** @throws CliError while the cluster can still elect a leader. */
+/**
+ * Checks that the cluster has really lost its quorum. @throws CliError if it has a leader, or
+ * enough voters to elect one.
+ */
 function requireLoss(survivors: readonly Survivor[], { status }: RaftCluster): void {
   const leader = survivors.find(({ node }) => node.leading);
   if (leader !== undefined) {
@@ -170,7 +180,8 @@ function requireLoss(survivors: readonly Survivor[], { status }: RaftCluster): v
   }
   const earlier = status?.recovery;
   if (earlier !== undefined && survivors.every(({ node }) => node.storeId !== earlier.storeID)) {
-    // An earlier survivor that is lost may have left, so the others never go on by themselves.
+    // The survivor of an unfinished earlier recovery is lost too. It may already have left the old
+    // cluster, so the other members never continue by themselves, even with a quorum.
     return;
   }
   const members = survivors.flatMap(({ node }) => node.members);
@@ -188,7 +199,10 @@ function requireLoss(survivors: readonly Survivor[], { status }: RaftCluster): v
   }
 }
 
-/** @throws CliError if it is not there. */
+/**
+ * Returns the survivor that `--from` names. @throws CliError if there are no survivors, or that pod
+ * is not one.
+ */
 function chooseSurvivor(survivors: readonly Survivor[], from: string | undefined): Survivor {
   const names = survivors.map(({ podName }) => podName).join(", ");
   if (survivors.length === 0) {
@@ -212,7 +226,7 @@ function whatIsLost(chosen: Survivor, survivors: readonly Survivor[]): string {
     : `${best.podName} has newer entries than ${chosen.podName}, which would be lost: --from ${best.podName} keeps them`;
 }
 
-/** Until the new cluster serves. */
+/** Prints the progress of a recovery until the new cluster is available. */
 async function showProgress(
   { terminal, clock, signal }: CommandContext,
   {

@@ -1,6 +1,6 @@
 import type { ExitCode } from "../../exit-codes.ts";
 
-/** A command cannot be carried out. It has a message for the user and an exit code for programs. */
+/** An expected failure of a command, with a message for the user and an exit code for scripts. */
 export class CliError extends Error {
   override readonly name = "CliError";
   readonly exitCode: ExitCode;

@@ -75,7 +75,7 @@ export function parseCommandLine<Spec extends CommandSpec>(
   };
 }
 
-/** These can be repeated, and also take several values separated by commas. */
+/** The options that can be repeated, and that also take several values separated by commas. */
 const LISTS: ReadonlySet<OptionName> = new Set(["endpoint", "endpoints", "recipient"]);
 const HELP: ReadonlySet<string> = new Set(["help", "--help", "-h"]);
 
@@ -113,7 +113,10 @@ function isGroup(word: string, { commands }: Program): boolean {
   return commandsIn(commands, word).length > 0;
 }
 
-/** `help`, `help kv` and `help kv put`. */
+/**
+ * Returns the help for the words after `help`: none for the whole program, a group such as `kv`, or
+ * a command such as `kv put`.
+ */
 function helpOn(words: readonly string[], program: Program): string {
   const [group = ""] = words;
   const found = findCommand(words, program);
@@ -157,13 +160,16 @@ export function integerOption(
   return value;
 }
 
-/** The value of `--timeout`; commands that wait for processes have a longer default. */
+/** Returns the value of `--timeout`, or the command's default. @throws CliError */
 export function timeoutSeconds(command: Command): number {
   const otherwise = command.spec.timeoutSeconds ?? DEFAULT_TIMEOUT_SECONDS;
   return integerOption(command, "timeout", { min: 1, max: 3600, otherwise });
 }
 
-/** Adds the name as the option that other commands use. @throws CliError if it is given twice. */
+/**
+ * Returns the command with its NAME argument as the value of `--cluster`, which is where the code
+ * that finds clusters looks. @throws CliError if an option also selects a cluster.
+ */
 export function withCluster(command: Command, name: string | undefined): Command {
   if (name === undefined) {
     return command;
@@ -204,7 +210,8 @@ function parseOptions(
       allowPositionals: true,
       tokens: true,
     });
-    // The last value of an option wins, which would silently leave a key out of a backup.
+    // Refuse a repeated --encryption-key. Only the last value would count, so a backup would
+    // silently not be encrypted to the other key.
     const given = tokens.flatMap((token) => (token.kind === "option" ? [token.rawName] : []));
     if (given.filter((option) => option === "--encryption-key").length > 1) {
       throw usage(
@@ -244,8 +251,8 @@ function invalidValue(message: string): string {
 }
 
 /**
- * Turns `--keep -1` into `--keep=-1`. parseArgs would take the number for an option, but the
- * command can say which numbers are allowed.
+ * Turns `--keep -1` into `--keep=-1`. Otherwise parseArgs would treat the negative number as an
+ * option, and the user would not get the command's own message about the allowed range.
  */
 function withJoinedValues(args: readonly string[], { options }: CommandSpec): string[] {
   const takesValue = (arg: string | undefined): boolean =>
@@ -258,13 +265,16 @@ function withJoinedValues(args: readonly string[], { options }: CommandSpec): st
   return joined;
 }
 
-/** kubectl also accepts `-n=NAME`, which parseArgs would read as the value `=NAME`. */
+/**
+ * Removes the `=` from short options such as `-n=NAME`. kubectl accepts that form, but parseArgs
+ * would read the value as `=NAME`.
+ */
 function withoutShortEquals(args: readonly string[]): string[] {
   const end = args.indexOf("--");
   return args.map((arg, at) => (end >= 0 && at > end ? arg : arg.replace(/^(-[a-z])=/, "$1")));
 }
 
-/** Options of etcdctl, with their names here. */
+/** Options of etcdctl that raftctl lacks, each with the option of raftctl to suggest instead. */
 const ETCDCTL_OPTIONS: Readonly<Record<string, OptionName>> = {
   "--command-timeout": "timeout",
   "--dial-timeout": "timeout",

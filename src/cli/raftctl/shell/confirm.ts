@@ -2,9 +2,10 @@ import type { CommandContext } from "./context.ts";
 import { usage } from "./command-line.ts";
 
 /**
- * Asks the user once; `--yes` answers for scripts.
+ * Asks the user to confirm an action that cannot be undone. With `--yes`, it returns true without
+ * asking.
  *
- * @throws CliError if nobody can answer.
+ * @throws CliError if `--yes` is missing and standard input is not a terminal.
  */
 export async function confirm(
   { command, terminal, signal }: Pick<CommandContext, "command" | "terminal" | "signal">,

@@ -8,7 +8,10 @@ import type { Terminal } from "./terminal.ts";
 /** What a command needs to run. */
 export interface CommandContext {
   readonly command: Command;
-  /** How the user called this program, so that hints can be pasted. */
+  /**
+   * How the user called this program, such as `npx raftctl`. Suggested commands begin with it, so
+   * that they can be pasted.
+   */
   readonly invocation: string;
   readonly terminal: Terminal;
   readonly environment: Readonly<Record<string, string | undefined>>;
@@ -17,11 +20,14 @@ export interface CommandContext {
   readonly signal: AbortSignal;
   /** The program and first arguments of a node process. */
   readonly nodeCommand: readonly [string, ...string[]];
-  /** Null, or absent, outside of a member's pod. */
+  /** The member in whose pod raftctl runs. Null or absent anywhere else. */
   readonly ownNode?: OwnNode | null;
 }
 
-/** A command line for the user, with the same options for finding the cluster as this one. */
+/**
+ * Returns a raftctl command line to suggest to the user. It repeats the current `--namespace` and
+ * `--dir`, so that it finds the same cluster.
+ */
 export function hintLine(
   { invocation, command }: Pick<CommandContext, "invocation" | "command">,
   words: string,
@@ -29,7 +35,10 @@ export function hintLine(
   return `${invocation} ${words}${givenOptions(command, ["namespace", "dir"])}`;
 }
 
-/** Those of the options that the user has given, each with a space before it, for a hint. */
+/**
+ * Formats those of `options` that the user gave, for a suggested command line. Each one has a space
+ * before it.
+ */
 export function givenOptions({ values }: Command, options: readonly OptionName[]): string {
   return options
     .flatMap((option) => {
@@ -40,8 +49,8 @@ export function givenOptions({ values }: Command, options: readonly OptionName[]
 }
 
 /**
- * A command line of kubectl for the user, for the same Kubernetes cluster as this one. Without the
- * options it could delete something in another.
+ * Returns a kubectl command line to suggest to the user. It repeats the options that select the
+ * Kubernetes cluster, because otherwise it could delete something in another cluster.
  */
 export function kubectlLine(
   { command }: Pick<CommandContext, "command">,

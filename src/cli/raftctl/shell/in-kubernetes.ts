@@ -2,7 +2,9 @@ import { usage } from "./command-line.ts";
 import { KUBECTL_OPTIONS } from "./options.ts";
 import type { CommandContext } from "./context.ts";
 
-/** With one of these options the user does not mean a cluster in Kubernetes. */
+/**
+ * The options that select a cluster outside Kubernetes: a local one, or one given by its address.
+ */
 const ELSEWHERE = ["endpoint", "endpoints", "admin-endpoint", "dir"] as const;
 
 /**

@@ -1,8 +1,8 @@
 import { basename, delimiter, dirname, relative } from "node:path";
 
 /**
- * How the user can call this program: by its name if the shell finds it, else by npx or by Node.js
- * with the script's path.
+ * Returns how the user can call this program in a shell: by its name if it is on the PATH, or else
+ * through npx, or through Node.js with the script's path.
  */
 export function invocationOf(
   script: string,
@@ -15,7 +15,8 @@ export function invocationOf(
   const folder = dirname(script);
   if (name === "raftctl") {
     if (/[\\/]node_modules[\\/]\.bin$/.test(folder)) {
-      // npx adds this folder only to the PATH of the program that it runs.
+      // The bare name would not work in the user's shell, because npx adds this folder only to the
+      // PATH of the program that it runs.
       return /[\\/]_npx[\\/]/.test(folder) ? "npx -p raftcluster raftctl" : "npx raftctl";
     }
     return place.searchPath.split(delimiter).includes(folder) ? name : quoteWord(script);

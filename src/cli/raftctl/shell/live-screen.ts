@@ -20,12 +20,12 @@ export class LiveScreen implements Disposable {
 
   draw(lines: readonly string[]): void {
     const { columns, rows } = this.#screen;
-    // One less, because a full last row makes the terminal scroll.
+    // Leave the last row empty, because writing to it makes the terminal scroll.
     const shown = lines.slice(0, Math.max(1, rows - 1));
     const size = `${columns}x${rows}`;
     const isResized = this.#size !== "" && this.#size !== size;
     this.#size = size;
-    // After a change of size the position of the old lines is unknown.
+    // After a resize, clear the whole screen, because the position of the old lines is unknown.
     const home = isResized ? `${ESC}2J${ESC}H` : this.#drawn === 0 ? "" : `${ESC}${this.#drawn}A\r`;
     const text = shown.map((line) => `${line}${ESC}K\n`).join("");
     this.#screen.write(`${ESC}?2026h${home}${text}${ESC}J${ESC}?2026l`);

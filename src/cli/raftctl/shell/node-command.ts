@@ -1,7 +1,10 @@
 import { YOUNG_SPACE_FLAG } from "../../../process/memory/heap-restart.ts";
 import { programCommand } from "../../program-command.ts";
 
-/** The command that starts a node, relative to this program, with the flags of its first line. */
+/**
+ * Returns the command line that starts a local node: the `raft-node` of this installation, with the
+ * Node.js flag that its shebang line has.
+ */
 export function nodeCommand(): readonly [string, ...string[]] {
   const [runtime, ...program] = programCommand("raft-node");
   return [runtime, YOUNG_SPACE_FLAG, ...program];
@@ -13,8 +16,8 @@ export function raftctlCommand(): readonly [string, ...string[]] {
 }
 
 /**
- * A node gets all options as arguments. Options or crash points in this program's environment are
- * not meant for it, so they are removed.
+ * Returns the environment for a local node, without the `RAFT_` variables. A node gets all options
+ * as arguments, and options or crash points in raftctl's own environment are not meant for it.
  */
 export function nodeEnvironment(
   environment: Readonly<Record<string, string | undefined>>,

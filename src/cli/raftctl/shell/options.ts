@@ -1,4 +1,4 @@
-/** The options of raftctl's commands, with their help texts. */
+/** The name of any option of raftctl, without the leading dashes. */
 export type OptionName =
   | "file"
   | "data-dir"
@@ -289,5 +289,5 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
   },
 };
 
-/** They mean the same as for kubectl, and select a cluster in Kubernetes. */
+/** The options that select a Kubernetes cluster and user. They mean the same as in kubectl. */
 export const KUBECTL_OPTIONS = ["kubeconfig", "context", "user", "as", "server"] as const;

@@ -10,7 +10,10 @@ export interface OwnNode {
   readonly tokenFile: string;
 }
 
-/** Null outside of a member's pod: only there is the token mounted. */
+/**
+ * Returns the member in whose pod raftctl runs, or null outside such a pod. The pod is recognized
+ * by its mounted admin token.
+ */
 export function findOwnNode(
   environment: Readonly<Record<string, string | undefined>>,
 ): OwnNode | null {
@@ -25,7 +28,10 @@ export function findOwnNode(
     : null;
 }
 
-/** The member that a command is for; null if its options name something else. */
+/**
+ * Returns the member in whose pod raftctl runs, unless `--dir` or `--cluster` selects another
+ * cluster. Returns null then, and outside a pod.
+ */
 export function ownNodeFor({
   command: { values },
   ownNode = null,

@@ -1,6 +1,6 @@
 import { CONTROL } from "../../../utils/printable.ts";
 
-/** Null for bytes that are not UTF-8. */
+/** Decodes bytes as UTF-8. Returns null if they are not valid UTF-8. */
 export function decodeUtf8(bytes: Uint8Array): string | null {
   const buffer = Buffer.from(bytes);
   const text = buffer.toString("utf8");

@@ -2,7 +2,10 @@ import type { CommandContext } from "./context.ts";
 
 const INTERVAL_MS = 5000;
 
-/** Prints one of the sentences every few seconds, so none for a short operation. */
+/**
+ * Returns a function that prints progress messages, but at most one every five seconds. A short
+ * operation therefore prints none.
+ */
 export function progressNotes({
   terminal,
   clock,

@@ -4,9 +4,9 @@ import { usage } from "./command-line.ts";
 import type { CommandContext } from "./context.ts";
 
 /**
- * Reads what a command writes to the cluster from standard input.
+ * Reads from standard input the value or request that a command sends to the cluster.
  *
- * @throws CliError if there is no input, or if it is interrupted; nothing is written then.
+ * @throws CliError if the input is empty, or if reading is interrupted. Nothing is sent then.
  */
 export async function readStandardInput(
   { terminal, signal }: Pick<CommandContext, "terminal" | "signal">,

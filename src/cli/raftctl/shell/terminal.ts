@@ -11,12 +11,15 @@ const SHOW_CURSOR = "\u001B[?25h";
 /** The width of a terminal that does not report its size. */
 const COLUMNS_UNKNOWN = 80;
 const ROWS_UNKNOWN = 24;
-/** Values and manifests are far smaller; this stops an endless stream before memory runs out. */
+/**
+ * The size limit for standard input. Values and manifests are far smaller; the limit stops an
+ * endless stream before memory runs out.
+ */
 const STANDARD_INPUT = { what: "standard input", bytesMax: 256 * 2 ** 20 };
 
 /** Input and output of a command; tests pass their own. */
 export interface Terminal {
-  /** A line of the result. */
+  /** Prints a line of the command's result on standard output. */
   out(line: string): void;
   /** Writes bytes of the result unchanged. */
   outBytes(bytes: Uint8Array): void;
@@ -47,8 +50,9 @@ export interface Terminal {
 }
 
 /**
- * Every line may have text from elsewhere: names, keys, and errors of servers. None of it controls
- * the terminal. What is drawn on the screen is made plain by `fit`, because it has colours.
+ * Wraps a terminal so that control characters in printed lines are escaped. Any line may contain
+ * untrusted text, such as names, keys and servers' errors, which must not control the terminal.
+ * Output to `screen` is not wrapped because it has colours; `fit` escapes its text instead.
  */
 export function withPlainText(terminal: Terminal): Terminal {
   const readLine = terminal.readLine?.bind(terminal);
@@ -69,7 +73,7 @@ export interface Screen {
   readonly rows: number;
   readonly colour: boolean;
   write(text: string): void;
-  /** Until disposed, or until the process ends for any reason. */
+  /** Hides the cursor until the result is disposed, or until the process exits for any reason. */
   hideCursor(): Disposable;
 }
 
@@ -88,7 +92,8 @@ export function processTerminal(
     },
     readInput: (signal) => readAll(process.stdin, signal),
     openInput: () => process.stdin,
-    // The program's own listener takes a closed pipe for success, which is wrong for a backup.
+    // Remove raftctl's own error listener. It treats a closed pipe as success, which is wrong while
+    // a backup is written.
     openOutput: () => process.stdout.removeAllListeners("error"),
     mixesOutputs: () => {
       const [output, error] = [fstatSync(1, { bigint: true }), fstatSync(2, { bigint: true })];
@@ -106,7 +111,8 @@ export function processTerminal(
 async function readTypedLine(question: string, signal: AbortSignal): Promise<string> {
   const lines = createInterface({ input: process.stdin, output: process.stderr });
   try {
-    // Without the second one, the end of the input (Ctrl-D) would never be answered.
+    // `question` never resolves at the end of the input (Ctrl-D), so the "close" event counts as an
+    // empty answer.
     return await Promise.race([
       lines.question(question, { signal }),
       new Promise<string>((resolve) => {

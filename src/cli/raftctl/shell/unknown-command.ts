@@ -2,7 +2,10 @@ import { closestWord } from "../../../utils/closest-word.ts";
 import type { CliError } from "./cli-error.ts";
 import { type CommandSpec, commandsIn, type Program } from "./command-spec.ts";
 
-/** Commands of other programs, or parts of commands, with what to use here. */
+/**
+ * Words that users may type because other tools have such a command, each with the raftctl command
+ * to suggest instead.
+ */
 const ELSEWHERE: Readonly<Record<string, string>> = {
   apply: "local up -f FILE",
   backup: "snapshot save FILE",
@@ -32,7 +35,9 @@ const ELSEWHERE: Readonly<Record<string, string>> = {
   up: "local up",
 };
 
-/** The error names the command that was most likely meant. */
+/**
+ * Returns the error for an unknown command, which suggests the command that was most likely meant.
+ */
 export function unknownCommand(
   words: readonly string[],
   { invocation, commands, usage }: Program & { readonly usage: (text: string) => CliError },

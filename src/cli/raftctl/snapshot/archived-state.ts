@@ -30,26 +30,27 @@ import { readObject } from "./snapshot-status.ts";
 
 export interface ArchivedState {
   readonly snapshot: Snapshot;
-  /** The cluster had reached this state by then. */
+  /** A time at which the cluster had already reached this state. */
   readonly timeMs: number;
-  /** Where the snapshot is that the changes follow. */
+  /** The location of the base snapshot, to which the archived changes are applied. */
   readonly base: string;
 }
 
 export interface ArchivedStateRequest {
   readonly target: RestoreTarget;
   readonly signal: AbortSignal;
-  /** A sentence that the user must see. */
+  /** Prints a message that the user must see. */
   readonly note: (sentence: string) => void;
-  /** What is being done. */
+  /** Reports progress. The receiver may drop these messages. */
   readonly progress?: (sentence: string) => void;
   /** The name of the only timeline to use. By default it is the newest one that has the target. */
   readonly timeline?: string | undefined;
 }
 
 /**
- * A state from a folder's snapshots and changes. All of these are read and checked before anybody
- * uses a part of it, and all belong to one history.
+ * Opens the state at a restore target from a backup folder, as a snapshot plus the changes archived
+ * after it. All files that are needed belong to one history, and are read and verified before any
+ * data is used.
  *
  * @throws BackupError; ConfigurationError if no snapshot is intact.
  */
@@ -81,10 +82,10 @@ export async function openArchivedState(
 }
 
 /**
- * If `changes/` is removed under a running archiver, the files that it writes afterwards continue
- * nothing. They must not keep the folder's snapshots from being restored. A timeline that has its
- * first file is different: its snapshot is on its way, and the other snapshots may be from an
- * abandoned history.
+ * Leaves out histories whose first change files were removed. If `changes/` is removed while an
+ * archiver runs, the files that it writes afterwards have no predecessor, and they must not keep
+ * the folder's snapshots from being restored. A timeline that still has its first file is kept: its
+ * snapshot is still being written, and the other snapshots may be from an abandoned history.
  */
 export function withoutRemovedArchive(
   histories: readonly History[],
@@ -107,9 +108,9 @@ export function withoutRemovedArchive(
 }
 
 /**
- * Corrects the order of time where it is misleading: within one history the highest revision is the
- * newest, even if a lagging member or a wrong clock has given a later time to a lower one.
- * Snapshots are only read in that rare case.
+ * Returns the histories with the truly newest one first. They arrive sorted by time, but a lagging
+ * member or a wrong clock can give a later time to a lower revision of the same history, and then
+ * the highest revision is the newest. Snapshots are read only in that rare case.
  *
  * @throws BackupError; ConfigurationError
  */
@@ -140,7 +141,10 @@ export async function newestFirst(
   return newest === undefined ? [] : [newest, ...histories.filter((other) => other !== newest)];
 }
 
-/** True if the history is proved to have had the state of the snapshot. */
+/**
+ * Returns true if the standalone snapshot `single` is proved to be an earlier state of `history`,
+ * by comparing their keys at its revision.
+ */
 async function passesThrough(
   folder: ArchiveFolder,
   { history, single }: { readonly history: History; readonly single: SnapshotEntry },
@@ -177,7 +181,8 @@ async function passesThrough(
 }
 
 /**
- * If a file is damaged, those of another archiver in the same timeline may do instead.
+ * Opens the first of the histories. If one of its files is damaged or missing, the files that
+ * another archiver wrote for the same timeline are tried.
  */
 async function openFirst(
   folder: ArchiveFolder,
@@ -230,7 +235,7 @@ export async function openHistory(
   }
   const groups = (): AsyncIterable<ChangeGroup> =>
     plannedGroups(folder, { plan, base: entry }, request);
-  // The state may be written several times.
+  // Print each note only once, because the state may be replayed several times.
   const noted = new Set<string>();
   const noteOnce = (sentence: string): void => {
     if (!noted.has(sentence)) {
@@ -246,7 +251,10 @@ export async function openHistory(
   };
 }
 
-/** In place of a damaged snapshot, an older one may do, with more changes. */
+/**
+ * Opens the snapshot to which the changes are applied. If it is damaged, an older snapshot is
+ * tried, which needs more changes.
+ */
 async function openBase(
   { destination, key }: ArchiveFolder,
   history: History,

@@ -2,7 +2,7 @@ import { realpath, stat } from "node:fs/promises";
 import { errorCode } from "../../../utils/thrown.ts";
 import { usage } from "../shell/command-line.ts";
 
-/** What the user's spelling of a path means. */
+/** A backup path from the command line: a local file, a local folder, or a location in S3. */
 export type BackupPath =
   | { readonly kind: "file" }
   /** A local folder, whose path ends with a slash. */
@@ -17,7 +17,8 @@ export type BackupPath =
     };
 
 /**
- * A local path names a folder if it ends with a slash or if a folder exists there.
+ * Parses a backup path. A local path names a folder if it ends with a slash or if a folder exists
+ * there.
  *
  * @throws CliError
  */
@@ -65,8 +66,9 @@ async function isFolder(path: string): Promise<boolean> {
 }
 
 /**
- * After a symbolic link, `..` leads to the parent of the link's target. Node.js would only drop the
- * link's name when it joins paths, so the system resolves that part first.
+ * Resolves the `..` parts of a folder's path through the file system. After a symbolic link, `..`
+ * leads to the parent of the link's target, whereas Node.js would only drop the link's name when it
+ * joins paths.
  */
 async function withoutParentSteps(folder: string): Promise<string> {
   const [, steps, rest = ""] = /^(.*[^./].*\/\.\.)(\/.*)$/s.exec(folder) ?? [];

@@ -4,7 +4,9 @@ import type { CommandContext } from "../shell/context.ts";
 
 const KEY_VARIABLE = "RAFT_ENCRYPTION_KEY";
 
-/** A command opens its keys only once, because they may come through a pipe. */
+/**
+ * Caches each command's encryption keys. They may come through a pipe, which can be read only once.
+ */
 const OPENED = new WeakMap<Command, BackupEncryption>();
 
 /**
@@ -21,7 +23,8 @@ export async function encryptionOf({
     return known;
   }
   const keyPath = command.values.get("encryption-key") ?? environment[KEY_VARIABLE] ?? null;
-  // An unset variable in a script must not turn encryption off.
+  // Refuse an empty path: it may come from an unset variable in a script, which must not silently
+  // turn encryption off.
   if (keyPath === "") {
     const source = command.values.has("encryption-key") ? "--encryption-key" : `$${KEY_VARIABLE}`;
     throw usage(`${source} is empty: give the path of an age identity file, or leave it out`);

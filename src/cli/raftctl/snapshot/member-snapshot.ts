@@ -13,9 +13,9 @@ export interface SnapshotRequest
 }
 
 /**
- * Gives `save` a member's whole state in pieces, as `etcdctl snapshot save` writes them to a file.
- * If that member fails, `save` is called again with the snapshot of another member. The stream has
- * no deadline: it is enough that the member is there.
+ * Streams a member's snapshot to `save`, in the format of `etcdctl snapshot save`. If that member
+ * fails, `save` is called again with the snapshot of another member. The stream has no deadline,
+ * and continues as long as the member stays connected.
  *
  * @throws CliError, and the errors of `save`.
  */
@@ -60,7 +60,7 @@ export async function currentRevision(
   return header?.revision ?? 0;
 }
 
-/** A member responds to a linearizable read once it has applied all earlier entries. */
+/** Waits until the member has applied all committed entries, by sending it a linearizable read. */
 async function catchUp(
   member: PinnedConnection,
   limit: { readonly timeoutMs: number },

@@ -16,7 +16,10 @@ import { currentRevision, saveFromAnyMember, type SnapshotRequest } from "./memb
 import { type SnapshotObject, writeChecked } from "./snapshot-destination.ts";
 import { readObject } from "./snapshot-status.ts";
 
-/** The member reads all keys, as for the snapshot. */
+/**
+ * The timeout for computing the hash. It is long because the member reads all keys, as it does for
+ * a snapshot.
+ */
 const HASH_MAX_MS = 3_600_000;
 
 interface SavedObject {
@@ -30,7 +33,10 @@ interface SavedBackup extends SavedObject {
 }
 
 interface BackupRequest extends SnapshotRequest {
-  /** Receives a new name in a folder once the snapshot's state is fixed, before it is written. */
+  /**
+   * Called with the name of a new snapshot in a folder, once its revision is known and before it is
+   * written.
+   */
   readonly begun?: (name: string) => Promise<void>;
 }
 
@@ -63,7 +69,7 @@ async function saveWithHash(
   if (!isFolder(target.key)) {
     return { ...(await saveObject(target, source, signal)), noHash: null };
   }
-  // At once, since the revision may soon be compacted.
+  // Request the hash right away, because the revision may soon be compacted.
   const { revision } = source.header;
   const hashing = Promise.allSettled([askHash(member, revision)]);
   const name = snapshotName(Date.now(), revision);
@@ -89,9 +95,9 @@ async function saveWithHash(
 }
 
 /**
- * Marks the new snapshot if the folder has a revision that the cluster has not reached, as after a
- * restore. Its lower revision then does not make it look older than the abandoned backups. The
- * snapshot is complete, so a failure is only reported.
+ * Writes a marker beside the new snapshot if the folder has backups with a higher revision than the
+ * cluster has reached, as after a restore. The marker makes the snapshot count as the newest
+ * despite its lower revision. A failure is only reported, because the snapshot itself is complete.
  */
 async function markIfRewound(
   folder: SnapshotObject,
@@ -122,7 +128,10 @@ async function markIfRewound(
   }
 }
 
-/** What was written is read again, so that a complete backup is one that can be restored. */
+/**
+ * Writes a snapshot and reads it back, so that a backup that is reported as complete can be
+ * restored.
+ */
 async function saveObject(
   { destination, key }: SnapshotObject,
   { pieces }: SnapshotStream,

@@ -14,7 +14,8 @@ export async function clusterOfSnapshot({
 }: SnapshotObject): Promise<string | null> {
   try {
     const stream = await readSnapshotStream(destination.locationOf(key), destination.read(key));
-    // Only a generator that has begun closes its source.
+    // Start the generator before ending it, because a generator that has not started does not close
+    // its source.
     await stream.pieces.next();
     await stream.pieces.return({ bytes: 0, sha256: "" });
     return stream.header.clusterId;

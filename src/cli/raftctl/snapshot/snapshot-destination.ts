@@ -18,7 +18,7 @@ type DestinationContext = Pick<CommandContext, "command" | "environment">;
 /** A snapshot, or a folder of them, at a backup destination. */
 export interface SnapshotObject {
   readonly destination: BackupDestination;
-  /** Is empty or ends with a slash if it names a folder. */
+  /** The key within the destination. A folder's key is empty or ends with a slash. */
   readonly key: string;
 }
 
@@ -89,7 +89,10 @@ export async function writeChecked<Checked>(
   }
 }
 
-/** A bucket may refuse the deletion, but the reason for deleting the object matters more. */
+/**
+ * Deletes an object that failed verification. If the bucket refuses the deletion, that is only
+ * appended to the message of `reason`, because the original error matters more.
+ */
 async function removeDamaged(
   destination: BackupDestination,
   key: string,
@@ -105,7 +108,11 @@ async function removeDamaged(
   }
 }
 
-/** S3 takes `a//b` literally, and so did release 0.3.0. What it saved there must still be found. */
+/**
+ * Returns the key to use in a bucket: the normalized key, unless objects exist under the key as it
+ * was typed. S3 takes `a//b` literally, and so did release 0.3.0, whose backups must still be
+ * found.
+ */
 async function keyInBucket(
   bucket: BackupDestination,
   { key, typedKey }: Extract<BackupPath, { kind: "s3" }>,
@@ -116,7 +123,10 @@ async function keyInBucket(
   return (await listIfAllowed(bucket, typedKey)).length > 0 ? typedKey : key;
 }
 
-/** An account may have the right to write or read an object, but not to list the bucket. */
+/**
+ * Lists the keys with a prefix, or returns an empty list if listing is refused. An account may be
+ * allowed to write or read objects but not to list the bucket.
+ */
 async function listIfAllowed(bucket: BackupDestination, key: string): Promise<readonly string[]> {
   try {
     return await bucket.list(key);
@@ -142,12 +152,12 @@ async function openBucket(
   }
   const region =
     readSetting(environment, "AWS_REGION") ?? readSetting(environment, "AWS_DEFAULT_REGION");
-  // Loaded only here: the S3 client is larger than this program.
+  // The S3 client is imported lazily, because it is larger than the rest of this program.
   const { S3Destination } = await import("../../../backup/s3/s3-destination.ts");
   return new S3Destination({
     bucket,
     endpoint,
-    // Other servers than AWS's have no regions, but the signature has one.
+    // S3 servers other than AWS have no regions, but the request signature needs one.
     region: region ?? (endpoint === null ? null : "us-east-1"),
     isPathStyle: endpoint !== null && !command.flags.has("s3-virtual-host"),
     encryption: serverSideEncryptionOf(command),

@@ -6,7 +6,10 @@ import { SnapshotOutput } from "./snapshot-output.ts";
 import { readState } from "./snapshot-source.ts";
 import { asCliError } from "./snapshot-status.ts";
 
-/** etcdutl cannot decrypt, so the new file is only encrypted if `--recipient` asks for that. */
+/**
+ * Runs `raftctl snapshot export`, which converts a snapshot to etcd's format. The new file is
+ * encrypted only if `--recipient` asks for that, because etcdutl cannot decrypt.
+ */
 export async function snapshotExport(context: CommandContext): Promise<ExitCode> {
   const { command, terminal } = context;
   const [path = "", target = ""] = command.arguments;

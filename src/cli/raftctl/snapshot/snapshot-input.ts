@@ -52,11 +52,15 @@ function digestRuleOf({ command }: CommandContext): DigestRule {
   if (command.flags.has("skip-hash-check")) {
     return "ignored";
   }
-  // Inspecting a file changes nothing, so it needs no consent to a missing digest.
+  // `snapshot status` changes nothing, so it accepts a file without a digest even without
+  // --skip-hash-check.
   return command.name === "snapshot status" ? "optional" : "required";
 }
 
-/** The system's temporary folder is often small or in memory, so `--data-dir` is preferred. */
+/**
+ * Returns the folder for temporary copies of a snapshot. `--data-dir` is preferred, because the
+ * system's temporary folder is often small or in memory.
+ */
 export async function scratchFolderOf({ command, environment }: CommandContext): Promise<string> {
   const dataDir = command.values.get("data-dir");
   const chosen = environment["TMPDIR"] ?? "";

@@ -31,7 +31,10 @@ import {
 import { isStandardOutput, openOutputPipe, type OutputPipe } from "./snapshot-pipes.ts";
 import { untilAborted } from "./snapshot-status.ts";
 
-/** So much of an existing file is examined before it is replaced. */
+/**
+ * The number of bytes that are read from an existing file before it is replaced, to see whether it
+ * is a private key or is encrypted.
+ */
 const START_BYTES: number = 64 * 1024;
 
 type OutputContext = Pick<CommandContext, "command" | "environment" | "terminal" | "signal">;
@@ -42,7 +45,7 @@ type Target =
   | { readonly kind: "pipe"; readonly pipe: OutputPipe };
 
 export interface OutputOptions {
-  /** True if an existing file may be replaced. An object never is. */
+  /** True if an existing local file may be replaced. An object in S3 is never replaced. */
   readonly replaces: boolean;
   /** The default is the encryption that the command line asks for. */
   readonly encryption?: BackupEncryption;
@@ -54,7 +57,7 @@ export interface OutputOptions {
  * or path is reported first, and so that the reader of a pipe ends if the work fails.
  */
 export class SnapshotOutput implements Disposable {
-  /** What messages call the output. */
+  /** The name of the output in messages. */
   readonly name: string;
   /** Prints the command's result, on standard error if the snapshot goes to standard output. */
   readonly print: (line: string) => void;
@@ -98,7 +101,10 @@ export class SnapshotOutput implements Disposable {
     }
   }
 
-  /** A folder for temporary data. Plaintext is kept away from an encrypted file's folder. */
+  /**
+   * The folder for temporary data: that of the output file, or else the system's. The output's
+   * folder is not used for an encrypted file, so that no plaintext is written there.
+   */
   get scratchFolder(): string {
     const target = this.#target;
     return target.kind === "file" && !this.#encryption.isOn ? dirname(target.path) : tmpdir();
@@ -175,7 +181,7 @@ export class SnapshotOutput implements Disposable {
     }
   }
 
-  /** The file gets its name only after `check` has accepted it. */
+  /** Writes to a temporary file, and renames it to `path` only after `check` has accepted it. */
   async #writeFile<T>(
     path: string,
     pieces: AsyncIterable<Uint8Array>,
@@ -202,7 +208,10 @@ export class SnapshotOutput implements Disposable {
     }
   }
 
-  /** The end, with the digest, is held back until the whole snapshot has been checked. */
+  /**
+   * Writes a snapshot to a pipe. The last piece, which has the digest, is held back until the whole
+   * snapshot has been verified, so a damaged snapshot never looks complete.
+   */
   async #saveToPipe(pipe: OutputPipe, source: AsyncIterable<Uint8Array>): Promise<SavedFacts> {
     const { header, pieces } = await readAnySnapshotStream("the snapshot", source);
     const checked = { bytes: 0, sha256: "" };
@@ -255,7 +264,7 @@ async function findTarget(
   const object = await findDestination(context, path, encryption);
   if (object !== null) {
     if (isFolderKey(object.key)) {
-      // Among a cluster's backups, the file would be taken for one of them.
+      // Refuse a folder: among a cluster's backups, the file would be mistaken for one of them.
       throw usage(`${path} is a folder: give the name of a file, or s3://BUCKET/KEY`);
     }
     return { kind: "object", object };
@@ -270,7 +279,8 @@ async function findTarget(
     }
     return { kind: "file", path };
   }
-  // If the user swaps the two files of an export, the only backup must not be lost.
+  // An export never replaces a file, so that swapping its two arguments cannot destroy the only
+  // backup.
   if (!replaces) {
     throw new CliError(
       `${path} already exists: the second file is the one to create, so give it a new name`,

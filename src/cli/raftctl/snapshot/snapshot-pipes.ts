@@ -13,7 +13,10 @@ import { pause } from "../shell/pause.ts";
 
 const STANDARD_INPUT = /^(-|\/dev\/stdin|\/(dev|proc\/self)\/fd\/0)$/;
 const STANDARD_OUTPUT = /^(-|\/dev\/stdout|\/(dev|proc\/self)\/fd\/1)$/;
-/** These links may lead to a regular file, which the shell has opened and must not be replaced. */
+/**
+ * Matches the paths of open file descriptors. They are written like pipes even if they lead to a
+ * regular file, because the shell has opened that file and it must not be replaced.
+ */
 const DESCRIPTOR = /^\/(dev\/stderr|(dev|proc\/self)\/fd\/\d+)$/;
 const READER_POLL_MS = 50;
 
@@ -86,8 +89,9 @@ export async function openOutputPipe(
 }
 
 /**
- * On Linux, pipes are used without blocking, because Ctrl-C cannot end a blocked call. Other
- * systems do not report the end of a named pipe reliably that way, so it is a "device" there.
+ * Classifies a path by how it must be opened. On Linux, a named pipe is used without blocking,
+ * because Ctrl-C cannot end a blocked call. Other systems do not report the end of a pipe reliably
+ * in that mode, so there it counts as a "device".
  */
 async function kindOf(path: string): Promise<"file" | "pipe" | "device"> {
   try {
@@ -128,13 +132,15 @@ function outputPipe(
   name: string,
   { stream, signal }: { readonly stream: Writable; readonly signal: AbortSignal },
 ): OutputPipe {
-  // Each error also reaches the callback of the write that caused it.
+  // The "error" event can be ignored, because each error also reaches the callback of the write
+  // that caused it.
   addAbortSignal(signal, stream).on("error", () => {});
   return {
     name,
     write: async (bytes) => {
       const error = await new Promise((resolve) => {
-        // Standard output cannot be destroyed, so its write would wait for a stalled reader.
+        // Stop waiting when the signal aborts. Standard output cannot be destroyed, so a write to
+        // it would otherwise wait for a stalled reader.
         const abortion = addAbortListener(signal, resolve);
         stream.write(bytes, (failure) => {
           abortion[Symbol.dispose]();

@@ -21,9 +21,12 @@ import { plainDocument } from "../local/local-prepare.ts";
 import { readState } from "./snapshot-source.ts";
 import { asCliError } from "./snapshot-status.ts";
 
-/** Many years of writes, and far from the highest revision. */
+/**
+ * The maximum of `--bump-revision`. It covers many years of writes, and is still far below the
+ * highest possible revision.
+ */
 const BUMP_REVISION_MAX = 1_000_000_000_000;
-/** The name of a new cluster, as for `local up`. */
+/** The default name of the restored cluster, the same as for `local up`. */
 const NAME_DEFAULT = "demo";
 
 interface ClusterPlace {
@@ -31,7 +34,10 @@ interface ClusterPlace {
   readonly folder: string;
 }
 
-/** Fills the first volume of a new cluster. Nothing is written before the whole file is checked. */
+/**
+ * Runs `raftctl snapshot restore`, which fills the first volume of a new cluster from a backup.
+ * Nothing is written before the whole backup has been verified.
+ */
 export async function snapshotRestore(context: CommandContext): Promise<ExitCode> {
   const { command, terminal } = context;
   const [path = "", name] = command.arguments;
@@ -72,14 +78,14 @@ async function restoreCluster(
 ): Promise<void> {
   const { signal } = context;
   const { folder, key } = placeOf(context, name);
-  // Prevents another program from creating an empty cluster here meanwhile.
+  // The lock prevents another raftctl from creating an empty cluster of this name meanwhile.
   const lock = runLock(folder);
   await lock.acquire({ waitMs: 0, signal });
   try {
     await requireNone({ folder, key });
     const volumes = localVolumes(folder);
     await restore(context, volumes.dataFolder(0), snapshot);
-    // Only now is the folder a volume.
+    // Register the folder as a volume only after the restore has succeeded.
     await volumes.ensure(0);
     const made = plainDocument(key);
     await new LocalStore({ folder }).apply((before) => mergeFile(before, made), Date.now(), signal);
@@ -95,7 +101,7 @@ function placeOf({ command, environment }: CommandContext, name: string): Cluste
   return { key, folder: clusterFolder(rootFolder(command, environment), key) };
 }
 
-/** @throws CliError */
+/** Checks that neither a cluster of this name nor its data exists. @throws CliError */
 async function requireNone({ folder, key }: ClusterPlace): Promise<void> {
   const { resource } = await new LocalStore({ folder }).read();
   if (resource !== null || (await hasVolumes(folder, key))) {

@@ -17,7 +17,9 @@ import {
 import { SnapshotOutput } from "./snapshot-output.ts";
 import { asCliError, describeSnapshot } from "./snapshot-status.ts";
 
-/** The file or object has its name only once it is complete. */
+/**
+ * Runs `raftctl snapshot save`. The file or object gets its final name only once it is complete.
+ */
 export async function snapshotSave(context: CommandContext): Promise<ExitCode> {
   const [path = ""] = context.command.arguments;
   const retention = retentionOf(context);
@@ -47,7 +49,7 @@ export async function snapshotSave(context: CommandContext): Promise<ExitCode> {
   }
 }
 
-/** Returns null if the path names a single snapshot. */
+/** Returns the backup folder that the path names, or null if it names a single snapshot. */
 async function folderAt(context: CommandContext, path: string): Promise<SnapshotObject | null> {
   const found = await findDestination(context, path);
   if (found === null || isFolderKey(found.key)) {
@@ -77,7 +79,10 @@ function retentionOf({
   };
 }
 
-/** The new snapshot is complete, so a failure here is reported beside it. */
+/**
+ * Deletes outdated snapshots from the folder. A failure is returned rather than thrown, because the
+ * new snapshot is already complete.
+ */
 async function prune(
   destination: BackupDestination,
   request: Omit<Parameters<typeof pruneFolder>[1], "nowMs">,

@@ -20,7 +20,8 @@ import {
 import { asCliError, readSnapshot } from "./snapshot-status.ts";
 
 /**
- * The state that a file or a folder has, with `--to-revision` or `--to-time` an earlier one.
+ * Opens the state to restore from a snapshot file or a backup folder: the newest state, or the one
+ * that `--to-revision` or `--to-time` selects.
  *
  * @throws CliError
  */
@@ -41,7 +42,10 @@ export async function readState(context: CommandContext, path: string): Promise<
   }
 }
 
-/** Returns null if the name turns out to be a bucket's folder, typed without its last slash. */
+/**
+ * Reads the path as a single snapshot. Returns null if it turns out to be a folder in a bucket,
+ * typed without its final slash.
+ */
 async function readSingle(
   context: CommandContext,
   place: { readonly path: string; readonly object: SnapshotObject | null },

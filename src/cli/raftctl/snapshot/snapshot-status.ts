@@ -61,7 +61,8 @@ export async function readSnapshot(
 }
 
 /**
- * Reads the whole object, and again to restore it, so that no disk is needed in between.
+ * Opens a snapshot at a backup destination and verifies it by reading all of it. A restore reads
+ * the object a second time, so that no local copy is needed.
  *
  * @throws ConfigurationError if it is damaged; BackupError if it cannot be read, or needs a key.
  */

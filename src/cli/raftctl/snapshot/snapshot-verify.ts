@@ -22,8 +22,9 @@ import { findSavedFolder, whyNoSnapshot } from "./saved-folder.ts";
 import { asCliError, readObject } from "./snapshot-status.ts";
 
 /**
- * A trial restore of the newest snapshot with a hash, and of the changes that lead to it. It also
- * reads all files that a restore of the newest state needs.
+ * Runs `raftctl snapshot verify`: a trial restore of the newest snapshot that has a hash, and of
+ * the archived changes that lead to it, each compared with that hash. It also reads all files that
+ * a restore of the newest state needs.
  */
 export async function snapshotVerify(context: CommandContext): Promise<ExitCode> {
   const { command, terminal, clock } = context;
@@ -60,7 +61,7 @@ async function verify(
 ): Promise<Verified> {
   const { terminal, signal } = context;
   const { destination } = folder;
-  // The newest state is found twice below, which would repeat the notes.
+  // Print each note only once, because the newest state is looked up twice below.
   const noted = new Set<string>();
   const request = {
     signal,
@@ -101,10 +102,12 @@ async function verify(
   const saved = await readObject({ destination, key }, signal);
   await compare(saved, path);
   if (histories[0] !== history || history.timeline !== null) {
-    // No hash is known for the changes after it, but each file has a digest.
+    // Also read the changes after this snapshot. The cluster's hash for them is unknown, but each
+    // file has a digest that is verified.
     await openArchivedState(folder, { ...request, target: { kind: "newest" } });
   }
-  // The archiver may not have seen a new snapshot yet. The hash then tells whether it belongs.
+  // A new snapshot may not be part of a timeline yet, if the archiver has not seen it. Then try the
+  // newest timeline; the hash shows whether the snapshot belongs to it.
   const archived = [history, ...histories].find(({ timeline }) => timeline !== null);
   const earlier = archived === undefined ? null : leadingTo(newest, archived);
   const result = { path, revision, hash, replayedFrom: null };
@@ -125,7 +128,9 @@ async function verify(
 }
 
 /**
- * A single snapshot may be newer than the snapshots of the newest history, yet older than its end.
+ * Returns the newest snapshot that has a hash, with its history. It need not belong to the newest
+ * history: a standalone snapshot may be newer than that history's snapshots, yet older than its
+ * last change.
  */
 function newestWithHash(
   histories: readonly History[],
@@ -145,7 +150,10 @@ function newestWithHash(
   return later ?? first;
 }
 
-/** The history without this snapshot and later ones; null unless changes lead to it. */
+/**
+ * Returns the history without this snapshot and later ones, or null if its archived changes do not
+ * reach the snapshot's revision from an earlier snapshot.
+ */
 function leadingTo({ revision }: SnapshotEntry, history: History): History | null {
   const snapshots = history.snapshots.filter((one) => one.revision < revision);
   const earlier = { ...history, snapshots };

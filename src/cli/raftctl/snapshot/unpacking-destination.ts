@@ -16,10 +16,13 @@ import { fileAt, readPieces } from "../../../snapshot-files/seekable-file.ts";
 import { readStart } from "../../../utils/peek.ts";
 import { GIB } from "../../../utils/byte-units.ts";
 
-/** A snapshot is streamed, but the other files are read into memory. */
+/**
+ * The limits for the unpacked size of a compressed file. A snapshot may be larger because it is
+ * streamed, whereas other files are read into memory.
+ */
 const UNPACKED_BYTES_MAX = { snapshot: 64 * GIB, other: GIB };
 const LAYERS_MAX = 4;
-/** Enough to recognize gzip, zip and age. */
+/** The number of bytes at the start of a file that are enough to recognize gzip, zip and age. */
 const START_BYTES = 64;
 const OTHER_FORMAT = /\.(?:zst|xz|bz2|lz4)(?:\.|$)/;
 
@@ -81,7 +84,10 @@ export class UnpackingDestination implements BackupDestination {
     return this.#storedKeys.get(key) ?? key;
   }
 
-  /** Only damage has the code DAMAGED, since a restore may then use an older snapshot. */
+  /**
+   * Reads a compressed file. Only real damage is reported with the code DAMAGED, because that code
+   * lets a restore fall back to an older snapshot.
+   */
   async *#unpacked(key: string): AsyncGenerator<Uint8Array, void, void> {
     const name = this.locationOf(key);
     if (!this.canUnpack(key)) {
@@ -114,7 +120,10 @@ export class UnpackingDestination implements BackupDestination {
     }
   }
 
-  /** Adds its temporary files to `copies`. */
+  /**
+   * Removes all layers of compression and encryption from a file. Temporary files that this needs
+   * are added to `copies`, for the caller to release.
+   */
   async #innermost(file: SnapshotSource, copies: ScratchFile[]): Promise<SnapshotSource> {
     const { name } = file;
     let layer = file;
@@ -152,7 +161,10 @@ export class UnpackingDestination implements BackupDestination {
   }
 }
 
-/** False if the zip file is inside an encrypted file, which the destination has decrypted. */
+/**
+ * Returns true if the local file itself is a zip file, which can be read in place. It is false for
+ * a zip file inside an encrypted file, which the destination has decrypted.
+ */
 async function isLocalZip(path: string): Promise<boolean> {
   return isZip(await readStart(readPieces(fileAt(path)), START_BYTES));
 }

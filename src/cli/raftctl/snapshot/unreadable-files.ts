@@ -2,7 +2,10 @@ import { archiveIndexOf, begunMs } from "../../../backup/archive/archive-index.t
 import { timeText } from "../../../backup/archive/timeline.ts";
 import type { SavedFolder } from "./saved-folder.ts";
 
-/** Snapshots and change files that a restore cannot read until the user has done something. */
+/**
+ * Snapshots and change files that a restore cannot read until the user fetches them from an archive
+ * storage class, or unpacks them.
+ */
 export interface UnreadableFiles {
   readonly reason: "storageClass" | "compression";
   readonly count: number;
@@ -11,7 +14,10 @@ export interface UnreadableFiles {
   readonly until: string;
 }
 
-/** Lists a folder. The names in `readable` are relative to it. @throws BackupError */
+/**
+ * Lists a backup folder, and separates the files that a restore cannot read. The names in
+ * `readable` are relative to the folder. @throws BackupError
+ */
 export async function listFolder({ destination, key }: SavedFolder): Promise<{
   readonly readable: readonly string[];
   readonly unreadable: readonly UnreadableFiles[];
@@ -29,7 +35,8 @@ export async function listFolder({ destination, key }: SavedFolder): Promise<{
       : destination.canUnpack(one)
         ? null
         : "compression";
-    // A restore needs only the names of the other files, such as the markers.
+    // Only snapshots and change files must be readable. Of other files, such as markers, a restore
+    // needs only the names.
     const isRead = /\.(?:snapshot|changes)$/.test(one);
     names[problem !== null && isRead ? problem : "readable"].push(one.slice(key.length));
   }

@@ -6,8 +6,9 @@ import { askedOf, askNodes } from "./node-answers.ts";
 import { integrityView } from "./integrity-view.ts";
 
 /**
- * Adds the damaged keys and the members' hashes to a view that was made from metrics. The admin
- * port needs more rights in Kubernetes than `status` otherwise does, so a failure is only noted.
+ * Adds the damaged keys and the members' hashes, which only the admin port reports, to a view that
+ * was built from metrics. A failure only prints a note, because the admin port needs more
+ * Kubernetes permissions than `status` otherwise does.
  */
 export async function withAdminDetails(
   context: CommandContext,

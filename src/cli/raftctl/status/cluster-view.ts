@@ -4,10 +4,10 @@ import { isGone } from "../../../operator/reconcile/other-operator.ts";
 import { damageSummary, integrityView, type IntegrityView } from "./integrity-view.ts";
 import type { AdminEndpoint } from "../clusters/local-clusters.ts";
 
-/** The response of one endpoint. */
+/** The result of asking one node for its status. */
 export interface NodeAnswer {
   readonly endpoint: AdminEndpoint;
-  /** Null if it did not answer; `problem` then says why. */
+  /** The node's status, or null if it did not respond; `problem` then says why. */
   readonly status: NodeStatus | null;
   readonly problem: string;
 }
@@ -22,8 +22,8 @@ export type MemberRole =
   | "-";
 
 /**
- * One row of the table: a member, or a node that is not a member yet or any more. Unknown values
- * are null.
+ * One row of the table of `raftctl status`: a member, or a node that is not yet or no longer a
+ * member. Unknown values are null.
  */
 export interface MemberView {
   /** The pod's name, or the address if the name is unknown. */
@@ -37,11 +37,14 @@ export interface MemberView {
   /** Committed entries that this member lacks, according to the leader. */
   readonly lag: number | null;
   readonly ready: boolean;
-  /** Why it is not ready, refuses writes or has damaged data; empty if all is well. */
+  /** Why the member is not ready, refuses writes or has damaged data. Empty if all is well. */
   readonly problem: string;
-  /** Why it refuses writes for lack of disk space; null if it does not, or if that is unknown. */
+  /**
+   * Why the member refuses writes for lack of disk space. Null if it does not, or if that is
+   * unknown.
+   */
   readonly spaceShortage: string | null;
-  /** Null if unknown. */
+  /** How full the member's volume is, or null if that is unknown. */
   readonly volume: VolumeUse | null;
   /** Absent if the member did not answer, or runs a release that does not check its data. */
   readonly integrity?: IntegrityView;
@@ -55,31 +58,37 @@ export interface VolumeUse {
 
 export interface ClusterView {
   readonly name: string;
-  /** "nodes": every node was asked. "resource": from the status that the operator last wrote. */
+  /**
+   * Where the data comes from: "nodes" if every node was asked, or "resource" for the status that
+   * the operator last wrote.
+   */
   readonly source: "nodes" | "resource";
-  /** Sorted by pod. */
+  /** The rows of the table, sorted by pod. */
   readonly members: readonly MemberView[];
   /**
    * The current membership change, or what keeps the cluster from being Ready; empty if there is
    * neither.
    */
   readonly doing: string;
-  /** Absent if it is not known how clients connect. */
+  /** How clients connect to the cluster. Absent if that is unknown. */
   readonly clients?: ClientAccess;
 }
 
 export interface ClientAccess {
-  /** Sorted by pod. */
+  /** The client endpoints of the members, sorted by pod. */
   readonly endpoints: readonly string[];
-  /** For the user, in a form that can be pasted. */
+  /** A line that tells the user how clients connect, in a form that can be pasted into a shell. */
   readonly line: string;
 }
 
 /** What the nodes together know about the cluster. */
 interface Known {
-  /** Null if no node that leads has answered. */
+  /** The leader's status, or null if no leader has responded. */
   readonly leader: AssignedNodeStatus | null;
-  /** The node whose configuration counts: the leader, or else the one with the newest. */
+  /**
+   * The status of the node whose Raft configuration is shown: the leader, or else the node with the
+   * newest configuration.
+   */
   readonly book: AssignedNodeStatus | null;
 }
 
@@ -122,7 +131,10 @@ export function viewOfAnswers(
   };
 }
 
-/** The leader with the highest term. */
+/**
+ * Returns the status of the node that claims to lead with the highest term, or null if none claims
+ * to.
+ */
 export function leaderOf(answers: readonly NodeAnswer[]): AssignedNodeStatus | null {
   return answers
     .flatMap(({ status }) => (status?.state === "Assigned" && status.leading ? [status] : []))
@@ -132,7 +144,10 @@ export function leaderOf(answers: readonly NodeAnswer[]): AssignedNodeStatus | n
     );
 }
 
-/** Without a leader, the survivors still know how many members there are. */
+/**
+ * Returns the status of the node with the newest Raft configuration. It tells who the members are
+ * when there is no leader.
+ */
 function newestBook(answers: readonly NodeAnswer[]): AssignedNodeStatus | null {
   return answers
     .flatMap(({ status }) => (status?.state === "Assigned" ? [status] : []))
@@ -145,7 +160,10 @@ function newestBook(answers: readonly NodeAnswer[]): AssignedNodeStatus | null {
     );
 }
 
-/** From the status that the operator wrote: without indexes, and as old as its last reconcile. */
+/**
+ * Builds the view from the status that the operator wrote to the RaftCluster. That status has no
+ * log indexes, and is as old as the operator's last reconcile.
+ */
 export function viewOfResource(resource: RaftCluster, nowMs: number): ClusterView {
   const { status, metadata } = resource;
   const leader = status?.leader;
@@ -174,7 +192,10 @@ export function viewOfResource(resource: RaftCluster, nowMs: number): ClusterVie
   };
 }
 
-/** Says that no operator keeps the status up to date; null if one does, or never recorded it. */
+/**
+ * Returns a warning if no operator keeps the cluster's status up to date. Returns null if one does,
+ * or if the status has no record of an operator.
+ */
 function outdatedSince({ status }: RaftCluster, nowMs: number): string | null {
   const seenAt = status?.operator?.seenAt;
   return seenAt === undefined || !isGone(seenAt, nowMs)
@@ -182,7 +203,10 @@ function outdatedSince({ status }: RaftCluster, nowMs: number): string | null {
     : `no operator has checked it since ${seenAt}, so this may be outdated`;
 }
 
-/** The member that the operator is adding, before the leader knows of it. */
+/**
+ * Returns a row for the member that the operator is adding, as long as the leader does not know of
+ * it yet.
+ */
 function joiningOf({ metadata, status }: RaftCluster): readonly MemberView[] {
   const operation = status?.operation;
   const isMember = status?.members?.some(({ nodeID }) => nodeID === operation?.nodeID) ?? false;
@@ -207,7 +231,10 @@ function joiningOf({ metadata, status }: RaftCluster): readonly MemberView[] {
   ];
 }
 
-/** The line above the table. */
+/**
+ * Returns the summary above the table of members, such as "demo: 3 of 3 voters ready, demo-0 leads
+ * in term 2".
+ */
 export function headline({ name, members, doing }: ClusterView): string {
   const voters = members.filter(({ role }) => role === "Leader" || role === "Voter");
   const ready = voters.filter((member) => member.ready).length;
@@ -224,7 +251,7 @@ export function headline({ name, members, doing }: ClusterView): string {
   return `${name}: ${count}, ${led}${doing === "" ? "" : `; ${doing}`}`;
 }
 
-/** For programs; with the field names of the resource. */
+/** Converts the view for `--json`, using the same field names as the RaftCluster's status. */
 export function viewToJson(view: ClusterView): Readonly<Record<string, unknown>> {
   const leader = view.members.find(({ role }) => role === "Leader");
   return {
@@ -264,8 +291,8 @@ function memberOf({ endpoint, status, problem }: NodeAnswer, known: Known): Memb
     volume: null,
   };
   if (status === null) {
-    // A node that does not answer cannot tell its id, so it is looked up by its address in the
-    // member book of another.
+    // A node that does not respond cannot tell its id, so its address is looked up in another
+    // node's Raft configuration.
     const member = book?.members.find(({ address }) => address === endpoint.peerAddress);
     const nodeId = member === undefined ? null : String(member.nodeId);
     const lag = member === undefined ? null : lagOf(leader, member.nodeId, 0);
@@ -320,7 +347,7 @@ function problemOf(status: AssignedNodeStatus, leader: AssignedNodeStatus | null
   return status.ready ? shortageOf(status) : status.notReadyReason;
 }
 
-/** True if it is ready, accepts writes and has no known damage. */
+/** Returns true if the member is ready, accepts writes and has no known damage. */
 export function isHealthy({ ready, problem }: MemberView): boolean {
   return ready && problem === "";
 }
@@ -330,14 +357,18 @@ export function shortageOf(status: NodeStatus): string {
   return status.state === "Assigned" ? (status.spaceShortage ?? "") : "";
 }
 
-/** Entries after the last one that a member is known to have; null if none is. */
+/**
+ * Returns how many committed entries a member lacks, given the last index that it is known to have.
+ * Returns null if that index is 0, which means unknown.
+ */
 export function behind(commitIndex: number, has: number): number | null {
   return has === 0 ? null : Math.max(0, commitIndex - has);
 }
 
 /**
- * What a member has applied counts, even if a new leader has not heard from it yet. Null if neither
- * is known: a member that has been away since before the election may lack anything or nothing.
+ * Returns how many committed entries a member lacks. It uses the higher of the leader's match index
+ * and the member's applied index, because a new leader may not have heard from the member yet.
+ * Returns null if neither is known, as for a member that has been down since before the election.
  */
 function lagOf(leader: AssignedNodeStatus | null, nodeId: number, applied: number): number | null {
   if (leader === null) {

@@ -3,7 +3,10 @@ import type { ComparisonView } from "./integrity-view.ts";
 
 type Members = readonly Pick<MemberView, "pod" | "nodeId" | "role">[];
 
-/** A member that was away has an older result than the others, so the newest one counts. */
+/**
+ * Returns the newest comparison of state hashes that any member reports. A member that was down has
+ * an older result than the others.
+ */
 export function newestComparison({ members }: ClusterView): ComparisonView | null {
   const [newest] = members
     .flatMap(({ integrity }) => integrity?.lastComparison ?? [])
@@ -34,7 +37,10 @@ function groupsByHash(
   return [...groups.values()].toSorted((left, right) => right.length - left.length);
 }
 
-/** A difference is over once the members that differed have been replaced. */
+/**
+ * Returns true if the comparison found a difference between members that are still in the cluster.
+ * A difference ends once the differing members have been replaced.
+ */
 export function stillDiffers(comparison: ComparisonView, members: Members): boolean {
   return (
     comparison.outcome === "Different" &&

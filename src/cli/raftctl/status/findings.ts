@@ -36,7 +36,10 @@ export function commandFor(
   return `${invocation} ${words}${place}${flag}${options}`;
 }
 
-/** Explains each damage and difference, and what to do about it. Empty if there is none. */
+/**
+ * Returns lines that explain any damaged data and any difference between members, and what to do
+ * about them.
+ */
 export function findings(
   context: Asking,
   view: ClusterView,
@@ -96,7 +99,10 @@ function keyLines({ keys, values }: DamageView): readonly string[] {
     : ["The damaged keys are:", ...listed, ...(more > 0 ? [`  and ${more} more`] : [])];
 }
 
-/** A backup only completes if it can read every value, so a complete one has good copies. */
+/**
+ * Returns the advice for values that have no good copy on any member. It recommends the newest
+ * backup, because a backup completes only if it can read every value.
+ */
 function restoreAdvice(
   context: Asking,
   { name }: ClusterView,

@@ -18,11 +18,17 @@ export interface IntegrityView {
 }
 
 export interface DamageView {
-  /** "Unrepaired" comes from metrics, which do not say whether a good copy exists. */
+  /**
+   * The kind of damage. It is "Unrepaired" if the view is built from metrics, which do not say
+   * whether a good copy exists.
+   */
   readonly kind: NodeDamage["kind"] | "Unrepaired";
   readonly description: string | null;
   readonly values: number;
-  /** A member reports at most 100 keys. They are in Base64 because a key may be any bytes. */
+  /**
+   * The damaged keys, of which a member reports at most 100. They are in Base64 because a key may
+   * be any bytes.
+   */
   readonly keys: readonly { readonly keyBase64: string; readonly modRevision: number }[];
   readonly foundAt: string | null;
 }
@@ -36,10 +42,13 @@ export interface ScrubView {
 
 export interface ComparisonView {
   readonly finishedAt: string;
-  /** "NoDifference" comes from metrics, which do not say whether every member gave a hash. */
+  /**
+   * The result of the comparison. "NoDifference" occurs only in a view built from metrics, which do
+   * not say whether every member gave a hash.
+   */
   readonly outcome: NodeComparison["outcome"] | "NoDifference";
   readonly index: number | null;
-  /** Empty if the view comes from metrics. */
+  /** The hash of each member. The list is empty if the view is built from metrics. */
   readonly members: readonly {
     readonly nodeID: string;
     readonly hash: string | null;
@@ -76,7 +85,10 @@ export function comparisonView(comparison: NodeComparison): ComparisonView {
   };
 }
 
-/** Returns null for a member of a release that does not check its data. */
+/**
+ * Builds a member's integrity view from its metrics. Returns null if the member runs a release that
+ * does not check its data.
+ */
 export function integrityOfGauges(gauges: ReadonlyMap<string, number>): IntegrityView | null {
   const values = gauges.get("raft_storage_damaged_values");
   if (values === undefined) {

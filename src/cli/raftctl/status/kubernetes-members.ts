@@ -6,12 +6,15 @@ import { type Gauges, NOSPACE_ALARM, volumeUseOf } from "./node-gauges.ts";
 /** What a pod has answered to a request for its metrics. */
 export type PodAnswer =
   | { readonly kind: "gauges"; readonly gauges: Gauges }
-  /** It cannot be reached now. */
+  /** The pod cannot be reached at the moment. */
   | { readonly kind: "away"; readonly problem: string }
-  /** The user may not ask it, so only the operator's status is known. */
+  /**
+   * The user has no permission to reach the pod, so only the status that the operator wrote is
+   * known.
+   */
   | { readonly kind: "forbidden"; readonly problem: string };
 
-/** Completes the view of the operator's status by what the members say themselves. */
+/** Updates a view that was built from the operator's status with the members' current metrics. */
 export function withAnswers(
   view: ClusterView,
   answers: ReadonlyMap<string, PodAnswer>,
@@ -48,7 +51,10 @@ interface Leader {
   readonly commit: number;
 }
 
-/** Of several that believe they lead, the one with the highest term does. */
+/**
+ * Finds the leader from the pods' metrics. If several members believe that they lead, the one with
+ * the highest term counts.
+ */
 function leaderOf(answers: ReadonlyMap<string, PodAnswer>): Leader | null {
   const leaders = [...answers].flatMap(([pod, answer]) =>
     answer.kind === "gauges" && answer.gauges.get("raft_is_leader") === 1
@@ -93,7 +99,8 @@ function shortageOf(gauges: Gauges): string | null {
   const isFull =
     free < (gauges.get("raft_storage_margin_bytes") ?? 0) ||
     (gauges.get("rocksdb_disk_bytes") ?? 0) >= quota;
-  // Nodes of the first releases do not report their alarms.
+  // Nodes of the first releases have no metric for the NOSPACE alarm, so it is derived from their
+  // free space and quota.
   const isShort = gauges.has(NOSPACE_ALARM) ? gauges.get(NOSPACE_ALARM) === 1 : isFull;
   return isShort ? "its volume is nearly full, so writes are refused" : null;
 }

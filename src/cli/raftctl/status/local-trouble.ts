@@ -11,27 +11,34 @@ import { askNodes } from "./node-answers.ts";
 
 /** Something that keeps a local cluster from accepting writes, and may need human action. */
 export interface Trouble {
-  /** Null if it concerns the whole cluster. */
+  /** The affected pod, or null if the problem concerns the whole cluster. */
   readonly pod: string | null;
   /** A sentence, with the remedy if it is known. */
   readonly text: string;
-  /** Of a command that cannot succeed because of it. */
+  /** The exit code for a command that fails because of this problem. */
   readonly exitCode: ExitCode;
-  /** How often in a row the pod's process has ended by itself; 0 for a state that lasts. */
+  /**
+   * How often in a row the pod's process has exited by itself. It is 0 if the problem is a lasting
+   * state rather than an exit, such as a full disk.
+   */
   readonly timesEnded: number;
 }
 
 const ANSWER_MAX_MS = 1000;
 const LOOK_EVERY_MS = 250;
-/** A shortage that ends sooner, such as that of a node that merges files, is not reported. */
+/**
+ * How long a problem must last before waiting is given up. Shorter ones are ignored, such as a lack
+ * of space while a node merges files.
+ */
 const LASTS_MS = 3000;
 /**
- * After how many ends in a row a node is taken for one that cannot start. Another process may soon
- * release a port or a lock, but a wrong file or setting stays wrong.
+ * How many exits in a row show that a node cannot start. A configuration error gets fewer tries,
+ * because a wrong file or setting stays wrong, whereas another process may soon release a port or a
+ * lock.
  */
 const TRIES = { wrongSetting: 2, others: 3 } as const;
 
-/** All that is known to be wrong now, from the cluster's files and from its nodes. */
+/** Returns all current problems of a local cluster, from its files and from its nodes' status. */
 export async function findTroubles(
   cluster: LocalCluster,
   signal: AbortSignal,
@@ -59,7 +66,7 @@ export async function findTroubles(
   return found.length > 0 ? found : stalled(cluster);
 }
 
-/** With the pod's name before what happened to it. */
+/** Formats a problem as a message, prefixed with the pod's name if it concerns one pod. */
 export function troubleSentence({ pod, text }: Trouble): string {
   return pod === null ? text : `${pod}: ${text}`;
 }
@@ -68,7 +75,7 @@ function troubleOf(pod: string, { problem, exitCode, times }: PodFailure): Troub
   return { pod, text: problem, exitCode: codeOf(exitCode), timesEnded: times };
 }
 
-/** The exit code of a command that waits for a node which has ended with this one. */
+/** Maps the exit code of a failed node to the exit code of the command that was waiting for it. */
 function codeOf(nodeCode: number | null): ExitCode {
   switch (nodeCode) {
     case EXIT_CODE.io:
@@ -76,14 +83,18 @@ function codeOf(nodeCode: number | null): ExitCode {
     case EXIT_CODE.configuration:
       return nodeCode;
     case EXIT_CODE.usage:
-      // Its arguments come from the manifest, not from this command line.
+      // A node's usage error is a configuration error here, because its arguments come from the
+      // manifest and not from raftctl's command line.
       return EXIT_CODE.configuration;
     default:
       return EXIT_CODE.failure;
   }
 }
 
-/** Without a certificate, members go on without TLS. */
+/**
+ * Reports a certificate problem from the Encrypted condition. It is easy to miss otherwise, because
+ * members without a certificate keep running without TLS.
+ */
 function ofCertificates({ status }: RaftCluster): readonly Trouble[] {
   const encrypted = status?.conditions?.find(({ type }) => type === "Encrypted");
   return encrypted?.reason === "CertificateProblem"
@@ -91,7 +102,10 @@ function ofCertificates({ status }: RaftCluster): readonly Trouble[] {
     : [];
 }
 
-/** The operator's report that recovery needs human action. */
+/**
+ * Reports the Stalled condition, with which the operator says that it cannot continue without human
+ * action.
+ */
 function stalled({ resource, runBy }: LocalCluster): readonly Trouble[] {
   const condition = resource.status?.conditions?.find(({ type }) => type === "Stalled");
   return runBy === null || condition?.status !== "True" || !isObserved(resource)
@@ -100,15 +114,16 @@ function stalled({ resource, runBy }: LocalCluster): readonly Trouble[] {
 }
 
 /**
- * Resolves once waiting for a cluster is not likely to help any more. Rejects with the signal's
- * reason.
+ * Polls a starting cluster, and resolves with a problem once further waiting is unlikely to help.
+ * Rejects with the signal's reason.
  */
 export async function untilStuck(
   { root, key }: { readonly root: string; readonly key: ClusterKey },
   signal: AbortSignal,
 ): Promise<Trouble> {
   const before = await readCluster(root, key);
-  // The cause of an earlier failure may have been removed since; the next attempt will show it.
+  // Ignore failures from before this call. Their cause may have been fixed since, which the node's
+  // next start will show.
   const earlier = new Map(before?.state.pods.map(({ uid, failure }) => [uid, failure?.times]));
   let lastsSinceMs: number | null = null;
   for (;;) {
@@ -139,7 +154,10 @@ export async function untilStuck(
   }
 }
 
-/** Without those that have happened as often as before. */
+/**
+ * Returns the cluster without the pod failures that are already counted in `earlier`, so that only
+ * new failures remain.
+ */
 function withoutFailures(
   cluster: LocalCluster,
   earlier: ReadonlyMap<string, number | undefined>,
@@ -150,7 +168,10 @@ function withoutFailures(
   return { ...cluster, state: { ...cluster.state, pods } };
 }
 
-/** The new manifest may give the nodes the space that they lack. */
+/**
+ * Returns true while a changed manifest is still being applied to the nodes. Their problems may
+ * then end by themselves, for example because the manifest gives them more space.
+ */
 function isBeingReplaced({ resource, state }: LocalCluster): boolean {
   return (
     !isObserved(resource) ||

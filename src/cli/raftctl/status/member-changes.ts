@@ -4,16 +4,19 @@ import type { ClusterView, MemberView } from "./cluster-view.ts";
 
 export interface MemberChange {
   readonly pod: string;
-  /** "contact": it stopped or started answering. "leadership": it began or stopped leading. */
+  /**
+   * What changed. "contact" means that the member stopped or started responding, and "leadership"
+   * that it became or stopped being the leader.
+   */
   readonly kind: "contact" | "leadership" | "membership" | "readiness";
-  /** Continues a sentence after the pod's name. */
+  /** The rest of a sentence that begins with the pod's name, such as "is back". */
   readonly text: string;
 }
 
 export interface ChangedView {
   /** Nodes that do not answer are shown with what was last known of them. */
   readonly view: ClusterView;
-  /** Sorted by pod; empty at the first look. */
+  /** The changes since the previous poll, sorted by pod. Empty for the first poll. */
   readonly changes: readonly MemberChange[];
 }
 
@@ -21,8 +24,8 @@ export interface ChangedView {
 const RECENT_MS = 8000;
 
 /**
- * Finds out what has changed between two looks at the cluster. It keeps the last look and one
- * change for each pod.
+ * Detects what has changed between two polls of the cluster. It remembers the previous poll, and
+ * the latest change of each pod.
  */
 export class MemberChanges {
   #before: ReadonlyMap<string, MemberView> | null = null;
@@ -68,8 +71,8 @@ export class MemberChanges {
 }
 
 /**
- * A node that does not answer cannot tell its id. Without a leader either, the last known id is
- * used.
+ * Fills in the id and role of a node that did not respond, from the previous poll. This is needed
+ * when no other node's configuration identifies it.
  */
 function complete(before: MemberView | undefined, now: MemberView): MemberView {
   if (before === undefined || now.role !== "-" || before.nodeId === null) {
@@ -78,12 +81,15 @@ function complete(before: MemberView | undefined, now: MemberView): MemberView {
   return {
     ...now,
     nodeId: before.nodeId,
-    // It is unknown whether it still leads.
+    // Show a former leader as a voter, because it is unknown whether it still leads.
     role: before.role === "Leader" ? "Voter" : before.role,
   };
 }
 
-/** A leader that was elected after a member went away does not know what that member has. */
+/**
+ * Computes the lag of a member that does not respond from its last known applied index. A leader
+ * that was elected after the member went down cannot report that lag.
+ */
 function withLag(
   now: MemberView,
   { before, commit }: { readonly before: MemberView | undefined; readonly commit: number | null },
@@ -110,7 +116,8 @@ function changeOf(before: MemberView | null, now: MemberView): Omit<MemberChange
   if (leads && (before.role !== "Leader" || before.term !== now.term)) {
     return { kind: "leadership", text: now.term === null ? "leads" : `leads in term ${now.term}` };
   }
-  // Only a node that was not asked is ready without a term.
+  // A missing term means that the node did not respond, unless the node is ready: then it was just
+  // not asked.
   if (before.term !== null && now.term === null && !now.ready) {
     return {
       kind: "contact",

@@ -11,7 +11,9 @@ export interface TableOptions {
 
 interface Column {
   readonly head: string;
-  /** Reserved, so that a growing number does not move the other columns. */
+  /**
+   * The width that is always reserved, so that a growing number does not move the other columns.
+   */
   readonly widthMin: number;
   readonly alignRight: boolean;
   readonly cell: (member: MemberView) => string;
@@ -26,18 +28,23 @@ const COLUMNS: readonly Column[] = [
   { head: "APPLIED", widthMin: 7, alignRight: true, cell: ({ applied }) => numberCell(applied) },
   { head: "LAG", widthMin: 5, alignRight: true, cell: ({ lag }) => numberCell(lag) },
 ];
-/** How full the volume is. Left out if no member's is known. */
+/**
+ * The column that shows how full each volume is. It is left out if that is unknown for all members.
+ */
 const VOLUME: Column = { head: "DISK", widthMin: 4, alignRight: true, cell: volumeCell };
 
 const GAP = "  ";
 const POD_AT = 1;
 const POD_WIDTH_MIN = 8;
-/** A shorter note would say nothing. */
+/**
+ * The least width for the last column, which has a note about each member. A shorter note would be
+ * useless.
+ */
 const NOTE_WIDTH_MIN = 18;
 
 const STYLE = { head: "2", leader: "1;32", learner: "33", bad: "31" } as const;
 
-/** The table of members, with one row for each and no line longer than the columns. */
+/** Formats the table of members, with one row for each. No line is wider than the terminal. */
 export function drawMembers(
   members: readonly MemberView[],
   options: TableOptions,
@@ -108,7 +115,7 @@ function widthsOf(
 }
 
 function pad(cell: string, width: number, column: Column | undefined): string {
-  // The end of a pod's name is kept, because it differs between pods.
+  // Cut a long cell at its start, because pod names differ at their end.
   const cut = cell.length > width ? `…${cell.slice(cell.length - width + 1)}` : cell;
   return column?.alignRight === true ? cut.padStart(width) : cut.padEnd(width);
 }
@@ -126,7 +133,8 @@ function numberCell(value: number | null): string {
 }
 
 /**
- * Names and reasons come from outside, and a control character in them would control the terminal.
+ * Replaces control characters with spaces. Names and error messages come from outside, and must not
+ * control the terminal.
  */
 function plain(text: string): string {
   return text.replaceAll(/\p{C}/gu, " ");

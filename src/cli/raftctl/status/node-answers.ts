@@ -27,7 +27,10 @@ import {
 import type { AdminEndpoint, LocalCluster } from "../clusters/local-clusters.ts";
 import { errorCode, errorText } from "../../../utils/thrown.ts";
 
-/** Asks all nodes concurrently. One that does not answer is part of the result. */
+/**
+ * Asks all nodes for their status concurrently. A node that does not respond is in the result too,
+ * with the reason.
+ */
 export async function askNodes(
   endpoints: readonly AdminEndpoint[],
   options: { readonly deadlineMs: number; readonly signal: AbortSignal },
@@ -49,7 +52,10 @@ export async function askNodes(
   return Promise.all(answers);
 }
 
-/** A description of the node's problem; the transport's own message does not help the user. */
+/**
+ * Explains why a status request to a node failed, because gRPC's own message does not help the
+ * user.
+ */
 async function problemOf(error: AdminError, { security = null }: AdminEndpoint): Promise<string> {
   const { cause, detail } = error;
   if (detail.code !== "UNREACHABLE" || !isCallError(cause)) {
@@ -72,7 +78,10 @@ async function problemOf(error: AdminError, { security = null }: AdminEndpoint):
   }
 }
 
-/** The advice is shown for nodes that did not answer. */
+/**
+ * Summarizes the nodes' responses for an error message. `advice` is appended if any node did not
+ * respond.
+ */
 export function describeAll(answers: readonly NodeAnswer[], advice: string): string {
   const isAway = answers.some(({ status }) => status === null);
   const sentences = answers
@@ -85,22 +94,25 @@ export function describeAll(answers: readonly NodeAnswer[], advice: string): str
   return isAway && advice !== "" ? `${sentences}; ${advice}` : sentences;
 }
 
-/** The nodes to ask. */
+/** The cluster that an admin command is for, with the admin endpoints of its nodes. */
 export interface Asked {
   /** The cluster's name, or a placeholder if endpoints were given. */
   readonly name: string;
   readonly endpoints: readonly AdminEndpoint[];
-  /** Null if only endpoints are known. */
+  /** The RaftCluster resource, or null if the cluster is known only by its endpoints. */
   readonly resource: RaftCluster | null;
-  /** Of a local cluster; null if only endpoints are known. */
+  /** The folder of a local cluster. Null for any other cluster. */
   readonly folder: string | null;
-  /** Null if only admin endpoints are known. */
+  /** How clients connect to a local cluster. Null for any other cluster. */
   readonly clients: ClientAccess | null;
-  /** What to do if they do not answer; empty if nothing is known of them. */
+  /** What the user can do if nodes do not respond. It is empty if there is no advice. */
   readonly advice: string;
 }
 
-/** @throws CliError if there is no such cluster, or if its endpoints are invalid. */
+/**
+ * Finds the cluster and the admin endpoints that the command line selects. @throws CliError if
+ * there is no such cluster, or if its endpoints are invalid.
+ */
 export async function askedOf(context: CommandContext): Promise<Asked> {
   const { command } = context;
   if (isInKubernetes(context)) {
@@ -163,7 +175,7 @@ async function askedFromPod(context: CommandContext, ownNode: OwnNode): Promise<
 }
 
 async function askedInKubernetes(context: CommandContext): Promise<Asked> {
-  // Takes half a second to load, which other commands should not pay for.
+  // The Kubernetes client is imported lazily, because it takes half a second to load.
   const { KubernetesNodes } = await import("../clusters/kubernetes-nodes.ts");
   const nodes = await KubernetesNodes.find(context);
   const { resource } = nodes;
@@ -181,7 +193,7 @@ async function askedInKubernetes(context: CommandContext): Promise<Asked> {
   };
 }
 
-/** What to do for a local cluster that no program looks after; null if one does. */
+/** Returns advice for a local cluster that has no running supervisor, or null if it has one. */
 export function unattended(
   context: Pick<CommandContext, "invocation" | "command">,
   cluster: LocalCluster,

@@ -1,9 +1,14 @@
 import type { VolumeUse } from "./cluster-view.ts";
 
-/** Its only label is a part of its name here. */
+/**
+ * The key of the NOSPACE alarm in `Gauges`. Unlike the other keys, it includes the metric's label.
+ */
 export const NOSPACE_ALARM = 'raft_alarm{alarm="NOSPACE"}';
 
-/** The gauges without labels of a node's `/metrics`, by name, and NOSPACE_ALARM. */
+/**
+ * The values of a node's `/metrics` by name. It has only the metrics without labels, and
+ * NOSPACE_ALARM.
+ */
 export type Gauges = ReadonlyMap<string, number>;
 
 export function parseGauges(metrics: string): Gauges {
@@ -15,7 +20,9 @@ export function parseGauges(metrics: string): Gauges {
   );
 }
 
-/** Null if the node does not report it. */
+/**
+ * Computes from a node's metrics how full its volume is. Returns null if the metrics are missing.
+ */
 export function volumeUseOf(gauges: Gauges): VolumeUse | null {
   const usedBytes = gauges.get("rocksdb_disk_bytes");
   const freeBytes = gauges.get("raft_storage_free_bytes");

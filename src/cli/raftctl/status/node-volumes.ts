@@ -27,7 +27,10 @@ export function withVolumes(
   return { ...view, members };
 }
 
-/** Null if the node does not answer, which its status explains. */
+/**
+ * Reads from a node's metrics how full its volume is. Returns null if the node does not respond;
+ * the status request reports the reason.
+ */
 async function volumeAt(
   url: string,
   { deadlineMs, signal }: { readonly deadlineMs: number; readonly signal: AbortSignal },

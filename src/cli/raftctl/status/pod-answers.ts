@@ -5,7 +5,10 @@ import type { PodAnswer } from "./kubernetes-members.ts";
 import { parseGauges } from "./node-gauges.ts";
 import type { PodProxy } from "../clusters/pod-proxy.ts";
 
-/** For a pod that works. The next reading must not wait for one that is gone. */
+/**
+ * The timeout of a metrics request. It is enough for a working pod, and short so that a pod that is
+ * gone does not delay the next poll.
+ */
 const ANSWER_MAX_MS = 2000;
 
 /** Asks the pods of all members for their metrics, concurrently. */

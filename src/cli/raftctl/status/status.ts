@@ -31,35 +31,40 @@ interface ClusterReading {
   readonly view: ClusterView;
   /** Describes nodes that did not answer; empty if all did. */
   readonly away: string;
-  /** Says that the disk of a local cluster is full; null if it is not. */
+  /** A message if the disk of a local cluster is full, and otherwise null. */
   readonly disk: string | null;
 }
 
 /**
- * Gets the current status of the cluster. Every call reads the same one, even if others are created
- * meanwhile.
+ * Gets the current status of the cluster. Every call reads the same cluster, even if others are
+ * created meanwhile.
  *
  * @throws CliError, HostError
  */
 type ClusterReader = (options: { readonly deadlineMs: number }) => Promise<ClusterReading>;
 
-/** Deadline for a node that works. The next status must not wait for one that is gone. */
+/**
+ * The timeout of a status request with --watch. It is enough for a working node, and short so that
+ * a node that is gone does not delay the next update.
+ */
 const WATCH_DEADLINE_MS = 2000;
 const CHANGES_SHOWN = 8;
 const NO_NOTES: ReadonlyMap<string, string> = new Map();
 const NO_VOLUMES: ReadonlyMap<string, VolumeUse> = new Map();
 
 /**
- * Exit code 0 only if every node answers and is ready, which includes nodes that refuse writes for
- * lack of disk space: scripts use it to wait for a cluster, and find that in `spaceShortage` of the
- * JSON. Unrepaired damage or a difference between members gives 74, whatever else is wrong. With
- * --watch the code is always 0, because Ctrl-C ends it.
+ * Runs `raftctl status`. The exit code is 0 only if every node responds and is ready, so scripts
+ * can use it to wait for a cluster. A node that refuses writes for lack of disk space still counts
+ * as ready; the JSON shows that in `spaceShortage`. Unrepaired damage or a difference between
+ * members gives 74, whatever else is wrong. With --watch the code is always 0, because only Ctrl-C
+ * ends it.
  */
 export async function status(context: CommandContext): Promise<ExitCode> {
   const { command, terminal } = context;
   const read = await readerOf(context);
   if (command.flags.has("watch")) {
-    // In Kubernetes each member is asked through an API server that others use, too.
+    // The default interval is longer in Kubernetes, where each member is asked through an API
+    // server that others use too.
     const otherwise = isInKubernetes(context) ? 2 : 1;
     const seconds = integerOption(command, "interval", { min: 1, max: 3600, otherwise });
     return watch(context, { read, intervalMs: seconds * 1000 });
@@ -70,7 +75,8 @@ export async function status(context: CommandContext): Promise<ExitCode> {
   } else {
     const { screen } = terminal;
     for (const line of drawOnce(view, screen)) {
-      // A line for the screen may have colours.
+      // Write to the screen directly if there is one, because `terminal.out` would escape the
+      // colours.
       if (screen === null) {
         terminal.out(line);
       } else {
@@ -82,9 +88,9 @@ export async function status(context: CommandContext): Promise<ExitCode> {
     terminal.note(disk);
   }
   for (const { pod, ready, problem, spaceShortage, integrity } of view.members) {
-    // The findings below explain damage.
+    // Skip problems that are only about damage, because `findings` explains those below.
     if (ready && problem !== "" && (spaceShortage !== null || !integrity?.damage)) {
-      // The table may have no space for all of it.
+      // Repeat the problem in full, because the table may have cut it off.
       terminal.note(`${pod}: ${problem}`);
     }
   }
@@ -102,14 +108,17 @@ export async function status(context: CommandContext): Promise<ExitCode> {
   return isReady ? EXIT_CODE.ok : EXIT_CODE.failure;
 }
 
-/** Lines are cut to the width of a terminal; other outputs get whole lines. */
+/**
+ * Formats the whole output of `status`. For a terminal the table is cut to its width; other outputs
+ * get whole lines.
+ */
 function drawOnce(view: ClusterView, screen: Screen | null): readonly string[] {
   const columns = screen === null ? null : screen.columns - 1;
   const colour = screen?.colour ?? false;
   return [
     fit(headline(view), columns),
     ...drawMembers(view.members, { columns, colour, notes: NO_NOTES }),
-    // These are not cut to the terminal's width, because the last one is meant to be copied.
+    // These lines are not cut to the terminal's width, because the last one is meant to be copied.
     ...[...lastCheckLines(view, Date.now()), ...clientLines(view)].map((line) => fit(line, null)),
   ];
 }
@@ -150,7 +159,7 @@ async function kubernetesReader(
   context: CommandContext,
   given: string | null,
 ): Promise<ClusterReader> {
-  // Takes half a second to load, which other commands should not pay for.
+  // The Kubernetes client is imported lazily, because it takes half a second to load.
   const { KubernetesClusters } = await import("../clusters/kubernetes-clusters.ts");
   const { PodProxy } = await import("../clusters/pod-proxy.ts");
   const { command, clock, signal } = context;
@@ -163,7 +172,8 @@ async function kubernetesReader(
     ({ name } = resource.metadata);
     const recorded = viewOfResource(resource, Date.now());
     const answers = await askPods(proxy, resource, signal);
-    // An API server that reaches no pod at all says nothing about the members.
+    // If the API server reaches no pod at all, the fault may be its own, so the operator's status
+    // is shown instead (except with --watch).
     const isReached = [...answers.values()].some(({ kind }) => kind === "gauges");
     const view =
       isReached || command.flags.has("watch") ? withAnswers(recorded, answers) : recorded;
@@ -176,8 +186,8 @@ async function kubernetesReader(
 }
 
 /**
- * Redraws until the signal. The first attempt may fail like any command. Later failures are
- * reported, and the next attempt may succeed.
+ * Runs `status --watch`, which updates the output until Ctrl-C. If the first poll fails, the
+ * command fails. Later failures are only shown, because the next poll may succeed.
  */
 async function watch(
   context: CommandContext,
@@ -206,7 +216,7 @@ async function watch(
 
 interface WatchOutput extends Disposable {
   show(view: ClusterView): void;
-  /** The status could not be read this time. */
+  /** Shows that this poll of the status failed. */
   fail(message: string): void;
 }
 

@@ -9,23 +9,31 @@ import type { CommandContext } from "../shell/context.ts";
 import type { MemberCapacity, TenantClient } from "./tenant-client.ts";
 import type { Difference } from "./tenant-difference.ts";
 
-/** A volume that has filled up gets this many seconds to free the space of logs and merges. */
+/**
+ * How many seconds the restore waits for a nearly full volume to free the space of old logs and
+ * merged files.
+ */
 const SETTLING_SECONDS = 15;
-/** The members are asked again after this many bytes at the latest, since others write too. */
+/**
+ * The most bytes that are written before the members' free space is checked again, since other
+ * clients write too.
+ */
 const UNCHECKED_BYTES_MAX = 16 * 1024 * 1024;
-/** The part of a put that is neither key nor value is smaller than this. */
+/** An upper bound for the bytes of an encoded put besides its key and value. */
 const PUT_OVERHEAD_BYTES_MAX = 100;
 const KEY_BYTES_SHOWN = 200;
 const SPACE_ADVICE =
   "Grow the volumes with spec.storage.size, or free space with kv compact, which removes the history of all tenants";
 
-/** Decides whether the members can take a tenant's restore, before and while it is written. */
+/**
+ * Checks that the members have room for a tenant's restore, both before and while it is written.
+ */
 export class TenantCapacity {
   readonly #context: CommandContext;
   readonly #members: readonly TenantClient[];
   readonly #tenant: TenantClient;
   readonly #facts: readonly MemberCapacity[];
-  /** The facts of the member that gets the writes. */
+  /** The limits and free space of the member that receives the writes. */
   readonly own: MemberCapacity;
   #uncheckedBytes = 0;
 
@@ -41,7 +49,10 @@ export class TenantCapacity {
     [this.own] = facts;
   }
 
-  /** The first member gets the writes. @throws CliError */
+  /**
+   * Asks all members for their limits and free space. The first member is the one that receives the
+   * writes. @throws CliError
+   */
   static async ask(
     context: CommandContext,
     members: readonly [TenantClient, ...TenantClient[]],
@@ -104,8 +115,9 @@ export class TenantCapacity {
   }
 
   /**
-   * Call this before each write. The estimate of `check` may be too low and other tenants write
-   * too, so the restore must stop before a volume is so full that their writes are refused.
+   * Checks that every volume has room for the next write, and must be called before each one. The
+   * estimate of `check` may be too low, and other tenants write too, so the restore must stop
+   * before a volume is so full that their writes are refused.
    *
    * @throws CliError
    */
@@ -128,7 +140,10 @@ export class TenantCapacity {
     this.#uncheckedBytes -= bytes;
   }
 
-  /** A member that is away stores nothing, so it does not stop the restore. */
+  /**
+   * Asks a member for its capacity. Returns null if it is unavailable: such a member stores nothing
+   * now, so it does not stop the restore.
+   */
   async #ask(member: TenantClient): Promise<MemberCapacity | null> {
     try {
       return await member.capacity();

@@ -35,18 +35,30 @@ import type { TenantChange } from "./tenant-difference.ts";
 const ALL = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
 /** Only this many lease calls run at once, so that other tenants are not delayed. */
 const CALLS_AT_ONCE = 16;
-/** How long a member that does not get the writes may take to accept a connection. */
+/**
+ * The connection timeout for the members that are only asked for their capacity, and do not receive
+ * the writes.
+ */
 const CONNECT_OTHER_MS = 3000;
-/** What a command may take with the default `--request-bytes-max`, after the name of its caller. */
+/**
+ * The size limit of a command that is assumed for older releases, which do not report it: the
+ * default `--request-bytes-max`, minus room for the caller's name.
+ */
 const OLDER_COMMAND_BYTES_MAX = 1.5 * 1024 * 1024 - 8;
-/** A short lease may end between its grant and the puts. */
+/**
+ * The most attempts at a write. It is retried because a short lease may expire between its grant
+ * and the puts that use it.
+ */
 const PUT_ATTEMPTS_MAX = 3;
 
 export interface MemberCapacity extends RestoreFacts {
   readonly endpoint: string;
-  /** What the tenant stores now, including history. */
+  /** The bytes that the tenant stores now, including history. */
   readonly storedBytes: number;
-  /** An older release tells root neither the tenant's limit nor its watches. */
+  /**
+   * True if the member runs an older release, which reports neither the tenant's limit nor its
+   * watches to root.
+   */
   readonly isOlderRelease: boolean;
 }
 
@@ -62,7 +74,10 @@ export class TenantClient implements Disposable {
     this.prefix = tenant.prefix;
   }
 
-  /** `name` is the tenant's user name or its key prefix. @throws CliError */
+  /**
+   * Connects to a member and acts as a tenant. `name` is the tenant's user name or its key prefix.
+   * @throws CliError
+   */
   static async open(context: CommandContext, name: string): Promise<TenantClient> {
     requireTenantName(name);
     return await TenantClient.#connect(new KvClient((await clientTarget(context)).options), name);
@@ -145,7 +160,7 @@ export class TenantClient implements Disposable {
     const trailers = await member.trailersOf(RANGE, { key: ALL.key, countOnly: true }, limit);
     const [prefix] = trailers.get(TENANT_HEADER);
     if (typeof prefix !== "string") {
-      // It has ignored the header, and would give the keys of everybody.
+      // The server has ignored the tenant header, so it would return everybody's keys.
       throw new CliError(
         `${member.endpoint} has no tenants: it is an etcd, or runs an older release`,
         EXIT_CODE.failure,
@@ -183,7 +198,10 @@ export class TenantClient implements Disposable {
     return header?.revision ?? 0;
   }
 
-  /** A key whose lease ends meanwhile is left out, as it is in the next revision. */
+  /**
+   * Opens the tenant's keys and leases at the current revision. A key whose lease expires meanwhile
+   * is left out, since the next revision deletes it anyway.
+   */
   async state(progress: (keys: number) => void): Promise<TenantState> {
     const member = this.#member;
     const revision = await this.revision();
@@ -235,7 +253,7 @@ export class TenantClient implements Disposable {
     });
   }
 
-  /** Makes the changes in one revision, after granting their leases. */
+  /** Writes the changes in a single revision, after granting their leases. */
   async write(changes: readonly TenantChange[]): Promise<void> {
     const puts = changes.filter((change) => change.kind === "put");
     const leases = new Map(puts.flatMap(({ lease }) => (lease ? [[lease.id, lease.ttl]] : [])));
@@ -244,7 +262,8 @@ export class TenantClient implements Disposable {
         ? { requestPut: { key: change.key, value: change.value, lease: change.lease?.id ?? 0 } }
         : { requestDeleteRange: { key: change.key } },
     );
-    // A transaction adds a few bytes, so it cannot carry the largest value that Put accepts.
+    // Send a single put without a transaction. A transaction adds a few bytes, so it cannot carry
+    // the largest value that Put accepts.
     const onlyPut = success.length === 1 ? success[0]?.requestPut : null;
     for (let attempt = 1; ; attempt += 1) {
       await this.grant(leases);
@@ -264,7 +283,10 @@ export class TenantClient implements Disposable {
     this.#member[Symbol.dispose]();
   }
 
-  /** Runs calls with the caller's own keys. No other call of this client may start meanwhile. */
+  /**
+   * Runs calls without the tenant header, so that they are not confined to the tenant's keys. No
+   * other call of this client may start meanwhile.
+   */
   async #outsideTenant<T>(calls: () => Promise<T>): Promise<T> {
     this.#member.metadata.remove(TENANT_HEADER);
     try {

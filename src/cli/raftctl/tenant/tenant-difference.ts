@@ -28,11 +28,19 @@ export interface Difference {
   readonly addedBytes: number;
   /** An estimate of the space that the changes take on each member's volume. */
   readonly volumeBytes: number;
-  /** Present leases by what happens to them. Replaced ones have another time to live. */
+  /**
+   * The tenant's current leases, grouped by what the restore does with them. A lease is "replaced"
+   * if the backup has it with a different time to live.
+   */
   readonly leases: Readonly<Record<"kept" | "replaced" | "ended", readonly Int64[]>>;
-  /** The backup's leases without keys that must be granted, with their time to live. */
+  /**
+   * The backup's leases that have no keys and still must be granted, each with its time to live.
+   */
   readonly emptyLeases: ReadonlyMap<Int64, number>;
-  /** Puts come first, so that an interrupted restore has deleted as little as possible. */
+  /**
+   * Yields the changes to write. Puts come first, so that an interrupted restore has deleted as
+   * little as possible.
+   */
   readonly changes: () => AsyncIterable<TenantChange>;
 }
 
@@ -40,13 +48,20 @@ export interface Comparison extends SortedRowsOptions {
   readonly present: TenantState;
   readonly saved: TenantKeys;
   readonly prefix: string;
-  /** False once the leases are restored, since a member may have raised a short time to live. */
+  /**
+   * Whether a lease with a different time to live counts as different. It is false once the leases
+   * have been restored, since a member may have raised a short time to live.
+   */
   readonly comparesTtl: boolean;
   /** Throws if the key cannot be written. */
   readonly checkPut: (key: TenantKey) => void;
 }
 
-/** Reads both states once. Keeps one byte for each key of the backup, and all leases, in memory. */
+/**
+ * Compares a tenant's current keys with those of a backup, and calls `use` with the difference. The
+ * comparison reads both states once. It keeps all leases, and one byte for each key of the backup,
+ * in memory.
+ */
 export async function withDifference<T>(
   comparison: Comparison,
   use: (difference: Difference) => Promise<T>,
@@ -109,7 +124,8 @@ export async function withDifference<T>(
     if (!usedLeases.has(id)) {
       const presentTtl = present.leases.get(id);
       if (presentTtl === undefined || (comparison.comparesTtl && presentTtl !== ttl)) {
-        // A present lease with this id counts as ended, so it is revoked before this is granted.
+        // An existing lease with this id counts as "ended", so it is revoked before the backup's
+        // lease is granted.
         emptyLeases.set(id, ttl);
       } else {
         usedLeases.add(id);
@@ -131,7 +147,10 @@ export function storedBytesOf(prefix: string, change: TenantChange): number {
   return putStoredBytes(prefix.length + change.key.length, valueBytes);
 }
 
-/** A large value is stored once, in a value file. All else is in the log and in the state. */
+/**
+ * Estimates the disk space that a change takes. Data is stored twice, in the log and in the state,
+ * except that a large value is stored once, in a value file.
+ */
 function volumeBytesOf(prefix: string, change: TenantChange): number {
   const valueBytes = change.kind === "put" ? change.value.length : 0;
   return 2 * storedBytesOf(prefix, change) - (valueBytes >= LARGE_VALUE_BYTES ? valueBytes : 0);
@@ -143,7 +162,7 @@ type Pair =
 
 type PresentKey = Pick<mvccpb.KeyValue, "key" | "value" | "lease">;
 
-/** Joins the two states by key. Both are sorted. */
+/** Pairs the current keys with the backup's keys, by merging the two sorted sequences. */
 async function* pairs(present: TenantState, saved: TenantKeys): AsyncGenerator<Pair, void, void> {
   const wanted = saved.keys()[Symbol.asyncIterator]();
   let next = await wanted.next();

@@ -19,13 +19,17 @@ import {
   withDifference,
 } from "./tenant-difference.ts";
 
-/** The limits of one transaction. The writes of other tenants wait behind at most one. */
+/**
+ * The limits for the keys and bytes of one transaction. They are small because the writes of other
+ * tenants may have to wait for one such transaction.
+ */
 const GROUP_KEYS = 128;
 const GROUP_BYTES = 256 * 1024;
 
 /**
- * Makes one tenant's keys equal to those of a backup, by writing only what differs. Nothing is
- * changed before the whole backup is read and it is known that the members can take it.
+ * Runs `raftctl tenant restore`, which makes one tenant's keys equal to those of a backup by
+ * writing only what differs. Nothing is changed before the whole backup has been read and the
+ * members are known to have room for it.
  */
 export async function tenantRestore(context: CommandContext): Promise<ExitCode> {
   const { command, signal } = context;
@@ -41,7 +45,7 @@ export async function tenantRestore(context: CommandContext): Promise<ExitCode> 
   };
   try {
     return await withTenantKeys({ snapshot, parent, signal, ...choice }, (saved) =>
-      // These are new connections, because reading may have taken longer than a login lasts.
+      // Open new connections, because the login may have expired while the backup was read.
       TenantClient.withAllMembers(context, name, (members) =>
         new TenantRestore(context, { members, snapshot, saved, parent }).run(),
       ),
@@ -51,14 +55,17 @@ export async function tenantRestore(context: CommandContext): Promise<ExitCode> 
   }
 }
 
-/** A wrong name or login is reported before the backup is read. */
+/**
+ * Returns the tenant's key prefix. This is called first, so that a wrong name or login is reported
+ * before the backup is read.
+ */
 async function prefixOf(context: CommandContext, name: string): Promise<string> {
   using tenant = await TenantClient.open(context, name);
   return tenant.prefix;
 }
 
 interface RestoreParts {
-  /** The first member gets the writes. */
+  /** A connection to each member. The writes are sent to the first one. */
   readonly members: readonly [TenantClient, ...TenantClient[]];
   readonly snapshot: Snapshot;
   readonly saved: TenantKeys;
@@ -118,7 +125,8 @@ class TenantRestore {
       terminal.note("nothing was changed");
       return EXIT_CODE.failure;
     }
-    // Keys that seemed right may have changed since they were compared.
+    // Compare and write a second time, because keys that matched the backup may have changed since
+    // the first comparison.
     await this.#compare(async (difference, capacity) => {
       const changed = difference.puts + difference.deletions;
       if (changed > 0) {
@@ -135,7 +143,10 @@ class TenantRestore {
     return EXIT_CODE.ok;
   }
 
-  /** Calls `use` only if the members can take the difference. */
+  /**
+   * Compares the tenant with the backup, checks that the members have room for the difference, and
+   * then calls `use`.
+   */
   async #compare<T>(
     use: (difference: Difference, capacity: TenantCapacity) => Promise<T>,
   ): Promise<T> {
@@ -190,7 +201,8 @@ class TenantRestore {
     if (tenant === undefined) {
       return null;
     }
-    // Each of the two commands may have named the tenant by its user or by its prefix.
+    // `tenant save` and `tenant restore` may each have named the tenant by its user name or by its
+    // key prefix.
     const isSame = [name, prefix].includes(tenant) || prefix === `tenants/${tenant}/`;
     return isSame ? null : escapeControls(tenant);
   }

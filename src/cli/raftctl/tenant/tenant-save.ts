@@ -7,7 +7,10 @@ import { SnapshotOutput } from "../snapshot/snapshot-output.ts";
 import { asCliError, describeSnapshot } from "../snapshot/snapshot-status.ts";
 import { TenantClient } from "./tenant-client.ts";
 
-/** The file is an ordinary snapshot, so the tenant can also get a cluster of its own from it. */
+/**
+ * Runs `raftctl tenant save`. The file is an ordinary snapshot, so it can also be restored as a
+ * separate cluster for the tenant.
+ */
 export async function tenantSave(context: CommandContext): Promise<ExitCode> {
   const { command, signal } = context;
   const [name = "", path = ""] = command.arguments;
@@ -26,7 +29,10 @@ export async function tenantSave(context: CommandContext): Promise<ExitCode> {
   }
 }
 
-/** If the member fails while `save` reads the snapshot, `save` gets one of another member. */
+/**
+ * Calls `save` with a snapshot of one tenant's keys. If the member fails while `save` reads, `save`
+ * is called again with a snapshot from another member.
+ */
 export async function withSnapshotOf<Result>(
   context: CommandContext,
   name: string,

@@ -79,7 +79,7 @@ async function requireNoRaftUser(
   if (!isInKubernetes(context)) {
     return;
   }
-  // This takes half a second to load, which a local cluster should not pay for.
+  // The Kubernetes client is imported lazily, because it takes half a second to load.
   const { KubernetesClusters } = await import("../clusters/kubernetes-clusters.ts");
   const found = await new KubernetesClusters(command, { clock }).findUser(key, signal);
   if (found !== null && keyText(clusterKeyOf(toRaftUser(found))) === keyText(resource.metadata)) {
