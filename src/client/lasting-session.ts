@@ -40,7 +40,7 @@ export class LastingSession implements ClientSession {
           if (!(error instanceof SessionEndedError)) {
             throw error;
           }
-          // The command has done nothing yet, so it can go into a new session.
+          // The session ended before the command had any effect, so retry it in a new session.
           this.#forget(opened.opening);
         }
       }

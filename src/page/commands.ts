@@ -1,4 +1,4 @@
-/** A part of a message: text, or a command that can be pasted into a shell. */
+/** A part of a message: either plain text, or a command that can be pasted into a shell. */
 export interface MessagePart {
   readonly text: string;
   readonly isCommand: boolean;

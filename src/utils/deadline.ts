@@ -130,8 +130,8 @@ export class DeadlineTimers {
     }
     this.#disarm();
     this.#armedStep = step;
-    // With a later deadline the timer wakes up early, finds nothing due and is set again. If
-    // Node.js got the longer delay, it would fire every millisecond.
+    // A deadline beyond the longest timer delay makes the timer wake up early, find nothing due,
+    // and be set again. If Node.js were given the longer delay, it would fire every millisecond.
     const delayMs = Math.min(step * this.#stepMs - this.#clock.now(), TIMER_MS_MAX);
     this.#timer = this.#clock.after(delayMs, () => this.#expire());
   }

@@ -1,6 +1,9 @@
 import { escapeControls } from "./printable.ts";
 
-/** This many user names of 64 characters still fit into the message of a condition. */
+/**
+ * The most names that a message lists. This many user names of 64 characters still fit into the
+ * message of a Kubernetes condition.
+ */
 const NAMES_MAX = 100;
 
 /** Lists names in order for a message, and counts those that do not fit. */

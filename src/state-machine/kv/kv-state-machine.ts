@@ -120,7 +120,7 @@ export class KvStateMachine implements StateMachine {
   #forgotten: ForgottenDeletions;
   #lastCompaction: LastCompaction | null = null;
   #deletions: LargeDeletions;
-  /** The users and roles. Only this machine changes them. */
+  /** The users and roles. Only this state machine may change them. */
   readonly auth: AuthTable;
   #counts = KeyCounts.NONE;
   #storedBytes = new StoredBytes();
@@ -167,8 +167,8 @@ export class KvStateMachine implements StateMachine {
   }
 
   /**
-   * The revision of the applied state: 1 for an empty store, increased by each command that changes
-   * something.
+   * Returns the revision of the applied state. It is 1 for an empty store, and each command that
+   * changes a key increases it.
    */
   revision(): number {
     return this.#revision;
@@ -545,7 +545,8 @@ export class KvStateMachine implements StateMachine {
   }
 
   /**
-   * Estimates whether the result of a range is larger than `bytesMax`, without reading the range.
+   * Estimates whether the result of a range is larger than `bytesMax`, by reading only a few
+   * records.
    */
   isLongRange(request: KvRangeRequest, { bytesMax }: { readonly bytesMax: number }): boolean {
     const view = this.#views.open();
@@ -754,8 +755,8 @@ export class KvStateMachine implements StateMachine {
   }
 
   #rangeSource(view: StoreView): RangeSource {
-    // The batch may be written before `applied` is called. Then the view is newer than the cached
-    // values.
+    // The batch may be written before `applied` is called. The view is then newer than the fields
+    // of this object, so their values are read from the view instead.
     const isKnown = view.appliedIndex === this.#appliedIndex;
     const compaction = isKnown ? this.#compaction : storedCompaction(view);
     const past = {

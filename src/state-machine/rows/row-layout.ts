@@ -25,12 +25,12 @@ export function keyOfRow(bytes: Uint8Array): string {
   return asBuffer(bytes).toString("utf8", 1);
 }
 
-/** False for a row that a row-based state machine does not write. */
+/** Returns whether a row-based state machine could have written a row with this key. */
 export function isOwnKey(key: Uint8Array): boolean {
   return key[0] === ROW_PREFIX || (key.length === 1 && key[0] === VERSION_KEY[0]);
 }
 
-/** The first key after `key`. */
+/** Returns the first possible key after `key`. */
 export function keyAfter(key: Uint8Array): Buffer {
   return Buffer.concat([key, Uint8Array.of(0)]);
 }

@@ -41,7 +41,7 @@ const COMMAND_BYTES_MAX: number = 64 * MIB;
 const PAGE_ROWS = 256;
 const PAGE_BYTES_MAX: number = MIB;
 const FORMAT: ChunkFormat = { mark: "row", version: 1, owner: "state machine's rows" };
-/** The largest value that a command can write, with its key. */
+/** The size of the largest row that a command can write, including its key. */
 const ROW_BYTES_MAX: number = COMMAND_BYTES_MAX + 64;
 /**
  * The prefix of the command that switches to another version of the rules. It is not valid JSON, so

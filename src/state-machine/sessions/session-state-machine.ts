@@ -35,7 +35,10 @@ import type { SessionActivity, SessionMetrics } from "./session-metrics.ts";
 import { sessionChunks, stageSessions } from "./session-snapshot.ts";
 import { SESSION_LIMITS, SessionDraft, type SessionLimits, SessionTable } from "./session-table.ts";
 
-/** How one command of a batch gets its result. */
+/**
+ * How one command of a batch gets its result: by being applied, from the stored result of an
+ * earlier attempt, or directly from the sessions.
+ */
 type Step =
   | { readonly kind: "apply"; readonly data: Uint8Array; readonly request: SessionRequest | null }
   | { readonly kind: "repeat"; readonly request: SessionRequest; readonly index: LogIndex }

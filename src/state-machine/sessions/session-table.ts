@@ -26,7 +26,9 @@ export const SESSION_LIMITS: SessionLimits = {
   resultsMax: 32_768,
 };
 
-/** One client's session. It is replaced instead of changed, except by the draft that created it. */
+/**
+ * One client's session. It is treated as immutable, except by the `SessionDraft` that created it.
+ */
 export interface Session {
   readonly lastIndex: LogIndex;
   readonly acknowledged: number;

@@ -5,7 +5,7 @@ import type { Permission, PermissionType } from "../commands/auth-change.ts";
 import type { Access } from "../commands/managed-change.ts";
 import { KeyRanges } from "./key-ranges.ts";
 
-/** What one caller may do. */
+/** The rights of one caller: which keys it may read and write, and whether it is root. */
 export interface Rights {
   readonly kind: "rights";
   /**
@@ -36,7 +36,7 @@ export function rightsOfRoles(
   };
 }
 
-/** What a managed user may do. */
+/** Returns the rights that a managed user's declared access grants. */
 export function rightsOfAccess(access: Access): Rights {
   switch (access.kind) {
     case "root":

@@ -30,7 +30,7 @@ export interface Permission {
  * A change of the users and roles, as a log entry. It contains password hashes, never passwords.
  */
 export type AuthChange =
-  /** etcd's AuthEnable and AuthDisable. */
+  /** `enable` and `disable` are etcd's AuthEnable and AuthDisable. */
   | { readonly type: "enable" }
   | { readonly type: "disable" }
   /**

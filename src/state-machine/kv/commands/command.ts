@@ -135,7 +135,7 @@ export function encodeCalled(caller: Caller, command: Uint8Array): Uint8Array {
   if (caller.kind === "anonymous" || caller.kind === "unproven") {
     return command;
   }
-  // No user has an empty name, so that stands for the cluster itself.
+  // No user has an empty name, so the empty name stands for the cluster itself.
   const { name, revision } = caller.kind === "user" ? caller : { name: "", revision: 0 };
   // The wrapper needs at least the format of the inner command, because only the outer format is
   // compared with what all members support.

@@ -116,10 +116,13 @@ export const LARGE_TXN: Pick<KvTxnCommand, "paysForReadKeys" | "isLarge"> = {
   isLarge: true,
 };
 
-/** etcd's Compact: afterwards no revision below `revision` can be read. */
+/** etcd's Compact. Afterwards no revision below `revision` can be read. */
 export interface KvCompactCommand {
   readonly type: "compact";
-  /** Any integer; a revision that is already compacted is refused with etcd's message. */
+  /**
+   * The revision to compact up to. It may be any integer; one that is already compacted is refused
+   * with etcd's message.
+   */
   readonly revision: number;
 }
 

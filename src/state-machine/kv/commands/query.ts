@@ -16,9 +16,9 @@ export interface KvRangeRequest {
    * byte, the range is all keys from `key` on.
    */
   readonly rangeEnd: Uint8Array;
-  /** Maximum number of records; 0 or below: all. */
+  /** The maximum number of records to return; 0 or below for no limit. */
   readonly limit: number;
-  /** The revision to read; 0 or below: the latest. */
+  /** The revision to read; 0 or below for the latest. */
   readonly revision: number;
   readonly sortOrder: KvSortOrder;
   readonly sortTarget: KvSortTarget;

@@ -146,7 +146,7 @@ function dropOldest(blocks: Map<string, unknown>, countMax: number): void {
   }
 }
 
-/** The number of keys before `key`. */
+/** Returns the number of keys before `key` in a sorted list. */
 export function positionOf(key: string, keys: readonly string[]): number {
   return firstIndex(keys, (other) => other >= key);
 }

@@ -15,7 +15,7 @@ import { type BlockOfRange, KeyBlocks, KeyBlocksBuilder, UNKNOWN } from "./key-b
 
 /** The usual number of keys in a block. A block with more than twice as many is split. */
 export const BLOCK_KEYS = 512;
-/** With more blocks than this, blocks become larger, so that memory has a limit. */
+/** Above this many blocks, the blocks are made larger, so that their memory use is bounded. */
 const BLOCKS_MAX = 16_384;
 
 /**
@@ -54,8 +54,8 @@ export class KeyCounts {
   }
 
   /**
-   * The number of rows within `bounds` as far as it is known, and the ranges whose rows must be
-   * read to count them.
+   * Returns the number of rows within `bounds` that is known from the block counts, and the
+   * remaining ranges, whose rows must be read to count them.
    */
   within(bounds: KeyBounds): { readonly counted: number; readonly left: readonly KeyBounds[] } {
     const left: StringBounds[] = [];
@@ -139,7 +139,10 @@ export class KeyCounts {
     this.#keys.dismiss(toByteString(start));
   }
 
-  /** The ranges within `bounds` that may have rows. */
+  /**
+   * Returns the parts of `bounds` that may have rows, leaving out blocks that are known to be
+   * empty.
+   */
   occupied(bounds: KeyBounds): readonly KeyBounds[] {
     const occupied: StringBounds[] = [];
     for (const { count, part } of this.#blocks.within(toStringBounds(bounds))) {
@@ -258,7 +261,8 @@ function countFirstRows(
   for (let first = 0; first < movedRows; first += partRows) {
     const part = rows.slice(first, first + partRows);
     const partCount = countable(part, deletions);
-    // A part with deleted rows has more rows than it counts, so joined blocks could become long.
+    // A part with deleted rows has more rows than its count says. It is not merged, because the
+    // merged block could take long to read.
     if (partCount === part.length || blocks.counts.length > BLOCKS_MAX) {
       result.addOrJoin(start, { count: partCount, countMax });
     } else {

@@ -30,7 +30,7 @@ interface WrittenChange {
 
 interface Account {
   readonly tenant: Tenant;
-  /** The revision at which this member began to follow the tenant's changes. */
+  /** The revision at which this member began to track the tenant's changes. */
   readonly openedAt: number;
   /** The total size of the latest records of the tenant's keys before `nextKey`. */
   latestBytes: number;

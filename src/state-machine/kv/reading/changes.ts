@@ -26,7 +26,10 @@ const CHANGES_PAGE_BYTES_MAX: number = 1024 * 1024;
  * large deletion can exceed it, and its revision then continues on the next page.
  */
 export const REVISION_CHANGES_MAX = 11_000;
-/** A member remembers the changes of the compacted revision only up to this number. */
+/**
+ * The changes of the compacted revision are kept in memory for watches only if there are at most
+ * this many.
+ */
 const REMEMBERED_CHANGES_MAX = 1000;
 
 /** A put or deletion of one key, without its records. */
@@ -35,7 +38,7 @@ export interface KeyChange extends Pick<Change, "revision" | "sub" | "kind"> {
   readonly key: string;
 }
 
-/** The stored records of a change. */
+/** The new and the previous record of a change, in their stored form. */
 export interface ChangeRecords {
   /** The record that a put has written; null for a deletion. */
   readonly record: Uint8Array | null;

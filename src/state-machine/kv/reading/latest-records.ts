@@ -5,7 +5,7 @@ import { latestKey } from "../rows/layout.ts";
 import { recordOf } from "../rows/record-rows.ts";
 import { latestRecords, latestRows, type LocatedRecord } from "../rows/records-at.ts";
 
-/** The latest records, including those of a batch that is not written yet. */
+/** Reads the latest record of each key, including the writes of a batch that is not stored yet. */
 export interface LatestRecords {
   /** Returns the key's latest record; null if the key does not exist. */
   get(key: Uint8Array): Uint8Array | null;

@@ -39,7 +39,9 @@ export interface KvHead extends Pick<KvRecord, "key"> {
  */
 const JOINED_PAGES_MAX = 4;
 const JOINED_BYTES: number = 512 * 1024;
-/** Memory of a record in a response besides its key and value: several heap objects. */
+/**
+ * The memory that a record in a response needs besides its key and value, for several heap objects.
+ */
 export const RECORD_OVERHEAD_BYTES = 400;
 /**
  * A sorted range keeps this many records beyond `limit` before it drops those that cannot be in the
@@ -429,7 +431,7 @@ class RangeCollector {
   }
 }
 
-/** The memory of a record in a response. */
+/** Returns the approximate memory that a record in a response needs. */
 export function recordBytes(record: KvRecord): number {
   return record.key.length + record.value.length + RECORD_OVERHEAD_BYTES;
 }

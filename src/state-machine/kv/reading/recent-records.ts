@@ -108,7 +108,7 @@ function* listKeys(
 function* readBlock(block: KeyBounds, source: RecentRecordsSource): RecordPages<void> {
   const pages: (readonly LocatedRecord[])[] = [];
   let bytes = 0;
-  // The rows tell the size, so no value is read for a block that is too large.
+  // The rows show the sizes of their values, so no value is read if the block is too large.
   for (const rows of latestRows(source.view, block)) {
     pages.push(rows);
     for (const { key, record } of rows) {

@@ -15,7 +15,7 @@ import {
 const CHANGE_PUT = 1;
 const CHANGE_DELETE = 2;
 
-/** The position of a change among all changes. */
+/** The position of a change in the store's history. */
 export interface ChangePosition {
   readonly revision: number;
   /** The change's sequence number within its revision, from 0. */
@@ -30,7 +30,7 @@ export interface Change extends ChangePosition {
 
 /** A decoded row of the CHANGES table: the change, and where its old and new records are stored. */
 export interface ChangeRow extends Change {
-  /** The record that a put has written, if it is stored here. */
+  /** The record that a put has written, if this row stores it; otherwise null. */
   readonly record: Uint8Array | null;
   /**
    * The position of the change whose row holds the record that this change replaced; null if there

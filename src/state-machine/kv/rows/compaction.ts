@@ -19,7 +19,10 @@ export interface Compaction {
   readonly next: ChangePosition;
 }
 
-/** A compaction, and the compacted revision before it. A member forgets this when it restarts. */
+/**
+ * The most recent compaction, and the compacted revision before it. It is kept in memory only, so a
+ * member forgets it when it restarts.
+ */
 export interface LastCompaction {
   readonly revision: number;
   readonly before: number;

@@ -65,7 +65,10 @@ export class ForgottenDeletions {
     return revision > this.#unknownThrough;
   }
 
-  /** False if certainly no key within `bounds` was deleted at `revision` or later. */
+  /**
+   * Returns false only if it is certain that no key within `bounds` was deleted at `revision` or
+   * later.
+   */
   mayHave({ start, end }: StringBounds, revision: number): boolean {
     for (const [prefix, last] of this.#prefixes) {
       const isBelowEnd = end === null || prefix < end;

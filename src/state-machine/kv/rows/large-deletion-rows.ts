@@ -59,7 +59,7 @@ export function encodeLargeDeletion(deletion: LargeDeletion): Uint8Array {
     }
     case "range": {
       const { start, end, changes } = deletion;
-      // No range ends at the empty key, so that stands for no bound.
+      // No range ends at the empty key, so the empty key encodes a missing upper bound.
       const bound = end ?? new Uint8Array(0);
       return writer.varint(changes).bytes(start).bytes(bound).finish();
     }

@@ -20,8 +20,8 @@ export const LARGE_DELETION_KEYS_MAX = 2000;
 export const LARGE_DELETION_BYTES_MAX: number = 1024 * 1024;
 
 /**
- * The large deletions whose keys still have rows. Usually there are none, and then reads cost no
- * more.
+ * The set of large deletions whose keys still have rows. Usually it is empty, and then it adds no
+ * cost to reads.
  */
 export class LargeDeletions {
   static readonly NONE: LargeDeletions = new LargeDeletions([]);

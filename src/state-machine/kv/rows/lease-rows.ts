@@ -24,7 +24,7 @@ export interface Lease {
   readonly owner?: number;
 }
 
-/** The format of a row that ends with the lease's owner. */
+/** The row format of a lease that a tenant owns. Such a row ends with the owner. */
 const OWNED_LEASE = 2;
 
 export function encodeLeaseNumber(number: number): Uint8Array {

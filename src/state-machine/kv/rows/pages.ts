@@ -1,8 +1,8 @@
 import type { KeyValue, KeyValueView, ScanRange } from "../../../model/key-value.ts";
 
 /**
- * Rows in a page: few enough to limit memory if the store ignores the limit of bytes, and enough to
- * make the cost of each call negligible.
+ * The most rows in a page. The number is small enough to limit memory if the store ignores the byte
+ * limit, and large enough to make the cost of each call negligible.
  */
 export const PAGE_ROWS_MAX = 256;
 export const PAGE_BYTES_MAX: number = 1024 * 1024;

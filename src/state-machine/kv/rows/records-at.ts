@@ -71,7 +71,7 @@ export function* recordsOf(
   }
 }
 
-/** The records of the first rows, as many as fit into a page. */
+/** Resolves the first of `rows` to whole records, as many as fit into a page. */
 function firstRecords(
   view: KeyValueView,
   rows: readonly LocatedRecord[],

@@ -6,7 +6,7 @@ import { type KvRecord, leaseFields } from "../commands/record.ts";
 import type { ChangePosition } from "./change-rows.ts";
 import { KV_ROW_FORMAT_FIRST, RECORD_IN_CHANGE, RECORD_REFERENCE, rowReader } from "./layout.ts";
 
-/** A record without its key. */
+/** The stored form of a key's value and metadata. The key itself is part of the row's key. */
 export interface StoredRecord {
   readonly modRevision: number;
   readonly createRevision: number;

@@ -45,7 +45,7 @@ type Put = Extract<KeyValueWrite, { readonly op: "put" }>;
 export class LargeValueStage implements StateStage {
   readonly #stage: StateStage;
   #revision = FIRST_REVISION;
-  /** All changes of earlier revisions are swept. */
+  /** The first revision that may still have unswept changes. */
   #unsweptRevision = NO_COMPACTION.next.revision;
   #nextSub = FIRST_INVENTED_SUB;
 

@@ -58,7 +58,10 @@ export function encodeEndChunk(end: {
   return smallChunk({ kind: KIND_END, number: end.number, payload });
 }
 
-/** Completes a chunk of rows, whose payload starts at `CHUNK_HEADER_BYTES`. */
+/**
+ * Fills in the header and checksum of a chunk of rows, whose payload starts at
+ * `CHUNK_HEADER_BYTES`.
+ */
 export function sealRowsChunk(chunk: Buffer, number: number): Buffer {
   return seal(chunk, { kind: KIND_ROWS, number });
 }

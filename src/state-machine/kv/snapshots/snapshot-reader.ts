@@ -111,7 +111,7 @@ class SnapshotReader {
     this.#number += 1;
   }
 
-  /** Must be called after the last chunk. */
+  /** Throws if the snapshot is incomplete. It must be called after the last chunk. */
   finish(): void {
     if (this.#state !== "end") {
       throw this.#fail("it is missing: the snapshot is incomplete");

@@ -25,8 +25,8 @@ import { DELETE_BYTES_MAX, DELETE_KEYS_MAX } from "./deletion-rules.ts";
 import type { WrittenRecords } from "./written-records.ts";
 
 /**
- * Approximate heap memory of a row or record besides its bytes (measured: 200 and more), so that
- * many short ones count too.
+ * The approximate heap memory of a row or record besides its bytes (measured: 200 and more). It is
+ * added to each, so that many short ones count too.
  */
 const ROW_OVERHEAD_BYTES = 256;
 

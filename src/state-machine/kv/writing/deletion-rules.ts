@@ -106,7 +106,7 @@ export function isCrowded(command: RangeCommand, { view, deletions }: PastRecord
   return false;
 }
 
-/** The parts of the command's ranges that are in deleted ranges. */
+/** Returns the parts of the command's ranges that overlap deleted ranges that are not swept yet. */
 function deletedWithin(command: RangeCommand, { ranges }: LargeDeletions): readonly KeyBounds[] {
   return boundsOf(command).flatMap((bounds) =>
     ranges.map((range) => intersection(bounds, range)).filter((part) => !isEmpty(part)),

@@ -516,7 +516,10 @@ export class KvBatch {
     return lacksLease ? refused("NOT_FOUND", LEASE_NOT_FOUND) : null;
   }
 
-  /** Only marks the range as deleted: sweeps write the deletion of each key later. */
+  /**
+   * Deletes a large range by only marking it as deleted. Sweeps write the deletion of each key
+   * later.
+   */
   #deleteLargeRange(command: KvDeleteLargeRangeCommand): KvDeleteRangeResult | KvRefusal {
     const { revision } = this;
     const auth =

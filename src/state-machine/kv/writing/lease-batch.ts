@@ -59,7 +59,7 @@ export interface LeaseRows {
   deleteKey(row: LiveRow, change: ChangePosition): void;
 }
 
-/** How many deletions one entry may still write. */
+/** How many keys, and how many bytes of records, one log entry may still delete. */
 interface DeletionBudget {
   keys: number;
   bytes: number;
@@ -269,7 +269,10 @@ export class LeaseBatch {
     this.#deletions = deletions;
   }
 
-  /** The rows that are written once for each batch. */
+  /**
+   * Yields the row writes that are made once per batch: the last lease number and the large
+   * deletions.
+   */
   *finish(): Generator<KeyValueWrite, void, void> {
     if (this.#lastNumber !== this.#table.lastNumber) {
       yield { op: "put", key: LEASE_NUMBER_KEY, value: encodeLeaseNumber(this.#lastNumber) };

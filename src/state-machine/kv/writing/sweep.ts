@@ -17,7 +17,7 @@ interface Sweep {
   readonly keys: readonly Uint8Array[];
   /** The key prefixes of the deletions that these rows record. */
   readonly deleted: DeletedPrefixes;
-  /** The state of the compaction afterwards. */
+  /** The progress of the compaction after this sweep. */
   readonly after: Compaction;
 }
 
