@@ -102,7 +102,7 @@ export function checkMemberRequest(request: {
 
 function checkStoreId(storeId: string): string {
   if (storeId === "") {
-    throw invalid("store_id is missing: Status reports this volume's");
+    throw invalid("store_id is missing: use the store_id that the node reports in its Status");
   }
   if (storeId.length > STORE_ID_LENGTH_MAX) {
     throw invalid(

@@ -90,7 +90,7 @@ function toChange(request: raft.v1.SetAuthModeRequest): AuthChange {
   if (request.command === "") {
     throw new RpcError(
       RPC_CODE.INVALID_ARGUMENT,
-      "command is missing: clients that may not change the mode are told the command that does",
+      "command is missing: set it to the command line that changes the mode, which is shown to clients that may not change it themselves",
     );
   }
   return { type: "setMode", mode, command: checkAdvisedCommand("command", request.command) };

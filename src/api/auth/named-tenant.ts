@@ -31,6 +31,6 @@ export function asTenant(caller: Caller, name: string, auth: AuthState): Caller 
 export function withoutTenants(): RpcError {
   return new RpcError(
     RPC_CODE.FAILED_PRECONDITION,
-    "nobody can act as a tenant while users are switched off",
+    "nobody can act as a tenant while authentication is off",
   );
 }

@@ -170,7 +170,7 @@ function claim(
     throw new RpcError(
       RPC_CODE.INVALID_ARGUMENT,
       field.oneof === null
-        ? `${path} occurs twice, as range_end and rangeEnd would`
+        ? `${path} occurs twice: use only one spelling of a field, such as range_end or rangeEnd`
         : `${path} cannot be set together with another field of ${field.oneof}`,
     );
   }

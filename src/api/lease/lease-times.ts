@@ -96,10 +96,13 @@ export class LeaseTimes implements Disposable {
       throw stopped();
     }
     if (this.#waiting.length >= WAITING_MAX) {
-      throw new RaftError(`${WAITING_MAX} questions about leases wait already: try again later`, {
-        code: "PROPOSAL_DROPPED",
-        reason: "queueFull",
-      });
+      throw new RaftError(
+        `${WAITING_MAX} lease requests are already waiting for the leader: try again later`,
+        {
+          code: "PROPOSAL_DROPPED",
+          reason: "queueFull",
+        },
+      );
     }
     const answer = new Promise<number | null>((resolve, reject) => {
       this.#waiting.push({ question, deadlineMs, resolve, reject });
@@ -234,7 +237,7 @@ function fail(waiting: readonly Waiting[], error: Error): void {
 }
 
 function stopped(): RaftError {
-  return new RaftError("the node stopped before it was told the time of the lease", {
+  return new RaftError("the node stopped before the leader reported the lease's remaining time", {
     code: "STOPPED",
   });
 }

@@ -147,7 +147,9 @@ export class Lessor implements Disposable {
           deadlineMs: clock.now() + EXPIRE_TIMEOUT_MS,
         });
         if (result.kind === "rejected") {
-          logger.info("leases were not ended: there is a later leader", { reason: result.message });
+          logger.info("expired leases were not revoked, because a newer leader has taken over", {
+            reason: result.message,
+          });
           break;
         }
         reign.keepOthers();
@@ -158,7 +160,9 @@ export class Lessor implements Disposable {
         reign.keepOthers();
       }
       // The next look tries again. A fatal error stops the node by itself.
-      logger[isUsual ? "debug" : "error"]("expired leases are not ended yet", { err });
+      logger[isUsual ? "debug" : "error"]("revoking expired leases failed and will be retried", {
+        err,
+      });
     } finally {
       this.#isExpiring = false;
     }

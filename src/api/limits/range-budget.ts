@@ -200,8 +200,8 @@ export class RangeBudget {
     const { bytesMax, waitersMax } = this.#options;
     return new RangeBudgetError(
       code === "queueFull"
-        ? `${waitersMax} reads already wait for answers of ${bytesMax} bytes to be sent: try again later`
-        : `the deadline passed before answers in flight were below their limit of ${bytesMax} bytes: try again later`,
+        ? `${waitersMax} reads are already waiting for memory, because responses in flight use up their limit of ${bytesMax} bytes: try again later`
+        : `the deadline passed while the read waited for memory, because responses in flight use up their limit of ${bytesMax} bytes: try again later`,
       { code },
     );
   }

@@ -58,7 +58,10 @@ function toAnswer(
       return notFound(request.allExtensionNumbersOfType);
     default:
       return {
-        errorResponse: { errorCode: RPC_CODE.INVALID_ARGUMENT, errorMessage: "asks nothing" },
+        errorResponse: {
+          errorCode: RPC_CODE.INVALID_ARGUMENT,
+          errorMessage: "the request is empty: set one field of message_request",
+        },
       };
   }
 }

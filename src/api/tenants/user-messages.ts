@@ -31,7 +31,9 @@ export function checkManagedUser(message: raft.v1.ManagedUser.$Properties | null
     );
   }
   if (user.command === "") {
-    throw invalid("user.command is missing: clients that may not change the user are told it");
+    throw invalid(
+      "user.command is missing: set it to the command line that changes this user, which is shown to clients that may not change the user themselves",
+    );
   }
   const access = checkAccess(user);
   const limits = checkLimits(user.limits, "user.limits");
