@@ -8,10 +8,10 @@ import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
 
 const TOKEN_LENGTH_MIN = 16;
 const TOKEN_LENGTH_MAX = 4096;
-/** How long a changed file may go unnoticed. Each check is one stat. */
+/** How often, at most, the token file is checked for changes. Each check is one stat call. */
 const RECHECK_MS = 1000;
 
-/** The file is missing, unreadable, or holds no token. */
+/** The admin token file is missing, is unreadable, or holds no valid token. */
 export class AdminTokenError extends Error {
   override readonly name = "AdminTokenError";
 }
@@ -65,7 +65,10 @@ export class AdminToken {
     this.#checkedAtMs = this.#clock.now();
   }
 
-  /** Compares digests of equal length in constant time. */
+  /**
+   * Returns true if the `authorization` header carries the admin token. The comparison uses digests
+   * of equal length and takes constant time.
+   */
   accepts(authorization: string | null): boolean {
     this.#reloadIfChanged();
     const token = /^bearer (?<token>[!-~]+)$/i.exec(authorization ?? "")?.groups?.["token"];
@@ -106,7 +109,7 @@ export class AdminToken {
   }
 }
 
-/** The same service, but calls without the token are refused. */
+/** Wraps a service so that it refuses calls that do not carry the admin token. */
 export function requireToken(service: RpcService, token: Pick<AdminToken, "accepts">): RpcService {
   return {
     ...service,

@@ -7,27 +7,33 @@ import { FORMAT_VERSION_RANGE_STREAM } from "../model/format-versions.ts";
  */
 export interface EtcdRelease {
   readonly server: string;
-  /** As etcd shortens it for a whole cluster. */
+  /** The short version (major.minor) that etcd reports for a whole cluster. */
   readonly cluster: string;
-  /** Of the data of such a cluster. */
+  /** The storage version that etcd of this release reports for its data. */
   readonly storage: string;
 }
 
-/** That of the members which do not have `KV.RangeStream`. */
+/** The etcd release that the cluster reports while any member lacks `KV.RangeStream`. */
 export const ETCD_3_6: EtcdRelease = { server: "3.6.6", cluster: "3.6", storage: "3.6.0" };
 export const ETCD_3_7: EtcdRelease = { server: "3.7.4", cluster: "3.7", storage: "3.7.0" };
 
-/** Finds out which release all members follow. A client may use any of them. */
+/**
+ * Determines the newest etcd release whose API all members support. All members count, because a
+ * client may connect to any of them.
+ */
 export class ReleaseOfAll {
   readonly #formats: () => FormatStatus | null;
   #hasStream = false;
 
-  /** `formats`: null while this process is not a member. */
+  /** `formats` returns the members' format versions, or null while this process is not a member. */
   constructor(formats: () => FormatStatus | null) {
     this.#formats = formats;
   }
 
-  /** A member that is not connected counts as it was when it last was. */
+  /**
+   * Returns the etcd release that all members support. A disconnected member counts with what it
+   * supported when it was last connected.
+   */
   current(): EtcdRelease {
     const known = [...(this.#formats()?.known.values() ?? [])];
     const isStreaming = (version: number | null): boolean =>

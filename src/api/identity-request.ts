@@ -6,12 +6,15 @@ import type { RecoveryRequest } from "./process-control.ts";
 
 const CLUSTER_ID_LENGTH_MAX = 128;
 const CLUSTER_ID = /^[A-Za-z0-9][A-Za-z0-9._:/-]*$/;
-/** A person begins each new cluster, so there are a few at most. */
+/**
+ * The most abandoned cluster ids that a request may list. Each comes from a recovery that a person
+ * started, so real lists are short.
+ */
 const ABANDONED_MAX = 1000;
 const PEER_ADDRESS_LENGTH_MAX = 300;
 /**
- * Store ids are UUIDs. Other tools may use longer ones, but the member book must still fit into a
- * message.
+ * The longest allowed store id. Ours are UUIDs. Other tools may use longer ids, but the list of all
+ * members (the member book) must still fit into one message.
  */
 const STORE_ID_LENGTH_MAX = 128;
 
@@ -47,7 +50,8 @@ export function checkRecoveryRequest(request: RecoveryRequest): RecoveryRequest 
 }
 
 /**
- * Null if the request has no list.
+ * Validates and returns the ids of abandoned clusters in a request, or null if the request has no
+ * such list.
  *
  * @throws RpcError INVALID_ARGUMENT naming the field.
  */
@@ -134,7 +138,7 @@ export function checkVolume({ storeId }: StoreIdentity, meant: string): void {
 }
 
 /**
- * Returns true if the volume still needs this identity, false if it has it already.
+ * Returns true if the volume has no identity yet, and false if it already has the requested one.
  *
  * @throws RpcError FAILED_PRECONDITION if the request is for another volume, ALREADY_EXISTS if this
  * volume has another identity.

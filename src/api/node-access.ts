@@ -18,20 +18,27 @@ export type LeasesPort = Pick<NodeLeases, "times" | "lessor" | "ttlMin" | "lease
 export interface RunningNode {
   readonly node: ServedNode;
   readonly stateMachine: StateMachine;
-  /** The same state machine if it is the default one, else null. */
+  /**
+   * The same object as `stateMachine` if that is the built-in key-value machine, and otherwise
+   * null.
+   */
   readonly kv: KvStateMachine | null;
-  /** Null if `kv` is. */
+  /** The node's leases, or null if it does not run the key-value state machine. */
   readonly leases: LeasesPort | null;
 }
 
 /** How all services reach the node, which exists from Bootstrap or Join until the process stops. */
 export interface NodeAccess {
-  /** @throws RpcError UNAVAILABLE while this process has no identity, starts or stops. */
+  /**
+   * Returns the running node.
+   *
+   * @throws RpcError UNAVAILABLE while this process has no identity, is starting or is stopping.
+   */
   running(): RunningNode;
   /**
-   * Also available while the process stops.
+   * Returns the peer transport, which stays available while the process is stopping.
    *
-   * @throws RpcError UNAVAILABLE while this process has no identity or starts.
+   * @throws RpcError UNAVAILABLE while this process has no identity or is starting.
    */
   transport(): TransportPort;
 }
@@ -43,7 +50,11 @@ export interface RunningKvNode {
   readonly leases: LeasesPort;
 }
 
-/** @throws RpcError as `running` does, and UNIMPLEMENTED with another state machine than kv. */
+/**
+ * Returns the running node with its key-value state machine.
+ *
+ * @throws RpcError as `running` does, and UNIMPLEMENTED if the node runs another state machine.
+ */
 export function runningKv(access: Pick<NodeAccess, "running">): RunningKvNode {
   const { node, kv, leases } = access.running();
   if (kv === null || leases === null) {

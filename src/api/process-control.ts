@@ -11,10 +11,10 @@ import type { IdentityRequest } from "./identity-request.ts";
 /** Whether this node should receive client traffic. */
 export type ReadinessResult =
   | { readonly ready: true }
-  /** A sentence. */
+  /** `reason` is a sentence that says why the node is not ready. */
   | { readonly ready: false; readonly reason: string };
 
-/** Where a member differs from the majority. */
+/** The point at which a member's log or state differs from the majority's. */
 export interface MemberDivergence extends Pick<Divergence, "index" | "committed"> {
   /** Set if the logs agree, but comparisons found that the states differ. */
   readonly stateDiffers?: true;
@@ -24,15 +24,17 @@ export interface MemberDivergence extends Pick<Divergence, "index" | "committed"
 export interface ProcessStatus {
   readonly state: "unassigned" | "running" | "stopping";
   readonly identity: StoreIdentity;
-  /** Null where there is no identity, or the node is just starting. */
+  /** The Raft node's status, or null while the process has no identity or the node is starting. */
   readonly node: NodeStatus | null;
   readonly readiness: ReadinessResult;
   readonly diskBytes: number;
-  /** Why this member refuses writes, or everything, for lack of disk space; null if it does not. */
+  /**
+   * Why this member refuses writes, or all requests, for lack of disk space; null if it does not.
+   */
   readonly spaceShortage: string | null;
-  /** The size of the database from which writes are refused; null if there is no limit. */
+  /** The database size at which writes are refused, or null if there is no limit. */
   readonly quotaBytes: number | null;
-  /** What a bulk write may add without making the volume nearly full; null if it has no limit. */
+  /** How many bytes a bulk write may add before the volume is nearly full, or null if unlimited. */
   readonly spareBytes: number | null;
   /** Null unless this member has other committed entries, or another state, than the majority. */
   readonly divergence: MemberDivergence | null;
@@ -40,20 +42,28 @@ export interface ProcessStatus {
   readonly scaleCommand: string | null;
   /** How much history this node keeps while it leads. */
   readonly historyBounds: HistoryBounds;
-  /** Why this process should start again, a sentence; null if there is no reason. */
+  /** A sentence that says why this process should be restarted, or null if it need not be. */
   readonly restartReason: string | null;
   readonly tls: NodeTlsStatus;
-  /** Of the last entry on disk. */
+  /** The term of the last log entry on disk. */
   readonly lastTerm: number;
-  /** Of the applied keys and values; null with another state machine or before it runs. */
+  /**
+   * The key-value store's applied revision. It is null with another state machine, or before the
+   * node runs.
+   */
   readonly revision: number | null;
-  /** Null where `revision` is. */
+  /** The authentication status. It is null with another state machine, or before the node runs. */
   readonly auth: AuthStatus | null;
-  /** Clusters that this member will never begin, because their recoveries were given up. */
+  /**
+   * The ids of recovered clusters that this member will never start, because those recoveries were
+   * given up.
+   */
   readonly givenUpClusterIds: readonly string[];
 }
 
-/** A checked request to begin a new cluster with this member. */
+/**
+ * A validated request to recover from a loss of quorum by starting a new cluster from this member.
+ */
 export interface RecoveryRequest {
   readonly clusterId: string;
   readonly abandonedClusterId: string;
@@ -66,27 +76,38 @@ export interface RecoveryRequest {
  */
 export interface ProcessControl {
   status(): ProcessStatus;
-  /** Sets the size of the claim that the volume was made for. */
+  /** Tells the process the size of the volume claim that its volume was created for. */
   claimVolume(bytes: number): void;
-  /** Sets where members are found. Ignored before this node has an identity. */
+  /**
+   * Sets the IP addresses at which members can be reached. Ignored until this node has an identity.
+   */
   setPeerPlaces(places: readonly PeerPlace[]): void;
-  /** An operator manages the members; `command` changes their number. */
+  /**
+   * Records that an operator manages the members. `command` is what users should run to scale the
+   * cluster.
+   */
   setScaleCommand(command: string): void;
   /** Sets how much history to keep. Without any bound, the process's own options apply. */
   setHistoryBounds(bounds: HistoryBounds, origin: { readonly areDefault: boolean }): void;
-  /** Lists every cluster that was replaced by a new one. Members of these serve nobody. */
+  /**
+   * Sets the ids of all clusters that a recovery has replaced. Members of those clusters stop
+   * serving.
+   */
   setAbandonedClusters(clusterIds: readonly string[]): void;
-  /** Sets the rules for connections. They come into force once they are stored. */
+  /** Sets the TLS policy for connections. The policy takes effect once it has been stored. */
   setTlsPolicy(policy: TlsPolicy): void;
   bootstrap(request: IdentityRequest & { readonly peerAddress: string }): Promise<void>;
   join(request: IdentityRequest): Promise<void>;
   /**
-   * Makes this member the only one of a new cluster, then starts the process again. Idempotent, and
-   * durable once it resolves.
+   * Makes this member the only member of a new cluster, then restarts the process. The call is
+   * idempotent, and its effect is durable once it resolves.
    */
   recover(request: RecoveryRequest): Promise<void>;
-  /** Once this resolves, `recover` refuses the request for good. Rejects if it has come first. */
+  /**
+   * Cancels a recovery. Once this resolves, `recover` refuses the same request permanently. Rejects
+   * if `recover` has already accepted the request.
+   */
   giveUpRecovery(request: RecoveryRequest): Promise<void>;
-  /** Stops gracefully and starts again, if there is a `restartReason`. Does not wait for it. */
+  /** Starts a graceful restart if the status has a `restartReason`, and returns without waiting. */
   restart(): void;
 }

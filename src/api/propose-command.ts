@@ -12,10 +12,13 @@ import { ANONYMOUS, type Caller } from "../model/caller.ts";
 import type { ResponseHeaders } from "./response-header.ts";
 import { rejectionError } from "./status.ts";
 
-/** An election takes a proposal's place at most once. More in a row mean that no leader lasts. */
+/**
+ * The most attempts to propose one command. Each election can overwrite a proposal at most once, so
+ * more failures in a row mean that no leader is stable.
+ */
 const ATTEMPTS_MAX = 5;
 
-/** The answer to a command, with the header of its response. */
+/** The result of an applied command, with the header for its response. */
 export interface ProposedCommand {
   readonly header: etcdserverpb.ResponseHeader.$Shape;
   readonly result: KvResult;
@@ -23,19 +26,19 @@ export interface ProposedCommand {
 
 export interface ProposalCall {
   readonly deadlineMs: number;
-  /** Whose rights every member checks; null while nobody needs to be a user. */
+  /** The caller whose permissions every member checks, or null while authentication is off. */
   readonly caller: Caller | null;
   readonly peer?: string;
 }
 
 /**
- * Proposes a command of the key-value machine for one client.
+ * Proposes a command of the key-value state machine for one client.
  *
- * If an election has put another entry in its place, the command is proposed again: it certainly
- * had no effect, and etcd's clients do not repeat writes themselves. It may then take effect after
- * later proposals, so this is only for callers that wait for each answer.
+ * If a new leader has overwritten the log entry, the command is proposed again, because it
+ * certainly had no effect and etcd's clients do not retry writes themselves. The command may then
+ * take effect after later proposals, so use this only for callers that wait for each response.
  *
- * @throws RpcError if the machine refuses it; what `node.propose` throws.
+ * @throws RpcError if the state machine refuses the command; what `node.propose` throws.
  */
 export async function proposeCommand(
   command: KvCommand,
@@ -75,8 +78,8 @@ function hasLostItsPlace(error: unknown): boolean {
 }
 
 /**
- * Checks a command before it is used for anything else than a proposal. The node checks each
- * proposal itself.
+ * Validates a command early, for code that uses the command before proposing it. The node validates
+ * each proposal itself.
  *
  * @throws RpcError for errors in the command that do not depend on the store's contents.
  */

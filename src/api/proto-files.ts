@@ -16,7 +16,7 @@ interface ProtoFile {
   readonly encoded: Uint8Array;
 }
 
-/** The files of src/proto as clients want them described: one for each package. */
+/** Provides the descriptors of src/proto for gRPC reflection, with one file for each package. */
 export class ProtoFiles {
   readonly #root: protobuf.Root;
   readonly #files: ReadonlyMap<string, ProtoFile>;
@@ -49,12 +49,14 @@ export class ProtoFiles {
     );
   }
 
-  /** A file and all that it imports, directly or not; null if there is none of that name. */
+  /**
+   * Returns the descriptors of a file and all its transitive imports, or null for an unknown name.
+   */
   byName(name: string): readonly Uint8Array[] | null {
     if (!this.#files.has(name)) {
       return null;
     }
-    // The loop also reaches what is added to the set meanwhile.
+    // Iterating over a Set also visits the names that are added during the loop.
     const names = new Set([name]);
     for (const one of names) {
       for (const imported of this.#files.get(one)?.imports ?? []) {
@@ -64,7 +66,10 @@ export class ProtoFiles {
     return [...names].flatMap((one) => this.#files.get(one)?.encoded ?? []);
   }
 
-  /** The same for the file that declares a service, method, message, field or enum. */
+  /**
+   * Returns the descriptors of the file that declares a service, method, message, field or enum,
+   * and of that file's imports. Returns null for an unknown symbol.
+   */
   bySymbol(symbol: string): readonly Uint8Array[] | null {
     if (this.#root.lookup(symbol) === null) {
       return null;
@@ -78,8 +83,8 @@ export class ProtoFiles {
 }
 
 /**
- * protobufjs omits a file's imports and the absolute names of types from other files, which clients
- * need to resolve types.
+ * Adds a file descriptor's imports, and makes the names of types from other files absolute.
+ * protobufjs omits both, but clients need them to resolve types.
  */
 function linkFile(file: IFileDescriptorProto, files: readonly IFileDescriptorProto[]): void {
   const fields = (file.messageType ?? []).flatMap((type) => type.field ?? []);

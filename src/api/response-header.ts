@@ -13,12 +13,15 @@ export function etcdClusterId(clusterId: string): number {
 
 /** Makes the header that etcd's services put into every response. */
 export class ResponseHeaders {
-  /** A process serves one cluster, but learns its id only with the first requests. */
+  /**
+   * Caches the numeric id for the cluster's name. A process serves only one cluster, but the name
+   * is not known until the first request.
+   */
   readonly #clusterIds = new Map<string, number>();
 
   create(
     node: Pick<ServedNode, "position">,
-    /** `term`: null for the node's own. */
+    /** If `position.term` is null, the header gets the node's current term. */
     position: { readonly revision: number; readonly term: number | null },
   ): etcdserverpb.ResponseHeader.$Shape {
     const { nodeId, clusterId: name, term } = node.position();

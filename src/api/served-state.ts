@@ -2,10 +2,12 @@ import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
 import type { NodeStatus } from "../node.ts";
 
 /**
- * Sends clients to another member while this one has no state: it has just joined, or has given up
- * an outdated state to free space for the new one. Its store would look empty.
+ * Sends clients to another member while this member has no state, because its store would look
+ * empty. This happens when it has just joined, or has deleted an outdated state to make room for
+ * the new one.
  *
- * Not with etcd's text for a missing leader: it makes Go and Java clients end a watch for good.
+ * The error avoids etcd's "no leader" text, which makes Go and Java clients end a watch
+ * permanently.
  *
  * @throws RpcError UNAVAILABLE.
  */

@@ -16,28 +16,34 @@ export interface ServiceEnvironment extends NodeAccess {
   readonly integrity: IntegrityPort;
   readonly clock: Clock;
   readonly adminToken: Pick<AdminToken, "accepts" | "authorization">;
-  /** The program's. */
+  /** The version of this program. */
   readonly version: string;
-  /** False if the cluster runs a state machine of its user. */
+  /** True for the built-in key-value state machine, and false for a custom state machine. */
   readonly isKv: boolean;
-  /** Null if the option is not set. */
+  /** The value of `--advertise-peer-address`, or null if that option is not set. */
   readonly advertisePeerAddress: string | null;
   readonly requestTimeoutMs: number;
   readonly requestBytesMax: number;
   readonly streamProposalsMax: number;
-  /** For reads of a single key, so that they do not wait for lists. */
+  /**
+   * The memory budget for single-key reads. It is separate so that they do not wait for range
+   * reads.
+   */
   readonly keyBudget: RangeBudget;
   readonly rangeBudget: RangeBudget;
-  /** For ranges that are read while they are sent, so that short lists do not wait for them. */
+  /**
+   * The memory budget for long ranges, which are read while they are sent. It is separate so that
+   * short ranges do not wait for long ones.
+   */
   readonly longRangeBudget: RangeBudget;
-  /** The largest answer with the value of a single key. */
+  /** The size of the largest response that holds the value of a single key. */
   readonly keyAnswerBytesMax: number;
   /** The memory that one range may take while it is read. */
   readonly rangeReadBytesMax: number;
   readonly watchHubs: WatchHubs;
   readonly anonymousCalls: AnonymousCalls;
   readonly meters: Pick<UserMeters, "of">;
-  /** The release of etcd that all members follow now. */
+  /** Returns the etcd release whose API all members currently support. */
   etcdRelease(): EtcdRelease;
 }
 
@@ -48,11 +54,14 @@ export interface ServiceEnvironment extends NodeAccess {
 export interface ServiceRegistration {
   readonly port: "client" | "admin" | "peer";
   /**
-   * A service of etcd: served only with the default state machine, and it refuses clients that
-   * require a leader while none is known.
+   * Marks a service that is served only with the key-value state machine, as etcd's services are.
+   * While no leader is known, such a service refuses clients that require a leader.
    */
   readonly isEtcd?: true;
-  /** Also served by the admin port, for the state of a member that was withdrawn from service. */
+  /**
+   * Marks a service that the admin port serves too, so that the data of a member that was withdrawn
+   * from service can still be read.
+   */
   readonly readsWithdrawn?: true;
   readonly create: (environment: ServiceEnvironment) => RpcService;
 }

@@ -18,33 +18,39 @@ export type ErrorDialect = "etcd" | "raft";
  */
 export const LEADER_TRAILER = "raft-leader-id";
 
-/** Sent with it: the leader's address from the member book, where its peers reach it. */
+/** Trailing metadata of "not leader" errors: the leader's peer address from the member book. */
 export const LEADER_ADDRESS_TRAILER = "raft-leader-address";
 
 /**
- * Sent with every UNAVAILABLE that this server returns, and if too many proposals are pending:
- * nothing was written or will be, and a repetition may succeed. A connection that breaks after a
- * request also ends with UNAVAILABLE, but without this trailer. So a client that sees the trailer
- * may safely send a write to another member.
+ * Trailing metadata that says that nothing was written or will be, and that a retry may succeed. It
+ * is sent with every UNAVAILABLE that this server returns, and when too many proposals are pending.
+ * A connection that breaks after a request also ends with UNAVAILABLE, but without this trailer. So
+ * a client that sees the trailer may safely send the write to another member.
  */
 export const NOT_DONE_TRAILER = "raft-not-done";
 
 /**
- * Sent by `raft.v1.Client` with the refusal of a command. It says whether the state machine or the
- * client's session refused it, because the code and the message alone could be from either.
+ * Trailing metadata that `raft.v1.Client` sends when a command is refused. It says whether the
+ * state machine or the client's session refused the command, because the code and the message alone
+ * could come from either.
  */
 export const REFUSAL_TRAILER = "raft-refusal";
 
-/** Who refused a command, and why if that was its session. */
+/**
+ * Who refused a command: the state machine, or the client's session, given as the session's reason.
+ */
 export type CommandRefusal = SessionRefusal | "state-machine";
 
-/** etcd's. Its clients take it for the reason why a call that requires a leader is refused. */
+/**
+ * etcd's error text for a missing leader. etcd's clients match it to recognize that a call that
+ * requires a leader was refused.
+ */
 export const NO_LEADER_TEXT = "etcdserver: no leader";
 
 /**
- * etcd's Go client recognises errors by their text and takes the code from its own list. There,
- * "request timed out" is Unavailable, which programs retry. A text that is not in the list keeps
- * the code that this server sends.
+ * The error text for a write with an unknown outcome. It deliberately differs from etcd's "request
+ * timed out". etcd's Go client recognizes errors by their text and maps that one to Unavailable,
+ * which programs retry. A text that the client does not know keeps the code that this server sends.
  */
 const OUTCOME_UNKNOWN_TEXT = "etcdserver: no answer in time, the request may still be carried out";
 const EXPIRED_TEXT = "etcdserver: no answer in time, the request was not carried out";
@@ -68,7 +74,10 @@ export function rejectionError(rejection: CommandRejection, message: string): Rp
   return new RpcError(REJECTION_CODES[rejection], message);
 }
 
-/** The same for `raft.v1.Client`, whose clients learn who refused the command. */
+/**
+ * Returns the error for a refused command of `raft.v1.Client`, with a trailer that says whether the
+ * state machine or the session refused it.
+ */
 export function refusalError(refused: Extract<CommandResult, { kind: "rejected" }>): RpcError {
   const { code, message, session } = refused;
   const refusal: CommandRefusal = session ?? "state-machine";
@@ -78,7 +87,8 @@ export function refusalError(refused: Extract<CommandResult, { kind: "rejected" 
 }
 
 /**
- * The only place that maps internal errors to a gRPC status.
+ * Maps the errors of Raft, storage, the state machine and the range budget to a gRPC status. An
+ * RpcError keeps the code that was chosen where it was thrown.
  *
  * The rule for writes: UNAVAILABLE, RESOURCE_EXHAUSTED and FAILED_PRECONDITION mean that nothing
  * was written or will be, so a client may retry. A write that may still commit gets UNKNOWN, which
@@ -93,12 +103,16 @@ export function toRpcError(error: unknown, dialect: ErrorDialect): RpcError {
     : converted;
 }
 
-/** For services with full sentences. */
+/**
+ * Converts an error to a gRPC status for the `raft.v1` services, which keep our own error messages.
+ */
 export function toRaftStatus(error: unknown): RpcError {
   return toRpcError(error, "raft");
 }
 
-/** For services of etcd. */
+/**
+ * Converts an error to a gRPC status for etcd's services, with etcd's error text if there is one.
+ */
 export function toEtcdStatus(error: unknown): RpcError {
   return toRpcError(error, "etcd");
 }
@@ -125,7 +139,7 @@ function convert(error: unknown, dialect: ErrorDialect): RpcError {
 
 interface StatusText {
   readonly code: RpcCode;
-  /** Null: etcd has no text for it, so the error's own message is used. */
+  /** etcd's text for this error. If it is null, the error's own message is used. */
   readonly etcdText: string | null;
   readonly trailers?: Readonly<Record<string, string>>;
 }
@@ -173,7 +187,7 @@ function notLeaderStatus(leader: number | null, dialect: ErrorDialect): StatusTe
   return {
     // etcd clients try their next endpoint only on UNAVAILABLE.
     code: dialect === "etcd" ? RPC_CODE.UNAVAILABLE : RPC_CODE.FAILED_PRECONDITION,
-    // In etcd's list, "not leader" is FailedPrecondition.
+    // The text is not "not leader", because etcd's Go client maps that text to FailedPrecondition.
     etcdText: "etcdserver: leader changed",
     trailers: { [LEADER_TRAILER]: String(leader) },
   };
@@ -187,7 +201,8 @@ function droppedStatus(reason: ProposalDropReason): StatusText {
       return {
         code: RPC_CODE.RESOURCE_EXHAUSTED,
         etcdText: "etcdserver: too many requests",
-        // Unlike the other limits, this one passes by itself within moments.
+        // A retry may succeed, because a full queue, unlike the other limits, clears within
+        // moments.
         trailers: { [NOT_DONE_TRAILER]: "true" },
       };
     case "noSpace":

@@ -18,7 +18,10 @@ export interface VolumeDescription {
   readonly cluster: { readonly clusterId: string; readonly book: MemberBook } | null;
 }
 
-/** Asks the member at `address`. Rejects with a CallError if it does not answer. */
+/**
+ * Asks the member at `address` to describe its volume. Rejects with a CallError if the member does
+ * not respond.
+ */
 export async function describeVolume(
   address: string,
   options: {

@@ -107,7 +107,7 @@ function fencedCall(
   };
 }
 
-/** 0 means "none". */
+/** Validates a node id field in which 0 means "no node", and returns null for 0. */
 function checkOptionalNodeId(value: number, field: string): NodeId | null {
   return checkInteger(value, field) === 0 ? null : checkNodeId(value, field);
 }

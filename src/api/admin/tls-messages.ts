@@ -5,7 +5,7 @@ import { decodePolicy, encodePolicy, UnknownPolicyError } from "../../tls/policy
 import type { TlsPolicy } from "../../tls/policy.ts";
 
 /**
- * Null if the request has no policy.
+ * Validates and decodes the TLS policy of a request. Returns null if the request has no policy.
  *
  * @throws RpcError INVALID_ARGUMENT
  */

@@ -39,7 +39,8 @@ export function setAuthModeMethod({ access }: { readonly access: NodeAccess }): 
       if (!(after instanceof AuthState)) {
         throw rejectionError(after.code, after.message);
       }
-      // The first entry about users makes a downgrade to an older release impossible.
+      // Propose only a real change, because the first log entry about authentication makes a
+      // downgrade to an older release impossible.
       if (after !== state) {
         const command = { type: "auth", change } as const;
         await proposeCommand(command, { deadlineMs, caller: CLUSTER }, { node, headers });
@@ -67,7 +68,11 @@ export function toAuthStatus(status: AuthStatus): raft.v1.AuthStatus.$Shape {
   };
 }
 
-/** Fewer releases know the change that needs no user root, so it is used only without one. */
+/**
+ * Replaces a change to mode Require with `requireUsers` if the change would be refused, as it is
+ * when no root user exists. `requireUsers` needs no root user, but fewer releases understand it, so
+ * it is only the fallback.
+ */
 function withoutNeedOfRoot(change: AuthChange, state: AuthState): AuthChange | ManagedChange {
   const isRequired = change.type === "setMode" && change.mode === "Require";
   return isRequired && !(state.after(change) instanceof AuthState)

@@ -2,21 +2,24 @@ import type { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
 import type { AuthMode } from "../../state-machine/kv/commands/auth-change.ts";
 import type { UserLimits } from "../../state-machine/kv/commands/managed-change.ts";
 
-/** A call of the client port by somebody who is no known user. */
+/** A call to the client port from a client that is not a known user. */
 export interface AnonymousCall {
-  /** Milliseconds since 1970. */
+  /** The time of the call, in milliseconds since 1970. */
   readonly atMs: number;
-  /** As gRPC names it, or the path of a page. */
+  /** The gRPC name of the called method, or the path of the requested HTTP page. */
   readonly method: string;
   /** IP address and port of the client. */
   readonly address: string;
 }
 
-/** Remembers who would be refused if clients had to be users, for the owner of the cluster. */
+/**
+ * Remembers the latest anonymous call, so that the cluster's owner can see who would be refused if
+ * authentication were required.
+ */
 export class AnonymousCalls {
   #last: AnonymousCall | null = null;
 
-  /** Null if there was none since the process started. */
+  /** The latest anonymous call, or null if there was none since the process started. */
   get last(): AnonymousCall | null {
     return this.#last;
   }
@@ -26,16 +29,18 @@ export class AnonymousCalls {
   }
 }
 
-/** Whether the clients of a member must be users. */
+/** The authentication settings that a member reports in its status. */
 export interface AuthStatus {
   readonly mode: AuthMode;
-  /** True if clients cannot change the mode. */
+  /**
+   * True if the authentication mode was set through the admin port, so clients cannot change it.
+   */
   readonly isManaged: boolean;
   readonly lastAnonymousCall: AnonymousCall | null;
   readonly defaultLimits: UserLimits;
 }
 
-/** Null without the state of a key-value machine. */
+/** Builds a member's authentication status. Returns null if no key-value state machine runs. */
 export function authStatusOf(
   auth: AuthState | undefined,
   { last }: Pick<AnonymousCalls, "last">,

@@ -19,16 +19,19 @@ import { rejectionError } from "../status.ts";
 import type { MethodRule } from "./method-rules.ts";
 import { Tokens } from "./tokens.ts";
 
-/** etcd's Go client sends the token by itself, and people who use JSON do. */
+/**
+ * The headers that may carry a login token, in order of precedence. etcd's Go client and JSON
+ * clients send the token alone, without a `Bearer` prefix.
+ */
 const TOKEN_HEADERS = ["token", "authorization"] as const;
 
-/** What finds out who calls: the cluster's token and, once it runs, the cluster. */
+/** What is needed to identify callers: the cluster's admin token and the running node. */
 export interface TokenHolder extends Pick<NodeAccess, "running"> {
   readonly adminToken: Pick<AdminToken, "accepts" | "authorization">;
   readonly anonymousCalls: Pick<AnonymousCalls, "note">;
 }
 
-/** The tokens of the users of this node's cluster. */
+/** Creates the issuer and verifier of login tokens for this node's cluster. */
 export function tokensOf({ adminToken, running }: Omit<TokenHolder, "anonymousCalls">): Tokens {
   return new Tokens({
     secret: () => adminToken.authorization(),
@@ -42,7 +45,7 @@ export function callersOf(holder: TokenHolder): Callers {
 
 type Call = Pick<RpcContext, "header" | "identity">;
 
-/** Finds out on whose behalf calls are made, and whether the caller may call a method. */
+/** Identifies the caller of each call from its token or client certificate. */
 export class Callers {
   readonly #tokens: Pick<Tokens, "read">;
   readonly #clusterToken: Pick<AdminToken, "accepts">;
@@ -55,7 +58,9 @@ export class Callers {
     this.#clusterToken = dependencies.clusterToken;
   }
 
-  /** A token counts before the certificate, as in etcd. */
+  /**
+   * Returns the caller of a call. As in etcd, a token takes precedence over a client certificate.
+   */
   identify(call: Call, auth: AuthState): Caller {
     for (const name of TOKEN_HEADERS) {
       const value = call.header(name);
@@ -77,14 +82,15 @@ export class Callers {
     if (user === null) {
       return this.#clusterToken.accepts(value) ? CLUSTER : UNPROVEN;
     }
-    // Its user may be deleted, or have another password by now.
+    // The token's user may have been deleted, or its password changed, since the token was issued.
     return authorizationOf(user, auth).kind === "refused" ? UNPROVEN : withTenant(user, auth);
   }
 }
 
 /**
- * An authority for clients can sign any name. So a certificate alone makes somebody root only if
- * that user was created without a password, or is declared to have certificates.
+ * Identifies a caller by the name in its client certificate. A certificate authority for clients
+ * can sign any name. So a certificate alone gives root permissions only if that user was created
+ * without a password, or is a managed user that is declared to accept certificates.
  */
 function byCertificate(
   { name, notBeforeSeconds }: { readonly name: string; readonly notBeforeSeconds: number },
@@ -128,7 +134,8 @@ export function whyNotCall(rule: MethodRule, caller: Caller, auth: AuthState): R
   if (rights.kind === "refused") {
     return rejectionError(rights.code, rights.message);
   }
-  // Root that acts as a tenant expects to reach nothing else.
+  // Root loses its root permissions while it acts as a tenant, because it then expects to reach
+  // only that tenant's data.
   const isAllowed =
     tenantOfCaller(caller) === null
       ? rights.isRoot || (rule !== "root" && rule !== "tenant")

@@ -12,8 +12,8 @@ export interface GuardDependencies {
 }
 
 /**
- * The same service for clients that may have to be users: each call learns on whose behalf it is
- * made, and is refused if the caller may not call its method at all.
+ * Wraps a service with authentication. The wrapper sets `context.caller` for each call, and refuses
+ * the call if that caller may not use the method at all.
  */
 export function guardService(service: RpcService, dependencies: GuardDependencies): RpcService {
   const guarded = (method: RpcMethod): RpcMethod => {
@@ -22,7 +22,7 @@ export function guardService(service: RpcService, dependencies: GuardDependencie
       return {
         kind: "unary",
         name: method.name,
-        // Without an async function, as most calls need not wait.
+        // This is not an async function, because most calls are admitted without waiting.
         call: (request, context) => {
           const waiting = guard.admit(context);
           return waiting === null
@@ -45,7 +45,10 @@ export function guardService(service: RpcService, dependencies: GuardDependencie
   return { ...service, methods: service.methods.map(guarded) };
 }
 
-/** The same service for a port whose callers have shown the cluster's token. */
+/**
+ * Wraps a service so that every call runs with the cluster's own permissions. Use it only on a port
+ * that requires the cluster's token.
+ */
 export function actAsCluster(service: RpcService): RpcService {
   return {
     ...service,
@@ -93,8 +96,9 @@ class MethodGuard {
   }
 
   /**
-   * Null if the call may begin. Else a promise, because this member may not know yet what another
-   * one has confirmed: a new user, or a new role. It rejects with an RpcError.
+   * Returns null if the call may begin at once. Otherwise returns a promise that checks again after
+   * a linearizable read, because this member may not yet have applied a new user or role. The
+   * promise rejects with an RpcError if the call is still not allowed.
    */
   admit(context: RpcContext): Promise<void> | null {
     if (this.#rule === "open") {
@@ -117,7 +121,7 @@ class MethodGuard {
     this.#noteAdmitted(context);
   }
 
-  /** Sets the caller. Returns why it may not make the call; null if it may. */
+  /** Sets `context.caller`. Returns why that caller may not make the call, or null if it may. */
   #identify(context: RpcContext): RpcError | null {
     const auth = this.#auth();
     const tenant = context.header(TENANT_HEADER);
@@ -148,7 +152,7 @@ class MethodGuard {
     }
   }
 
-  /** Null with another state machine, which has no users. */
+  /** Returns the users and roles, or null for a custom state machine, which has no users. */
   #auth(): AuthState | null {
     return this.#dependencies.access.running().kv?.auth.state ?? null;
   }

@@ -15,15 +15,16 @@ export interface CalledBy {
   readonly caller: Caller | null;
 }
 
-/** A machine with users and roles. */
+/** The part of the key-value state machine that checks permissions. */
 interface Authorizing {
   readonly auth: Pick<AuthTable, "state" | "whyNotRead" | "whyNotCommand" | "whyNotUseLeases">;
 }
 
 /**
- * The caller of a call that may have begun before clients had to be users.
+ * Returns the caller of a call, which is anonymous if authentication was off when the call began.
  *
- * @throws RpcError UNAVAILABLE in that case: the client must call again, to be identified.
+ * @throws RpcError UNAVAILABLE if authentication has been turned on since the call began. The
+ * client must call again, so that it can be identified.
  */
 export function knownCaller({ caller }: CalledBy, { state }: Pick<AuthTable, "state">): Caller {
   if (caller === null && state.mode !== "Off") {
@@ -36,8 +37,9 @@ export function knownCaller({ caller }: CalledBy, { state }: Pick<AuthTable, "st
 }
 
 /**
- * To be called right before the keys are read: then the rights are at least as new as the state. As
- * in etcd, a wrong request is refused as such before its permissions count.
+ * Checks that the caller may read the keys. Call this right before the read, so that the
+ * permissions are at least as new as the data. As in etcd, an invalid request is reported before
+ * missing permissions.
  *
  * @throws RpcError
  */
@@ -45,12 +47,12 @@ export function checkRead(keys: RequestedKeys, call: CalledBy, { auth }: Authori
   throwIf(whyNotValidKey(keys.key) ?? auth.whyNotRead(keys, knownCaller(call, auth)));
 }
 
-/** The same for a transaction that only reads. */
+/** Throws an RpcError unless the caller may run this read-only transaction. */
 export function checkReadCommand(command: KvCommand, call: CalledBy, { auth }: Authorizing): void {
   throwIf(auth.whyNotCommand(command, knownCaller(call, auth)));
 }
 
-/** The same for all keys of leases. */
+/** Throws an RpcError unless the caller may read or write (`use`) all keys of the given leases. */
 export function checkLeases(
   ids: Iterable<LeaseId>,
   call: CalledBy & { readonly use: "read" | "write" },
@@ -59,7 +61,7 @@ export function checkLeases(
   throwIf(auth.whyNotUseLeases(ids, knownCaller(call, auth), call.use));
 }
 
-/** @throws RpcError unless the caller may do everything. */
+/** @throws RpcError unless the caller has root permissions. */
 export function checkRoot(
   call: CalledBy,
   { auth }: { readonly auth: Pick<AuthTable, "state"> },
@@ -71,9 +73,10 @@ export function checkRoot(
 }
 
 /**
- * Spares the log what its members would refuse. If this member refuses it, it first learns what
- * others have confirmed. The members check again when they apply the command, but not the limit of
- * a tenant's bytes.
+ * Checks permissions and the tenant's storage limit before a write is proposed, so that a refused
+ * write never enters the log. If permissions are missing, this member first catches up with a
+ * linearizable read and checks again. All members check the permissions again when they apply the
+ * command, but they do not check the storage limit.
  *
  * @throws RpcError
  */

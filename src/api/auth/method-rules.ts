@@ -2,9 +2,10 @@
  * Who may call a method:
  * - `open`: everybody.
  * - `watch`: everybody may open the stream; each watch is checked when it is created.
- * - `user`: everybody who has logged in.
- * - `keys`: the same, and the method itself checks which keys, leases or roles the request names.
- * - `tenant`: like `root`, and tenants, for whom the method does something else.
+ * - `user`: every authenticated user.
+ * - `keys`: every authenticated user, and the method itself checks the permissions for the keys,
+ *   leases or roles that the request names.
+ * - `tenant`: root, and also tenants, for whom the method behaves differently.
  * - `root`: users with the role root, and the cluster itself.
  */
 export type MethodRule = "open" | "watch" | "user" | "keys" | "tenant" | "root";
@@ -27,7 +28,7 @@ const RULES: Readonly<Record<string, Readonly<Record<string, MethodRule>>>> = {
     LeaseLeases: "keys",
   },
   "etcdserverpb.Cluster": { MemberList: "user" },
-  // Alarm itself demands more of a request that would change something.
+  // The Alarm method itself requires root for every action except listing alarms.
   "etcdserverpb.Maintenance": { Status: "user", Alarm: "user" },
   "etcdserverpb.Auth": {
     Authenticate: "open",
@@ -49,7 +50,7 @@ const RULES: Readonly<Record<string, Readonly<Record<string, MethodRule>>>> = {
   "grpc.reflection.v1alpha.ServerReflection": { ServerReflectionInfo: "user" },
 };
 
-/** A method that the table does not name needs root. */
+/** Returns who may call a method. A method that `RULES` does not list needs root. */
 export function ruleOf(service: string, method: string): MethodRule {
   return RULES[service]?.[method] ?? "root";
 }

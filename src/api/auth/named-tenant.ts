@@ -4,12 +4,15 @@ import { type Caller, tenantOfCaller } from "../../model/caller.ts";
 import { whyNotCall } from "./callers.ts";
 
 /**
- * Metadata by which root acts as a tenant: the name of its user, or its prefix. Older releases
- * ignore it, so the answer has a trailer of the same name, with the prefix.
+ * The request metadata with which root acts as a tenant. Its value is the tenant's user name or key
+ * prefix. Older releases ignore this metadata, so the server confirms it with a response trailer of
+ * the same name, which holds the prefix.
  */
 export const TENANT_HEADER = "raft-tenant";
 
-/** The same caller with the keys of a tenant, or why it cannot have them. */
+/**
+ * Returns the caller acting as the named tenant, or the error that says why this is not allowed.
+ */
 export function asTenant(caller: Caller, name: string, auth: AuthState): Caller | RpcError {
   const tenant = auth.tenantOf(name) ?? auth.tenants.get(name) ?? null;
   if (tenant !== null && tenant === tenantOfCaller(caller)) {
@@ -27,7 +30,10 @@ export function asTenant(caller: Caller, name: string, auth: AuthState): Caller 
     : { ...caller, tenant };
 }
 
-/** The call must not go on, since it would reach the keys of all. */
+/**
+ * The error for a call that names a tenant while authentication is off. Such a call must not
+ * proceed, because it would reach the keys of all tenants.
+ */
 export function withoutTenants(): RpcError {
   return new RpcError(
     RPC_CODE.FAILED_PRECONDITION,

@@ -1,30 +1,35 @@
 import { createHmac, randomBytes } from "node:crypto";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 
-/** As in etcd: each step doubles the work. */
+/** The bcrypt cost factor, the same as in etcd. Each increment doubles the work. */
 const COST = 10;
-/** bcrypt uses no more of a password. */
+/** The longest allowed password. bcrypt ignores any further bytes. */
 const PASSWORD_BYTES_MAX = 72;
 const WAITING_MAX = 10_000;
 const CHECKED_MAX = 1000;
-/** Of a random password that nobody knows: unknown users must take as long as others. */
+/**
+ * The hash of a random password that nobody knows. Logins of unknown users are checked against this
+ * hash, so that they take as long as other logins.
+ */
 const NOBODY = "$2b$10$lO0jX7DCm/sdK3crhR2y.ela2wrnMJoDDIWJGh8umQApfWR3h8gtu";
 
-/** What does the work; a test counts it. */
+/** The bcrypt functions in use. Tests replace them to count the calls. */
 export interface Bcrypt {
   hash(password: string, cost: number): Promise<string>;
   compare(password: string, hash: string): Promise<boolean>;
 }
 
-/** Nothing is worked out for a call that is over. */
+/**
+ * The call for which a password is hashed or checked. The work is skipped if the call has ended.
+ */
 export interface PasswordCall {
   readonly signal: AbortSignal;
 }
 
 /**
- * Hashes and checks passwords, one at a time: after a restart all clients log in at once, and the
- * threads that do this work also serve the disk. A password that was right is remembered, in a form
- * of which nobody else can make use, so that a thousand clients of one user cost as much as one.
+ * Hashes and checks passwords one at a time, because after a restart all clients log in at once,
+ * and the threads that run bcrypt also do disk I/O. Correct passwords are cached as keyed hashes
+ * that are useless outside this process, so a thousand clients of one user cost as much as one.
  */
 export class Passwords {
   readonly #load: () => Promise<Bcrypt>;
@@ -37,7 +42,11 @@ export class Passwords {
     this.#load = load;
   }
 
-  /** @throws RpcError; the reason of the signal's abort. */
+  /**
+   * Returns the bcrypt hash of a password.
+   *
+   * @throws RpcError if the password is too long or the queue is full; the signal's abort reason.
+   */
   async hash(password: string, call: PasswordCall): Promise<string> {
     if (Buffer.byteLength(password) > PASSWORD_BYTES_MAX) {
       throw new RpcError(
@@ -49,9 +58,10 @@ export class Passwords {
   }
 
   /**
-   * False for a wrong password, and for a user without one: `hash` null. Both take equally long.
+   * Returns true if the password matches the hash. For a user without a password (`hash` is null)
+   * it returns false, and takes as long as for a wrong password.
    *
-   * @throws RpcError if too many wait; the reason of the signal's abort.
+   * @throws RpcError if too many checks are queued; the signal's abort reason.
    */
   async isRight(
     { password, hash }: { readonly password: string; readonly hash: string | null },
@@ -62,7 +72,7 @@ export class Passwords {
       return true;
     }
     return await this.#inTurn(call, async (bcrypt) => {
-      // Another client of the same user may have been faster.
+      // Another client of the same user may have passed the check while this one was queued.
       if (this.#checked.has(proof)) {
         return true;
       }
@@ -103,7 +113,7 @@ export class Passwords {
   }
 }
 
-/** Only clusters with users need it. */
+/** Loads bcrypt lazily, because only clusters with users need it. */
 async function loadBcrypt(): Promise<Bcrypt> {
   return (await import("bcrypt")).default;
 }

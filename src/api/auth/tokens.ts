@@ -2,23 +2,27 @@ import { Buffer } from "node:buffer";
 import { createHmac, timingSafeEqual } from "node:crypto";
 import type { Caller } from "../../model/caller.ts";
 
-/** Clients log in again after it, and at once if their password changes. */
+/**
+ * How long a login token is valid. Clients log in again when it expires, or at once if their
+ * password changes.
+ */
 const LIFETIME_S = 3600;
-/** Far longer than any of ours. */
+/** Longer tokens are rejected without parsing. The tokens that members issue are far shorter. */
 const TOKEN_LENGTH_MAX = 4096;
 const HEADER: string = encode({ alg: "HS256", typ: "JWT" });
 
 export interface TokensDependencies {
-  /** The cluster's token, which all members know and no client. */
+  /** Returns the signing secret: the cluster's token, which all members know and clients do not. */
   readonly secret: () => string;
   readonly clusterId: () => string;
-  /** Milliseconds since 1970: members have no other clock in common. */
+  /** Returns milliseconds since 1970. Expiry uses wall time, the only clock that members share. */
   readonly time?: () => number;
 }
 
 /**
- * Tokens that users get for their password. Every member accepts them, since all sign with the same
- * secret. So a login writes nothing, and a snapshot holds no key that could sign.
+ * Issues and verifies the login tokens (JWTs) that users get for their password. Every member
+ * accepts every token, because all members sign with the same secret. So a login writes nothing,
+ * and a snapshot contains no signing key.
  */
 export class Tokens {
   readonly #dependencies: TokensDependencies;
@@ -27,14 +31,17 @@ export class Tokens {
     this.#dependencies = dependencies;
   }
 
-  /** `revision`: that of the users and roles by which the password was checked. */
+  /**
+   * Issues a login token. `revision` is the revision of the users and roles against which the
+   * password was checked.
+   */
   issue({ name, revision }: { readonly name: string; readonly revision: number }): string {
     const exp = Math.floor(this.#now() / 1000) + LIFETIME_S;
     const signed = `${HEADER}.${encode({ username: name, revision, exp })}`;
     return `${signed}.${this.#sign(signed).toString("base64url")}`;
   }
 
-  /** Null if no member has issued the token, or if it has expired. */
+  /** Returns the user of a login token, or null if no member issued the token or it has expired. */
   read(token: string): Extract<Caller, { kind: "user" }> | null {
     const [header, payload, signature, ...rest] =
       token.length > TOKEN_LENGTH_MAX ? [] : token.split(".");

@@ -7,13 +7,16 @@ type Labels = LabelValues<string>;
 
 interface Renaming {
   readonly name: string;
-  /** The node's own metric with the same values. */
+  /** The name of the node's own metric that supplies the values. */
   readonly source: string;
-  /** The label that has the id of the peer. */
+  /** etcd's name for the label that holds the peer's id. */
   readonly peerLabel?: "To" | "From";
 }
 
-/** What etcd's dashboards and alerts read, apart from metrics of calls and of the process. */
+/**
+ * The metrics that etcd's dashboards and alerts read, each with the node's equivalent metric. Call
+ * metrics and process metrics are handled separately.
+ */
 const RENAMINGS: readonly Renaming[] = [
   { name: "etcd_server_has_leader", source: "raft_has_leader" },
   { name: "etcd_server_is_leader", source: "raft_is_leader" },
@@ -25,7 +28,7 @@ const RENAMINGS: readonly Renaming[] = [
   { name: "etcd_mvcc_db_total_size_in_bytes", source: "rocksdb_disk_bytes" },
   // RocksDB deletes unused files, so all that exist are in use.
   { name: "etcd_mvcc_db_total_size_in_use_in_bytes", source: "rocksdb_disk_bytes" },
-  // The older name, which many dashboards still read.
+  // This is etcd's older name for the database size, which many dashboards still read.
   { name: "etcd_debugging_mvcc_db_total_size_in_bytes", source: "rocksdb_disk_bytes" },
   { name: "etcd_debugging_mvcc_current_revision", source: "raft_kv_revision" },
   { name: "etcd_debugging_mvcc_compact_revision", source: "raft_kv_compacted_revision" },
@@ -59,9 +62,9 @@ const FAILED_OUTCOMES: readonly unknown[] = ["dropped", "failed", "unknown"];
 const METHOD_LABELS = ["grpc_type", "grpc_service", "grpc_method"] as const;
 
 /**
- * The metrics of the client port: those of the node, and etcd's with its names, types and labels.
- * If both have a metric of the same name, etcd's is served. All are computed from the node's own
- * numbers when they are read.
+ * Creates the metrics registry of the client port. It has the node's own metrics, and etcd's
+ * metrics with etcd's names, types and labels. If both sets use the same name, etcd's metric is
+ * served. All values are computed from the node's own numbers at each scrape.
  */
 export function createEtcdRegistry(node: Registry, calls: CallMetrics): Registry {
   const registry = new Registry();
@@ -90,7 +93,7 @@ function find(registry: Registry, name: string): Metric {
   return metric;
 }
 
-/** In hexadecimal digits, as etcd and its clients print it. */
+/** Formats a peer's node id in hexadecimal, as etcd and its clients print member ids. */
 function memberId(peer: string | number | undefined): string {
   return Number(peer).toString(16);
 }
@@ -108,7 +111,7 @@ class RenamedMetric extends Gauge {
     options: {
       readonly name: string;
       readonly labelNames: readonly string[];
-      /** Null leaves the value out. */
+      /** Maps the labels of one value. Returning null leaves that value out. */
       readonly relabel: (labels: Labels) => Labels | null;
     },
     { source }: { readonly source: Metric },
@@ -175,7 +178,8 @@ function registerCalls(registry: Registry, calls: CallMetrics): void {
     collect: () => {
       handled.reset();
       for (const method of calls.methodsOf("client")) {
-        // Like etcd also with 0: the difference to the started calls is the number of open streams.
+        // Like etcd, report codes whose count is 0, too. Started calls minus handled calls is the
+        // number of open streams.
         for (const code of Object.values(RPC_CODE)) {
           const labels = { ...methodLabels(method), grpc_code: etcdCodeName(code) };
           handled.inc(labels, method.ended.get(code) ?? 0);
@@ -225,7 +229,7 @@ function methodLabels({ name }: MethodCalls): Record<(typeof METHOD_LABELS)[numb
   return { grpc_type: name.shape, grpc_service: name.service, grpc_method: name.method };
 }
 
-/** As Go writes them: `ResourceExhausted`, and `Canceled` with one l. */
+/** Returns a status code's name as Go spells it, such as `ResourceExhausted` or `Canceled`. */
 function etcdCodeName(code: number): string {
   const name = rpcCodeName(code);
   if (name === "OK") {

@@ -10,7 +10,7 @@ import type { JsonCalls } from "./json-calls.ts";
 import { whyNotOwnPage } from "./page-guard.ts";
 import { METHOD_PATHS } from "./routes.ts";
 
-/** etcd serves its first version of the API under both. */
+/** Matches the paths of the JSON API, which etcd serves under both `/v3/` and `/v3beta/`. */
 const API_PATH = /^\/v3(?:beta)?\/(.*)$/;
 
 export interface GatewayDependencies {
@@ -20,10 +20,13 @@ export interface GatewayDependencies {
   readonly isOwnName: (name: string) => boolean;
 }
 
-/** What etcd serves by HTTP on its client port: the API in JSON, health, version and metrics. */
+/**
+ * Creates the HTTP service of the client port. Like etcd's, it serves the API as JSON, the health
+ * pages, the version and the metrics.
+ */
 export function createGateway(dependencies: GatewayDependencies): HttpService {
   const { host, isOwnName } = dependencies;
-  // Few clients use JSON, and its conversion takes time and memory to load.
+  // The JSON conversion is loaded lazily, because it costs time and memory and few clients use it.
   let jsonCalls: Promise<JsonCalls> | null = null;
   const loadJsonCalls = async (): Promise<JsonCalls> => {
     const module = await import("./json-calls.ts");
@@ -89,7 +92,10 @@ async function answerPage(
   }
 }
 
-/** Metrics tell what others do, so they need root. Without users, everybody has that. */
+/**
+ * Returns why a client may not read `/metrics`, or null if it may. Metrics reveal what other users
+ * do, so they need root unless authentication is off.
+ */
 function whyNotServeMetrics(
   exchange: Pick<HttpExchange, "header" | "peerName">,
   holder: TokenHolder,

@@ -23,15 +23,16 @@ export interface HealthPagesDependencies {
   readonly checks: Checks;
 }
 
-/** A target that is not a URL counts as a missing page. */
+/** Parses an HTTP request target. An invalid target becomes `/`, which is a missing page. */
 export function urlOf(target: string): URL {
   const base = "http://node";
   return new URL(URL.canParse(target, base) ? target : "/", base);
 }
 
 /**
- * etcd's pages `/health`, `/livez` and `/readyz`, as it serves them on its client port and beside
- * its metrics. Null for any other path; else what creates the page.
+ * Returns a function that renders the health page at this URL, or null for any other path. The
+ * pages are etcd's `/health`, `/livez` and `/readyz`, which etcd serves on its client port and its
+ * metrics port.
  */
 export function findHealthPage(
   { pathname, searchParams }: URL,
@@ -68,7 +69,10 @@ async function checksPage(
   };
 }
 
-/** `/readyz` runs all of its checks, `/readyz/linearizable_read` that one. */
+/**
+ * Returns the health checks that a path runs, or null for an unknown path. For example, `/readyz`
+ * runs all readiness checks, and `/readyz/linearizable_read` runs only that check.
+ */
 function checksOf(pathname: string): readonly CheckName[] | null {
   for (const [page, names] of Object.entries(PAGE_CHECKS)) {
     if (pathname === page) {

@@ -5,7 +5,7 @@ import type { NodeAccess } from "../node-access.ts";
 import type { ProcessStatus, ReadinessResult } from "../process-control.ts";
 import { toEtcdStatus } from "../status.ts";
 
-/** The facts behind the checks. */
+/** What the health checks need from the process. */
 export interface HealthAccess extends NodeAccess {
   readonly control: {
     status(): Pick<ProcessStatus, "spaceShortage" | "divergence"> & {
@@ -16,23 +16,26 @@ export interface HealthAccess extends NodeAccess {
   readonly requestTimeoutMs: number;
 }
 
-/** etcd's names. */
+/** The names of the health checks, which are the same as in etcd. */
 export type CheckName =
   | "data_corruption"
   | "serializable_read"
   | "linearizable_read"
   | "non_learner";
 
-/** Each returns or throws why it failed; null if it did not. */
+/**
+ * The health checks by name. Each returns null if it passes, and returns or throws the reason if it
+ * fails.
+ */
 export type Checks = Readonly<Record<CheckName, () => string | null | Promise<string | null>>>;
 
-/** The checks behind each page. */
+/** The health checks that each HTTP page runs. */
 export const PAGE_CHECKS: Readonly<Record<string, readonly CheckName[]>> = {
   "/livez": ["serializable_read"],
   "/readyz": ["data_corruption", "serializable_read", "linearizable_read", "non_learner"],
 };
 
-/** For clients: the linearizable read is performed. */
+/** Returns the health checks of the client port, which perform a real linearizable read. */
 export function clientChecks(access: HealthAccess): Checks {
   const { control, clock, requestTimeoutMs } = access;
   return {
@@ -57,9 +60,9 @@ export function clientChecks(access: HealthAccess): Checks {
 }
 
 /**
- * For the probes of Kubernetes, which time out after seconds and restart a container that is not
- * alive. They get an answer at once, from the node's own state, and a node without a cluster or a
- * leader counts as alive.
+ * Returns the health checks for Kubernetes probes, which time out after seconds and restart a
+ * container that is not alive. These checks respond at once from the node's own state, and a node
+ * without a cluster or a leader counts as alive.
  */
 export function probeChecks(access: HealthAccess, readiness: () => ReadinessResult): Checks {
   return {
@@ -72,7 +75,7 @@ export function probeChecks(access: HealthAccess, readiness: () => ReadinessResu
   };
 }
 
-/** `text` has a line for each check. */
+/** Runs the named health checks. The returned `text` has one line for each check. */
 export async function runChecks(
   names: readonly CheckName[],
   checks: Checks,
@@ -108,7 +111,10 @@ export async function whyUnhealthy(
   return reason === null ? null : `RANGE ERROR:${reason}`;
 }
 
-/** One full volume stops the writes of all members, so each of them reports it. */
+/**
+ * Returns true if any member is short of disk space. One full volume stops the writes of all
+ * members, so every member reports the alarm.
+ */
 function isAnyMemberShort(access: HealthAccess): boolean {
   const short = shortMembers({
     status: access.running().node.status(),

@@ -8,9 +8,9 @@ import { PIECE_CHARACTERS, jsonFromMessage } from "./json-writer.ts";
 import { type MessageType, MessageTypes, type MethodType } from "./message-types.ts";
 import { RequestBody } from "./request-body.ts";
 
-/** How long the one request of a method may take to arrive. */
+/** How long a request body may take to arrive, for methods that take a single request. */
 const BODY_TIMEOUT_MS = 60_000;
-/** Header fields that become metadata of the call, named as for etcd's gateway. */
+/** Maps HTTP headers, named as in etcd's gateway, to the gRPC metadata that they become. */
 const METADATA: Readonly<Record<string, string>> = {
   authorization: "authorization",
   "grpc-timeout": "grpc-timeout",
@@ -36,7 +36,10 @@ export class JsonCalls {
     this.#clock = dependencies.clock;
   }
 
-  /** `path` is `/PACKAGE.SERVICE/METHOD`. Resolves when the service is done with the call. */
+  /**
+   * Serves one HTTP request by calling the method at `path`, which is `/PACKAGE.SERVICE/METHOD`.
+   * Resolves when the service has finished the call.
+   */
   async serve(exchange: HttpExchange, calls: LocalCalls, path: string): Promise<void> {
     const method = this.#method(path);
     if (method === null) {
@@ -55,7 +58,7 @@ export class JsonCalls {
     try {
       using body = new RequestBody(requested);
       const request = messageFromJson(method.request, await this.#readBody(body));
-      // From here on, the call counts the request.
+      // From here on, the request's memory is accounted to the gRPC call instead of the HTTP body.
       call = openCall(requested);
       void call.send(request);
     } catch (error) {
@@ -101,7 +104,7 @@ function openCall({ exchange, calls, path }: Requested): LocalCall {
   return call;
 }
 
-/** Requests and answers are transferred at the same time. */
+/** Serves a method with a request stream, reading requests and writing responses concurrently. */
 async function serveStream(requested: Requested): Promise<void> {
   const { exchange, calls, method } = requested;
   const call = openCall(requested);
@@ -139,13 +142,16 @@ async function answerOnce(
   }
 }
 
-/** A long answer is written in steps, so that it does not delay other calls. */
+/** Writes one piece of a long response and then yields, so that other calls are not delayed. */
 async function writePiece(exchange: HttpExchange, piece: string): Promise<void> {
   await exchange.write(piece);
   await yieldToIo();
 }
 
-/** A small answer is sent as a whole, with its length. */
+/**
+ * Writes a JSON response. A response of one piece is sent at once with its length, and a longer one
+ * is streamed.
+ */
 async function writeAnswer(exchange: HttpExchange, pieces: Iterable<string>): Promise<void> {
   const head = { status: 200, fields: JSON_FIELDS };
   let last: string | null = null;
@@ -168,13 +174,13 @@ async function writeAnswer(exchange: HttpExchange, pieces: Iterable<string>): Pr
   }
 }
 
-/** One line for each answer. */
+/** Writes the responses of a streaming call, one JSON line for each response. */
 async function answerStream(
   exchange: HttpExchange,
   stream: {
     readonly call: LocalCall;
     readonly type: MessageType;
-    /** The fault of the request, if that ended the call. */
+    /** Returns the error in the client's request that ended the call, or null if there was none. */
     readonly refusal: () => RpcError | null;
   },
 ): Promise<void> {
@@ -188,7 +194,8 @@ async function answerStream(
   try {
     for await (const answer of stream.call.answers()) {
       begin(200);
-      // Clients read a line that fits one chunk as one, so a small one is sent as a whole.
+      // Clients parse a line in one step if it arrives in one HTTP chunk, so short lines are not
+      // split.
       let line = '{"result":';
       for (const piece of jsonFromMessage(stream.type, answer)) {
         if (line.length >= PIECE_CHARACTERS) {
@@ -208,7 +215,11 @@ async function answerStream(
   exchange.end();
 }
 
-/** @throws anything but an RpcError, because that is a bug. */
+/**
+ * Returns the error if it is an RpcError.
+ *
+ * @throws any other error, because that indicates a bug.
+ */
 function asRpcError(error: unknown): RpcError {
   if (error instanceof RpcError) {
     return error;

@@ -2,7 +2,10 @@ import { STATUS_CODES } from "node:http";
 import type { HttpExchange } from "../../grpc/http/http-exchange.ts";
 import { RPC_CODE, type RpcCode, type RpcError } from "../../grpc/rpc-error.ts";
 
-/** As etcd's gateway answers. 499 is its own: the client has closed the request. */
+/**
+ * The HTTP status for each gRPC code, as in etcd's gateway. The nonstandard status 499 means that
+ * the client closed the request.
+ */
 const HTTP_STATUSES: Readonly<Record<RpcCode, number>> = {
   [RPC_CODE.OK]: 200,
   [RPC_CODE.CANCELLED]: 499,
@@ -30,7 +33,8 @@ export function httpStatusOf({ code }: RpcError): number {
 }
 
 /**
- * Clients of etcd 3.5 look for the text in `error`, those of 3.6 in `message`, so both are there.
+ * Sends an error as a JSON response. The text is in both `error` and `message`, because clients of
+ * etcd 3.5 read the first field and clients of etcd 3.6 read the second.
  */
 export function answerError(exchange: HttpExchange, error: RpcError): void {
   const { code, message } = error;
@@ -40,7 +44,7 @@ export function answerError(exchange: HttpExchange, error: RpcError): void {
   );
 }
 
-/** The last line of a stream that failed; the names are those of etcd 3.5 and of 3.6, too. */
+/** Returns the last JSON line of a failed stream, with the field names of both etcd 3.5 and 3.6. */
 export function errorLine(error: RpcError): string {
   const { code, message } = error;
   const status = httpStatusOf(error);

@@ -7,18 +7,24 @@ import { errorText } from "../../utils/thrown.ts";
 import { LENGTH_DELIMITED, VARINT } from "../../utils/wire-writer.ts";
 import type { FieldType, MessageType } from "./message-types.ts";
 
-/** Transactions may contain transactions; protobuf's own decoders stop at this depth, too. */
+/**
+ * The deepest allowed nesting of messages, such as transactions in transactions. Protobuf's own
+ * decoders have the same limit.
+ */
 const DEPTH_MAX = 100;
-/** Of objects and lists. A message in a list is two levels. */
+/**
+ * The deepest allowed nesting of JSON objects and arrays. A message in an array takes two levels.
+ */
 const JSON_DEPTH_MAX: number = 4 * DEPTH_MAX;
 const [QUOTE, COMMA, OPEN_LIST, CLOSE_LIST, OPEN_OBJECT, CLOSE_OBJECT] = Buffer.from('",[]{}');
-/** How much of a wrong value a refusal repeats. */
+/** How many characters of an invalid value an error message quotes. */
 const SHOWN_CHARACTERS = 40;
 
 /**
- * The protobuf message that a JSON text stands for. Accepts what protobuf's JSON format does: both
- * spellings of a name, numbers as strings, both alphabets of base64. protobufjs has such a
- * conversion, but it rounds integers above 2^53, and ids of leases are larger.
+ * Converts a JSON text to an encoded protobuf message. It accepts what protobuf's JSON format
+ * allows: both spellings of a field name, numbers as strings, and both base64 alphabets. The
+ * conversion in protobufjs is not used because it rounds integers above 2^53, and lease ids can be
+ * larger.
  *
  * @throws RpcError INVALID_ARGUMENT that names the field.
  */
@@ -52,8 +58,10 @@ function parseJson(text: string): unknown {
 }
 
 /**
- * Limits the number of values before any of them is created: as objects, empty ones take 50 times
- * their text. @throws RpcError INVALID_ARGUMENT.
+ * Limits the number and nesting of JSON values before parsing, because a parsed empty object takes
+ * 50 times the memory of its text.
+ *
+ * @throws RpcError INVALID_ARGUMENT.
  */
 function checkValues(text: string): void {
   let values = 0;
@@ -94,8 +102,9 @@ function nestedTooDeep(): RpcError {
 }
 
 /**
- * JSON.parse would round integers above 2^53. Some clients send ids of leases as numbers, so these
- * become strings, which mean the same.
+ * Puts quotes around long integers in a JSON text, because JSON.parse would round integers above
+ * 2^53 and some clients send lease ids as numbers. In protobuf's JSON format, a quoted integer
+ * means the same.
  */
 function quoteLongIntegers(text: string): string {
   const parts: string[] = [];
@@ -137,7 +146,7 @@ function encodeMessage(type: MessageType, value: unknown, position: JsonPosition
   if (position.depth > DEPTH_MAX) {
     throw nestedTooDeep();
   }
-  // Nothing can be misspelled where there are no fields.
+  // A message type without fields accepts any object, because it has no field name to misspell.
   if (type.fieldsById.size === 0) {
     return new Uint8Array(0);
   }
@@ -160,7 +169,11 @@ function encodeMessage(type: MessageType, value: unknown, position: JsonPosition
   return Buffer.concat(parts);
 }
 
-/** @throws RpcError if the field, or another one of its oneof, was there before. */
+/**
+ * Records that a field is present in a JSON object.
+ *
+ * @throws RpcError if this field, or another field of the same oneof, has already appeared.
+ */
 function claim(
   field: FieldType,
   { seen, path }: { readonly seen: Set<string>; readonly path: string },
@@ -194,7 +207,7 @@ function encodeField(
   }
 }
 
-/** A tag and what follows it. */
+/** Encodes one value of a field as its protobuf tag followed by its payload. */
 function encodeElement(
   field: FieldType,
   value: unknown,
@@ -233,7 +246,10 @@ function encodeElement(
   }
 }
 
-/** Like etcd, accepts the standard and the URL-safe alphabet, with and without `=` at the end. */
+/**
+ * Decodes base64. Like etcd, it accepts the standard and the URL-safe alphabet, with or without `=`
+ * padding.
+ */
 function readBytes(value: unknown, path: string): Uint8Array {
   const isBase64 =
     typeof value === "string" &&
@@ -270,7 +286,7 @@ function readInteger(
   return integer;
 }
 
-/** A tag, and the integer or the length that follows it. */
+/** Encodes a protobuf tag, followed by an integer value or a length. */
 function varints(tag: number, integer: Int64): Uint8Array {
   const bytes = Buffer.allocUnsafe(varintBytes(tag) + int64Bytes(integer));
   writeInt64(bytes, writeVarint(bytes, 0, tag), integer);

@@ -4,13 +4,17 @@ import type { FieldType, MessageType } from "./message-types.ts";
 import { ResponseReader, type WireValue } from "./response-reader.ts";
 import { VARINT } from "../../utils/wire-writer.ts";
 
-/** A piece is passed on at this length, so that a large answer is never in memory as a whole. */
+/**
+ * JSON output is emitted in pieces of about this length, so that the text of a large response is
+ * never in memory as a whole.
+ */
 export const PIECE_CHARACTERS: number = 32 * 1024;
 
 /**
- * The JSON for a protobuf message that one of our services has encoded, as etcd writes it: names as
- * in the .proto files, 64-bit integers as strings, bytes as base64, and nothing for a default
- * value. It comes in pieces, none of which is cut within an element of the message's own fields.
+ * Converts a protobuf message that one of our services has encoded to JSON, as etcd writes it:
+ * field names as in the .proto files, 64-bit integers as strings, bytes as base64, and default
+ * values omitted. The text is yielded in pieces, which are split only between top-level fields or
+ * the elements of a top-level list.
  */
 export function* jsonFromMessage(type: MessageType, bytes: Uint8Array): Iterable<string> {
   const members = new Members(type, Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
@@ -35,14 +39,15 @@ function textOfMessage(type: MessageType, bytes: Buffer): string {
 }
 
 /**
- * The members of an object, with what stands between them. Our encoders write the elements of a
- * list one after another, so that it can be written while it is read.
+ * Produces the members of a JSON object, with their separators, from an encoded protobuf message.
+ * Our encoders write the elements of a repeated field consecutively, so the JSON can be written in
+ * a single pass.
  */
 class Members {
   readonly #type: MessageType;
   readonly #reader: ResponseReader;
   readonly #written: FieldType[] = [];
-  /** Its elements are being written. */
+  /** The repeated field whose JSON array is still open, or null. */
   #list: FieldType | null = null;
 
   constructor(type: MessageType, bytes: Buffer) {
@@ -50,7 +55,7 @@ class Members {
     this.#reader = new ResponseReader(bytes);
   }
 
-  /** Null after the last one. */
+  /** Returns the next part of the JSON text, or null after the last part. */
   next(): string | null {
     while (!this.#reader.isAtEnd) {
       const tag = Number(this.#reader.varint());
@@ -83,7 +88,10 @@ class Members {
   }
 }
 
-/** Null for a default value, and for a list of integers that came together and are none. */
+/**
+ * Returns the JSON for one encoded value of a field. Returns null if there is nothing to write: for
+ * a default value, or for an empty packed list.
+ */
 function elementsOf(field: FieldType, value: WireValue): string | null {
   if (!field.isRepeated) {
     const isDefault =

@@ -6,21 +6,21 @@ export type FieldKind =
   | { readonly kind: "bool" | "string" | "bytes" }
   | { readonly kind: "integer"; readonly bits: 32 | 64; readonly isSigned: boolean }
   | { readonly kind: "enum"; readonly values: ReadonlyMap<string, number> }
-  /** Found at its first use, as messages may contain themselves. */
+  /** `type` is resolved lazily, because message types can be recursive. */
   | { readonly kind: "message"; readonly type: () => MessageType };
 
 export type FieldType = FieldKind & {
   readonly id: number;
-  /** As in the .proto file, which is what etcd writes. */
+  /** The field's name in the .proto file, which is also the name that etcd writes in JSON. */
   readonly name: string;
   readonly isRepeated: boolean;
-  /** Null unless at most one of several fields may be there. */
+  /** The name of the protobuf oneof that the field belongs to, or null. */
   readonly oneof: string | null;
 };
 
 export interface MessageType {
   readonly fieldsById: ReadonlyMap<number, FieldType>;
-  /** By both spellings that a request may use, `range_end` and `rangeEnd`. */
+  /** The fields under both spellings that a request may use, such as `range_end` and `rangeEnd`. */
   readonly fieldsByName: ReadonlyMap<string, FieldType>;
 }
 
@@ -38,7 +38,7 @@ const INTEGERS: Readonly<Record<string, Extract<FieldKind, { readonly kind: "int
   uint64: { kind: "integer", bits: 64, isSigned: false },
 };
 
-/** The messages of src/proto, as far as their conversion needs to know them. */
+/** Describes the message types of src/proto in as much detail as the JSON conversion needs. */
 export class MessageTypes {
   readonly #root: protobuf.Root = protobuf.Root.fromJSON(descriptor);
   readonly #known = new Map<protobuf.Type, MessageType>();
@@ -47,7 +47,10 @@ export class MessageTypes {
     this.#root.resolveAll();
   }
 
-  /** `path` is `/PACKAGE.SERVICE/METHOD`. Null if src/proto has no such method. */
+  /**
+   * Returns the types of the method at `path`, which is `/PACKAGE.SERVICE/METHOD`, or null if
+   * src/proto has no such method.
+   */
   method(path: string): MethodType | null {
     const [, service = "", name = ""] = path.split("/");
     const found = this.#root.lookup(service, protobuf.Service);

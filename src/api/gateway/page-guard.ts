@@ -3,10 +3,11 @@ import type { HttpExchange } from "../../grpc/http/http-exchange.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 
 /**
- * A web page can send requests to any address that its reader's machine reaches, also to this port,
- * which requires no password. Browsers name the origin of the page in such requests. That it is
- * this host is not enough: anyone can lead a name of theirs to 127.0.0.1. So the name must be one
- * that only this machine or this cluster has.
+ * Protects the client port from requests made by foreign web pages. A page can send requests to any
+ * address that the browser's machine reaches, including this port, which may require no password.
+ * Browsers send the page's origin with such requests. An origin that matches the `Host` header is
+ * not enough, because anyone can point their own DNS name at 127.0.0.1 (DNS rebinding). So the
+ * origin's host must also be an IP address, or a name of this machine or this cluster.
  *
  * @returns why the request is refused, or null.
  */

@@ -4,23 +4,23 @@ import { type Arriving, CALL_BYTES } from "../../grpc/request-memory.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 
 /**
- * How much longer a body may be than the values of its message in base64, for names, quotes and
- * white space.
+ * The allowance for field names, quotes and white space in a JSON body, on top of the largest
+ * message in base64.
  */
 const OVERHEAD_BYTES = 64 * 1024;
 const SPACES: ReadonlySet<number> = new Set([0x20, 0x09, 0x0a, 0x0d]);
 const [OPENS, CLOSES, QUOTES, ESCAPES] = Buffer.from('{}"\\');
 
 /**
- * The body of a request in JSON. What is in memory of it counts with all other requests, until it
- * is disposed of.
+ * Reads the JSON body of an HTTP request. Until this object is disposed of, its buffered bytes
+ * count against the memory limit that all requests share.
  */
 export class RequestBody implements Arriving, Disposable {
   readonly #exchange: HttpExchange;
   readonly #calls: LocalCalls;
   readonly #bytesMax: number;
   readonly #part = new Part();
-  /** The piece that is being divided. */
+  /** The size of the received piece that is currently being split into JSON documents. */
   #pieceBytes = 0;
   #heldBytes = 0;
   #isArriving = false;
@@ -34,7 +34,11 @@ export class RequestBody implements Arriving, Disposable {
     this.#bytesMax = Math.ceil((this.#calls.messageBytesMax * 4) / 3) + OVERHEAD_BYTES;
   }
 
-  /** All of it, for a method with one request. @throws RpcError */
+  /**
+   * Reads the whole body, for a method that takes a single request.
+   *
+   * @throws RpcError
+   */
   async readWhole(): Promise<string> {
     this.#check(Number(this.#exchange.header("content-length") ?? 0));
     this.#count({ isArriving: true });
@@ -47,8 +51,10 @@ export class RequestBody implements Arriving, Disposable {
   }
 
   /**
-   * The JSON objects that the body has one after another, each as soon as it is complete, for a
-   * method with any number of requests. @throws RpcError
+   * Yields each JSON object of the body as soon as it is complete, for a method that takes a stream
+   * of requests.
+   *
+   * @throws RpcError
    */
   async *readDocuments(): AsyncIterable<string> {
     const ends = new DocumentEnds();
@@ -91,7 +97,8 @@ export class RequestBody implements Arriving, Disposable {
   }
 
   /**
-   * While a document is incomplete, others may have its memory.
+   * Updates this body's share of the request memory. While a document is incomplete (`isArriving`),
+   * the body may be aborted to free its memory for other requests.
    *
    * @throws RpcError RESOURCE_EXHAUSTED.
    */
@@ -122,7 +129,10 @@ export class RequestBody implements Arriving, Disposable {
   }
 }
 
-/** What has arrived of a document. Copied, because pieces may be tiny or share larger memory. */
+/**
+ * Buffers the bytes of a JSON document that have arrived so far. The bytes are copied, because
+ * received pieces may be tiny or may be views of larger buffers.
+ */
 class Part {
   #memory = Buffer.alloc(0);
   #bytes = 0;
@@ -161,8 +171,10 @@ class DocumentEnds {
   #isEscaped = false;
 
   /**
-   * The positions after each object and each space between them. @throws RpcError for anything but
-   * an object.
+   * Yields the position after each complete JSON object, and after each white space character
+   * between objects.
+   *
+   * @throws RpcError if the input contains a top-level value that is not an object.
    */
   *in(piece: Uint8Array): Iterable<{ readonly next: number; readonly isEnd: boolean }> {
     for (const [at, octet] of piece.entries()) {

@@ -1,7 +1,7 @@
 import type { Buffer } from "node:buffer";
 import { LENGTH_DELIMITED, VARINT } from "../../utils/wire-writer.ts";
 
-/** A field's value as protobuf has it: an integer, or the bytes of everything else. */
+/** A field's value in the protobuf wire format: an integer for a varint, and bytes otherwise. */
 export type WireValue = number | bigint | Buffer;
 
 /** Reads a protobuf response of etcd's API field by field, with integers up to 2^64. */
@@ -33,7 +33,9 @@ export class ResponseReader {
     }
   }
 
-  /** An integer without its sign; a number unless that would round it. */
+  /**
+   * Reads an unsigned varint. Returns a number for up to 49 bits and a bigint for larger values.
+   */
   varint(): number | bigint {
     let value = 0;
     let scale = 1;

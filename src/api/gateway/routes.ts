@@ -1,11 +1,11 @@
 /**
- * The paths that etcd gives to its methods, after `/v3/`. Those of a service that this node does
- * not have answer that it is not implemented.
+ * The HTTP paths, after `/v3/`, that etcd's gateway uses for each gRPC method. If this node does
+ * not serve a method's service, the path responds with UNIMPLEMENTED.
  */
 const ROUTES: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
   "etcdserverpb.KV": {
     Range: ["kv/range"],
-    // Not in etcd, whose gateway does not offer it.
+    // This path is our addition. etcd's gateway does not offer RangeStream.
     RangeStream: ["kv/rangestream"],
     Put: ["kv/put"],
     DeleteRange: ["kv/deleterange"],
@@ -66,7 +66,7 @@ const ROUTES: Readonly<Record<string, Readonly<Record<string, readonly string[]>
   },
 };
 
-/** `/PACKAGE.SERVICE/METHOD` for each path after `/v3/`. */
+/** Maps each HTTP path after `/v3/` to its gRPC path, `/PACKAGE.SERVICE/METHOD`. */
 export const METHOD_PATHS: ReadonlyMap<string, string> = new Map(
   Object.entries(ROUTES).flatMap(([service, methods]) =>
     Object.entries(methods).flatMap(([method, paths]) =>

@@ -123,7 +123,11 @@ export function fromCopyMessage({ kind, data }: raft.v1.ValueCopy.$Properties): 
   return { kind: kind === COPY_KINDS.damaged ? "damaged" : "later" };
 }
 
-/** This function throws an RpcError with INVALID_ARGUMENT if the schedule is not valid. */
+/**
+ * Validates the schedule of integrity checks in a request. Returns null if the request has none.
+ *
+ * @throws RpcError INVALID_ARGUMENT if the schedule is not valid.
+ */
 export function checkSchedule(
   message: raft.v1.CheckSchedule.$Properties | null | undefined,
 ): CheckSchedule | null {

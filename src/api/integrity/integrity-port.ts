@@ -1,7 +1,7 @@
 import type { LogIndex, NodeId } from "../../raft/types.ts";
 import type { ValueVersion } from "../../state-machine/kv/rows/value-copies.ts";
 
-// `proto/raft/v1/integrity.proto` describes the meaning of these fields.
+// `proto/raft/v1/integrity.proto` describes the meaning of the limits and fields in this file.
 
 export const CHECK_INTERVAL_SECONDS_MIN = 60;
 export const CHECK_INTERVAL_SECONDS_MAX = 31_536_000;
@@ -10,7 +10,7 @@ export const CHECK_BYTES_PER_SECOND_MIN: number = 1024 * 1024;
 export const FETCHED_VALUES_MAX = 64;
 
 export interface CheckSchedule {
-  /** The value 0 turns regular checks off. */
+  /** The time between regular integrity checks. The value 0 turns them off. */
   readonly intervalSeconds: number;
   readonly bytesPerSecond: number;
 }
@@ -85,7 +85,10 @@ interface Call {
   readonly signal: AbortSignal;
 }
 
-/** What one member can ask of another. A call that fails with UNAVAILABLE is worth repeating. */
+/**
+ * The integrity calls that one member can make to another. A call that fails with UNAVAILABLE is
+ * worth retrying.
+ */
 export interface MemberChecks {
   fetchValues(wanted: readonly WantedValue[], call: Call): Promise<readonly ValueCopy[]>;
   hashAt(index: LogIndex, call: Call): Promise<HashAnswer>;
@@ -95,7 +98,10 @@ export interface MemberChecks {
 /** What the services can ask of the part of the process that checks its data. */
 export interface IntegrityPort extends MemberChecks {
   status(): IntegrityStatus;
-  /** A rate of 0 means the process's own option. */
+  /**
+   * Sets the schedule of regular checks. If `bytesPerSecond` is 0, the rate from the process's own
+   * options applies.
+   */
   setSchedule(schedule: CheckSchedule): void;
   /** @throws RpcError if no node runs. */
   startScrub(id: string): void;

@@ -34,7 +34,9 @@ const REPORT_COMPARISON = clientMethod(SERVICE, "ReportComparison", {
 const SHORT_CALL_MS = 5000;
 /** A hash may take hours, so its call ends only if the peer stops answering pings. */
 const SILENCE_MAX_MS = 60_000;
-/** This is more than the largest value that any member can accept. */
+/**
+ * The largest accepted response from a peer. It exceeds the largest value that any member accepts.
+ */
 const ANSWER_BYTES_MAX: number = 72 * 1024 * 1024;
 const UNIMPLEMENTED: number = RPC_CODE.UNIMPLEMENTED;
 const UNAVAILABLE: number = RPC_CODE.UNAVAILABLE;
@@ -49,7 +51,10 @@ export interface RemoteMember {
   readonly security: OutgoingSecurity;
 }
 
-/** Calls another member. Such calls are rare, so each has a connection of its own. */
+/**
+ * Returns a client for the integrity calls of another member. These calls are rare, so each one
+ * opens its own connection.
+ */
 export function remoteChecks(member: RemoteMember): MemberChecks {
   const meant = { clusterId: member.clusterId, toNodeId: member.nodeId };
   return {

@@ -5,15 +5,19 @@ import { encodedRecordsBytes, encodeRecords } from "./range-response.ts";
 import { rejectionError } from "../status.ts";
 
 /**
- * The largest message that clients accept: etcd's Go client, and all whose lengths have 31 bits.
+ * The largest message that clients can accept. etcd's Go client, like many others, stores message
+ * lengths in 31 bits.
  */
 const MESSAGE_BYTES_MAX: number = 2 ** 31 - 1;
 
-/** A range up to a limit, in pages. What it says of the other records is known at the end. */
+/**
+ * Iterates over the pages of a key range, up to a limit on the number of records. `more` and
+ * `count` are final only after the iteration has ended.
+ */
 export class LimitedPages<Item> implements AsyncIterable<readonly Item[]> {
   readonly #range: Pick<OpenRange, "count">;
   readonly #read: (limit: number) => AsyncIterable<readonly Item[]>;
-  /** 0: none. */
+  /** The most records to yield, or 0 for no limit. */
   readonly #limit: number;
   #itemCount = 0;
   #more = false;
@@ -35,7 +39,7 @@ export class LimitedPages<Item> implements AsyncIterable<readonly Item[]> {
     return this.#more;
   }
 
-  /** Of all keys in the range. */
+  /** The number of all keys in the range, including those beyond the limit. */
   get count(): number {
     return this.#range.count ?? this.#itemCount;
   }
@@ -54,16 +58,18 @@ export class LimitedPages<Item> implements AsyncIterable<readonly Item[]> {
 }
 
 /**
- * A RangeResponse that is read from the store as its client takes it. Its length comes first in the
- * message, so all records are read twice, at first without their values.
+ * Returns a RangeResponse in parts, which are read from the store as the client receives them. A
+ * gRPC message begins with its length, so the records are read twice: first without their values to
+ * compute that length, and then in full.
  *
- * @throws RpcError RESOURCE_EXHAUSTED if no client could take it; the reason of the signal's abort.
+ * @throws RpcError RESOURCE_EXHAUSTED if the response is too large for any client; the signal's
+ * abort reason.
  */
 export async function divideRange(
   range: OpenRange,
   call: {
     readonly header: etcdserverpb.ResponseHeader.$Shape;
-    /** 0: none. */
+    /** The most records to return, or 0 for no limit. */
     readonly limit: number;
     readonly signal: AbortSignal;
   },

@@ -91,11 +91,14 @@ function toOperation(operation: etcdserverpb.RequestOp.$Properties): KvTxnOperat
   if (isSet(requestTxn)) {
     return toTxnCommand(asMessage(requestTxn, TxnRequest));
   }
-  // etcd's error for an empty operation.
+  // etcd returns this error for an operation that contains no request.
   throw new RpcError(RPC_CODE.INVALID_ARGUMENT, "etcdserver: key not found");
 }
 
-/** With the defaults of fields that are missing. Decoded messages have them already. */
+/**
+ * Returns `part` as a message instance, so that missing fields have their default values. A decoded
+ * message is already an instance and is returned unchanged.
+ */
 function asMessage<Properties extends object, Message extends Properties>(
   part: Properties,
   type: new (properties: Properties) => Message,
@@ -123,7 +126,10 @@ function toCompare(compare: etcdserverpb.Compare): KvCompare {
   };
 }
 
-/** An operand that is missing, or belongs to another target, counts as 0 or empty. */
+/**
+ * Returns the operand of a comparison. An operand that is missing, or that belongs to a different
+ * target, counts as 0 or empty.
+ */
 function toOperand(compare: etcdserverpb.Compare): KvCompareOperand {
   const { CompareTarget } = etcdserverpb.Compare;
   switch (compare.target) {

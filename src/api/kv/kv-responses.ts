@@ -60,7 +60,8 @@ function recordsOf(result: Exclude<KvTxnOperationResult, KvTxnResult>): readonly
 }
 
 /**
- * As in etcd, an operation's header has only a revision, and that of a nested transaction is empty.
+ * Converts the result of one operation in a transaction. As in etcd, an operation's header has only
+ * a revision, and a nested transaction's header is empty.
  */
 function toResponseOp(result: KvTxnOperationResult): etcdserverpb.ResponseOp.$Properties {
   switch (result.type) {

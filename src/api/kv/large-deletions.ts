@@ -23,13 +23,14 @@ export interface ProposalSteps {
   readonly machine: Pick<KvStateMachine, "rangeInTurns" | "revision" | "settledRevision">;
   /** Proposes one command, within the deadline of the call. */
   readonly propose: (command: KvCommand) => Promise<ProposedCommand>;
-  /** Asked for its signal only where something takes long. */
+  /** The client's call. Its `signal` is created lazily, so only slow steps should read it. */
   readonly call: { readonly signal: AbortSignal };
 }
 
 /**
- * Proposes a deletion, however many keys it has. Most have few and need no entry that older members
- * do not know, so a large one is proposed a second time.
+ * Proposes a range deletion of any size. The ordinary command is tried first, because most
+ * deletions are small and older members understand that command. If it is refused for having too
+ * many keys, the deletion is proposed again as a large deletion.
  */
 export async function proposeDeletion(
   command: KvDeleteRangeCommand,
@@ -54,8 +55,8 @@ export async function proposeDeletion(
 }
 
 /**
- * Proposes a command that may look at a range of which very many keys were deleted just now. Then
- * it waits until they are removed.
+ * Proposes a command. If the command is refused because its range overlaps a large deletion whose
+ * keys are still being removed, waits for the removal to finish and proposes the command again.
  */
 export async function proposeBehindDeletions(
   command: KvCommand,
@@ -73,7 +74,10 @@ export async function proposeBehindDeletions(
   }
 }
 
-/** `refusal` is the answer as long as not every member knows this kind of deletion. */
+/**
+ * Counts the keys of a range and proposes their deletion as a `deleteLargeRange` command. If some
+ * member does not support that command yet, `steps.refusal` is thrown, if it was given.
+ */
 export async function proposeLargeDeletion(
   deletion: Omit<KvDeleteLargeRangeCommand, "type" | "counted">,
   steps: ProposalSteps & { readonly refusal?: unknown },
@@ -102,8 +106,9 @@ export async function proposeLargeDeletion(
 }
 
 /**
- * Proposes the removal that the leader would propose anyway, to know when it is complete. If that
- * fails, for example at the deadline, the client still gets `refusal`.
+ * Finishes removing the keys of a large deletion. The leader would propose these sweeps anyway, but
+ * proposing them here reveals when the removal is complete. If a sweep fails, for example at the
+ * deadline, the original `refusal` is thrown.
  */
 async function removeDeleted({
   machine,

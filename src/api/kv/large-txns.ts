@@ -14,9 +14,10 @@ export interface TxnSteps extends ProposalSteps {
 }
 
 /**
- * Proposes a transaction that writes, in the first form that accepts its size. Most need no entry
- * that older members do not know. After one, a downgrade to an older release is impossible, so it
- * is proposed only where it probably helps. A refused transaction has changed nothing.
+ * Proposes a writing transaction, in the first command form whose limits allow its size. Most
+ * transactions fit the ordinary form, which older members understand. A large form makes a
+ * downgrade to an older release impossible, so it is proposed only if it is likely to succeed.
+ * Proposing again is safe, because a refused transaction has changed nothing.
  */
 export async function proposeTxn(command: KvTxnCommand, steps: TxnSteps): Promise<ProposedCommand> {
   const refusal = whyNotPropose(command);
@@ -42,7 +43,10 @@ export async function proposeTxn(command: KvTxnCommand, steps: TxnSteps): Promis
   }
 }
 
-/** `refusal` is the answer as long as not every member knows such transactions. */
+/**
+ * Proposes a transaction in its large form. Throws `steps.refusal` if some member does not support
+ * that form yet.
+ */
 async function proposeLarge(
   command: KvTxnCommand,
   steps: ProposalSteps & { readonly refusal: unknown },

@@ -10,15 +10,24 @@ import { type NodeAccess, runningKv } from "../node-access.ts";
 import type { RangeBudget, RangeReservation } from "../limits/range-budget.ts";
 import { rejectionError } from "../status.ts";
 
-/** A longer range is not held as a whole, unless it must be sorted or become one document. */
+/**
+ * The largest range that is read into memory as a whole. A larger range is read while it is sent,
+ * unless it must be sorted or converted to one JSON document.
+ */
 const WHOLE_BYTES_MAX: number = 4 * 1024 * 1024;
-/** What a long range usually takes: a page of records, and the same encoded. */
+/**
+ * The memory reserved for a range that is read while it is sent: enough for a usual page of records
+ * and its encoded copy.
+ */
 const LONG_RANGE_BYTES: number = 1024 * 1024;
-/** How long a client may take to receive a page of a long range, whose memory others wait for. */
+/**
+ * How long a client may take to receive one page of a long range before it is disconnected. Other
+ * reads may be waiting for that page's memory.
+ */
 const TAKE_TIMEOUT_MS = 30_000;
 
 export interface RangeReaderOptions {
-  /** The largest answer with the value of a single key. */
+  /** The size of the largest response that holds the value of a single key. */
   readonly keyAnswerBytesMax: number;
   /**
    * The memory that one range may take while it is read; the state machine rejects a larger one.
@@ -29,14 +38,20 @@ export interface RangeReaderOptions {
 export interface RangeReaderDependencies {
   readonly access: NodeAccess;
   readonly clock: Pick<Clock, "after">;
-  /** For reads of a single key, so that they do not wait for lists. */
+  /**
+   * The memory budget for single-key reads. It is separate so that they do not wait for range
+   * reads.
+   */
   readonly keyBudget: RangeBudget;
   readonly rangeBudget: RangeBudget;
-  /** For ranges that are read while they are sent, so that short lists do not wait for them. */
+  /**
+   * The memory budget for long ranges, which are read while they are sent. It is separate so that
+   * short ranges do not wait for long ones.
+   */
   readonly longRangeBudget: RangeBudget;
 }
 
-/** A call, and how long it may wait for memory and read. */
+/** A call, with the deadline and abort signal that limit its wait for memory and its read. */
 export interface LimitedCall {
   readonly context: RpcContext;
   readonly limit: Pick<ClientLimit, "signal" | "deadlineMs">;
@@ -47,7 +62,7 @@ export interface LongRange extends OpenRange {
   readonly kind: "long";
 }
 
-/** Reads ranges of any size within the memory for responses. */
+/** Reads key ranges of any size while staying within the memory budgets for responses. */
 export class RangeReader {
   readonly #options: RangeReaderOptions;
   readonly #dependencies: RangeReaderDependencies;
@@ -58,9 +73,10 @@ export class RangeReader {
   }
 
   /**
-   * Returns a long range before it is read, if the caller can divide it.
+   * Reads a range. If the range is long and the caller can send it in parts (`canDivide`), returns
+   * a `LongRange` whose records have not been read yet.
    *
-   * @throws RpcError, RangeBudgetError, or the reason of the signal's abort.
+   * @throws RpcError, RangeBudgetError, or the signal's abort reason.
    */
   async read(
     query: KvRangeRequest,
@@ -71,8 +87,9 @@ export class RangeReader {
     const canDivide = call.canDivide && isList(query) && isInKeyOrder(query);
     const { rangeReadBytesMax } = this.#options;
     const bytesMax = canDivide ? Math.min(WHOLE_BYTES_MAX, rangeReadBytesMax) : rangeReadBytesMax;
-    // Many clients that list everything at once would otherwise all begin in the line of short
-    // lists, and a page of large values would be read in vain first.
+    // Detect long ranges up front. Otherwise many clients that list everything at once would all
+    // queue in the budget for short ranges, and each would first read a page of large values in
+    // vain.
     if (canDivide && machine.isLongRange(query, { bytesMax })) {
       return await this.#open(query, call);
     }
@@ -99,7 +116,8 @@ export class RangeReader {
         throw rejectionError(result.code, result.message);
       }
     } catch (error) {
-      // The caller may repeat the read after a repair, and must not wait for its own memory then.
+      // Release now, because the caller may retry after a damaged value is repaired, and the retry
+      // must not wait for the memory of this attempt.
       reservation?.release();
       throw error;
     }
@@ -108,8 +126,8 @@ export class RangeReader {
   }
 
   /**
-   * Reserves the maximum that the answer may take, because its size is known only after reading.
-   * Returns null for an answer of a few bytes.
+   * Reserves the most memory that the response may take, because its size is known only after the
+   * read. Returns null if all queries only count keys, which needs just a few bytes.
    */
   async reserve(
     queries: readonly KvRangeRequest[],
@@ -130,8 +148,9 @@ export class RangeReader {
   }
 
   /**
-   * For a single key that is read before anything else runs, so that the others read at the same
-   * moment do not count with the maximum. Null if it must wait, or needs no memory.
+   * Reserves memory for a single-key read synchronously. The caller can then read and shrink the
+   * reservation before anything else runs, so concurrent reads do not each hold the maximum.
+   * Returns null if the query is not such a read, needs no memory, or would have to wait.
    */
   #reserveForKey(query: KvRangeRequest, { context }: LimitedCall): RangeReservation | null {
     if (isList(query) || query.countOnly) {
@@ -161,7 +180,10 @@ export class RangeReader {
     return { ...range, kind: "long", pages, close };
   }
 
-  /** Large records take more than was reserved, which then delays other ranges. */
+  /**
+   * Yields the pages of a long range, and disconnects a client that takes too long to receive one.
+   * A page of large records enlarges the reservation, which delays other ranges.
+   */
   async *#limited(
     pages: AsyncIterable<readonly KvRecord[]>,
     { reservation, context }: { reservation: RangeReservation; context: RpcContext },

@@ -10,7 +10,7 @@ import {
   WireWriter,
 } from "../../utils/wire-writer.ts";
 
-/** The numbers of the fields in etcd's messages. */
+/** These constants are the protobuf field numbers in etcd's RangeResponse and KeyValue. */
 const KVS = 2;
 const MORE = 3;
 const COUNT = 4;
@@ -20,7 +20,7 @@ const MOD_REVISION = 3;
 const VERSION = 4;
 const VALUE = 5;
 const LEASE = 6;
-/** Of a RangeStreamResponse. */
+/** The number of the field of a RangeStreamResponse that holds its RangeResponse. */
 const RANGE_RESPONSE = 1;
 
 const NOTHING = new Uint8Array(0);
@@ -33,33 +33,36 @@ export interface RangeAnswer {
   readonly count: number;
 }
 
-/** A message of a RangeStream: some records, and the other fields of the answer in the last one. */
+/** One message of a RangeStream. Only the last message has `end`, the response's other fields. */
 export type RangePart = Pick<RangeAnswer, "kvs"> & {
   readonly end: Omit<RangeAnswer, "kvs"> | null;
 };
 
 /**
- * Written at once into memory of the right size, because a list may have very many records:
- * protobufjs takes twice as long, and 1 KiB of heap for each. The fields are in the order of their
- * numbers, which the HTTP gateway keeps in its JSON, as etcd's does.
+ * Encodes a RangeResponse directly into a buffer of the right size, because a range may have very
+ * many records. protobufjs takes twice as long, and 1 KiB of heap for each record. The fields are
+ * written in the order of their numbers, so the HTTP gateway's JSON has the same order as etcd's.
  */
 export function encodeRangeAnswer({ kvs, ...end }: RangeAnswer): Uint8Array {
   return encodePart({ kvs, end }, { field: null });
 }
 
-/** A part of a RangeResponse. Concatenated protobuf messages are one message. */
+/**
+ * Encodes records as one part of a RangeResponse. Parts can be concatenated, because protobuf
+ * decodes concatenated messages as one message.
+ */
 export function encodeRecords(kvs: readonly KvRecord[]): Uint8Array {
   return encodePart({ kvs, end: null }, { field: null });
 }
 
-/** A RangeStreamResponse. */
+/** Encodes one RangeStreamResponse. */
 export function encodeStreamPart(part: RangePart): Uint8Array {
   return encodePart(part, { field: RANGE_RESPONSE });
 }
 
 function encodePart(
   { kvs, end }: RangePart,
-  /** Of the message around the part; null: none. */
+  /** `field` is the field number under which the part is wrapped in an outer message, or null. */
   { field }: { readonly field: number | null },
 ): Uint8Array {
   const head =
@@ -115,7 +118,7 @@ function keyValueBytes(record: KvRecord): number {
   return fieldsBytes(record, leaseOf(record)) + bytesFieldBytes(record.value);
 }
 
-/** Of all fields but the value. */
+/** Returns the encoded size of all fields of a record except its value. */
 function fieldsBytes(
   record: Pick<KvRecord, "key" | "createRevision" | "modRevision" | "version">,
   lease: Int64,

@@ -8,10 +8,15 @@ import type { LongRange } from "./range-reader.ts";
 import type { RangeAnswer, RangePart } from "./range-response.ts";
 import { rejectionError } from "../status.ts";
 
-/** The size of a message, unless a single record is larger. Many clients accept at most 4 MiB. */
+/**
+ * The target size of one RangeStream message. A single large record can exceed it. Many clients
+ * accept at most 4 MiB.
+ */
 const MESSAGE_BYTES: number = 1024 * 1024;
 
-/** @throws RpcError for what etcd does not stream, in its words. */
+/**
+ * @throws RpcError, with etcd's error text, for a request that etcd's RangeStream does not support.
+ */
 export function checkStreamed(query: KvRangeRequest): void {
   const refusal = whyNotValidKey(query.key);
   if (refusal !== null) {
@@ -28,7 +33,10 @@ export function checkStreamed(query: KvRangeRequest): void {
   }
 }
 
-/** As in etcd, only the last message has the fields that concern all of them. */
+/**
+ * Yields the messages of a RangeStream. As in etcd, only the last message has the header, `more`
+ * and `count`.
+ */
 export async function* streamRange(
   range: KvRange | LongRange,
   { header, limit }: Pick<RangeAnswer, "header"> & { readonly limit: number },
@@ -47,7 +55,7 @@ export async function* streamRange(
   yield { kvs: held ?? [], end: { header, more: all.more, count: all.count } };
 }
 
-/** Divides the records of a range that is in memory. */
+/** Splits records that are already in memory into batches of about one message each. */
 function* messagesOf(kvs: readonly KvRecord[]): Generator<readonly KvRecord[], void, void> {
   let bytes = 0;
   let start = 0;

@@ -4,7 +4,10 @@ import type { Clock } from "../../utils/clock.ts";
 import { createDeferred } from "../../utils/deferred.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
 
-/** A repair takes milliseconds. If it takes this long, the client should try another member. */
+/**
+ * The longest that a read waits for a damaged value to be repaired. A repair normally takes
+ * milliseconds, so after this time the client should try another member.
+ */
 const WAIT_MS_MAX = 2000;
 
 /** Lets one read wait for the repair of damaged values, so that its client rarely sees an error. */
@@ -32,7 +35,7 @@ export class RepairWait {
     if (repairs === null) {
       throw error;
     }
-    // Half of the client's time is left for another member.
+    // Wait at most half of the client's remaining time, so that it can still try another member.
     this.#endMs ??= clock.now() + Math.min(WAIT_MS_MAX, (this.#deadlineMs - clock.now()) / 2);
     const leftMs = this.#endMs - clock.now();
     const { promise, resolve } = createDeferred<boolean>();

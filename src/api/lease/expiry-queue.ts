@@ -1,25 +1,25 @@
-/** Fewer removed items are not worth a clean-up. */
+/** The heap is rebuilt only when it holds at least this many deleted items. */
 const GONE_MIN = 1024;
 
-/** Something that ends at some time, which may be postponed at any time. */
+/** An item with an expiry time, which may be postponed at any moment. */
 export interface Expiring {
   expiresMs: number;
-  /** Kept by the queue: when the item comes up next, at or before `expiresMs`. */
+  /** The time by which the queue orders this item, at or before `expiresMs`. The queue sets it. */
   queuedMs: number;
-  /** Set by the queue. */
+  /** The queue sets this when the item is deleted. The item may stay in the heap for a while. */
   isGone: boolean;
 }
 
 /**
- * Finds what has expired, in the order of time: a binary heap. To postpone an item costs nothing,
- * because its place is corrected only when it comes up. So leases that are kept alive all the time
- * are cheap.
+ * A binary heap that returns expired items in order of time. Postponing an item costs nothing,
+ * because its position is corrected only when it reaches the top. So leases that are constantly
+ * renewed are cheap.
  */
 export class ExpiryQueue<Item extends Expiring> {
   #heap: Item[] = [];
   #goneCount = 0;
 
-  /** How many items take memory. */
+  /** The number of items in the heap, including deleted items that have not been removed yet. */
   get size(): number {
     return this.#heap.length;
   }
@@ -30,19 +30,19 @@ export class ExpiryQueue<Item extends Expiring> {
     this.#raise(this.#heap.length - 1);
   }
 
-  /** The item must be in the queue. */
+  /** Marks an item as deleted. The item must be in the queue. */
   delete(item: Item): void {
     item.isGone = true;
     this.#goneCount += 1;
     if (this.#goneCount >= GONE_MIN && this.#goneCount * 2 > this.#heap.length) {
       this.#heap = this.#heap.filter(({ isGone }) => !isGone);
-      // An array in this order is a heap.
+      // A sorted array is a valid heap.
       this.#heap.sort((left, right) => left.queuedMs - right.queuedMs);
       this.#goneCount = 0;
     }
   }
 
-  /** Removes up to `max` items that have expired, the first ones first. */
+  /** Removes and returns up to `max` expired items, earliest first. */
   take({ nowMs, max }: { readonly nowMs: number; readonly max: number }): readonly Item[] {
     const expired: Item[] = [];
     while (expired.length < max) {

@@ -9,17 +9,23 @@ import type { ResponseHeaders } from "../response-header.ts";
 import { type KeySpace, keySpaceOf } from "../tenants/key-space.ts";
 import type { NodeLeases } from "./node-leases.ts";
 
-/** As in etcd: about 285 years, in seconds. */
+/** The longest TTL of a lease in seconds. It is about 285 years, as in etcd. */
 const TTL_MAX = 9_000_000_000;
-/** Ids that this server chooses are safe integers, which every client can represent. */
+/**
+ * The upper bound of the lease ids that this server chooses. They are safe integers, so that every
+ * client can represent them.
+ */
 const CHOSEN_ID_MAX: number = 2 ** 47;
-/** Of all leases, so that one tenant cannot leave the others without any. */
+/**
+ * The fraction of the maximum number of leases that one tenant may have, so that it cannot use up
+ * the leases of the others.
+ */
 const TENANT_SHARE = 0.1;
 
 export interface LeaseGrant {
-  /** 0: one is chosen. */
+  /** The lease id. In a request, 0 lets the server choose the id. */
   readonly id: LeaseId;
-  /** In seconds. */
+  /** The lease's time to live, in seconds. */
   readonly ttl: number;
 }
 
@@ -28,7 +34,9 @@ export interface LeaseGrantDependencies {
   readonly leases: Pick<NodeLeases, "ttlMin" | "leasesMax">;
 }
 
-/** @throws RpcError if there is no such lease in etcd, or no memory for it. */
+/**
+ * @throws RpcError if the TTL exceeds etcd's maximum, or if there is no memory for another lease.
+ */
 export function checkLeaseGrant(
   { ttl }: Pick<LeaseGrant, "ttl">,
   { machine, leases }: LeaseGrantDependencies,
@@ -36,7 +44,7 @@ export function checkLeaseGrant(
   if (ttl > TTL_MAX) {
     throw new RpcError(RPC_CODE.OUT_OF_RANGE, "etcdserver: too large lease TTL");
   }
-  // All members load all leases when they start.
+  // The number of leases is limited, because every member loads all leases into memory at startup.
   if (machine.leases().size >= leases.leasesMax) {
     throw new RpcError(
       RPC_CODE.RESOURCE_EXHAUSTED,
@@ -46,10 +54,11 @@ export function checkLeaseGrant(
 }
 
 /**
- * Grants a lease, for a longer time if it would be too short. Its id is as the caller sees it.
+ * Grants a lease, and raises its TTL to the minimum if necessary. The ids in the request and the
+ * result are those that the caller sees, which for a tenant differ from the stored ids.
  *
- * @throws RpcError if there is no such lease in etcd, or no memory for it; what `proposeCommand`
- * throws.
+ * @throws RpcError if the TTL is too large or a limit on the number of leases is reached; what
+ * `proposeCommand` throws.
  */
 export async function grantLease(
   { id: wanted, ttl }: LeaseGrant,
@@ -83,7 +92,7 @@ function checkShare(owner: number, { machine, leases }: LeaseGrantDependencies):
   }
 }
 
-/** One that no lease has, as far as this node knows. */
+/** Returns a random lease id that is not in use, as far as this node knows. */
 function unusedId(table: ReturnType<KvStateMachine["leases"]>, space: KeySpace): LeaseId {
   for (;;) {
     const id = randomInt(1, CHOSEN_ID_MAX);

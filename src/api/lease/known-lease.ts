@@ -3,8 +3,9 @@ import type { LeaseId } from "../../state-machine/kv/commands/operations.ts";
 import type { ServedNode } from "../served-node.ts";
 
 /**
- * False if there is certainly no such lease. Then nothing is proposed for it, and no leader is
- * asked: before the first grant, that would begin the use of leases, which makes a downgrade to an
+ * Returns false if the lease certainly does not exist, as confirmed by a linearizable read. Callers
+ * then neither propose a command for the lease nor ask the leader about it. In a cluster that has
+ * never granted a lease, doing so would start the use of leases, which makes a downgrade to an
  * older release impossible.
  */
 export async function isLeaseKnown(

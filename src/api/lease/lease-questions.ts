@@ -38,7 +38,10 @@ export function toLeftMs(times: readonly LeaseTime[]): number[] {
   );
 }
 
-/** The answers come with the renewed leases first. */
+/**
+ * Converts the leader's response to one result for each question, in the order of `questions`. The
+ * response itself lists the renewed leases first.
+ */
 export function fromAnswer(
   questions: readonly LeaseQuestion[],
   leftMs: readonly number[],

@@ -7,24 +7,26 @@ import { createDeferred } from "../../utils/deferred.ts";
 import { toError } from "../../utils/thrown.ts";
 import type { LeaseQuestion, LeaseTime } from "./lessor.ts";
 
-/** Questions that are asked together, for an answer of limited size. */
+/** The most lease questions in one request to the leader. This limits the size of the response. */
 const BATCH_MAX = 10_000;
-/** Questions that may wait for an answer. */
+/** The most lease questions that may be queued. Further ones are refused. */
 const WAITING_MAX = 100_000;
-/** How often the time for the same leader is doubled while it does not answer. */
+/** How many times, at most, the timeout is doubled while the same leader does not respond. */
 const DOUBLED_MAX = 3;
-/** While no leader answers, and for a lease that is about to end. */
+/** The pause before asking again when no leader responds, or when a lease is about to expire. */
 const RETRY_MS = 50;
 /**
- * While many clients ask, the leader is asked for many of them together: it has to ask a majority
- * each time, which costs more than all else that a renewal needs. This is how long the first of
- * them waits at most.
+ * The longest that a lease question waits for others to join its batch. Batching pays off because
+ * the leader must contact a majority for each request, which is the main cost of a renewal.
  */
 const SHARED_MS = 5;
-/** How soon a change of leader is noticed while the last one does not answer. */
+/** How often a pending request checks whether the leader has changed. */
 const LOOK_INTERVAL_MS = 200;
 
-/** A source of answers: this node's lessor, or that of another member. */
+/**
+ * Answers questions about the remaining time of leases. It is either this node's lessor or a
+ * connection to another member's lessor.
+ */
 export interface LeaseSource {
   answer(
     questions: readonly LeaseQuestion[],
@@ -47,14 +49,16 @@ interface Waiting {
 }
 
 /**
- * Asks the leader for the times of leases, wherever it is. All questions that arrive during one
- * request are sent together in the next one, so that any number of leases is kept alive by one
- * request after another. Questions outlive a change of leader.
+ * Renews leases and queries their remaining time at the leader, whichever member that is. All
+ * questions that arrive during one request are batched into the next, so one request at a time
+ * keeps any number of leases alive. After a leader change, open questions go to the new leader.
  */
 export class LeaseTimes implements Disposable {
-  /** How long one member is waited for at first; then the leader may be another one. */
+  /**
+   * The timeout of the first attempt to ask a leader. After it, another member may be the leader.
+   */
   readonly #attemptMs: number;
-  /** Attempts since the last answer, and whom they asked. */
+  /** The number of attempts since the last response, and the leader to which they were sent. */
   #failed: { readonly leader: NodeId; readonly count: number } | null = null;
   readonly #dependencies: LeaseTimesDependencies;
   #waiting: Waiting[] = [];
@@ -70,19 +74,21 @@ export class LeaseTimes implements Disposable {
     this.#dependencies = dependencies;
   }
 
-  /** All questions fail with STOPPED. */
+  /** Fails all open and future lease questions with STOPPED. */
   [Symbol.dispose](): void {
     this.#isClosed = true;
     fail(this.#waiting, stopped());
     this.#waiting = [];
   }
 
-  /** Gives the lease its full time again. Resolves with that, or with null for an unknown lease. */
+  /**
+   * Renews a lease. Resolves with its remaining milliseconds, or with null for an unknown lease.
+   */
   async renew(id: LeaseId, options: { readonly deadlineMs: number }): Promise<number | null> {
     return await this.#ask({ id, isRenewal: true }, options);
   }
 
-  /** What the lease has left, in milliseconds; null for an unknown lease. */
+  /** Resolves with the lease's remaining milliseconds, or with null for an unknown lease. */
   async left(id: LeaseId, options: { readonly deadlineMs: number }): Promise<number | null> {
     return await this.#ask({ id, isRenewal: false }, options);
   }
@@ -126,15 +132,15 @@ export class LeaseTimes implements Disposable {
         this.#waiting.push(...left);
         await this.#pause();
       } else {
-        // As many as are being answered now come back soon. Half of them are enough, so that the
-        // others can be answered meanwhile.
+        // The clients that were just answered will ask again soon. Wait for only half of them, so
+        // that one half can be answered while the other half prepares its next requests.
         await this.#gather(Math.floor(batch.length / 2));
       }
     }
     this.#isAsking = false;
   }
 
-  /** Returns those that must be asked again. */
+  /** Sends one batch of questions to the leader. Returns the questions that must be asked again. */
   async #askLeader(batch: readonly Waiting[]): Promise<readonly Waiting[]> {
     const { node, clock, lessor, member } = this.#dependencies;
     const { leader, nodeId } = node.status();
@@ -144,7 +150,8 @@ export class LeaseTimes implements Disposable {
       }
       const count = this.#failed?.leader === leader ? this.#failed.count : 0;
       this.#failed = { leader, count: count + 1 };
-      // A leader that is only slow gets more time at each attempt. Otherwise leases would end.
+      // The timeout grows with each attempt. Otherwise a slow leader could never respond in time,
+      // and leases would expire.
       const attemptMs = this.#attemptMs * 2 ** Math.min(count, DOUBLED_MAX);
       const askedMs = clock.now();
       const answer = (leader === nodeId ? lessor : member(leader)).answer(
@@ -154,7 +161,8 @@ export class LeaseTimes implements Disposable {
       const times = await this.#whileLeading(leader, answer);
       this.#failed = null;
       const tookMs = clock.now() - askedMs;
-      // A new leader gives clients an election timeout more, so a shorter delay does no harm.
+      // A delay of up to one election timeout is ignored, because a new leader extends every lease
+      // by that much.
       const lateMs = tookMs > this.#attemptMs ? tookMs : 0;
       const unanswered = batch.filter((waiting, at) => {
         const leftMs = leftOf(times[at] ?? "unknown", lateMs);
@@ -172,7 +180,10 @@ export class LeaseTimes implements Disposable {
     }
   }
 
-  /** Rejects as soon as this node knows of a change: a new leader counts the leases already. */
+  /**
+   * Waits for `answer`, but rejects as soon as this node sees that `leader` no longer leads,
+   * because the new leader is already counting down the leases.
+   */
   async #whileLeading<Answer>(leader: NodeId, answer: Promise<Answer>): Promise<Answer> {
     const { node, clock } = this.#dependencies;
     const { promise: deposed, reject } = createDeferred<never>();
@@ -184,7 +195,7 @@ export class LeaseTimes implements Disposable {
     return await Promise.race([answer, deposed]);
   }
 
-  /** Returns those that may still wait. */
+  /** Rejects the questions whose deadline has passed, and returns the others. */
   #failLate(
     waiting: readonly Waiting[],
     { leader, cause }: { readonly leader: NodeId | null; readonly cause: Error },
@@ -201,7 +212,7 @@ export class LeaseTimes implements Disposable {
     return waiting.filter(({ deadlineMs }) => deadlineMs > nowMs);
   }
 
-  /** Until so many questions wait, but not long. */
+  /** Waits until `count` questions are queued, but no longer than `SHARED_MS`. */
   async #gather(count: number): Promise<void> {
     if (this.#waiting.length < count) {
       const { promise, resolve } = createDeferred<void>();
@@ -220,8 +231,10 @@ export class LeaseTimes implements Disposable {
 }
 
 /**
- * Clients count a lease's time from the answer, and take 0 seconds for a lease that is gone. So the
- * time that a late answer took is subtracted. "later": the question must be asked again.
+ * Returns the remaining time to report to a client, null for an unknown lease, or "later" if the
+ * leader must be asked again. Clients count from the moment they get the response, so the delay of
+ * a late response is subtracted. If less than a second would remain, the result is "later", because
+ * clients take a TTL of 0 to mean that the lease is gone.
  */
 function leftOf(time: LeaseTime, lateMs: number): number | null | "later" {
   if (time === "unknown") {

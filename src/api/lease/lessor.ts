@@ -10,25 +10,30 @@ import type { Logger } from "../../utils/logger.ts";
 import { type Expiring, ExpiryQueue } from "./expiry-queue.ts";
 import { RunningTime } from "./running-time.ts";
 
-/** How late an expired lease may be noticed, as in etcd. */
+/** How often the leader checks for expired leases. etcd uses the same interval. */
 const LOOK_INTERVAL_MS = 500;
-/** A longer pause between two looks does not count as time of a lease. */
+/**
+ * The most that leases are counted down between two expiry checks. The rest of a longer pause of
+ * the process is ignored.
+ */
 const STEP_MAX_MS: number = 2 * LOOK_INTERVAL_MS;
-/** Leases that a new leader begins to count at each look, so that none takes long. */
+/**
+ * The most lease timers that a new leader creates in one expiry check, so that each check is short.
+ */
 const BEGUN_MAX = 10_000;
-/** Leases that one entry ends. If they have many keys, it ends fewer. */
+/** The most expired leases in one log entry. If they have many keys, the entry revokes fewer. */
 const EXPIRED_MAX = 1000;
 const EXPIRE_TIMEOUT_MS = 10_000;
 
 export interface LeaseQuestion {
   readonly id: LeaseId;
-  /** True: the lease gets its full time again. */
+  /** True to renew the lease, and false to only ask for its remaining time. */
   readonly isRenewal: boolean;
 }
 
 /**
- * What a lease has left, in milliseconds. "ending": the entry that ends it is on its way, so only a
- * later question can be answered.
+ * The remaining time of a lease in milliseconds. "unknown" means that the lease does not exist.
+ * "ending" means that the log entry that expires it is in flight, so the caller must ask again.
  */
 export type LeaseTime = number | "unknown" | "ending";
 
@@ -44,9 +49,10 @@ export interface LessorDependencies {
 }
 
 /**
- * Counts the time of the leases while this node leads, and ends those whose time has run out by an
- * entry of the log. Renewals are not part of the log. Therefore a new leader gives every lease its
- * full time again, and the entry has no effect in a later term than the one it was counted in.
+ * Tracks the remaining time of leases while this node is the leader, and proposes log entries that
+ * revoke expired leases. Renewals are not written to the log. Therefore a new leader gives every
+ * lease its full TTL again, and an expiry entry has no effect in a term later than the one in which
+ * the lease expired.
  */
 export class Lessor implements Disposable {
   readonly #options: LessorOptions;
@@ -54,7 +60,7 @@ export class Lessor implements Disposable {
   readonly #time: RunningTime;
   readonly #timer: Disposable;
   readonly #listening: Disposable;
-  /** Null while this node does not lead. */
+  /** The lease timers of the current term, or null while this node is not the leader. */
   #reign: Reign | null = null;
   #isExpiring = false;
 
@@ -80,9 +86,9 @@ export class Lessor implements Disposable {
   }
 
   /**
-   * One answer for each question, in order.
+   * Renews or looks up each lease, and returns the remaining times in the order of the questions.
    *
-   * @throws RaftError NOT_LEADER if this node does not certainly lead, and what `read` throws.
+   * @throws RaftError NOT_LEADER if this node cannot confirm that it leads, and what `read` throws.
    */
   async answer(
     questions: readonly LeaseQuestion[],
@@ -91,8 +97,8 @@ export class Lessor implements Disposable {
     const { node } = this.#dependencies;
     const { term } = node.position();
     if (node.isLeader()) {
-      // A majority confirms that there is no later leader yet, who may have ended the leases. Such
-      // a leader will count from its election, which is after this moment.
+      // A majority confirms that there is no newer leader, which could have expired the leases. Any
+      // future leader will count from its own election, which is after this moment.
       await node.read(options);
     }
     const reign = this.#currentReign();
@@ -125,7 +131,8 @@ export class Lessor implements Disposable {
         term,
         leases: machine.leases(),
         nowMs: this.#time.now(),
-        // A client may count from an answer of the last leader that came a little later.
+        // Allow extra time, because a client may be counting from a response of the previous leader
+        // that arrived a little later.
         extraMs: this.#options.electionTimeoutMs,
       });
     }
@@ -159,7 +166,7 @@ export class Lessor implements Disposable {
       if (!isUsual || err.code !== "OUTCOME_UNKNOWN") {
         reign.keepOthers();
       }
-      // The next look tries again. A fatal error stops the node by itself.
+      // The next periodic check tries again. A fatal error stops the node without help from here.
       logger[isUsual ? "debug" : "error"]("revoking expired leases failed and will be retried", {
         err,
       });
@@ -173,18 +180,21 @@ interface LeaseTimer extends Expiring, NumberedLease {
   readonly ttlMs: number;
 }
 
-/** The leases as the leader of one term counts them. */
+/** The timers of all leases, as the leader keeps them during one term. */
 class Reign {
   readonly term: Term;
   readonly #leases: ReturnType<KvStateMachine["leases"]>;
   readonly #sinceMs: number;
-  /** Those that still have no timer. They have their full time since the reign began. */
+  /**
+   * Iterates over the leases that may have no timer yet. Their TTL counts from the start of this
+   * leadership.
+   */
   readonly #others: Iterator<readonly [LeaseId, Lease]>;
   readonly #timers = new Map<LeaseId, LeaseTimer>();
   readonly #queue = new ExpiryQueue<LeaseTimer>();
   /**
-   * Expired, and in an entry whose outcome is not known yet. They cannot be renewed, since the
-   * entry may still end them.
+   * Expired leases in a proposed log entry whose outcome is not known yet. They cannot be renewed,
+   * because the entry may still revoke them.
    */
   readonly #ending = new Map<LeaseId, LeaseTimer>();
 
@@ -201,7 +211,7 @@ class Reign {
     this.#others = leases.entries()[Symbol.iterator]();
   }
 
-  /** Gives up to `max` more leases their timer. */
+  /** Creates the timers for up to `max` more of the existing leases. */
   begin(max: number): void {
     for (let count = 0; count < max; count += 1) {
       const next = this.#others.next();
@@ -212,7 +222,7 @@ class Reign {
     }
   }
 
-  /** In place of a lease that had the same id. */
+  /** Starts the timer of a lease, replacing any timer of an earlier lease with the same id. */
   add(id: LeaseId, facts: { readonly lease: Lease; readonly nowMs: number }): void {
     this.delete(id);
     const timer = createTimer(id, facts);
@@ -243,7 +253,10 @@ class Reign {
     return Math.max(0, timer.expiresMs - nowMs);
   }
 
-  /** The leases to end next: first those whose entry has an unknown outcome. */
+  /**
+   * Returns the next expired leases to revoke. Leases whose expiry entry has an unknown outcome are
+   * returned again before any others.
+   */
   nextExpired(nowMs: number): readonly NumberedLease[] {
     if (this.#ending.size === 0) {
       for (const timer of this.#queue.take({ nowMs, max: EXPIRED_MAX })) {
@@ -261,7 +274,10 @@ class Reign {
     return this.#timers.get(id) ?? null;
   }
 
-  /** The entry is settled: it has ended what is gone now, and will end nothing else. */
+  /**
+   * Called once the outcome of an expiry entry is known. Puts the leases that the entry did not
+   * revoke back into the queue.
+   */
   keepOthers(): void {
     for (const timer of this.#ending.values()) {
       this.#queue.add(timer);

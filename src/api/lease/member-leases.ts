@@ -33,7 +33,10 @@ export interface MemberLeasesDependencies {
   readonly clock: Pick<Clock, "now">;
 }
 
-/** Asks other members for the times of leases, over one connection to the last one asked. */
+/**
+ * Asks other members for the remaining time of leases. It keeps one connection, to the member that
+ * was asked last.
+ */
 export class MemberLeases implements Disposable {
   readonly #options: { readonly clusterId: string };
   readonly #dependencies: MemberLeasesDependencies;
@@ -87,8 +90,8 @@ export class MemberLeases implements Disposable {
       });
       return fromAnswer(questions, leftMs);
     } catch (error) {
-      // The channel would wait longer and longer before it connects again. There may be one to
-      // another member already.
+      // Drop the failed channel, because its reconnect backoff would keep growing. Skip this if a
+      // channel to another member has already replaced it.
       if (this.#open === open) {
         this.#disconnect();
       }

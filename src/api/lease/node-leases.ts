@@ -5,19 +5,22 @@ import { LeaseTimes } from "./lease-times.ts";
 import { Lessor, type LessorDependencies } from "./lessor.ts";
 import type { MemberLeases } from "./member-leases.ts";
 
-/** Approximate heap memory of a lease: in the state machine's table, and with its time. */
+/** The approximate heap memory of one lease, for its entry in the state machine and its timer. */
 const LEASE_BYTES = 512;
 /** The share of the heap that leases may take. */
 const LEASES_HEAP_SHARE = 0.2;
 
-/** The leases of a node: their times, whether it leads or not. */
+/** A node's access to the remaining time of leases. It works on the leader and on followers. */
 export interface NodeLeases extends Disposable {
   readonly times: Pick<LeaseTimes, "renew" | "left">;
-  /** Answers other members. */
+  /** Answers the lease questions of other members while this node is the leader. */
   readonly lessor: Pick<Lessor, "answer">;
-  /** In seconds. A shorter lease could end although its client never paused. */
+  /**
+   * The minimum TTL in seconds. A shorter lease could expire even though its client kept renewing
+   * it.
+   */
   readonly ttlMin: number;
-  /** How many leases there may be. */
+  /** The most leases that may exist, derived from the size of the heap. */
   readonly leasesMax: number;
 }
 
@@ -37,7 +40,8 @@ export function createNodeLeases(
   const { transport } = dependencies;
   const lessor = new Lessor(options, dependencies);
   let loading: Promise<MemberLeases> | null = null;
-  // A node's start does not wait for the client library, which only followers need.
+  // The gRPC client is loaded lazily, because only followers need it and it would slow down
+  // startup.
   const load = async (): Promise<MemberLeases> => {
     const module = await import("./member-leases.ts");
     return new module.MemberLeases(options, {
@@ -58,7 +62,7 @@ export function createNodeLeases(
   return {
     times,
     lessor,
-    // As in etcd.
+    // The minimum TTL is 1.5 election timeouts, as in etcd.
     ttlMin: Math.ceil((1.5 * options.electionTimeoutMs) / 1000),
     leasesMax: Math.floor((options.heapBytes * LEASES_HEAP_SHARE) / LEASE_BYTES),
     [Symbol.dispose]: () => {

@@ -1,9 +1,9 @@
 import type { Clock } from "../../utils/clock.ts";
 
 /**
- * The time that this process has run, in milliseconds. While it stands still (stopped by a signal,
- * a frozen virtual machine, a blocked event loop) clients cannot keep their leases alive, so such a
- * pause counts no more than `stepMaxMs`.
+ * Measures the time that this process has been running, in milliseconds. While the process is
+ * paused (by a signal, a frozen virtual machine or a blocked event loop), clients cannot renew
+ * their leases, so such a pause counts as at most `stepMaxMs`.
  */
 export class RunningTime {
   readonly #stepMaxMs: number;

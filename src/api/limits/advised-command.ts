@@ -3,7 +3,8 @@ import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 const LENGTH_MAX = 1000;
 
 /**
- * Checks a command that clients see unchanged, in an error.
+ * Validates a command line that error messages will show to clients unchanged, as advice on what to
+ * run.
  *
  * @throws RpcError INVALID_ARGUMENT that names the field.
  */

@@ -1,7 +1,8 @@
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 
 /**
- * Checks a field of a request in which 0, or no value, has a meaning of its own.
+ * Checks that a numeric request field is from `min` to `max`, or else 0, which has a special
+ * meaning. A missing value counts as 0.
  *
  * @throws RpcError INVALID_ARGUMENT.
  */

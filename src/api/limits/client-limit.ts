@@ -3,16 +3,23 @@ import type { RpcContext } from "../../grpc/rpc.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { onAbort } from "../../utils/on-abort.ts";
 
-/** How soon a call that outlasts the server's limit ends when its client does not wait any more. */
+/**
+ * How often a call that has outlasted the server's request timeout checks whether its client is
+ * still waiting.
+ */
 const LOOK_INTERVAL_MS = 250;
 
 /**
- * The limits of a call once it only reads this member's own data: those of its client alone. The
- * server's limit is for work that depends on other members. A large answer may take longer, and a
- * client that got an error would only send the request again.
+ * The deadline and abort signal for the part of a call that only reads this member's own data. They
+ * ignore the server's request timeout, which is meant for work that depends on other members. A
+ * large response may take longer than that, and a client that got an error would only send the
+ * request again.
  */
 export class ClientLimit {
-  /** The server resets a call whose client's deadline has passed, and that aborts `signal`. */
+  /**
+   * No deadline is needed here. When the client's deadline passes, the server resets the call,
+   * which aborts `signal`.
+   */
   readonly deadlineMs: number = Number.POSITIVE_INFINITY;
   readonly #call: RpcContext;
   readonly #clock: Pick<Clock, "every">;
@@ -23,7 +30,9 @@ export class ClientLimit {
     this.#clock = dependencies.clock;
   }
 
-  /** Created on demand, as most calls are answered at once. */
+  /**
+   * Aborted when the client ends the call. It is created lazily, because most calls finish at once.
+   */
   get signal(): AbortSignal {
     if (this.#ended === null) {
       this.#ended = new AbortController();
@@ -37,7 +46,11 @@ export class ClientLimit {
     return this.#ended.signal;
   }
 
-  /** The call's own signal is aborted, by its client or by the server's limit. */
+  /**
+   * Handles the abort of the call's own signal. If the client has ended the call, `ended` is
+   * aborted too. If only the server's timeout has passed, the call continues until the client
+   * leaves or the server stops.
+   */
   #outlast(ended: AbortController | null): void {
     const { signal, stopping } = this.#call;
     if (this.#call.isClosed !== false) {

@@ -8,7 +8,7 @@ const DEADLINE_STEP_MS = 20;
 
 export interface RangeBudgetOptions {
   readonly bytesMax: number;
-  /** Reads that may wait for their turn; further ones are refused at once. */
+  /** The most reads that may wait for memory. Further reads are refused at once. */
   readonly waitersMax: number;
 }
 
@@ -22,12 +22,14 @@ export interface RangeBudgetDependencies {
 }
 
 /**
- * "queueFull": too many reads are waiting. "expired": the deadline passed before it was this read's
- * turn.
+ * Why a read got no memory. "queueFull" means that too many reads are waiting, and "expired" means
+ * that the read's deadline passed while it was waiting.
  */
 export type RangeRefusal = "queueFull" | "expired";
 
-/** The answers in flight leave no memory for this one. Nothing was read. */
+/**
+ * A read was refused because the responses in flight use up the memory budget. Nothing was read.
+ */
 export class RangeBudgetError extends Error {
   override readonly name = "RangeBudgetError";
   readonly code: RangeRefusal;
@@ -38,15 +40,15 @@ export class RangeBudgetError extends Error {
   }
 }
 
-/** Memory for one answer, reserved before it is read and released when it is sent. */
+/** Memory for one response, reserved before the data is read and released after it is sent. */
 export interface RangeReservation {
   /**
-   * Sets the real size of the answer, once it is known. Never waits: an answer that is larger than
-   * reserved is in memory already, so it counts and delays other reads. Has no effect after
-   * `release`.
+   * Sets the real size of the response, once it is known. This never waits: a response that is
+   * larger than its reservation is already in memory, so it is counted and delays other reads. The
+   * call has no effect after `release`.
    */
   resize(bytes: number): void;
-  /** Idempotent. */
+  /** Returns the memory to the budget. Calling it again has no effect. */
   release(): void;
 }
 
@@ -56,15 +58,15 @@ interface Waiter {
 }
 
 /**
- * Limits the memory of all answers in flight. Reads get their turn in order of arrival, even if a
- * later, smaller one would fit already; otherwise small reads could delay a large one for ever.
+ * Limits the memory of all responses in flight. Waiting reads are served in order of arrival, even
+ * if a later, smaller read would already fit. Otherwise small reads could starve a large one.
  */
 export class RangeBudget {
   readonly #options: RangeBudgetOptions;
   readonly #clock: Clock;
   readonly #metrics: RangeBudgetDependencies["metrics"];
   readonly #timers: DeadlineTimers;
-  /** In order of arrival. */
+  /** The reads that wait for memory, in order of arrival. */
   readonly #waiters = new NumberMap<Waiter>();
   #bytes = 0;
 
@@ -88,8 +90,8 @@ export class RangeBudget {
    * Reserves `bytes`. A read that needs more than the whole budget reserves all of it and runs
    * alone. A caller that holds a reservation must not wait for a second one.
    *
-   * @param call is asked for its signal only if the read must wait.
-   * @throws RangeBudgetError, or the reason of the signal's abort.
+   * @param call has a `signal` that is accessed only if the read must wait.
+   * @throws RangeBudgetError, or the signal's abort reason.
    */
   async acquire(
     bytes: number,
@@ -105,7 +107,7 @@ export class RangeBudget {
     return await this.#wait(Math.min(bytes, this.#options.bytesMax), call);
   }
 
-  /** Like `acquire`, but null if the read would have to wait. */
+  /** Reserves `bytes` without waiting. Returns null if the read would have to wait. */
   acquireNow(bytes: number): RangeReservation | null {
     const reserved = Math.min(bytes, this.#options.bytesMax);
     return this.#waiters.size === 0 && this.#fits(reserved) ? this.hold(reserved) : null;
@@ -187,7 +189,7 @@ export class RangeBudget {
   }
 
   #grantNext(): void {
-    // One that is granted its turn leaves, so the next one is first.
+    // Granting removes the waiter from the queue, so `first()` then returns the next waiter.
     let waiter = this.#waiters.first();
     while (waiter !== undefined && this.#fits(waiter.bytes)) {
       waiter.grant(this.hold(waiter.bytes));

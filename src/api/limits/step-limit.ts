@@ -1,8 +1,8 @@
 import type { Clock } from "../../utils/clock.ts";
 
 /**
- * The deadline for one step of a call that as a whole may take longer than the server allows a
- * request: for a stream, a compaction, or a wait for other clients.
+ * Returns the deadline for one step of a long call, such as a stream, a compaction or a wait for a
+ * lock. The server's request timeout applies to each step of such a call, but not to the whole.
  */
 export function stepDeadline(
   { deadlineMs }: { readonly deadlineMs: number },

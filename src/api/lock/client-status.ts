@@ -8,8 +8,9 @@ const REFUSALS: ReadonlySet<RpcCode> = new Set([
 ]);
 
 /**
- * For the services that etcd builds on its own client. There a refusal keeps its text, by which
- * clients know it, but has the code UNKNOWN.
+ * Converts an error of the Lock or Election service to a gRPC status. etcd builds these services on
+ * its own client, so a refused request keeps its text, which clients match, but gets the code
+ * UNKNOWN. This function does the same.
  */
 export function toClientStatus(error: unknown): RpcError {
   const converted = toEtcdStatus(error);

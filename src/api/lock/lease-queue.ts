@@ -35,7 +35,10 @@ import { keyOnly } from "../watch/watch-index.ts";
 
 const EMPTY = new Uint8Array(0);
 const SLASH = 0x2f;
-/** Of a lease that this server grants because the client has none, as in etcd. */
+/**
+ * The TTL in seconds of the lease that the server grants if a lock or election request names none.
+ * etcd uses the same value.
+ */
 const TTL = 60;
 
 export interface QueueOptions {
@@ -48,28 +51,29 @@ export interface QueueDependencies {
   readonly hubs: Pick<WatchHubs, "of">;
 }
 
-/** The limits of one call. */
+/** The deadline, abort signal and caller of one Lock or Election call. */
 export interface QueueCall {
   readonly deadlineMs: number;
   readonly signal: AbortSignal;
   readonly caller: Caller | null;
 }
 
-/** A key in a queue. It is deleted when its lease ends. */
+/** A client's key in the queue of a lock or election. The key is deleted when its lease ends. */
 export interface QueueEntry {
   readonly key: Uint8Array;
-  /** Its creation revision, which is its position. */
+  /** The key's creation revision, which determines its position in the queue. */
   readonly revision: number;
   readonly lease: LeaseId;
-  /** Null if the key is new, else its value: the lease has been in the queue before. */
+  /** The key's existing value if the lease was already in the queue, or null if the key is new. */
   readonly valueBefore: Uint8Array | null;
   readonly header: etcdserverpb.ResponseHeader.$Shape;
 }
 
 /**
- * Queues as etcd's clients form them for locks and elections, so that both kinds of clients meet:
- * the keys `NAME/LEASE`, of which the one that was created first is ahead. Names, keys and leases
- * are the stored ones.
+ * Implements the queues behind locks and elections. A queue consists of the keys `NAME/LEASE`, and
+ * the key that was created first is at its head. etcd's client library uses the same layout, so its
+ * users and the clients of these services can share a lock. All names, keys and leases here are in
+ * stored form, already translated for tenants.
  */
 export class LeaseQueue {
   readonly #options: QueueOptions;
@@ -81,7 +85,7 @@ export class LeaseQueue {
     this.#dependencies = dependencies;
   }
 
-  /** Adds an entry for the lease, or finds the one that it has. */
+  /** Adds a queue entry for the lease, or returns the lease's existing entry. */
   async join(
     request: { readonly name: Uint8Array; readonly lease: LeaseId; readonly value: Uint8Array },
     call: QueueCall,
@@ -108,7 +112,7 @@ export class LeaseQueue {
     return { key, revision: createRevision, lease, valueBefore: value, header };
   }
 
-  /** The lease itself, or a new one for 0. */
+  /** Returns `lease` unchanged, or grants a new lease and returns its stored id if `lease` is 0. */
   async leaseFor(lease: LeaseId, call: QueueCall): Promise<LeaseId> {
     if (lease !== 0) {
       return lease;
@@ -121,10 +125,11 @@ export class LeaseQueue {
   }
 
   /**
-   * Resolves once no earlier key is in the queue: at once, or with a header of the state in which
-   * it was so.
+   * Waits until the entry is at the head of its queue. Resolves with the entry's own header if
+   * there was no wait, and otherwise with a header for the revision at which the entry was first.
    *
-   * @throws RpcError `gone` if the key was deleted meanwhile; the reason of the signal's abort.
+   * @throws RpcError with the message `gone` if the entry's key was deleted meanwhile; the signal's
+   * abort reason.
    */
   async untilFirst(
     entry: QueueEntry,
@@ -134,7 +139,8 @@ export class LeaseQueue {
     const { signal } = call;
     for (let isFirstLook = true; ; isFirstLook = false) {
       const { node, machine } = runningKv(access);
-      // Keys ahead can only go, so it does not matter whether this state is the latest.
+      // A stale read is safe here, because keys ahead of this entry can only be deleted, never
+      // added.
       const { kvs, revision } = await this.#read(
         {
           ...withPrefix(prefixOfKey(entry.key)),
@@ -164,7 +170,9 @@ export class LeaseQueue {
     }
   }
 
-  /** Like `untilFirst`, but deletes the entry if that fails, so that nobody waits for it. */
+  /**
+   * Like `untilFirst`, but deletes the entry if the wait fails, so that it does not block others.
+   */
   async untilFirstOrLeave(
     entry: QueueEntry,
     wait: { readonly call: QueueCall; readonly gone: string },
@@ -172,8 +180,9 @@ export class LeaseQueue {
     try {
       return await this.untilFirst(entry, wait);
     } catch (error) {
-      // The call itself is over. If this fails too, the key ends with its lease.
-      // The user may have lost its permissions meanwhile, which must not leave the key behind.
+      // The client's call has ended, so the deletion gets its own signal and deadline. It runs as
+      // the cluster, because the user may have lost its permissions meanwhile. If the deletion
+      // fails too, the key disappears when its lease ends.
       const { signal } = new AbortController();
       const caller = wait.call.caller === null ? null : CLUSTER;
       const call = { deadlineMs: Number.POSITIVE_INFINITY, signal, caller };
@@ -182,7 +191,7 @@ export class LeaseQueue {
     }
   }
 
-  /** Changes the value of an entry. Null if it does not exist. */
+  /** Changes the value of a queue entry. Returns null if the entry no longer exists. */
   async replace(
     entry: Pick<QueueEntry, "key" | "revision" | "lease">,
     { value, call }: { readonly value: Uint8Array; readonly call: QueueCall },
@@ -211,14 +220,16 @@ export class LeaseQueue {
     return header;
   }
 
-  /** Deletes a key, whenever it was created. */
+  /** Deletes a key regardless of its creation revision. */
   async delete(key: Uint8Array, call: QueueCall): Promise<etcdserverpb.ResponseHeader.$Shape> {
     const command = { type: "deleteRange", key, rangeEnd: EMPTY, prevKv: false } as const;
     const { header } = await this.#propose(command, call);
     return header;
   }
 
-  /** The key that is ahead of all others, with the header of the state that was read. */
+  /**
+   * Returns the record at the head of a queue (null if it is empty), with the revision of the read.
+   */
   async first(
     name: Uint8Array,
     call: QueueCall,
@@ -234,7 +245,10 @@ export class LeaseQueue {
     return { record: kvs[0] ?? null, revision, header: this.headerAt(revision) };
   }
 
-  /** The first key that is put into the queue after `revision`; null if history lacks it. */
+  /**
+   * Waits for the first put into the queue after `since.revision` and returns its record. Returns
+   * null if that part of the history has been compacted.
+   */
   async untilPut(name: Uint8Array, since: Since & CalledBy): Promise<mvccpb.KeyValue | null> {
     const { key, rangeEnd } = withPrefix(prefixOf(name));
     const range = { start: toByteString(key), end: toByteString(rangeEnd) };
@@ -243,7 +257,10 @@ export class LeaseQueue {
     return event?.kv ?? null;
   }
 
-  /** The next value of a key; null if it is deleted before, or if history lacks it. */
+  /**
+   * Waits for the next value of a key. Returns null if the key is deleted first, or if that part of
+   * the history has been compacted.
+   */
   async nextValue(key: Uint8Array, since: Since & CalledBy): Promise<mvccpb.KeyValue | null> {
     const range = keyOnly(toByteString(key));
     const event = await nextEvent(range, since, this.#watching(key, since));
@@ -255,12 +272,15 @@ export class LeaseQueue {
     return this.#headers.create(node, { revision, term: null });
   }
 
-  /** This member has everything that was committed before the call. */
+  /** Waits until this member has applied everything that was committed before the call. */
   async catchUp(call: QueueCall): Promise<void> {
     await runningKv(this.#dependencies.access).node.read(this.#limit(call));
   }
 
-  /** The caller must be able to read the key for as long as it waits. */
+  /**
+   * Returns the dependencies for an internal watch on `key`. Their `check` ends the wait if the
+   * caller loses permission to read the key, or if this member can no longer serve.
+   */
   #watching(key: Uint8Array, call: CalledBy): InnerWatchesDependencies {
     const { access, clock, hubs } = this.#dependencies;
     const check = (): void => {
@@ -281,7 +301,10 @@ export class LeaseQueue {
     return result;
   }
 
-  /** Runs one of two branches: the first if the key was created at that revision, 0 if never. */
+  /**
+   * Runs a transaction that takes the `success` branch if `created.key` has the creation revision
+   * `created.revision`. Revision 0 means that the key does not exist.
+   */
   async #txn(request: {
     readonly created: Pick<QueueEntry, "key" | "revision">;
     readonly success: readonly KvTxnOperation[];
@@ -317,14 +340,17 @@ export class LeaseQueue {
     }
   }
 
-  /** Calls that wait for others have no time limit of the server, but their parts have. */
+  /**
+   * Returns the deadline for one step of a call. A call that waits for a lock has no server timeout
+   * as a whole, but each of its steps has one.
+   */
   #limit(call: QueueCall): ProposalCall {
     const deadlineMs = stepDeadline(call, { ...this.#options, ...this.#dependencies });
     return { deadlineMs, caller: call.caller };
   }
 }
 
-/** The name and the lease of a request, as they are stored. */
+/** Translates the name and lease of a Lock or Election request to their stored form. */
 export function storedRequest(
   { name, lease = 0 }: { readonly name: Uint8Array; readonly lease?: LeaseId },
   call: CalledBy,
@@ -337,7 +363,9 @@ function prefixOf(name: Uint8Array): Buffer {
   return Buffer.concat([name, Buffer.of(SLASH)]);
 }
 
-/** Ids of leases have no slash. */
+/**
+ * Returns the `NAME/` part of a queue key. The last slash ends it, because lease ids contain none.
+ */
 function prefixOfKey(key: Uint8Array): Uint8Array {
   return key.subarray(0, key.lastIndexOf(SLASH) + 1);
 }

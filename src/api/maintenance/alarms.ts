@@ -5,8 +5,9 @@ import type { VolumeReport } from "../../transport/types.ts";
 const { AlarmType } = etcdserverpb;
 
 /**
- * The members whose volumes are short of space, as this member knows it. Each of them stops the
- * writes of all. An alarm ends automatically when there is space again.
+ * Returns the ids of the members whose volumes are short of space, as far as this member knows. Any
+ * such member stops the writes of the whole cluster. Its alarm ends automatically when it has space
+ * again.
  */
 export function shortMembers(facts: {
   readonly status: Pick<NodeStatus, "nodeId" | "memberBook">;
@@ -34,7 +35,7 @@ export function toAlarm(memberID: number): etcdserverpb.AlarmMember.$Shape {
   return { memberID, alarm: AlarmType.NOSPACE };
 }
 
-/** As etcd writes an alarm among the errors of a status. */
+/** Formats a NOSPACE alarm as etcd does in the `errors` of a Status response. */
 export function alarmText(memberID: number): string {
   return `memberID:${memberID} alarm:NOSPACE `;
 }

@@ -6,8 +6,9 @@ const { DowngradeAction } = etcdserverpb.DowngradeRequest;
 const VERSION = /^\d+\.\d+(?:\.\d+(?:[-+][0-9A-Za-z.+-]+)?)?$/;
 
 /**
- * The API has one version, whatever program runs, so no other one is a valid target. The format
- * versions in `raft.v1.Admin/Status` say to which releases a downgrade is possible.
+ * Handles etcd's Downgrade request. The API version does not depend on which of our releases runs,
+ * so no other version is a valid target. The format versions in `raft.v1.Admin/Status` say to which
+ * of our releases a downgrade is possible.
  *
  * @returns the cluster's version.
  * @throws RpcError with etcd's texts.

@@ -1,8 +1,8 @@
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 
 /**
- * Long reads of the whole state, one after another, so that many callers cost no more memory and no
- * larger a share of the processor than one.
+ * Runs long reads of the whole state one at a time, so that many callers use no more memory and no
+ * larger share of the CPU than one caller.
  */
 export class SerialReads {
   readonly #callersMax: number;

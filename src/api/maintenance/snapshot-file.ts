@@ -9,29 +9,34 @@ import { createHash } from "node:crypto";
  * | 512 | a line that names the format, a line of JSON with a `SnapshotFileHeader`, zeros |
  * | rest | the state machine's snapshot: chunks, each after its length (4 bytes, little-endian) |
  * | 4 | a length of 0 |
- * | up to 511 | zeros, so that all of this is a multiple of 512 |
- * | 32 | SHA-256 of all of this |
+ * | up to 511 | zeros, so that the length up to here is a multiple of 512 |
+ * | 32 | SHA-256 of all preceding bytes |
  *
- * Clients of etcd look at the length alone: 32 modulo 512 says that a digest is there.
+ * etcd's clients check only the file's length: 32 modulo 512 means that it ends with a digest.
  */
 export const SNAPSHOT_BLOCK_BYTES = 512;
 export const SNAPSHOT_DIGEST_BYTES = 32;
 export const SNAPSHOT_LENGTH_BYTES = 4;
-/** The first line. A program that does not know the version of the format refuses the file. */
+/**
+ * The start of a snapshot file's first line. The format version follows, and a program that does
+ * not know that version refuses the file.
+ */
 export const SNAPSHOT_MAGIC = "raftcluster snapshot ";
 export const SNAPSHOT_FILE_FORMAT = 1;
 export const SNAPSHOT_CHUNK_BYTES: number = 64 * 1024;
 
 export interface SnapshotFileHeader {
-  /** The program that wrote the file. */
+  /** The version of the program that wrote the file. */
   readonly program: string;
-  /** What a program must know to read the state (model/format-versions.ts). */
+  /**
+   * The format version that a program must support to read the state (model/format-versions.ts).
+   */
   readonly formatVersion: number;
   readonly clusterId: string;
   readonly revision: number;
 }
 
-/** Yields the file in pieces, the digest last and alone. */
+/** Yields a snapshot file in pieces. The last piece holds only the SHA-256 digest. */
 export async function* snapshotFile(
   header: SnapshotFileHeader,
   chunks: AsyncIterable<Uint8Array>,

@@ -2,13 +2,22 @@ import type { Clock } from "../../utils/clock.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { RpcContext } from "../../grpc/rpc.ts";
 
-/** Each holds a view of the state, whose files stay on disk until it is sent. */
+/**
+ * The most snapshots that are sent to clients at once. Each holds a view of the state, whose files
+ * stay on disk until the snapshot has been sent.
+ */
 const READERS_MAX = 2;
-/** Besides, for clients with the cluster's token, such as the operator's backups. */
+/**
+ * Extra snapshot slots, reserved for clients with the cluster's token, such as the operator's
+ * backups.
+ */
 const PROVEN_MAX = 1;
-/** How long a client may read nothing of its snapshot. */
+/** How long a client may read nothing of its snapshot before it is disconnected. */
 const TAKE_TIMEOUT_MS: number = 5 * 60_000;
-/** A client that has read less than this since the last look gives way to the next one. */
+/**
+ * How often the progress of snapshot downloads is measured. A client that read less than
+ * `PROGRESS_BYTES_MIN` in the last interval loses its slot when another client needs one.
+ */
 const LOOK_INTERVAL_MS = 60_000;
 const PROGRESS_BYTES_MIN: number = 1024 * 1024;
 
@@ -19,7 +28,10 @@ interface Reader {
   isSlow: boolean;
 }
 
-/** Limits the snapshots that are being sent. Nobody can block backups by reading slowly. */
+/**
+ * Limits how many snapshots are sent at once, and evicts slow clients so that they cannot block
+ * backups.
+ */
 export class SnapshotReaders {
   readonly #clock: Pick<Clock, "after" | "every">;
   readonly #readers = new Set<Reader>();
@@ -28,7 +40,11 @@ export class SnapshotReaders {
     this.#clock = dependencies.clock;
   }
 
-  /** @throws RpcError RESOURCE_EXHAUSTED if too many are being sent. */
+  /**
+   * Yields the pieces of a snapshot while holding one of the limited slots.
+   *
+   * @throws RpcError RESOURCE_EXHAUSTED if too many snapshots are being sent.
+   */
   async *send<Piece>(
     pieces: AsyncIterable<Piece>,
     options: {
@@ -59,7 +75,7 @@ export class SnapshotReaders {
     const readers = [...this.#readers];
     const others = readers.filter(({ isProven }) => !isProven).length;
     const proven = readers.length - others;
-    // One without the token never takes the place that is kept.
+    // A client without the cluster's token never takes the reserved slot.
     const isFree = reader.isProven
       ? readers.length < READERS_MAX + PROVEN_MAX
       : others + Math.max(0, proven - PROVEN_MAX) < READERS_MAX;

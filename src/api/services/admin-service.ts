@@ -36,13 +36,13 @@ import { toRaftStatus } from "../status.ts";
 export interface AdminServiceOptions {
   readonly version: string;
   readonly formatVersions: { readonly min: number; readonly max: number };
-  /** Used when Bootstrap gives no address; null if the option is not set. */
+  /** The peer address to use if a Bootstrap request has none, or null if the option is not set. */
   readonly advertisePeerAddress: string | null;
 }
 
-/** As for --disk-limit-mb. */
+/** The smallest accepted size of a volume claim. `--disk-limit-mb` has the same minimum. */
 const CLAIM_BYTES_MIN = 64 * 1024 * 1024;
-/** No cluster has as many members. */
+/** The most peer addresses that a Status request may list. No cluster has this many members. */
 const PLACES_MAX = 64;
 const FOUND_AT_LENGTH_MAX = 60;
 
@@ -78,7 +78,7 @@ export function createAdminService(
   dependencies: {
     readonly control: ProcessControl;
     readonly access: NodeAccess;
-    /** Without this, the status says nothing about checks. */
+    /** If this is omitted, the status has no information about integrity checks. */
     readonly integrity?: Pick<IntegrityPort, "status" | "setSchedule">;
   },
 ): RpcService {
@@ -292,7 +292,7 @@ function toNodeFields(node: NodeStatus): raft.v1.StatusResponse.$Shape {
   };
 }
 
-/** The committed configuration; the member book adds addresses. */
+/** Lists the members of the committed configuration, with their addresses from the member book. */
 function toMembers(node: NodeStatus): raft.v1.Member.$Shape[] {
   const { confState, memberBook, progress, formats } = node;
   const ids = new Set([

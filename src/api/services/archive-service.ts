@@ -22,7 +22,10 @@ export const registration: ServiceRegistration = {
   create: (environment) => createArchiveService({ access: environment }),
 };
 
-/** `raft.v1.Archive`: the parts of the state that watches do not carry. */
+/**
+ * Creates `raft.v1.Archive`, which gives a continuous backup the state that watch events do not
+ * carry: users and leases.
+ */
 export function createArchiveService({ access }: { readonly access: NodeAccess }): RpcService {
   const { ObserveRequest, ObserveResponse } = raft.v1;
   const startedMs = performance.now();
@@ -57,7 +60,8 @@ async function observe(
   });
   const isKnown = version === request.usersVersion;
   if (!isKnown) {
-    // The users may be of a batch that is not reported as applied yet, and first uses a format.
+    // The users may come from a batch that is not yet reported as applied and that is the first to
+    // use a new format version. Wait for that batch, so that the reported format covers it.
     await node.read({ deadlineMs });
   }
   const { clusterId, formats } = node.status();
@@ -90,7 +94,9 @@ interface UserRows {
   readonly rows: readonly KeyValue[];
 }
 
-/** An archive asks several times a second, and users rarely change. */
+/**
+ * Caches the encoded users, because an archive asks several times a second and users rarely change.
+ */
 const USER_ROWS = new WeakMap<AuthState, UserRows>();
 
 function usersOf(auth: AuthState): UserRows {

@@ -22,7 +22,10 @@ import { ResponseHeaders } from "../response-header.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
 import { rejectionError, toEtcdStatus } from "../status.ts";
 
-/** What the role root may do, whether it exists or has permissions of its own. */
+/**
+ * The permission that is reported for the role root: reading and writing all keys, regardless of
+ * what was granted to the role.
+ */
 const ROOT_PERMISSION: authpb.Permission.$Properties = {
   permType: authpb.Permission.Type.READWRITE,
   rangeEnd: Uint8Array.of(0),
@@ -183,7 +186,8 @@ class AuthService {
 
   async status(context: RpcContext): Promise<etcdserverpb.AuthStatusResponse.$Shape> {
     const { header, auth } = await this.read(context);
-    // The revision would tell tenants when their neighbours come and go.
+    // If there are tenants, only root sees the auth revision, because it would reveal when other
+    // tenants are added or removed.
     const isHidden =
       auth.tenants.size > 0 &&
       whyNotCall("root", this.#dependencies.callers.identify(context, auth), auth) !== null;
@@ -192,8 +196,8 @@ class AuthService {
   }
 
   /**
-   * Needs no entry of the log. The token is void once the password has changed, even if that was
-   * while it was checked.
+   * Checks a password and issues a login token, without writing to the log. The token becomes
+   * invalid when the password changes, even if that happens during this check.
    */
   async authenticate(
     { name, password }: etcdserverpb.AuthenticateRequest,
@@ -214,7 +218,8 @@ class AuthService {
     if (!isRight) {
       throw refusal(AUTH_FAILED);
     }
-    // Clients can read their tokens, and a tenant must not learn of the changes of other users.
+    // Clients can decode their tokens. A managed user's token therefore omits the current auth
+    // revision, which would reveal changes to other users.
     const { settings } = auth;
     const revision = managed === undefined ? settings.revision : Math.max(since, settings.since);
     return { header, token: tokens.issue({ name, revision }) };
@@ -228,7 +233,7 @@ class AuthService {
     if (options?.noPassword === true) {
       return await this.change(change, context);
     }
-    // Before the work for the hash.
+    // Validate the change first, because hashing the password is expensive.
     await this.#checkChange(change, context);
     const hash = await this.#dependencies.passwords.hash(password, context);
     return await this.change({ ...change, hash }, context);
@@ -240,7 +245,7 @@ class AuthService {
   ): Promise<{ readonly header: Header }> {
     const change = { type: "userChangePassword", name, hash: "" } as const;
     await this.#checkChange(change, context);
-    // As in etcd, nobody can log in with an empty password that was set later.
+    // As in etcd, changing the password to an empty one means that nobody can log in with it.
     const hash = password === "" ? "" : await this.#dependencies.passwords.hash(password, context);
     return await this.change({ ...change, hash }, context);
   }
@@ -276,7 +281,7 @@ class AuthService {
     return { header, perm: name === ROOT ? [ROOT_PERMISSION] : permissions };
   }
 
-  /** The users and roles after everything that was confirmed before the call. */
+  /** Returns the users and roles after a linearizable read, with a response header. */
   async read({ deadlineMs }: RpcContext): Promise<{
     readonly header: Header;
     readonly auth: AuthState;
@@ -301,8 +306,9 @@ class AuthService {
   }
 
   /**
-   * The members would refuse the change, too. But the first entry about users makes a downgrade to
-   * an older release impossible. Returns a header if the change would have no effect.
+   * Throws if a change to users or roles would be refused. Returns a response header if the change
+   * would have no effect, and null if it must be proposed. The members would refuse it too, but the
+   * first log entry about users makes a downgrade to an older release impossible.
    */
   async #checkChange(change: AuthChange, context: RpcContext): Promise<Header | null> {
     const { machine } = runningKv(this.#dependencies.access);

@@ -37,7 +37,10 @@ export interface ClientServiceOptions {
 export interface ClientServiceDependencies {
   readonly access: NodeAccess;
   readonly clock: Clock;
-  /** Null if the memory that a query's answer needs is not known for this state machine. */
+  /**
+   * The memory budget for query responses, or null if their size cannot be bounded for this state
+   * machine.
+   */
   readonly queryBudget: { readonly budget: RangeBudget; readonly readBytesMax: number } | null;
 }
 
@@ -99,8 +102,8 @@ export function createClientService(
 }
 
 /**
- * A repeated call opens another session. So after a call with an unknown outcome the client can
- * simply call again; that costs one unused session.
+ * Opens a client session. Each call opens a new one, so after an unknown outcome the client can
+ * simply call again, at the cost of one unused session.
  */
 async function openSession(
   deadlineMs: number,
@@ -158,8 +161,8 @@ function proposeStream(
 }
 
 /**
- * The answer that reports a failed proposal. Only an unsafe sequence number ends the stream,
- * because it cannot be copied into the answer.
+ * Returns the stream response that reports a failed proposal. If the sequence number is not a safe
+ * integer, the error is thrown and ends the stream, because that number cannot be echoed.
  */
 function failedOnStream(
   request: raft.v1.ProposeRequest,
@@ -212,7 +215,8 @@ function checkSessionsKept(stateMachine: StateMachine): void {
 }
 
 /**
- * Leadership may still be lost right after this check; then the proposal is forwarded after all.
+ * Throws unless this node is the leader. Leadership may still be lost right after this check, in
+ * which case the proposal is forwarded to the new leader.
  */
 function checkLeader(node: ServedNode): void {
   const { leader, nodeId, memberBook } = node.status();

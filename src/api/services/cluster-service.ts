@@ -37,11 +37,11 @@ export function createClusterService(dependencies: ClusterServiceDependencies): 
             await node.read({ deadlineMs: context.deadlineMs });
           }
           return {
-            // As in etcd: the members have no revision.
+            // As in etcd, the header of a member list has no revision.
             header: headers.create(node, { revision: 0, term: null }),
             members: listMembers(node.status(), access.transport().introductions(), {
-              // Clients that adopt this list go on as they have come: a TLS client never changes to
-              // plaintext.
+              // Clients may switch to these URLs, so they get the scheme that the client is using
+              // now. A TLS client is never redirected to plaintext.
               client: context.header(":scheme") === "https" ? "https" : "http",
               peer: control.status().tls.policy.peers === "Off" ? "http" : "https",
             }),
@@ -56,10 +56,10 @@ export function createClusterService(dependencies: ClusterServiceDependencies): 
 }
 
 /**
- * Members are never changed through the client port. An operator would undo the change, or treat it
- * as a failure. Without an operator, every client could remove members, because this port requires
- * no token. And etcd's requests do not name the volume of a new member, so an emptied volume could
- * return as the old member.
+ * Returns a method that always refuses a membership change on the client port. An operator would
+ * undo such a change, or treat it as a failure. Without an operator, every client could remove
+ * members, because this port requires no token. Also, etcd's requests do not name the volume of a
+ * new member, so an emptied volume could return as the old member.
  */
 function refusal(name: string, control: Pick<ProcessControl, "status">): RpcMethod {
   return {

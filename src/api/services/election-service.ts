@@ -26,11 +26,14 @@ import { keySpaceOf } from "../tenants/key-space.ts";
 
 const { KeyValue } = mvccpb;
 
-/** Texts of etcd's client library, on which etcd's service is built. */
+/** These error texts come from etcd's client library, on which etcd's Election service is built. */
 const NO_LEADER = "election: no leader";
 const NOT_LEADER = "election: not leader";
 const MISSING_LEADER = '"leader" field must be provided';
-/** In this case, etcd reports that the caller was elected. */
+/**
+ * The error for a candidate whose key is deleted while it waits. etcd instead reports that such a
+ * candidate was elected.
+ */
 const EXPIRED = "election: session is expired";
 
 export const registration: ServiceRegistration = {
@@ -45,7 +48,8 @@ export const registration: ServiceRegistration = {
 };
 
 /**
- * The service `v3electionpb.Election`: the elections of etcd's client library, for other clients.
+ * Creates `v3electionpb.Election`, which offers the leader elections of etcd's Go client library to
+ * clients in any language.
  */
 export function createElectionService(
   options: QueueOptions,
@@ -135,7 +139,10 @@ class ElectionService {
     return { header, kv: toKeyValue(keySpaceOf(context).shownRecord(record)) };
   }
 
-  /** As in etcd, every value of the first leader that is seen, and of each one after it. */
+  /**
+   * Streams every value that the election's current leader and each later leader proclaim, as etcd
+   * does.
+   */
   async *observe(
     requests: AsyncIterable<v3electionpb.LeaderRequest>,
     context: RpcContext,
@@ -155,7 +162,7 @@ class ElectionService {
           : new KeyValue(toKeyValue(record));
       for (; kv !== null; kv = await this.#queue.nextValue(kv.key, since)) {
         since = { revision: Math.max(since.revision, kv.modRevision), signal, caller };
-        // If a compaction was faster, the same value may be found again.
+        // After a compaction has interrupted the wait, the same value may be read again. Skip it.
         if (seen === null || !isSame(kv, seen)) {
           seen = kv;
           yield {

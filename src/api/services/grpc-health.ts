@@ -7,14 +7,14 @@ import { WakeUp } from "../../utils/wake-up.ts";
 const { v1 } = grpc.health;
 const { SERVING, NOT_SERVING, SERVICE_UNKNOWN } = v1.HealthCheckResponse.ServingStatus;
 
-/** `grpc.health.v1.Health`. A node serves all of its services or none. */
+/** Implements `grpc.health.v1.Health`. All services of a node report the same health status. */
 export class GrpcHealth {
   readonly service: RpcService;
   readonly #names: ReadonlySet<string>;
   readonly #watches = new Set<WakeUp>();
   #isServing = false;
 
-  /** `names` are the services that clients may ask about. They do not serve yet. */
+  /** `names` are the services that clients may ask about. They start as NOT_SERVING. */
   constructor(names: readonly string[]) {
     this.#names = new Set(names);
     const check = { request: v1.HealthCheckRequest, response: v1.HealthCheckResponse };

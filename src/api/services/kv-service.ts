@@ -70,7 +70,7 @@ import { stepDeadline } from "../limits/step-limit.ts";
 import { type KeySpace, keySpaceOf } from "../tenants/key-space.ts";
 
 export interface KvServiceOptions extends RangeReaderOptions {
-  /** For each step of a compaction, which as a whole may take longer. */
+  /** The timeout for each step of a compaction. The compaction as a whole may take longer. */
   readonly requestTimeoutMs: number;
 }
 
@@ -261,8 +261,9 @@ class KvService {
   }
 
   /**
-   * With `physical`, answers only after the unreadable old rows are removed and their space can be
-   * used again, however long that takes; without it, the leader removes them later.
+   * Compacts the history. With `physical`, it responds only after the compacted rows are removed
+   * and their space can be reused, however long that takes. Otherwise the leader removes them
+   * later.
    */
   async compact(
     request: etcdserverpb.CompactionRequest,
@@ -285,7 +286,10 @@ class KvService {
     return { header };
   }
 
-  /** That of a tenant has no effect, since all share one history. The cluster compacts itself. */
+  /**
+   * Handles a tenant's Compact, which succeeds but does nothing, because all tenants share one
+   * history. The cluster compacts that history itself.
+   */
   async #passCompaction(
     revision: number,
     context: RpcContext,
@@ -299,8 +303,9 @@ class KvService {
   }
 
   /**
-   * The state machine would refuse it too. But a compaction is proposed only once all members know
-   * compactions, which makes a downgrade to an older release impossible.
+   * Throws for an invalid compaction before it is proposed. The state machine would refuse it too,
+   * but proposing any compaction requires that all members support compactions, and makes a
+   * downgrade to an older release impossible.
    */
   async #checkCompaction(revision: number, context: RpcContext): Promise<void> {
     const { node, machine } = runningKv(this.#dependencies.access);
@@ -325,19 +330,22 @@ class KvService {
     return { deadlineMs, caller: context.caller };
   }
 
-  /** As in etcd, a wrong request is refused as such before its permissions count. */
+  /**
+   * Validates a write and then checks the caller's permissions and storage limit. As in etcd, an
+   * invalid request is reported before missing permissions.
+   */
   async #checkWrite(command: KvCommand, context: RpcContext): Promise<void> {
     checkProposable(command.type === "txn" ? { ...command, ...LARGE_TXN } : command);
     await checkWrite(command, context, runningKv(this.#dependencies.access));
   }
 
   /**
-   * A serializable read may show an old state, but not that of a member that has joined and not
-   * received any: there, nothing would exist.
+   * Waits until this member's state is recent enough for a read. A serializable read may see stale
+   * data, but it is refused on a new member that has no state yet, where no key would exist.
    *
-   * It also waits for a revision that this member does not have yet. Software transactions of
-   * etcd's own client read with one member's revision at the next one, and fail where an etcd that
-   * lags refuses that as a future revision.
+   * Even a serializable read catches up if it asks for a revision that this member does not have
+   * yet. The software transactions (STM) of etcd's client use one member's revision at another
+   * member, and they fail if a lagging member refuses it as a future revision, as etcd does.
    */
   async #catchUp(
     queries: readonly KvRangeRequest[],
@@ -380,8 +388,8 @@ class KvService {
   }
 
   /**
-   * Once proposed, a transaction must not fail for lack of memory. So lists reserve theirs before,
-   * and single keys are counted afterwards.
+   * Runs a writing transaction. Once proposed, it must not fail for lack of memory. So the memory
+   * for its range reads is reserved beforehand, and single-key results are counted afterwards.
    */
   async #writeTxn(
     command: KvTxnCommand,
@@ -414,7 +422,7 @@ class KvService {
     return { machine, propose, call: context };
   }
 
-  /** Not an async function, because each put that waits would keep one more of them in memory. */
+  /** This is not an async function, because that would use extra memory for each pending put. */
   #propose(command: KvCommand, context: RpcContext): Promise<ProposedCommand> {
     const { node } = runningKv(this.#dependencies.access);
     return proposeCommand(command, context, { node, headers: this.#headers });

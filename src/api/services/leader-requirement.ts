@@ -11,9 +11,12 @@ import { NO_LEADER_TEXT } from "../status.ts";
  */
 const REQUIRE_LEADER_HEADER = "hasleader";
 
-/** How often a node with open streams that require a leader looks whether it knows one. */
+/** How often a node checks that it knows a leader, while streams that require a leader are open. */
 const LOOK_INTERVAL_MS = 500;
-/** A usual election takes less. Ending the streams would only make all their clients reconnect. */
+/**
+ * How long the node may know no leader before it ends the streams that require one. A normal
+ * election is shorter, and ending the streams during it would only make all clients reconnect.
+ */
 const LEADERLESS_MAX_MS = 3000;
 
 export interface LeaderRequirementDependencies {
@@ -23,10 +26,11 @@ export interface LeaderRequirementDependencies {
 
 /**
  * Wraps a service so that a call that requires a leader fails at once with UNAVAILABLE while this
- * node knows none. A stream also fails, by its signal, when the node has known none for some time.
- * Other calls wait for a leader until their deadline.
+ * node knows no leader. An open stream that requires one is aborted when the node has known no
+ * leader for some time. Other calls wait for a leader until their deadline.
  *
- * No stream begins at a member without a state: clients stay with it for long.
+ * The wrapper also refuses all new streams while this member has no state, because a client stays
+ * with the member of its stream for a long time.
  */
 export function honorLeaderRequirement(
   service: RpcService,

@@ -19,7 +19,7 @@ import { rejectionError, toEtcdStatus } from "../status.ts";
 import { stepDeadline } from "../limits/step-limit.ts";
 import { keySpaceOf } from "../tenants/key-space.ts";
 
-/** Of the answer to LeaseLeases, with the objects that it is made from. */
+/** The memory that one lease takes in a LeaseLeases response, including temporary objects. */
 const LISTED_LEASE_BYTES = 200;
 const LISTED_AT_ONCE = 1000;
 
@@ -137,18 +137,20 @@ class LeaseService {
       etcdserverpb.LeaseKeepAliveRequest,
       etcdserverpb.LeaseKeepAliveResponse.$Shape
     >(
-      // Clients that send several requests at once take the answers as they come.
+      // Responses keep the order of the requests, because clients that pipeline requests match the
+      // responses by order.
       { inFlightMax: streamProposalsMax, isInOrder: true },
       {
         requests,
         stopping: context.stopping,
-        // Without a leader nothing is kept alive here: the client has to try another member soon.
+        // Leases cannot be renewed without a leader, so the stream then ends promptly, and the
+        // client can try another member.
         ...(context.serverLimit === undefined ? {} : { signal: context.serverLimit }),
         propose: async ({ ID }) => {
           const id = keySpaceOf(context).lease(ID);
           const { leases } = runningKv(access);
-          // Created before the renewal, so that no client sees a lease alive at a revision that has
-          // ended it.
+          // The header is created before the renewal, so that no client sees a lease alive at a
+          // revision at which it was already revoked.
           const header = this.#header();
           const limit = { deadlineMs: stepDeadline(context, { clock, requestTimeoutMs }) };
           const isKnown = await isLeaseKnown(id, limit, runningKv(access));
@@ -167,7 +169,8 @@ class LeaseService {
     const { node, machine, leases } = runningKv(this.#dependencies.access);
     const { LeaseTimeToLiveResponse } = etcdserverpb;
     const id = keySpaceOf(context).lease(ID);
-    // The keys are read here, and may have been put at another member.
+    // Catch up first, because the lease's keys are read locally and may have been put through
+    // another member.
     await node.read({ deadlineMs: context.deadlineMs });
     const lease = machine.leases().get(id);
     const leftMs = lease === null ? null : await leases.times.left(id, context);
@@ -219,7 +222,10 @@ class LeaseService {
     return Buffer.concat(chunks);
   }
 
-  /** In steps, since each lease costs a read. */
+  /**
+   * Checks that the caller may read the keys of one batch of leases. It then yields to other work,
+   * because each lease costs a read.
+   */
   async #checkListed(listed: readonly { readonly ID: LeaseId }[], { caller }: RpcContext) {
     const { machine } = runningKv(this.#dependencies.access);
     if (machine.auth.state.mode !== "Off") {
@@ -229,7 +235,10 @@ class LeaseService {
     }
   }
 
-  /** The keys as parts of the answer. Concatenated protobuf messages are one message. */
+  /**
+   * Encodes the keys of a lease as chunks of a LeaseTimeToLive response. Protobuf decodes
+   * concatenated messages as one message.
+   */
   async #encodeKeys(id: LeaseId, context: RpcContext): Promise<readonly Uint8Array[]> {
     const { machine } = runningKv(this.#dependencies.access);
     const { rangeReadBytesMax } = this.#options;
@@ -244,7 +253,7 @@ class LeaseService {
         const keys = stored.map((key) => space.shownKey(key));
         const chunk = etcdserverpb.LeaseTimeToLiveResponse.encode({ keys }).finish();
         bytes += chunk.length;
-        // The answer exists twice when its chunks are joined.
+        // The size counts twice, because joining the chunks copies the response.
         if (2 * bytes > rangeReadBytesMax) {
           throw new RpcError(
             RPC_CODE.RESOURCE_EXHAUSTED,

@@ -11,7 +11,10 @@ export const registration: ServiceRegistration = {
   create: (environment) => createLeaseTimesService({ access: environment }),
 };
 
-/** `raft.v1.Leases`: answers the questions that other members have for their clients. */
+/**
+ * Creates `raft.v1.Leases`, through which other members renew and query leases at the leader for
+ * their clients.
+ */
 export function createLeaseTimesService({ access }: { readonly access: NodeAccess }): RpcService {
   const { LeaseTimesRequest, LeaseTimesResponse } = raft.v1;
   return {

@@ -11,7 +11,7 @@ import type { ServiceRegistration } from "../service-environment.ts";
 import { keySpaceOf } from "../tenants/key-space.ts";
 
 const EMPTY = new Uint8Array(0);
-/** The text of etcd's client library, on which etcd's service is built. */
+/** This error text comes from etcd's client library, on which etcd's Lock service is built. */
 const EXPIRED = "mutex: session is expired";
 
 export const registration: ServiceRegistration = {
@@ -25,7 +25,10 @@ export const registration: ServiceRegistration = {
     }),
 };
 
-/** The service `v3lockpb.Lock`: the locks of etcd's client library, for other clients. */
+/**
+ * Creates `v3lockpb.Lock`, which offers the locks of etcd's Go client library to clients in any
+ * language.
+ */
 export function createLockService(
   options: QueueOptions,
   dependencies: QueueDependencies,

@@ -28,13 +28,15 @@ import { rejectionError, toEtcdStatus } from "../status.ts";
 import { RESTORE_FACTS_TRAILER, restoreFactsFor } from "../tenants/restore-facts.ts";
 import type { UserMeters } from "../tenants/user-meters.ts";
 
-/** Hashes that are computed or wait; they run one after another. */
+/** The most Hash and HashKV calls that may be running or queued. They run one at a time. */
 const HASHES_MAX = 16;
 export interface MaintenanceDependencies {
   readonly access: NodeAccess;
   readonly control: Pick<ProcessControl, "status">;
   readonly clock: Pick<Clock, "after" | "every">;
-  /** The cluster's. A client that shows it gets a snapshot also while others read theirs. */
+  /**
+   * The cluster's token. A client that presents it can use a reserved slot for snapshot downloads.
+   */
   readonly token: Pick<AdminToken, "accepts">;
   readonly etcdRelease: () => EtcdRelease;
   readonly meters: Pick<UserMeters, "of">;
@@ -62,7 +64,7 @@ export const registration: ServiceRegistration = {
 /** The service `etcdserverpb.Maintenance`. */
 export function createMaintenanceService(
   options: {
-    /** The program's, for snapshots. */
+    /** The version of this program, which is written into snapshot files. */
     readonly version: string;
   },
   dependencies: MaintenanceDependencies,
@@ -135,7 +137,10 @@ class MaintenanceService {
     return this.#headers.create(node, { revision: machine.revision(), term: null });
   }
 
-  /** A tenant sees its own size, and the revision in place of the log's indexes. */
+  /**
+   * Returns the Status response for this caller. A tenant sees its own size and quota, and the
+   * revision in place of the Raft indexes.
+   */
   statusFor(context: RpcContext): etcdserverpb.StatusResponse.$Shape {
     const { caller } = context;
     const status = this.#status();
@@ -246,7 +251,7 @@ class MaintenanceService {
     };
   }
 
-  /** Files are merged in the background anyway. This only starts it earlier. */
+  /** Starts reclaiming disk space now. RocksDB would merge its files in the background anyway. */
   async defragment(): Promise<etcdserverpb.DefragmentResponse.$Shape> {
     await runningKv(this.#dependencies.access).node.reclaimSpace();
     return {};
@@ -292,7 +297,8 @@ class MaintenanceService {
       header: this.#headers.create(node, { revision, term: null }),
       version: this.#dependencies.etcdRelease().storage,
     };
-    // The first use of a format may be in a batch that is written, but not reported as applied yet.
+    // Wait until the node reports the snapshot's index as applied. A batch that is written but not
+    // yet reported may be the first to use a new format version, which the file must name.
     while (node.status().applied < appliedIndex && !signal.aborted && !stopping.aborted) {
       await yieldToIo();
     }

@@ -97,7 +97,8 @@ class ManagedUsersService {
       "previous_password_until_seconds",
     );
     const hash = await this.#hashOf({ name, password: request.password }, context);
-    // Below 2^53, so that the ids of most leases stay numbers.
+    // The tenant's secret is below 2^53, so that most stored lease ids fit a number and need no
+    // bigint.
     const secret = Number(randomBytes(8).readBigUInt64BE() >> 11n);
     const change = { name, declaration, hash, overlapUntilSeconds, secret };
     try {
@@ -112,7 +113,10 @@ class ManagedUsersService {
     }
   }
 
-  /** Only a real change is proposed: the first makes a downgrade to an older release impossible. */
+  /**
+   * Applies a change to the managed users. A change without effect is not proposed, because the
+   * first such log entry makes a downgrade to an older release impossible.
+   */
   async change(change: ManagedChange, context: RpcContext): Promise<object> {
     const state = await this.#read(context);
     if (accepted(state.after(change)) !== state) {
@@ -160,7 +164,10 @@ class ManagedUsersService {
     };
   }
 
-  /** The stored hash if the password is the same, since each new hash of it would differ. */
+  /**
+   * Returns the hash to store for a password, or null for an empty password. An unchanged password
+   * keeps its stored hash, because a new hash would have another salt and look like a change.
+   */
   async #hashOf(
     { name, password }: { readonly name: string; readonly password: string },
     context: RpcContext,
@@ -175,7 +182,10 @@ class ManagedUsersService {
       : await passwords.hash(password, context);
   }
 
-  /** Of all tenants that have ended, so that a repeated call completes an interrupted one. */
+  /**
+   * Revokes the leases of all deleted tenants, not only the latest, so that a repeated call
+   * completes an interrupted one.
+   */
   async #revokeAbandonedLeases(context: RpcContext): Promise<void> {
     const { machine } = runningKv(this.#dependencies.access);
     const secrets = new Set([...machine.auth.state.tenants.values()].map(({ secret }) => secret));
@@ -197,7 +207,7 @@ class ManagedUsersService {
     }
   }
 
-  /** The users after everything that was confirmed before the call. */
+  /** Returns the users and roles after a linearizable read. */
   async #read({ deadlineMs }: RpcContext): Promise<AuthState> {
     const { node, machine } = runningKv(this.#dependencies.access);
     await node.read({ deadlineMs });
@@ -211,7 +221,11 @@ class ManagedUsersService {
   }
 }
 
-/** @throws RpcError for a refusal. */
+/**
+ * Returns the auth state that results from a change.
+ *
+ * @throws RpcError if the change was refused.
+ */
 function accepted(after: ReturnType<AuthState["after"]>): AuthState {
   if (after instanceof AuthState) {
     return after;

@@ -2,8 +2,8 @@ import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { checkInteger } from "../../grpc/rpc.ts";
 
 /**
- * Refuses a peer's request that names another member, because an address may lead to another pod
- * than before.
+ * Throws if a peer's request is addressed to another member. This can happen because an address may
+ * now belong to a different pod.
  */
 export function checkMeant(
   meant: { readonly clusterId: string; readonly toNodeId: number },

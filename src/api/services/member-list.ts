@@ -10,8 +10,8 @@ type MemberStatus = Pick<NodeStatus, "nodeId" | "confState" | "memberBook">;
 type Introductions = ReadonlyMap<number, Introduction>;
 
 /**
- * The members in the committed configuration as etcd lists them. The member book has their peer
- * addresses. Each member reports its own client address to the others.
+ * Lists the members of the committed configuration in etcd's format. Peer addresses come from the
+ * member book, and each member reports its own client address to the others.
  */
 export function listMembers(
   status: MemberStatus,
@@ -27,7 +27,10 @@ export function listMembers(
   }));
 }
 
-/** The same members, each with its addresses. `client` is null if it is not known. */
+/**
+ * Lists the members of the committed configuration with their addresses. `client` is null if a
+ * member's client address is not known.
+ */
 export function locateMembers(
   { nodeId: ownId, confState, memberBook }: MemberStatus,
   introductions: Introductions,
@@ -51,12 +54,15 @@ export function locateMembers(
 }
 
 interface MemberAddresses {
-  /** Of the peer port. */
+  /** The address of the member's peer port. */
   readonly address: string;
   readonly introduction: Introduction | undefined;
 }
 
-/** The name that the member has given itself, else the first label of its host name. */
+/**
+ * Returns the name that a member has reported, or else the first label of its host name, or else
+ * `node-ID`.
+ */
 function nameOf(nodeId: number, { address, introduction }: MemberAddresses): string {
   if (introduction !== undefined && introduction.name !== "") {
     return introduction.name;
@@ -65,7 +71,10 @@ function nameOf(nodeId: number, { address, introduction }: MemberAddresses): str
   return host === "" || isIP(host) !== 0 ? `node-${nodeId}` : (host.split(".")[0] ?? host);
 }
 
-/** Null if it is not known. An address without a host is on the host of the peer port. */
+/**
+ * Returns the client address that a member has reported, or null if there is none. If the member
+ * reported only a port, the host of its peer address is used.
+ */
 function clientAddressOf({ address, introduction }: MemberAddresses): string | null {
   const reported = introduction?.clientAddress ?? "";
   const port = /^:(\d+)$/.exec(reported)?.[1];
@@ -77,9 +86,9 @@ function clientAddressOf({ address, introduction }: MemberAddresses): string | n
 }
 
 /**
- * For a member that has not reported its client address: one of an older release, or one that has
- * been away since this node started. If it has the same peer port as this node, on another host, it
- * also has the same client port, as in Kubernetes.
+ * Guesses the client address of a member that has not reported one, because it runs an older
+ * release or has been unreachable since this node started. If it has the same peer port as this
+ * node, it is assumed to have the same client port too, as in Kubernetes.
  */
 function clientAddressLike(own: MemberAddresses, address: string): string | null {
   const client = parseHostPort(clientAddressOf(own) ?? "");

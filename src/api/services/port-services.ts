@@ -13,7 +13,7 @@ export type PortServices = Readonly<Record<ServiceRegistration["port"], readonly
 export function createPortServices(
   environment: ServiceEnvironment,
   dependencies: {
-    /** Its `running` is the node that was withdrawn from service. */
+    /** An environment whose `running` returns the node after it was withdrawn from service. */
     readonly withdrawn: ServiceEnvironment;
     readonly token: Pick<AdminToken, "accepts">;
   },

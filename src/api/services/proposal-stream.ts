@@ -2,40 +2,51 @@ import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { onAbort, onSharedAbort } from "../../utils/on-abort.ts";
 
 export interface ProposalStreamOptions {
-  /** Proposals in flight or with an unread answer; at this number no further one is read. */
+  /**
+   * The most proposals that may be in flight or have an unread response. At this limit, no further
+   * request is read.
+   */
   readonly inFlightMax: number;
-  /** True: each answer waits for those of earlier requests. */
+  /**
+   * If true, responses are sent in the order of their requests instead of the order of completion.
+   */
   readonly isInOrder?: boolean;
 }
 
 export interface ProposalStreamDependencies<Request, Response> {
   readonly requests: AsyncIterable<Request>;
-  /** Resolves even if the proposal fails; a rejection ends the whole stream. */
+  /**
+   * Handles one request. It should resolve even if the proposal fails, because a rejection ends the
+   * whole stream.
+   */
   readonly propose: (request: Request) => Promise<Response>;
   readonly stopping: AbortSignal;
-  /** Ends the stream at once with its reason, whatever is in flight. */
+  /**
+   * Aborting this signal ends the stream at once with the abort reason, even with proposals in
+   * flight.
+   */
   readonly signal?: AbortSignal;
 }
 
-/** Null until the proposal is done. */
+/** Holds the response to one proposal. `answer` is null until the proposal has finished. */
 interface AnswerSlot<Response> {
   answer: { readonly response: Response } | null;
 }
 
 /**
- * Runs the proposals of one stream concurrently and sends their answers in the order of completion,
- * or of their requests.
+ * Runs the proposals of one stream concurrently, and sends their responses in the order of
+ * completion or, with `isInOrder`, in the order of the requests.
  *
- * Backpressure works both ways: a client that does not read answers is not read from, and one that
- * sends faster than the node commits is held back by its send window. When the process stops,
- * proposals in flight are still answered, but no new ones are read.
+ * Backpressure works both ways. The stream stops reading from a client that does not read its
+ * responses, and a client that sends faster than the node commits is held back by its send window.
+ * When the process stops, proposals in flight still get responses, but no new ones are read.
  */
 export class ProposalStream<Request, Response> {
   readonly #options: ProposalStreamOptions;
   readonly #dependencies: ProposalStreamDependencies<Request, Response>;
   readonly #answers: AnswerSlot<Response>[] = [];
   #inFlight = 0;
-  /** Proposals in flight, and answers that the client has not read yet. */
+  /** The number of proposals in flight plus responses that the client has not read yet. */
   #untaken = 0;
   #requestsEnded = false;
   #failure: { readonly error: unknown } | null = null;
@@ -50,7 +61,7 @@ export class ProposalStream<Request, Response> {
     this.#dependencies = dependencies;
   }
 
-  /** To be called once. */
+  /** Starts reading requests and yields their responses. Call this only once. */
   async *answers(): AsyncIterable<Response> {
     const { stopping, signal } = this.#dependencies;
     signal?.throwIfAborted();

@@ -6,9 +6,9 @@ import { assertNever } from "../../utils/assert.ts";
 import { checkLeaseGrant, type LeaseGrantDependencies } from "../lease/grant-lease.ts";
 
 /**
- * Checks a command of the key-value machine that a client has encoded itself. What etcd's API
- * offers is allowed, with the same limits. Other commands rely on what the member that proposes
- * them has found out.
+ * Checks a key-value command that a client has encoded itself. Commands that etcd's API offers are
+ * allowed, with the same limits. Internal commands are refused, because they trust facts that the
+ * proposing member has established.
  *
  * @throws RpcError
  */
@@ -44,7 +44,7 @@ export function checkRawCommand(data: Uint8Array, dependencies: LeaseGrantDepend
   }
 }
 
-/** Null for bytes that are no command, which the node refuses itself. */
+/** Decodes a command. Returns null for invalid bytes, which the node will refuse itself. */
 function decode(data: Uint8Array): KvCommand | null {
   try {
     return decodeKvCommand(data);

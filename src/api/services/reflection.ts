@@ -9,12 +9,13 @@ type Request = grpc.reflection.v1.ServerReflectionRequest;
 type Response = grpc.reflection.v1.ServerReflectionResponse.$Properties;
 
 /**
- * `grpc.reflection.v1.ServerReflection` for src/proto, and the same by its older name. `names` are
- * the services that it lists.
+ * Creates the gRPC reflection service for src/proto, under both its `v1` and `v1alpha` names.
+ * `names` are the services that it lists.
  */
 export function reflectionServices(names: readonly string[]): readonly RpcService[] {
   let files: Promise<ProtoFiles> | null = null;
-  // Few clients ask for it, and the descriptors take longer to load than the node itself.
+  // The descriptors are loaded lazily, because few clients use reflection and they take longer to
+  // load than the node itself.
   const load = async (): Promise<ProtoFiles> =>
     new (await import("../proto-files.ts")).ProtoFiles();
   async function* answerAll(requests: AsyncIterable<Request>): AsyncIterable<Response> {
@@ -72,7 +73,10 @@ function toFiles(found: readonly Uint8Array[] | null, what: string | null | unde
     : { fileDescriptorResponse: { fileDescriptorProto: [...found] } };
 }
 
-/** There are no extensions in proto3. */
+/**
+ * Returns a NOT_FOUND reflection response. Requests for extensions always get it, because proto3
+ * has no extensions.
+ */
 function notFound(what: string | null | undefined): Response {
   const errorMessage = `there is no ${what ?? ""} here`;
   return { errorResponse: { errorCode: RPC_CODE.NOT_FOUND, errorMessage } };

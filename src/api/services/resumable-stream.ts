@@ -2,19 +2,24 @@ import { RPC_CODE, type RpcCode, RpcError } from "../../grpc/rpc-error.ts";
 import type { RpcContext, RpcMethod } from "../../grpc/rpc.ts";
 import { NO_LEADER_TEXT, toEtcdStatus } from "../status.ts";
 
-/** For faults of this member, not of the request: the code on which clients try another member. */
+/**
+ * Maps the codes of failures that are this member's fault, not the request's, to codes that make
+ * clients try another member.
+ */
 const OWN_FAULTS: ReadonlyMap<RpcCode, RpcCode> = new Map([
   [RPC_CODE.UNKNOWN, RPC_CODE.UNAVAILABLE],
   [RPC_CODE.RESOURCE_EXHAUSTED, RPC_CODE.UNAVAILABLE],
-  // It is written to the log, too.
+  // DATA_LOSS becomes INTERNAL rather than UNAVAILABLE, so that the server still logs the error.
   [RPC_CODE.DATA_LOSS, RPC_CODE.INTERNAL],
 ]);
 
 /**
- * For a stream that clients continue at another member: a watch, or one that keeps leases alive.
+ * Wraps a stream that clients can resume at another member, such as a watch or a lease keep-alive,
+ * so that its errors let them do so.
  *
- * They do so on UNAVAILABLE and INTERNAL. Any other code ends the watches of etcd's Go client and
- * of jetcd for good, and so does the text "no leader", which is for those that require one.
+ * Clients resume after UNAVAILABLE and INTERNAL. Any other code permanently ends the watches of
+ * etcd's Go client and of jetcd. So does the text "no leader", which is therefore sent only to
+ * clients that require a leader.
  */
 export function resumable(method: RpcMethod): RpcMethod {
   if (method.kind !== "stream") {

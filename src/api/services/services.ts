@@ -17,7 +17,7 @@ import { registration as volumes } from "./volumes-service.ts";
 import { registration as watch } from "./watch-service.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
 
-/** All services that the ports serve. Add the `registration` of each new `*-service.ts` here. */
+/** The services that the ports serve. Add the `registration` of each new `*-service.ts` here. */
 export const SERVICES: Readonly<Record<string, ServiceRegistration>> = {
   admin,
   archive,

@@ -10,7 +10,10 @@ export const registration: ServiceRegistration = {
   create: (environment) => createVolumesService({ control: environment.control }),
 };
 
-/** `raft.v1.Volumes`: tells members that start without an operator whose volume this is. */
+/**
+ * Creates `raft.v1.Volumes`, which tells members that start without an operator which store and
+ * cluster this node's volume belongs to.
+ */
 export function createVolumesService({
   control,
 }: {

@@ -33,12 +33,15 @@ export const registration: ServiceRegistration = {
     }),
 };
 
-/** How soon streams end after this member was withdrawn from service, or has lost its state. */
+/**
+ * How often open watch streams check whether this member was withdrawn from service or has lost its
+ * state.
+ */
 const LOOK_INTERVAL_MS = 1000;
 
 /**
- * Ends the streams when the node is withdrawn from service, or has lost its state: they would wait
- * for events that do not come, and another member has them.
+ * Tracks the open watch streams, and ends them when the node is withdrawn from service or has lost
+ * its state. Otherwise they would wait for events that only other members can deliver.
  */
 class OpenStreams {
   readonly #dependencies: Pick<WatchServiceDependencies, "access" | "clock">;

@@ -6,15 +6,19 @@ import { NumberMap } from "../../utils/number-map.ts";
 import { onAbort } from "../../utils/on-abort.ts";
 import { NOT_DONE_TRAILER } from "../status.ts";
 
-/** So many bytes of a request or an answer count as one more call. */
+/** For the rate limit, this many bytes of a request or response count as one additional call. */
 export const BYTES_A_CALL = 4096;
-/** However large an answer was, the user's next calls wait no longer for it. */
+/** The longest that a user's next calls are delayed to pay for a large response. */
 const DEBT_SECONDS_MAX = 2;
-/** Waiting requests are in the memory that all clients share. */
+/**
+ * The most request bytes that one user may have queued, because queued requests use the memory that
+ * all clients share.
+ */
 const WAITING_BYTES_MAX = 4 * 1024 * 1024;
 /**
- * The size of an answer is known only afterwards. Without a limit of calls that run at once, a
- * burst of lists would be ahead of everybody else's. It allows the rate if a call takes 50 ms.
+ * The number of calls that a user may run concurrently, as a fraction of its calls per second. A
+ * response's size is charged only afterwards, so without this limit a burst of range reads would
+ * get ahead of all other users. The value allows the full rate if each call takes 50 ms.
  */
 const RUNNING_SHARE = 0.05;
 const RUNNING_MIN = 8;
@@ -29,17 +33,17 @@ interface Waiter {
 }
 
 /**
- * The calls a second of one user at this member, with a burst of one second's calls. Those beyond
- * it wait in order, as no error makes etcd's clients slow down.
+ * Limits the calls per second of one user at this member, with a burst of one second's calls.
+ * Excess calls wait in a queue, because no error would make etcd's clients slow down.
  */
 export class CallLimit {
-  /** Calls, weighted by their bytes. */
+  /** The total number of the user's calls, including the additional calls charged for bytes. */
   calls = 0;
   delayedMs = 0;
   refusals = 0;
   readonly #dependencies: CallLimitDependencies;
   readonly #waiters = new NumberMap<Waiter>();
-  /** 0: no limit. */
+  /** The allowed calls per second, or 0 for no limit. */
   #rate = 0;
   #credit = 0;
   #creditAtMs = 0;
@@ -63,10 +67,13 @@ export class CallLimit {
   }
 
   /**
-   * Null if the call may begin at once. Once it has begun, `leave` must be called. It may wait for
-   * half of its time: a write that began just before its deadline would have an unknown outcome.
+   * Admits a call. Returns null if the call may begin at once, and otherwise a promise that
+   * resolves when it may. `leave` must be called when an admitted call ends. A call waits for at
+   * most half of its remaining time, because a write that began just before its deadline would have
+   * an unknown outcome.
    *
-   * @throws RpcError RESOURCE_EXHAUSTED; the promise rejects with it, too.
+   * @throws RpcError RESOURCE_EXHAUSTED if the queue is full. The promise rejects with the same
+   * error if the wait is too long.
    */
   enter(bytes: number, { deadlineMs }: { readonly deadlineMs: number }): Promise<void> | null {
     if (this.#waiters.size === 0 && this.#isFree()) {
@@ -87,10 +94,10 @@ export class CallLimit {
   }
 
   /**
-   * For a request on a stream. It is never refused, since clients would give up their watches and
-   * leases. The stream is not read meanwhile.
+   * Waits until the rate limit allows one request on a stream, which is not read meanwhile. Such a
+   * request is never refused, because clients would give up their watches and leases.
    *
-   * @throws the reason of the signal's abort.
+   * @throws the signal's abort reason.
    */
   async pass(bytes: number, call: { readonly signal: AbortSignal }): Promise<void> {
     if (this.#waiters.size === 0 && this.#isFree()) {
@@ -103,7 +110,7 @@ export class CallLimit {
     this.leave();
   }
 
-  /** Counts the bytes of an answer. */
+  /** Charges the bytes of a response against the user's rate limit. */
   charge(bytes: number): void {
     this.#spend(bytes / BYTES_A_CALL);
   }

@@ -56,17 +56,20 @@ export class TenantKeySpace {
     this.#end = fromByteString(prefixBounds(tenant.prefix).end);
   }
 
-  /** In both directions. */
+  /** Maps a tenant's lease id to the stored id, or back. The mapping is its own inverse. */
   lease(id: LeaseId): LeaseId {
     return tenantLeaseId(this.tenant, id);
   }
 
-  /** Of a lock or an election, which may be empty. */
+  /** Adds the tenant's prefix to the name of a lock or an election, even if the name is empty. */
   storedName(name: Uint8Array): Uint8Array {
     return Buffer.concat([this.#prefix, name]);
   }
 
-  /** An empty key stays empty, to be refused as such. */
+  /**
+   * Adds the tenant's prefix to a key. An empty key stays empty, so that validation still refuses
+   * it.
+   */
   storedKey(key: Uint8Array): Uint8Array {
     return key.length === 0 ? key : this.storedName(key);
   }
@@ -76,7 +79,11 @@ export class TenantKeySpace {
     return { key: this.storedKey(key), rangeEnd: isOpen ? this.#end : this.storedKey(rangeEnd) };
   }
 
-  /** @throws RpcError OUT_OF_RANGE for a revision before the tenant's first. */
+  /**
+   * Translates a range request to the stored keys.
+   *
+   * @throws RpcError OUT_OF_RANGE for a revision from before the tenant was created.
+   */
   storedRange(request: KvRangeRequest): KvRangeRequest {
     if (request.revision > 0 && request.revision < this.tenant.since) {
       throw rejectionError("OUT_OF_RANGE", COMPACTED_REVISION);
@@ -92,7 +99,11 @@ export class TenantKeySpace {
     return { ...deletion, ...this.storedKeys(deletion) };
   }
 
-  /** @throws like `storedRange`. */
+  /**
+   * Translates all keys and lease ids of a transaction to their stored form.
+   *
+   * @throws RpcError OUT_OF_RANGE if it reads at a revision from before the tenant was created.
+   */
   storedTxn(txn: KvTxnCommand): KvTxnCommand {
     return {
       ...txn,
@@ -118,7 +129,10 @@ export class TenantKeySpace {
     return { key, value, createRevision, modRevision, version, ...lease };
   }
 
-  /** The same for the record of a message, whose fields may be missing. */
+  /**
+   * Translates the stored key and lease id in a protobuf message, where either field may be
+   * missing.
+   */
   shownMessage<Message extends { key?: Uint8Array | null; lease?: LeaseId | null }>(
     kv: Message,
   ): Message {

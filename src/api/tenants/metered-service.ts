@@ -7,7 +7,10 @@ interface MeteredCall {
   readonly meter: UserMeter;
 }
 
-/** The same service within the limits of its users. Its calls must know their callers. */
+/**
+ * Wraps a service so that it enforces each user's limits on calls and streams. `context.caller`
+ * must already be set when the wrapper runs.
+ */
 export function meterService(service: RpcService, meters: Pick<UserMeters, "of">): RpcService {
   const metered = (method: RpcMethod): RpcMethod =>
     method.kind === "unary"
@@ -65,13 +68,17 @@ async function* pace(
   meters: Pick<UserMeters, "of">,
 ): AsyncIterable<Uint8Array> {
   for await (const request of requests) {
-    // Asked again, since the limits may have changed while the stream was open.
+    // The meter is looked up for each request, because the limits may change while the stream is
+    // open.
     await (meters.of(context.caller) ?? meter).calls.pass(request.byteLength, context);
     yield request;
   }
 }
 
-/** Answers never wait: they would hold memory that all clients share. */
+/**
+ * Counts a stream and charges its responses to the user. Responses are never delayed, because they
+ * would hold memory that all clients share.
+ */
 async function* charge(
   call: () => AsyncIterable<Uint8Array>,
   meter: UserMeter,

@@ -17,9 +17,12 @@ export interface RestoreFacts {
   readonly limitBytes: number;
   /** The size of the largest encoded command that this caller can propose. */
   readonly commandBytesMax: number;
-  /** The watches that the tenant has open at this member. */
+  /** The number of watches that the tenant has open at this member. */
   readonly watches: number;
-  /** What the volume can take before it is nearly full. Null if unlimited, or told to a tenant. */
+  /**
+   * How many bytes the volume can take before it is nearly full. It is null if there is no limit,
+   * or if the caller is the tenant's own user.
+   */
   readonly spareBytes: number | null;
   /** Whether the caller is the tenant's own user, rather than root. */
   readonly isOwnLogin: boolean;
@@ -32,7 +35,10 @@ export interface RestoreFactsSources {
   readonly spareBytes: number | null;
 }
 
-/** Returns null unless the caller acts as a tenant. */
+/**
+ * Returns what a restore of a tenant's keys needs to know, or null if the caller does not act as a
+ * tenant.
+ */
 export function restoreFactsFor(
   caller: Caller | null,
   { machine, meters, requestBytesMax, spareBytes }: RestoreFactsSources,

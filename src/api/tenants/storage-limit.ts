@@ -10,8 +10,9 @@ import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts"
 import type { Caller } from "../../model/caller.ts";
 
 /**
- * Beyond the limit, this share of it is left for updates that barely grow. Kubernetes needs them to
- * keep its leaders, and to delete anything with a finalizer.
+ * The fraction by which a tenant may exceed its storage limit with updates that barely grow a
+ * value. Kubernetes needs such updates to renew its leader leases, and to delete objects that have
+ * a finalizer.
  */
 const RESERVE_SHARE = 0.1;
 const GROWTH_BYTES_MAX = 1024;
@@ -29,8 +30,8 @@ export class StorageLimitError extends RpcError {
 export type MeasuredMachine = Pick<KvStateMachine, "auth" | "storedBytes" | "range">;
 
 /**
- * Only the member that proposes a command checks it, so writes in flight can exceed the limit.
- * Deletions always pass.
+ * Checks that a command's puts fit the tenant's storage limit. Deletions always pass. Only the
+ * member that proposes a command checks it, so writes in flight can exceed the limit.
  *
  * @throws StorageLimitError
  */

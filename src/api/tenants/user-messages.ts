@@ -14,7 +14,7 @@ import { checkAdvisedCommand } from "../limits/advised-command.ts";
 
 const { ManagedUser, UserAccess, UserRange } = raft.v1;
 
-/** The longest common name of a certificate. */
+/** The longest allowed user name, which must fit the common name of a certificate. */
 const NAME_LENGTH_MAX = 64;
 const PREFIX_LENGTH_MAX = 512;
 

@@ -7,10 +7,13 @@ import type { Clock } from "../../utils/clock.ts";
 import { DeadlineTimers } from "../../utils/deadline.ts";
 import { CallLimit, type CallLimitDependencies } from "./call-limit.ts";
 
-/** Beyond one for each watch, for its leases and locks, and for watches that are to be refused. */
+/**
+ * How many more streams than watches a user may have open. The extra streams are for leases and
+ * locks, and for watches that will be refused.
+ */
 const OTHER_STREAMS_MAX = 500;
 
-/** What one user takes of this member. */
+/** Tracks one user's calls, watches and streams at this member, together with the user's limits. */
 export class UserMeter {
   readonly calls: CallLimit;
   watches = 0;
@@ -31,7 +34,10 @@ export class UserMeter {
     this.calls.setRate(limits.callsPerSecond);
   }
 
-  /** Why the user may not open another watch, which is counted; null if it may. */
+  /**
+   * Returns why the user may not open another watch, or null if it may. A refusal is counted in
+   * `refusals`.
+   */
   whyNotWatch(): string | null {
     const max = this.#limits.watches;
     if (max === 0 || this.watches < max) {
@@ -42,7 +48,8 @@ export class UserMeter {
   }
 
   /**
-   * Counts a stream until the result is disposed of. It takes memory even without a watch.
+   * Counts an open stream until the result is disposed of. Streams are limited because each takes
+   * memory, even without a watch.
    *
    * @throws RpcError RESOURCE_EXHAUSTED
    */
@@ -63,7 +70,7 @@ export class UserMeter {
 }
 
 export interface UserMetersDependencies {
-  /** Null while this node runs no key-value machine. */
+  /** Returns the key-value state machine, or null while this node does not run one. */
   readonly machine: () => Pick<KvStateMachine, "auth" | "storedBytes"> | null;
   readonly clock: Clock;
 }
@@ -71,15 +78,17 @@ export interface UserMetersDependencies {
 export interface UserReading {
   readonly name: string;
   readonly meter: UserMeter;
-  /** Null unless the user is a tenant whose bytes are counted. */
+  /**
+   * The bytes that the user stores, or null unless the user is a tenant whose bytes are counted.
+   */
   readonly storedBytes: number | null;
 }
 
-/** The meters of all users that have called this member, or that are reported. */
+/** Holds the meter of each user that has called this member or appears in its metrics. */
 export class UserMeters {
   readonly #dependencies: UserMetersDependencies & CallLimitDependencies;
   readonly #meters = new Map<string, UserMeter>();
-  /** The state whose limits the meters have. */
+  /** The auth state from which the meters' limits were last updated. */
   #state: AuthState | null = null;
 
   constructor(dependencies: UserMetersDependencies) {
@@ -87,7 +96,7 @@ export class UserMeters {
     this.#dependencies = { ...dependencies, timers };
   }
 
-  /** Null unless the caller is a user. */
+  /** Returns the caller's meter, or null if the caller is not an existing user. */
   of(caller: Caller | null): UserMeter | null {
     if (caller?.kind !== "user") {
       return null;
@@ -96,7 +105,7 @@ export class UserMeters {
     return state?.users.has(caller.name) === true ? this.#meterOf(caller.name, state) : null;
   }
 
-  /** Managed users, and others that have a limit. */
+  /** Returns the current usage of all managed users, and of other users that have a limit. */
   read(): readonly UserReading[] {
     const state = this.#follow();
     const machine = this.#dependencies.machine();

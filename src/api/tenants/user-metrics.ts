@@ -1,7 +1,9 @@
 import { Counter, Gauge, type Registry } from "prom-client";
 import { UserMeters, type UserMetersDependencies, type UserReading } from "./user-meters.ts";
 
-/** The meters of a process. Its metrics show what each user takes, beside the user's limits. */
+/**
+ * Creates the user meters of a process, and registers metrics with each user's usage and limits.
+ */
 export function reportedMeters(
   dependencies: UserMetersDependencies & { readonly registry: Registry },
 ): UserMeters {

@@ -2,23 +2,27 @@ import type { Clock } from "../../utils/clock.ts";
 import { NumberMap } from "../../utils/number-map.ts";
 
 /**
- * Messages that may be built before other work of the process gets its turn. Those for one
- * connection in one turn share a write, which takes longer than building most messages.
+ * The most watch messages that are built before yielding to the event loop. Messages built in one
+ * such batch for the same connection share a socket write, which costs more than building most
+ * messages.
  */
 const TURN_MESSAGES = 512;
 const TURN_MS = 5;
 /** A message gets no further revision once it has this many bytes. */
 const MESSAGE_BYTES = 64 * 1024;
 /**
- * The share of the free memory that one message may take. The less is left, the smaller they get,
- * so clients that receive nothing cannot fill it and block the others.
+ * The fraction of the free memory that one watch message may take. Messages shrink as memory runs
+ * out, so clients that stop reading cannot fill it and block the others.
  */
 const MESSAGE_SHARE = 1 / 16;
 /** How long a client may take to receive a message while others wait for its memory. */
 const TAKE_TIMEOUT_MS = 30_000;
 
 export interface DeliveryGateOptions {
-  /** Beyond it no further message is built. One message may go beyond it. */
+  /**
+   * The memory limit for undelivered messages. At the limit no further message is built, but the
+   * last message may exceed it.
+   */
   readonly bytesMax: number;
 }
 
@@ -34,21 +38,23 @@ interface Held {
 }
 
 /**
- * Lets streams build their messages one after another, in order of arrival. It limits how long they
- * keep the event loop from other work, and the memory of messages that clients have not received
- * yet. Only events of a single revision that take more than their share can use it up; then clients
- * that receive nothing are disconnected.
+ * Lets watch streams build their messages one at a time, in order of arrival. It limits how long
+ * they occupy the event loop, and how much memory undelivered messages take. That memory runs out
+ * only if the events of a single revision exceed a message's share. In that case, clients that have
+ * stopped reading are disconnected.
  */
 export class DeliveryGate {
   readonly #options: DeliveryGateOptions;
   readonly #dependencies: DeliveryGateDependencies;
   readonly #waiters: (() => void)[] = [];
-  /** In order of age. */
+  /** The messages that clients have not received yet, oldest first. */
   readonly #held = new NumberMap<Held>();
   #heldBytes = 0;
   #isEntered = false;
   #turnsLeft = TURN_MESSAGES;
-  /** Null until the first message of a turn. */
+  /**
+   * When the current batch of messages must yield to the event loop, or null if no batch has begun.
+   */
   #turnEndMs: number | null = null;
   #isDisconnecting = false;
 
@@ -57,23 +63,24 @@ export class DeliveryGate {
     this.#dependencies = dependencies;
   }
 
-  /** What the next message may take before its last revision. */
+  /** The size at which the next message stops taking further revisions. */
   get messageBytes(): number {
     const free = this.#options.bytesMax - this.#heldBytes;
     return Math.min(MESSAGE_BYTES, Math.max(0, free) * MESSAGE_SHARE);
   }
 
   /**
-   * True if parts of a message may wait for the others. They never take all of the memory, because
-   * their stream has to enter again.
+   * Returns true if an incomplete message of this size may stay in memory until its remaining parts
+   * are read. Such parts never take all of the memory, because their stream must pass the gate
+   * again to finish the message.
    */
   mayWait(bytes: number): boolean {
     return (this.#heldBytes + bytes) * 2 < this.#options.bytesMax;
   }
 
   /**
-   * Null if the caller may build a message at once, else a promise of its turn. The caller must
-   * then call `leave`, without awaiting anything.
+   * Returns null if the caller may build a message at once, and otherwise a promise that resolves
+   * when it may. The caller must then build the message and call `leave` without awaiting anything.
    */
   enter(): Promise<void> | null {
     if (this.#waiters.length === 0 && this.#isOpen) {
@@ -88,8 +95,8 @@ export class DeliveryGate {
   }
 
   /**
-   * Ends the turn with a message of so many bytes. The result must be disposed of when its client
-   * has received it.
+   * Lets the next stream in, and counts the built message against the memory limit. Dispose of the
+   * result when the client has received the message.
    */
   leave(message: { readonly bytes: number; readonly disconnect: () => void }): Disposable {
     const now = this.#dependencies.clock.now();
@@ -116,7 +123,7 @@ export class DeliveryGate {
     return !this.#isEntered && this.#turnsLeft > 0 && this.#heldBytes < this.#options.bytesMax;
   }
 
-  /** True if clients that receive nothing keep others waiting. */
+  /** True if streams are waiting because undelivered messages have used up the memory. */
   get #isBlocked(): boolean {
     return this.#waiters.length > 0 && this.#heldBytes >= this.#options.bytesMax;
   }

@@ -2,7 +2,9 @@ import { isAfter } from "../../state-machine/kv/rows/change-rows.ts";
 import type { KeyRange } from "./range-tree.ts";
 import type { WatchEvent } from "./watch-event.ts";
 
-/** The position of an event among all. */
+/**
+ * The position of an event in the history: its revision, and its index (`sub`) in that revision.
+ */
 export interface EventPosition {
   readonly revision: number;
   readonly sub: number;
@@ -11,35 +13,35 @@ export interface EventPosition {
 /** The events that a watch wants to read next. */
 export interface EventQuery {
   readonly from: EventPosition;
-  /** True if the watch has had events of that revision. */
+  /** True if the watch has already received some events of the revision `from.revision`. */
   readonly isFragment: boolean;
   /** The last revision to read. */
   readonly through: number;
-  /** Of the keys that may be wanted. */
+  /** The key range that contains all wanted events. */
   readonly range: KeyRange;
   readonly isWanted: (event: WatchEvent) => boolean;
   readonly withPrevious: boolean;
-  /** A batch of this size gets no further revision. */
+  /** Once a batch has this size, it takes no further revision. */
   readonly bytesMax: number;
-  /** A batch that would become larger ends, even within a revision. */
+  /** The hard limit of a batch's size. At this limit the batch ends even within a revision. */
   readonly fragmentBytesMax: number;
   /**
-   * True for a client that knows no fragments. After a reconnect it continues after the revision of
-   * its last event. So a batch that ends within a revision must end with an event that can be
-   * backdated.
+   * True for a client that does not support fragments. After a reconnect, such a client resumes
+   * after the revision of its last event. So a batch that ends within a revision must end with an
+   * event that can be backdated, which means reported under the previous revision.
    */
   readonly isBackdated: boolean;
 }
 
 export interface EventBatch {
   readonly kind: "events";
-  /** Encoded; see `WatchEvent.encoded`. */
+  /** The encoded events, as `WatchEvent.encoded` returns them. */
   readonly events: readonly Uint8Array[];
-  /** Everything before it was read. */
+  /** The position at which the next read continues. All earlier events have been read. */
   readonly next: EventPosition;
   /**
-   * True if `next` is in a revision of which the watch has had events. There may be no further ones
-   * that it wants.
+   * True if the batch ends within a revision of which the watch has received events. The rest of
+   * that revision may turn out to have no events for the watch.
    */
   readonly isFragment: boolean;
 }
@@ -50,10 +52,10 @@ export class EventBatchBuilder {
   readonly #page: readonly WatchEvent[];
   readonly #events: Uint8Array[] = [];
   #bytes = 0;
-  /** The last revision of which the watch has had an event; 0 if there is none. */
+  /** The revision of the last event that the watch has received, or 0 if there is none. */
   #lastRevision: number;
 
-  /** `page`: the events among which the query looks. */
+  /** `page` holds the events from which the query selects. */
   constructor(query: EventQuery, page: readonly WatchEvent[]) {
     this.#query = query;
     this.#page = page;
@@ -78,7 +80,7 @@ export class EventBatchBuilder {
     this.#lastRevision = event.revision;
   }
 
-  /** The batch, once everything before `next` was read. */
+  /** Returns the finished batch. All events before `next` must have been read. */
   finish(next: EventPosition): EventBatch {
     const isFragment = next.revision === this.#lastRevision;
     const batch = { kind: "events", events: this.#events, next, isFragment } as const;
@@ -86,8 +88,9 @@ export class EventBatchBuilder {
   }
 
   /**
-   * Leaves the events after the last one that can be backdated to the next batch. Few batches need
-   * this, so it looks for their events again instead of noting them all.
+   * Shortens a batch so that it ends with the last event that can be backdated, and leaves the
+   * later events to the next batch. Few batches need this, so their events are searched again here
+   * instead of being recorded for every batch.
    */
   #endBackdated(batch: EventBatch): EventBatch {
     const query = this.#query;
@@ -106,7 +109,7 @@ export class EventBatchBuilder {
   }
 }
 
-/** A copy, which does not keep the event in memory. */
+/** Copies an event's position, so that holding the position does not keep the event in memory. */
 export function positionOf({ revision, sub }: EventPosition): EventPosition {
   return { revision, sub };
 }

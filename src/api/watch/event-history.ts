@@ -19,19 +19,22 @@ import { type EventForms, WatchEvent, withoutPrevious } from "./watch-event.ts";
 import { isAfter } from "../../state-machine/kv/rows/change-rows.ts";
 
 const PAGE_BYTES_MAX = 1024 * 1024;
-/** Pages without a wanted key that one read passes, so that none takes long. */
+/** The most pages without a wanted key that one read skips, so that no read takes long. */
 const SKIPPED_MAX = 32;
 
-/** All events from `from` to before `next`. */
+/** A page of the event history, with all events from `from` up to but excluding `next`. */
 interface EventPage {
   readonly from: EventPosition;
   next: EventPosition;
   readonly events: WatchEvent[];
   bytes: number;
-  /** Higher than that of pages that were used before. */
+  /** A counter value for LRU eviction. More recently used pages have higher values. */
   usedAt: number;
   isDropped: boolean;
-  /** In order. Null until they are needed, which is never before the page is complete. */
+  /**
+   * The sorted keys of the page's events. They are computed on first use, which happens only after
+   * the page is complete.
+   */
   keys: readonly string[] | null;
 }
 
@@ -42,10 +45,10 @@ export interface Arrival {
   readonly page: EventPage;
 }
 
-/** With the forms that watches want. */
+/** A new event, with the encodings (with or without the previous value) that its watches need. */
 export type WantedArrival = Arrival & { readonly forms: EventForms };
 
-/** A compaction has removed what would come next. */
+/** The result of a read whose next events have been removed by a compaction. */
 export interface CompactedEvents {
   readonly kind: "compacted";
   /** The first revision whose events can still be read. */
@@ -57,13 +60,13 @@ export interface EventHistoryDependencies {
 }
 
 /**
- * The events of watches. The newest ones are kept in memory, and so are those that were read from
- * the store, as long as memory allows. Those that were not used for longest are dropped first.
+ * The history of events that all watches share. It caches the newest events, and those read back
+ * from the store, within a memory limit. The least recently used pages are evicted first.
  */
 export class EventHistory {
   readonly #bytesMax: number;
   readonly #machine: EventHistoryDependencies["machine"];
-  /** In order, without overlaps. */
+  /** The cached pages, sorted by position and without overlaps. */
   readonly #pages: EventPage[] = [];
   #revision: number;
   #bytes = 0;
@@ -89,8 +92,8 @@ export class EventHistory {
   }
 
   /**
-   * Takes the changes up to a new revision and returns their events. There are none if the changes
-   * were not collected, so that they must be read from the store.
+   * Appends the changes up to a new revision and returns their events. If `changes` is null because
+   * they were not collected, no events are returned, and they must later be read from the store.
    */
   advance(news: {
     readonly revision: number;
@@ -117,7 +120,10 @@ export class EventHistory {
     return arrivals;
   }
 
-  /** Encodes the events that somebody watches. Of others, only the change itself is kept. */
+  /**
+   * Encodes the new events that some watch wants. For other events, only the key, kind and position
+   * are kept.
+   */
   encode(wanted: readonly WantedArrival[]): void {
     const referring = wanted.flatMap(({ change, forms }) =>
       forms.withPrevious && change.previous !== null && isReference(change.previous)
@@ -182,12 +188,12 @@ export class EventHistory {
         assert(encoded !== null, "an event was loaded but is not encoded");
       }
       if (encoded.length === 0) {
-        // It never became visible. A batch that ended before it could announce a part that never
-        // comes.
+        // Skip an event that never became visible. This comes before the size check, because a
+        // batch that ended here could announce a further fragment that never comes.
         continue;
       }
       if (query.withPrevious && event.revision <= this.#machine.compaction().revision) {
-        // As in etcd, nothing of before the compaction is shown, even if it is still in memory.
+        // As in etcd, previous values from before the compaction are omitted, even if still cached.
         encoded = withoutPrevious(encoded);
       }
       if (!batch.fits(encoded)) {
@@ -200,8 +206,9 @@ export class EventHistory {
   }
 
   /**
-   * Where to begin to read. Thousands of watches may have to catch up at once, which want few keys
-   * of very many revisions.
+   * Returns the position at which a read should begin, skipping cached pages that have no key in
+   * the watched range. This matters when thousands of watches catch up at once, each wanting a few
+   * keys out of very many revisions.
    */
   #skip({ from, through, range }: EventQuery): EventPosition {
     let at = firstIndex(this.#pages, ({ next }) => isAfter(next, from));
@@ -279,7 +286,7 @@ export class EventHistory {
     return inserted;
   }
 
-  /** Counts the memory that a change of the event takes. */
+  /** Runs `change`, and adds the resulting growth of the event to the memory count of its page. */
   #measure(page: EventPage, event: WatchEvent, change: () => void): void {
     const before = event.bytes;
     change();
@@ -293,7 +300,9 @@ export class EventHistory {
     }
   }
 
-  /** Drops the pages that were not used for longest, but not `kept`. */
+  /**
+   * Evicts the least recently used pages, except `kept`, until the history fits its memory limit.
+   */
   #trim(kept: EventPage | undefined): void {
     while (this.#bytes > this.#bytesMax) {
       let oldest: EventPage | null = null;
@@ -312,7 +321,9 @@ export class EventHistory {
   }
 }
 
-/** Where a read ends that has passed all events of the page up to `through`. */
+/**
+ * Returns the position after the page's last event, or after revision `through` if that is earlier.
+ */
 function endOf({ next }: EventPage, { through }: EventQuery): EventPosition {
   return next.revision > through ? { revision: through + 1, sub: 0 } : next;
 }
@@ -323,7 +334,7 @@ function isFull({ events, bytes }: EventPage): boolean {
 
 function hasKeyOf(page: EventPage, { start, end }: KeyRange): boolean {
   const sample = page.events[0]?.key;
-  // For most wide ranges this is enough, and no keys need to be sorted.
+  // For most wide ranges the page's first key already matches, which avoids sorting the keys.
   if (sample !== undefined && sample >= start && sample < end) {
     return true;
   }

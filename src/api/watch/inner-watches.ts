@@ -5,7 +5,7 @@ import { WakeUp } from "../../utils/wake-up.ts";
 import type { KeyRange } from "./range-tree.ts";
 import type { Watch, WatchHub } from "./watch-hub.ts";
 
-/** How soon a caller learns that the node has been withdrawn from service. */
+/** How often a waiting call wakes up to check whether the node has been withdrawn from service. */
 const CHECK_INTERVAL_MS = 10_000;
 
 export interface InnerWatchesDependencies {
@@ -15,16 +15,19 @@ export interface InnerWatchesDependencies {
   readonly check: () => void;
 }
 
-/** Where to begin, and until when. */
+/** The revision after which an internal watch begins, and the signal that ends the watch. */
 export interface Since {
-  /** Changes after it are reported. */
+  /** Only changes after this revision are reported. */
   readonly revision: number;
   readonly signal: AbortSignal;
-  /** Default true. */
+  /** Whether deletions are reported. The default is true. */
   readonly withDeletions?: boolean;
 }
 
-/** Watches of this process itself, for a call that waits for changes of some keys. */
+/**
+ * Watches that the server creates for itself, so that a call such as Lock can wait for keys to
+ * change.
+ */
 export class InnerWatches implements Disposable {
   readonly all: readonly Watch[];
   readonly #signal: AbortSignal;
@@ -73,7 +76,10 @@ export class InnerWatches implements Disposable {
     this.#dependencies.check();
   }
 
-  /** Resolves when there may be news. */
+  /**
+   * Resolves when a watched key may have changed, or when the caller should call `throwIfOver`
+   * again.
+   */
   async wait(): Promise<void> {
     await this.#woken.wait();
   }

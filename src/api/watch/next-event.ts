@@ -6,15 +6,15 @@ import { isPending } from "./watch-hub.ts";
 
 export interface KeyEvent {
   readonly kind: "put" | "delete";
-  /** Of a deletion, the key and the revision. */
+  /** The event's record. For a deletion, only the key and the revision are set. */
   readonly kv: mvccpb.KeyValue;
 }
 
 /**
- * The first event in a range after `revision`, as soon as there is one. Null if a compaction has
- * removed it.
+ * Waits for the first event in a range after `since.revision` and returns it. Returns null if a
+ * compaction has removed that part of the history.
  *
- * @throws like `untilChanged`.
+ * @throws the same errors as `untilChanged`.
  */
 export async function nextEvent(
   range: KeyRange,
@@ -41,7 +41,7 @@ export async function nextEvent(
   }
 }
 
-/** `encoded`: a response with nothing but an event. */
+/** Decodes an event from a WatchResponse that holds only that event. */
 function decodeEvent(encoded: Uint8Array): KeyEvent {
   const [event] = etcdserverpb.WatchResponse.decode(encoded).events;
   return {

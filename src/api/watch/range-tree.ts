@@ -4,12 +4,15 @@ export interface KeyRange {
   readonly end: string;
 }
 
-/** Sorts above every byte string. */
+/** A range end that sorts after every possible key, for ranges without an upper bound. */
 export const AFTER_ALL_KEYS = "\u0100";
 
 interface TreeNode<Item> extends KeyRange {
   readonly items: Set<Item>;
-  /** Random; no node has a higher one than its parent, which keeps the tree balanced. */
+  /**
+   * A random priority. No node has a higher priority than its parent, which keeps the tree
+   * balanced.
+   */
   readonly priority: number;
   left: TreeNode<Item> | null;
   right: TreeNode<Item> | null;
@@ -119,7 +122,7 @@ function removed<Item>(
   return measure(node);
 }
 
-/** One tree of two, where all ranges of `left` come before those of `right`. */
+/** Merges two trees into one. All ranges of `left` must come before those of `right`. */
 function joined<Item>(
   left: TreeNode<Item> | null,
   right: TreeNode<Item> | null,

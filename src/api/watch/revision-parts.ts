@@ -3,18 +3,21 @@ import { backdate } from "./watch-event.ts";
 import type { DeliveryGate } from "./delivery-gate.ts";
 import { MESSAGE_BYTES_MAX } from "./watch-hub.ts";
 
-/** From this share of the largest message on, it is sent, although its revision continues. */
+/**
+ * Once a message reaches this fraction of the maximum size, it is sent even though its revision has
+ * more events.
+ */
 const FULL_SHARE = 0.75;
 const NONE: readonly Uint8Array[] = [];
 
 /**
- * Puts a revision together for a client that did not ask for fragments. Such a client takes every
- * message for a whole revision, but a large deletion has more events than one read returns, and may
- * have more than one message can hold.
+ * Collects the events of one revision for a client that did not ask for fragments. Such a client
+ * treats every message as a whole revision. But a large deletion has more events than one read
+ * returns, and may have more than one message can hold.
  */
 export class RevisionParts {
   readonly #gate: Pick<DeliveryGate, "mayWait">;
-  /** They wait for the rest of their revision. */
+  /** The encoded events that are held back until the rest of their revision has been read. */
   #events: readonly Uint8Array[] = NONE;
   #bytes = 0;
 
@@ -22,12 +25,15 @@ export class RevisionParts {
     this.#gate = dependencies.gate;
   }
 
-  /** Of the events that wait. */
+  /** The total size of the events that are being held back. */
   get bytes(): number {
     return this.#bytes;
   }
 
-  /** Adds the next events. Returns those to send now: none while they wait for more. */
+  /**
+   * Adds a batch of events and returns the events to send now. The result is empty while events are
+   * held back for the rest of their revision.
+   */
   add({ events, isFragment }: EventBatch): readonly Uint8Array[] {
     const all = this.#events.length === 0 ? events : [...this.#events, ...events];
     const last = all.at(-1);
@@ -42,8 +48,8 @@ export class RevisionParts {
       return NONE;
     }
     this.clear();
-    // After a reconnect, the client continues after the revision of its last event, and would miss
-    // the rest of this one.
+    // The last event is reported under the previous revision. A client that reconnects resumes
+    // after the revision of its last event, and would otherwise miss the rest of this revision.
     return [...all.slice(0, -1), backdate(last)];
   }
 

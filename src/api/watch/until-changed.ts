@@ -2,16 +2,19 @@ import { InnerWatches, type InnerWatchesDependencies, type Since } from "./inner
 import type { KeyRange } from "./range-tree.ts";
 import { isPending, type Watch, type WatchHub } from "./watch-hub.ts";
 
-/** How many reads search the past for a change. A caller that is further behind looks again. */
+/**
+ * The most history reads spent searching for a past change. After that, a change is assumed, and
+ * the caller reads the current state again.
+ */
 const READS_MAX = 16;
 
 /**
- * Resolves when a key in one of the ranges has changed after `revision`, or may have because that
- * is long past. Other changes wake nobody, since many callers may wait, and each would read its
- * whole queue again.
+ * Resolves when a key in one of the ranges has changed after `since.revision`, or when that
+ * revision is too old to tell. Changes to other keys do not wake the caller, because many callers
+ * may be waiting for a lock, and each would read its whole queue again.
  *
- * @throws the reason of the signal's abort; what `check` throws; RaftError PROPOSAL_DROPPED
- * (queueFull) if watches take too much memory already.
+ * @throws the signal's abort reason; what `check` throws; RaftError PROPOSAL_DROPPED (queueFull) if
+ * watches take too much memory already.
  */
 export async function untilChanged(
   ranges: readonly KeyRange[],
@@ -29,8 +32,9 @@ export async function untilChanged(
 }
 
 /**
- * Reads on until a change of the watched keys. Returns false if there is none so far: a watch that
- * begins in the past is woken for every revision since, whatever has changed.
+ * Reads the watch's pending history, and returns true if a watched key has changed or may have.
+ * Being woken does not prove a change, because a watch that starts in the past is woken for all
+ * revisions since its start.
  */
 function readToChange(watch: Watch, hub: Pick<WatchHub, "read">): boolean {
   for (let reads = 0; isPending(watch); reads += 1) {

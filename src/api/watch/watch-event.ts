@@ -10,23 +10,26 @@ const { PUT, DELETE } = mvccpb.Event.EventType;
 const EVENT_OVERHEAD_BYTES = 300;
 const NOTHING = new Uint8Array(0);
 
-/** The forms of an event that are wanted. */
+/** Which encodings of an event its watches need: without the previous record, with it, or both. */
 export interface EventForms {
-  /** Without the previous record. */
+  /** True if the encoding without the previous record is needed. */
   readonly plain: boolean;
   readonly withPrevious: boolean;
 }
 
 /**
- * A change with its encoded forms, which all watches share that want the same. The records
- * themselves are not kept.
+ * A change to a key, with its cached encodings, which all watches share. The decoded records are
+ * not kept.
  */
 export class WatchEvent implements KeyChange {
   readonly revision: number;
   readonly sub: number;
   readonly kind: "put" | "delete";
   readonly key: string;
-  /** Of the record that a deletion has removed; 0 until it is encoded. */
+  /**
+   * For a deletion, the modification revision of the deleted record. It is 0 until the event is
+   * encoded.
+   */
   #removedRevision = 0;
   #plain: Uint8Array | null = null;
   #withPrevious: Uint8Array | null = null;
@@ -38,30 +41,32 @@ export class WatchEvent implements KeyChange {
     this.key = key;
   }
 
-  /** Approximate memory. */
+  /** The approximate memory that this event takes, including its encodings. */
   get bytes(): number {
     const shared = this.#plain === this.#withPrevious ? 0 : (this.#withPrevious?.length ?? 0);
     return EVENT_OVERHEAD_BYTES + this.key.length + (this.#plain?.length ?? 0) + shared;
   }
 
   /**
-   * True if its client loses nothing by taking it for one of the revision before, see `backdate`:
-   * it is a deletion, and the key did not change in that revision.
+   * True if this event can safely be reported under the previous revision (see `backdate`). That
+   * holds for the deletion of a key that did not change in the previous revision.
    */
   get canBeBackdated(): boolean {
     return this.kind === "delete" && this.#removedRevision < this.revision - 1;
   }
 
   /**
-   * A WatchResponse with only this event; empty if the event never became visible. Concatenated
-   * protobuf messages are one message, so responses are put together from these bytes. Null if it
-   * must be encoded first.
+   * Returns a WatchResponse with only this event, or null if `encode` must be called first. The
+   * bytes are empty if the event never became visible. Responses are built by concatenating these
+   * bytes, which protobuf decodes as one message.
    */
   encoded({ withPrevious }: { readonly withPrevious: boolean }): Uint8Array | null {
     return withPrevious ? this.#withPrevious : this.#plain;
   }
 
-  /** `records`: null if the event never became visible. */
+  /**
+   * Encodes and caches the requested forms. `records` is null if the event never became visible.
+   */
   encode(records: ChangeRecords | null, { plain, withPrevious }: EventForms): void {
     if (this.kind === "delete" && records !== null && records.previous !== null) {
       this.#removedRevision = decodeHead(records.previous).modRevision;
@@ -83,7 +88,7 @@ export class WatchEvent implements KeyChange {
   }
 }
 
-/** The same encoded event, as one of the revision before. */
+/** Returns a copy of an encoded event whose revision is lower by one. */
 export function backdate(encoded: Uint8Array): Uint8Array {
   const { events } = etcdserverpb.WatchResponse.decode(encoded);
   const earlier = events.map(({ kv, ...event }) => ({
@@ -93,7 +98,7 @@ export function backdate(encoded: Uint8Array): Uint8Array {
   return etcdserverpb.WatchResponse.encode({ events: earlier }).finish();
 }
 
-/** The same encoded event without its previous record. */
+/** Returns a copy of an encoded event without its previous record. */
 export function withoutPrevious(encoded: Uint8Array): Uint8Array {
   const { events } = etcdserverpb.WatchResponse.decode(encoded);
   return etcdserverpb.WatchResponse.encode({
@@ -101,7 +106,7 @@ export function withoutPrevious(encoded: Uint8Array): Uint8Array {
   }).finish();
 }
 
-/** The same encoded event as a tenant sees it. */
+/** Returns a copy of an encoded event with the keys and lease ids as the tenant sees them. */
 export function shownIn(space: TenantKeySpace, encoded: Uint8Array): Uint8Array {
   const events = etcdserverpb.WatchResponse.decode(encoded).events.map(
     ({ kv, prevKv, ...event }) => ({
@@ -125,6 +130,6 @@ function encodeEvent(
     kv: record === null ? { key, modRevision: revision } : toMessage(record),
     ...(previous === null ? {} : { prevKv: toMessage(previous) }),
   };
-  // A copy: the encoder's bytes are a view of a larger buffer, which the event would keep alive.
+  // Copy the bytes, because they are a view of a larger buffer that the event would keep alive.
   return new Uint8Array(etcdserverpb.WatchResponse.encode({ events: [event] }).finish());
 }

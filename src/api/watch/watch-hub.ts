@@ -20,37 +20,44 @@ import { WatchIndex } from "./watch-index.ts";
 const WATCH_OVERHEAD_BYTES = 1024;
 const STREAM_OVERHEAD_BYTES = 10 * 1024;
 /**
- * More than the events of a transaction take, with all that it may delete. So only those of a large
- * deletion are divided for clients that did not ask for it.
+ * The size at which a revision is split for a client that did not ask for fragments. It exceeds the
+ * events of any transaction, including its deletions, so only large deletions are split.
  */
 const REVISION_BYTES_MAX: number = 20 * 1024 * 1024;
 
-/** Parts of a larger revision are put together up to this size: by default, clients take 4 MiB. */
+/** The largest message when one revision must be split. By default, clients accept up to 4 MiB. */
 export const MESSAGE_BYTES_MAX: number = 4 * 1024 * 1024 - 64 * 1024;
 
 const PROGRESS_INTERVAL_MS = 10_000;
 
-/** What a client asked for. */
+/** The key range and options that a client has requested for one watch. */
 export interface WatchRequest {
   readonly range: KeyRange;
   readonly withPuts: boolean;
   readonly withDeletions: boolean;
   readonly withPrevious: boolean;
-  /** False: all events of a revision come in one message, unless a large deletion made them. */
+  /**
+   * Whether the client accepts a revision split into fragments. If not, all events of a revision
+   * come in one message, unless they stem from a large deletion.
+   */
   readonly isFragmented: boolean;
 }
 
 export interface Watch extends WatchRequest {
-  /** The client has everything before it that the watch is for. */
+  /** The position of the next event to read. The client has all of the watch's earlier events. */
   next: EventPosition;
-  /** True if the client has events of that revision, and must learn when it has all of them. */
+  /**
+   * True if the client has received part of revision `next.revision`, and must be told when that
+   * revision is complete.
+   */
   isInFragments: boolean;
   /**
-   * No event of the watch is newer. If it is not before `next`, events wait for the client. They
-   * are read when it can take them, so a slow client costs no memory.
+   * The newest revision that may have an event for this watch. If it is at least `next.revision`,
+   * events are pending. They are read only when the client can receive them, so a slow client costs
+   * no memory.
    */
   last: number;
-  /** Called when the first event waits. */
+  /** Called when the watch goes from having no pending events to having some. */
   readonly notify: () => void;
 }
 
@@ -64,13 +71,13 @@ interface Gap {
 }
 
 export interface WatchHubOptions {
-  /** For events. */
+  /** The memory limit for cached events. */
   readonly historyBytesMax: number;
-  /** For messages that clients have not received yet. */
+  /** The memory limit for messages that clients have not received yet. */
   readonly messagesBytesMax: number;
-  /** For the watches themselves, and their streams. */
+  /** The memory limit for the watches themselves and their streams. */
   readonly watchesBytesMax: number;
-  /** From this size on, the message of a fragmented watch is divided. */
+  /** The size at which a message is split into fragments, for watches that accept fragments. */
   readonly fragmentBytesMax: number;
   /** How often a quiet watch with `progress_notify` gets the revision. Default 10 s. */
   readonly progressIntervalMs?: number;
@@ -88,9 +95,9 @@ export interface WatchHubDependencies {
 }
 
 /**
- * All watches of a node. A change only marks the watches that it concerns; what they get is read
- * from the shared history, in memory or in the store, when their client can take it. While nobody
- * watches, the state machine collects nothing.
+ * Manages all watches of a node. A change only marks the watches that it affects. Their events are
+ * read from the shared history, in memory or in the store, when the client can receive them. While
+ * there are no watches, the state machine collects no changes.
  */
 export class WatchHub implements ChangeListener {
   readonly gate: DeliveryGate;
@@ -99,13 +106,16 @@ export class WatchHub implements ChangeListener {
   readonly #watches = new Set<Watch>();
   readonly #index = new WatchIndex<Watch>();
   #watchesBytes = 0;
-  /** Null while nobody watches. */
+  /** The shared event history, or null while there are no watches. */
   #history: EventHistory | null = null;
   /** Events whose watches are not marked yet. */
   #arrived: Arrival[] = [];
   #isSettling = false;
   #lastTurn: Promise<void> = Promise.resolve();
-  /** Revisions whose changes were not collected: their watches are being looked for. */
+  /**
+   * The revisions whose changes were not collected and are now being read from the store to find
+   * the affected watches. It is null if there are none.
+   */
   #gap: Gap | null = null;
 
   constructor(options: WatchHubOptions, dependencies: WatchHubDependencies) {
@@ -118,19 +128,20 @@ export class WatchHub implements ChangeListener {
     return this.#options.progressIntervalMs ?? PROGRESS_INTERVAL_MS;
   }
 
-  /** The store's. Events of its last revisions may still be missing. */
+  /** The store's current revision. The events of the latest revisions may not be available yet. */
   get revision(): number {
     return this.#dependencies.machine.revision();
   }
 
-  /** Watches cannot begin below it. */
+  /** The revision up to which history has been compacted. Earlier events cannot be read. */
   get compactedRevision(): number {
     return this.#dependencies.machine.compaction().revision;
   }
 
   /**
-   * Awaited before a watch from a compacted revision is created. `firstToRead` may take some
-   * milliseconds then, and after a restart very many clients resume, so other work runs in between.
+   * Yields to the event loop, for one caller at a time. Await this before creating a watch at a
+   * compacted revision. `firstToRead` may then take milliseconds, and after a restart very many
+   * clients resume at once, so other work must run in between.
    */
   async takeTurn(): Promise<void> {
     this.#lastTurn = this.#lastTurn.then(this.#dependencies.yieldToIo);
@@ -138,9 +149,10 @@ export class WatchHub implements ChangeListener {
   }
 
   /**
-   * Where a watch from revision `start` on begins to read. Clients resume after the last revision
-   * that they know, which a compaction may have passed. If no key of the range has changed
-   * between them, the watch has missed nothing.
+   * Returns the revision at which a watch from `startRevision` begins to read. Clients resume after
+   * the last revision that they know, which may have been compacted since. If no key of the range
+   * changed between that revision and the compaction, the watch has missed nothing and can begin
+   * later.
    */
   firstToRead({ start, end }: KeyRange, startRevision: number): number {
     if (startRevision > this.compactedRevision) {
@@ -154,7 +166,9 @@ export class WatchHub implements ChangeListener {
     return through === null ? startRevision : through + 1;
   }
 
-  /** All watches, and those with events that their clients have not taken yet. */
+  /**
+   * The number of all watches, and of the watches with events that their clients have not received.
+   */
   get counts(): { readonly all: number; readonly behind: number } {
     let behind = 0;
     for (const watch of this.#watches) {
@@ -164,9 +178,10 @@ export class WatchHub implements ChangeListener {
   }
 
   /**
-   * Counts a stream until the result is disposed of.
+   * Counts a stream's memory until the result is disposed of.
    *
-   * @throws RpcError UNAVAILABLE if there is no memory for it: etcd's clients try another member.
+   * @throws RpcError UNAVAILABLE if there is no memory for the stream. That code makes etcd's
+   * clients try another member.
    */
   openStream(): Disposable {
     if (this.#watchesBytes + STREAM_OVERHEAD_BYTES > this.#options.watchesBytesMax) {
@@ -182,12 +197,12 @@ export class WatchHub implements ChangeListener {
     };
   }
 
-  /** False if the watches take too much memory already. */
+  /** Returns true if one more watch on this range fits the memory limit for watches. */
   hasMemoryFor({ range }: Pick<Watch, "range">): boolean {
     return this.#watchesBytes + watchBytes(range) <= this.#options.watchesBytesMax;
   }
 
-  /** Events from `watch.next` on are delivered, also those of the past. */
+  /** Registers a watch. It gets all events from `watch.next` on, including past events. */
   add(watch: Watch): void {
     const { machine } = this.#dependencies;
     if (this.#history === null) {
@@ -237,7 +252,7 @@ export class WatchHub implements ChangeListener {
       this.#arrived.push(arrival);
     }
     if (!this.#isSettling) {
-      // Later, because clients that wait for the answer to a write come first.
+      // Marking the watches is deferred, so that the responses to the writes are sent first.
       this.#isSettling = true;
       void this.#dependencies.yieldToIo().then(() => {
         this.#isSettling = false;
@@ -246,7 +261,10 @@ export class WatchHub implements ChangeListener {
     }
   }
 
-  /** Marks the watches of all events so far, and returns the revision that they reach. */
+  /**
+   * Marks the watches affected by all events that have arrived, and returns the revision up to
+   * which all watches are now marked.
+   */
   settle(): number {
     const arrivals = this.#arrived;
     this.#arrived = [];
@@ -271,7 +289,7 @@ export class WatchHub implements ChangeListener {
       : this.#gap.from.revision - 1;
   }
 
-  /** Marks the watches of one event. Returns the forms that they want. */
+  /** Marks the watches that want this event, and returns the encodings that they need. */
   #markFor(event: WatchEvent): EventForms {
     const forms = { plain: false, withPrevious: false };
     this.#index.visit(event.key, (watch) => {
@@ -287,8 +305,8 @@ export class WatchHub implements ChangeListener {
   }
 
   /**
-   * Reads what has happened from the store, page by page. Marking all watches would make each of
-   * them read everything.
+   * Reads the uncollected changes from the store, page by page, and marks the affected watches.
+   * Simply marking all watches would make each of them read all those changes.
    */
   async #closeGap(gap: Gap): Promise<void> {
     while (this.#gap === gap && this.#history !== null) {
@@ -302,7 +320,10 @@ export class WatchHub implements ChangeListener {
     }
   }
 
-  /** Marks the watches of the next events. Returns the position of the first that is left. */
+  /**
+   * Marks the watches for the next page of uncollected events. Returns the position after that
+   * page.
+   */
   #readGap(gap: Readonly<Gap>, history: EventHistory): EventPosition {
     const after = gap.from.revision - 1;
     try {
@@ -316,15 +337,15 @@ export class WatchHub implements ChangeListener {
       }
       return page.next;
     } catch {
-      // The streams find the same when they read, and tell their clients.
+      // Mark all watches. Each stream then hits the same error when it reads, and tells its client.
       this.#markAll({ after, through: gap.through });
       return { revision: gap.through + 1, sub: 0 };
     }
   }
 
   /**
-   * The next events of a watch, at most up to the revision `through`, and moves it on. `heldBytes`:
-   * what its next message holds already.
+   * Returns the next events of a watch, up to revision `through` at most, and advances the watch.
+   * `heldBytes` is the size of the events already collected for its next message.
    */
   read(watch: Watch, through: number, heldBytes = 0): EventBatch | CompactedEvents {
     const end = Math.min(through, watch.last);
@@ -353,7 +374,7 @@ export class WatchHub implements ChangeListener {
     return answer;
   }
 
-  /** For revisions whose changes are not known. */
+  /** Marks every watch as pending, for revisions whose changes are not known. */
   #markAll({ after, through }: { readonly after: number; readonly through: number }): void {
     for (const watch of this.#watches) {
       if (!isPending(watch) && watch.next.revision <= after) {

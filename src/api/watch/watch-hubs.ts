@@ -6,8 +6,8 @@ import {
 } from "./watch-hub.ts";
 
 /**
- * Gives all services of a process the same hub. There is one state machine, but only once the
- * process has an identity.
+ * Gives all services of a process the same watch hub. The hub is created lazily, because the state
+ * machine exists only once the process has an identity.
  */
 export class WatchHubs {
   readonly #options: WatchHubOptions;
@@ -19,7 +19,7 @@ export class WatchHubs {
     this.#dependencies = dependencies;
   }
 
-  /** As of the hub; null before the first watch. */
+  /** The hub's watch counts, or null before the first watch has created the hub. */
   get counts(): WatchHub["counts"] | null {
     return this.#current?.hub.counts ?? null;
   }

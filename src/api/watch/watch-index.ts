@@ -10,8 +10,8 @@ function isKeyOnly({ start, end }: KeyRange): boolean {
 }
 
 /**
- * Finds the watches of a key. A change costs one look-up for those of exactly this key, and one for
- * ranges, however many watches there are.
+ * Finds the watches that cover a key. However many watches there are, a change costs one lookup for
+ * single-key watches and one for range watches.
  */
 export class WatchIndex<Watch extends { readonly range: KeyRange }> {
   readonly #ofKey = new Map<string, Set<Watch>>();

@@ -7,7 +7,10 @@ import { keyOnly } from "./watch-index.ts";
 
 const { FilterType } = etcdserverpb.WatchCreateRequest;
 
-/** The request of a tenant, for its stored keys and its own history. */
+/**
+ * Translates a tenant's watch request to the stored keys. A start revision from before the tenant
+ * was created is raised, so that the tenant sees only its own history.
+ */
 export function storedWatch(
   space: TenantKeySpace,
   request: etcdserverpb.WatchCreateRequest,
@@ -35,7 +38,7 @@ export function toWatchRequest(
   };
 }
 
-/** As in etcd, an empty key stands for the lowest one. */
+/** Returns the key range of a watch request. As in etcd, an empty key means the lowest key. */
 function toRange({
   key,
   rangeEnd,

@@ -6,7 +6,7 @@ import type { KeyRange } from "./range-tree.ts";
 import { AFTER_ALL_KEYS } from "./range-tree.ts";
 import { type CalledBy, knownCaller } from "../auth/key-rights.ts";
 
-/** Of the codes that a refusal can have, as Go writes them. */
+/** Go's names for the status codes with which a watch can be refused. */
 const GO_CODES: Readonly<Partial<Record<ProposalRefusal["code"], string>>> = {
   INVALID_ARGUMENT: "InvalidArgument",
   PERMISSION_DENIED: "PermissionDenied",
@@ -37,10 +37,10 @@ export class WatchRights {
   }
 
   /**
-   * Why the client may not watch the range; null if it may. etcd's client creates the watch again
-   * after some of these texts, and compares them as a whole.
+   * Returns why the client may not watch the range, or null if it may. The texts must stay exactly
+   * as they are, because etcd's client compares them in full and recreates the watch after some.
    *
-   * @throws RpcError UNAVAILABLE if the stream began before clients had to be users.
+   * @throws RpcError UNAVAILABLE if authentication was turned on after the stream began.
    */
   whyNotWatch({ start, end }: KeyRange): string | null {
     const rights = this.#current();

@@ -17,18 +17,26 @@ import { storedWatch, toWatchRequest } from "./watch-requests.ts";
 
 const { WatchCancelRequest, WatchCreateRequest, WatchResponse } = etcdserverpb;
 
-/** Answers to requests that the client has not received; at this number no request is read. */
+/**
+ * The most responses to requests that may be queued for the client. At this limit, no further
+ * request is read.
+ */
 const ANSWERS_MAX = 128;
-/** Ids of watches that a compaction has ended and the client has not cancelled. */
+/**
+ * The most ids remembered for watches that a compaction has ended but the client has not cancelled.
+ */
 const COMPACTED_MAX = 1000;
-/** In place of the id, for a watch that was not created and for progress of all watches. */
+/**
+ * The watch id in a response about a watch that was not created, or about the progress of all
+ * watches.
+ */
 const NO_WATCH = -1;
 
 /** The numbers of fields in etcd's WatchResponse. */
 const WATCH_ID = 2;
 const FRAGMENT = 7;
 
-/** etcd's texts for these cases. */
+/** The next two texts are etcd's own reasons for refusing a watch. */
 const EMPTY_RANGE = "mvcc: watcher range is empty";
 const DUPLICATE_ID = "mvcc: duplicate watch ID provided on the WatchStream";
 
@@ -43,47 +51,50 @@ export interface WatchStreamDependencies {
   readonly header: (revision: number) => etcdserverpb.ResponseHeader.$Shape;
   readonly rights: Pick<WatchRights, "observe" | "whyNotWatch">;
   readonly space: KeySpace;
-  /** Null unless it is a user. */
+  /** The meter that counts and limits the user's watches, or null if the client is not a user. */
   readonly meter: Pick<UserMeter, "watches" | "whyNotWatch"> | null;
 }
 
 interface StreamWatch extends Watch {
   readonly id: number;
-  /** The client knows this revision, so it must not get an older one as progress. */
+  /**
+   * The newest revision that the client knows. Progress notifications must not report an older one.
+   */
   known: number;
   readonly notifiesProgress: boolean;
-  /** True until it has had all events that were there before it. */
+  /** True until the watch has received all events that existed when it was created. */
   isCatchingUp: boolean;
-  /** True if it had no event since the last notification of progress. */
+  /** True if the watch has had no event since the last periodic progress notification. */
   isQuiet: boolean;
 }
 
 /**
- * The watches of one stream. Their events are read from the hub when the client can take them, one
- * watch after another.
+ * Serves the watches of one Watch stream. Their events are read from the hub, one watch at a time,
+ * when the client can receive them.
  */
 export class WatchStream {
   readonly #dependencies: WatchStreamDependencies;
   readonly #hub: WatchHub;
   readonly #watches = new Map<number, StreamWatch>();
   /**
-   * Watches that a compaction has ended. As in etcd, their ids stay in use until the client cancels
-   * them, which is answered.
+   * The ids of watches that a compaction has ended. As in etcd, an id stays in use until the client
+   * cancels the watch, and that cancellation gets a response.
    */
   readonly #compacted = new Set<number>();
-  /** Watches that have to be read, in the order of their turns. */
+  /** The watches with pending events, in the order in which they will be read. */
   #pending = new Set<StreamWatch>();
   /**
-   * The watch that has had only a part of a revision. Nothing is sent for others until it has the
-   * rest: clients put the parts together, and etcd's client loses whatever comes between them.
+   * The watch that has received only part of a revision, if any. Nothing is sent for other watches
+   * until it has the rest, because etcd's client loses any message that arrives between fragments.
    */
   #divided: StreamWatch | null = null;
-  /** Of the divided watch, if it did not ask for fragments. */
+  /** Collects the events of a partly read revision, for a watch that did not ask for fragments. */
   readonly #parts: RevisionParts;
   readonly #answers: Uint8Array[] = [];
   /**
-   * While progress is requested: the revision that all watches are brought to. Those in `#waiting`
-   * are there and wait for the others, so that nobody gets a later event before the notification.
+   * The revision that a requested progress notification will report, or null if none is requested.
+   * Watches that reach this revision are parked in `#waiting` until all have reached it, so that no
+   * later event is sent before the notification.
    */
   #progress: number | null = null;
   #waiting = new Set<StreamWatch>();
@@ -97,7 +108,7 @@ export class WatchStream {
     readonly raftTerm: etcdserverpb.ResponseHeader.$Shape["raftTerm"];
     readonly bytes: Uint8Array;
   } | null = null;
-  /** The message that the client receives now. */
+  /** The memory reservation of the message that is currently being sent to the client. */
   #held: Disposable | null = null;
   readonly #woken = new WakeUp();
   readonly #answered = new WakeUp();
@@ -108,7 +119,7 @@ export class WatchStream {
     this.#parts = new RevisionParts(dependencies.hub);
   }
 
-  /** Encoded. To be called once. */
+  /** Runs the stream and yields its encoded responses. Call this only once. */
   async *responses(): AsyncIterable<Uint8Array> {
     using _memory = this.#hub.openStream();
     const { signal, stopping } = this.#dependencies.context;
@@ -154,12 +165,17 @@ export class WatchStream {
     }
   }
 
-  /** @throws what the stream has failed with. */
+  /**
+   * True if the stream has nothing more to send.
+   *
+   * @throws the error with which the stream has failed.
+   */
   get #isOver(): boolean {
     if (this.#failure !== null) {
       throw this.#failure.error;
     }
-    // Without watches, a client that asks for nothing more would wait for ever.
+    // End the stream if the client has stopped sending and has no watches, or it would wait
+    // forever.
     return this.#requestsEnded && this.#watches.size === 0 && this.#answers.length === 0;
   }
 
@@ -207,7 +223,10 @@ export class WatchStream {
     this.#woken.ring();
   }
 
-  /** As in etcd, an empty request and the cancellation of an unknown watch have no answer. */
+  /**
+   * Handles one request. As in etcd, an empty request and the cancellation of an unknown watch get
+   * no response.
+   */
   #receive({ createRequest, cancelRequest, progressRequest }: etcdserverpb.WatchRequest): void {
     if (createRequest) {
       const { space } = this.#dependencies;
@@ -267,7 +286,7 @@ export class WatchStream {
     }
   }
 
-  /** The reason why a watch cannot be created; null if it can. */
+  /** Returns why a watch cannot be created, or null if it can. */
   #whyNotCreate(
     { watchId, startRevision }: etcdserverpb.WatchCreateRequest,
     wanted: Pick<Watch, "range">,
@@ -283,7 +302,7 @@ export class WatchStream {
       return EMPTY_RANGE;
     }
     if (!Number.isSafeInteger(watchId)) {
-      // It has lost precision already, so it cannot be given back unchanged.
+      // The id has already lost precision in decoding, so responses could not echo it.
       return "etcdserver: watch_id must be an integer from -9007199254740991 to 9007199254740991";
     }
     if (watchId !== 0 && this.#isTaken(watchId)) {
@@ -305,7 +324,7 @@ export class WatchStream {
     return this.#nextId - 1;
   }
 
-  /** The client has other rights than when it created its watches. */
+  /** Cancels the watches that the client may no longer read after its permissions have changed. */
   #endForbidden(): void {
     try {
       for (const watch of this.#watches.values()) {
@@ -332,8 +351,8 @@ export class WatchStream {
   }
 
   /**
-   * Builds one message in the turn that the gate has given, and returns the turn. Null if there is
-   * nothing to send yet.
+   * Builds one message after the delivery gate has admitted this stream, and then leaves the gate.
+   * Returns null if there is nothing to send yet.
    */
   #build(): Uint8Array | null {
     let message: Uint8Array | null = null;
@@ -347,12 +366,18 @@ export class WatchStream {
     }
   }
 
-  /** False if an answer has come while the stream waited for its turn: answers are sent first. */
+  /**
+   * False if the stream has failed, or if a response to a request was queued while the stream
+   * waited at the delivery gate. Such responses are sent before events.
+   */
   get #mayReadEvents(): boolean {
     return this.#failure === null && (this.#divided !== null || this.#answers.length === 0);
   }
 
-  /** Returns the turn to the gate, where the bytes count until `#release` or the next turn. */
+  /**
+   * Leaves the delivery gate, which counts `bytes` until `#release` or the next call of this
+   * method.
+   */
   #hold(bytes: number): void {
     const { context } = this.#dependencies;
     const before = this.#held;
@@ -365,7 +390,9 @@ export class WatchStream {
     this.#held = null;
   }
 
-  /** The next message of the watch whose turn it is; null if there is nothing to send yet. */
+  /**
+   * Builds the message for the next pending watch. Returns null if there is nothing to send yet.
+   */
   #readNext(): Uint8Array | null {
     const [first] = this.#pending;
     const watch = this.#divided ?? first;
@@ -398,9 +425,9 @@ export class WatchStream {
   }
 
   /**
-   * The current revision for the message with which a watch has caught up, as in etcd. etcd's
-   * earlier messages have it too, and clients that resume after it miss events; ours have that of
-   * their last event. 0 for any other message.
+   * Returns the current revision if this message completes the watch's catch-up, as in etcd, and
+   * otherwise 0. etcd also puts the current revision into earlier messages, so its clients miss
+   * events if they resume from one. Our earlier messages carry the revision of their last event.
    */
   #caughtUpTo(watch: StreamWatch): number {
     if (!watch.isCatchingUp || isPending(watch)) {
@@ -412,15 +439,18 @@ export class WatchStream {
   }
 
   /**
-   * While progress is requested, watches are read only up to that revision. But a revision that the
-   * client has a part of is always finished.
+   * Returns the last revision to read for a watch. While a progress notification is requested, that
+   * is the notification's revision, but a partly sent revision is always finished.
    */
   #lastRevisionFor({ isInFragments, next }: StreamWatch): number {
     const last = this.#progress ?? Number.POSITIVE_INFINITY;
     return isInFragments ? Math.max(last, next.revision) : last;
   }
 
-  /** A watch with more events waits for its next turn, or for the notification of progress. */
+  /**
+   * Requeues a watch that has more events. If those are all after `through`, the watch is parked
+   * until the progress notification has been sent.
+   */
   #queueAgain(watch: StreamWatch, through: number): void {
     this.#pending.delete(watch);
     if (isPending(watch)) {
@@ -432,7 +462,7 @@ export class WatchStream {
   #encodeEvents(
     id: number,
     message: {
-      /** As responses with nothing but an event. */
+      /** The events, each encoded as a WatchResponse that holds only that event. */
       readonly events: readonly Uint8Array[];
       readonly revision: number;
       readonly isFragment: boolean;
@@ -451,13 +481,17 @@ export class WatchStream {
     return writer.finish();
   }
 
-  /** A response with nothing but the header, which the next watches need again. */
+  /**
+   * Encodes a WatchResponse that holds only the header. The result is cached, because the next
+   * watches usually need the same header.
+   */
   #encodedHeader(revision: number): Uint8Array {
     const header = this.#dependencies.header(revision);
     const { raftTerm } = header;
     let last = this.#lastHeader;
     if (last?.revision !== revision || last.raftTerm !== raftTerm) {
-      // A copy: the encoder's bytes are a view of a larger buffer, which the stream would keep.
+      // Copy the bytes, because they are a view of a larger buffer that the stream would keep
+      // alive.
       const bytes = new Uint8Array(WatchResponse.encode({ header }).finish());
       last = { revision, raftTerm, bytes };
       this.#lastHeader = last;
@@ -466,8 +500,8 @@ export class WatchStream {
   }
 
   /**
-   * Notes that a compaction has ended the watch, and returns the response that says so. As in etcd,
-   * it has no reason in words, and its header has revision 0.
+   * Records that a compaction has ended the watch, and returns the response that says so. As in
+   * etcd, the response has no `cancel_reason`, and its header has revision 0.
    */
   #endCompacted(
     { id }: Pick<StreamWatch, "id">,
@@ -490,7 +524,10 @@ export class WatchStream {
     }
   }
 
-  /** All watches have had every event up to `revision`, and none of later ones. */
+  /**
+   * Sends the requested progress notification. By now every watch must have received all events up
+   * to `revision` and no later ones.
+   */
   #notifyProgress(revision: number): void {
     const watches = [...this.#watches.values()];
     const upToDate = watches.filter(({ known }) => known <= revision);
@@ -513,7 +550,7 @@ export class WatchStream {
   /** Sends the revision for watches with `progress_notify` that had no event for a while. */
   #notifyQuiet(): void {
     if (this.#answers.length > 0) {
-      // The client has not even received what was sent before.
+      // Skip this notification, because the client has not yet received the earlier responses.
       return;
     }
     const revision = this.#hub.settle();
@@ -546,9 +583,9 @@ export class WatchStream {
 }
 
 /**
- * The revision of a message's header, after which clients continue when they reconnect. So it must
- * not be ahead of the events. Only clients that asked for fragments know that more of a revision
- * may come.
+ * Returns the revision for a message's header. Clients resume after this revision when they
+ * reconnect, so it must not be ahead of the events sent. A partly sent revision is reported only to
+ * clients that asked for fragments, because only they know that more of it may come.
  */
 function resumableRevision(watch: Watch, { next, isFragment }: EventBatch): number {
   return isFragment && watch.isFragmented ? next.revision : next.revision - 1;
