@@ -131,8 +131,8 @@ export class Lessor implements Disposable {
         term,
         leases: machine.leases(),
         nowMs: this.#time.now(),
-        // Allow extra time, because a client may be counting from a response of the previous leader
-        // that arrived a little later.
+        // A client may count its TTL from a response of the previous leader that arrived a little
+        // later, so every lease gets extra time.
         extraMs: this.#options.electionTimeoutMs,
       });
     }
