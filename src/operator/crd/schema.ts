@@ -82,7 +82,7 @@ export function whyNotMatchingSchema(
   ];
   switch (schema.type) {
     case "string":
-      return checkString(schema, value, must);
+      return whyNotMatchingString(schema, value, must);
     case "integer": {
       const bits = schema.format === "int64" ? 53 : 31;
       const { minimum = -(2 ** bits), maximum = 2 ** bits - 1 } = schema;
@@ -99,9 +99,9 @@ export function whyNotMatchingSchema(
     case "quantity":
       return quantityValue(value) === null ? must("a quantity, such as 100m or 256Mi") : [];
     case "array":
-      return checkArray(schema, field, must);
+      return whyNotMatchingArray(schema, field, must);
     case "object":
-      return checkObject(schema, field, must);
+      return whyNotMatchingObject(schema, field, must);
     default:
       return assertNever(schema);
   }
@@ -109,7 +109,7 @@ export function whyNotMatchingSchema(
 
 type Must = (what: string) => readonly SchemaProblem[];
 
-function checkString(
+function whyNotMatchingString(
   schema: Extract<Schema, { type: "string" }>,
   value: unknown,
   must: Must,
@@ -140,7 +140,7 @@ function range({ minimum, maximum }: { minimum?: number; maximum?: number }): st
   return minimum === undefined ? `of at most ${maximum}` : `from ${minimum} to ${maximum}`;
 }
 
-function checkArray(
+function whyNotMatchingArray(
   schema: Extract<Schema, { type: "array" }>,
   { value, path }: { readonly value: unknown; readonly path: string },
   must: Must,
@@ -175,7 +175,7 @@ function checkArray(
   ];
 }
 
-function checkObject(
+function whyNotMatchingObject(
   schema: Extract<Schema, { type: "object" }>,
   { value, path }: { readonly value: unknown; readonly path: string },
   must: Must,

@@ -52,14 +52,14 @@ export function parseManifest(
     spec,
   });
   const known = new Set(
-    stored === undefined ? [] : checkResource(stored).map(({ message }) => message),
+    stored === undefined ? [] : whyNotValidResource(stored).map(({ message }) => message),
   );
   const problems = [
-    ...checkTop(value),
+    ...whyNotValidTopLevel(value),
     ...(hasMetadata
-      ? checkMetadataFields(metadata)
+      ? whyNotValidMetadataFields(metadata)
       : [problem("metadata", `must be an object with a name, found ${show(metadata)}`)]),
-    ...checkResource(resource).filter(({ message }) => !known.has(message)),
+    ...whyNotValidResource(resource).filter(({ message }) => !known.has(message)),
   ];
   return problems.length > 0
     ? invalid(problems)
@@ -77,11 +77,11 @@ export function whyNotValidSpecChange(
 }
 
 /** Checks what an API server refuses by the policy beside the CRD, which older ones lack. Pure. */
-export function checkPolicy({ resources }: RaftClusterSpec): readonly SchemaProblem[] {
-  return checkResource({ spec: { resources } }, POLICY_SCHEMA);
+export function whyNotMeetingPolicy({ resources }: RaftClusterSpec): readonly SchemaProblem[] {
+  return whyNotValidResource({ spec: { resources } }, POLICY_SCHEMA);
 }
 
-function checkResource(
+function whyNotValidResource(
   resource: unknown,
   schema: Schema = RESOURCE_SCHEMA,
 ): readonly SchemaProblem[] {
@@ -110,7 +110,7 @@ function pick(value: JsonObject, fields: readonly string[]): JsonObject {
   return Object.fromEntries(Object.entries(value).filter(([key]) => fields.includes(key)));
 }
 
-function checkTop(value: JsonObject): readonly SchemaProblem[] {
+function whyNotValidTopLevel(value: JsonObject): readonly SchemaProblem[] {
   const apiVersion = `${API_GROUP}/${API_VERSION}`;
   return [
     ...(value["apiVersion"] === apiVersion
@@ -127,7 +127,7 @@ function checkTop(value: JsonObject): readonly SchemaProblem[] {
   ];
 }
 
-function checkMetadataFields(metadata: JsonObject): readonly SchemaProblem[] {
+function whyNotValidMetadataFields(metadata: JsonObject): readonly SchemaProblem[] {
   return Object.entries(metadata)
     .filter(([key, value]) => !METADATA_FIELDS.includes(key) && value !== null)
     .map(([key]) =>

@@ -7,7 +7,7 @@ import { type StatefulSetManifest, withClaimSize } from "./manifests/stateful-se
 import { isRecord, listAt, textAt } from "../../utils/json.ts";
 import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { describeRef, type KubeObject, type ObjectRef } from "../kube-runtime/kube-object.ts";
-import { checkPolicy } from "../crd/spec.ts";
+import { whyNotMeetingPolicy } from "../crd/spec.ts";
 import { undoingPatch } from "./hand-changes.ts";
 import { checkUsable, type OwnedObjects } from "./owned-objects.ts";
 import { podRangeOf } from "./pod-range.ts";
@@ -92,7 +92,7 @@ export class StatefulSetWriter {
     signal: AbortSignal,
   ): Promise<HostError | null> {
     const { ref, manifest, check } = wanted;
-    const [problem] = checkPolicy(cluster.spec);
+    const [problem] = whyNotMeetingPolicy(cluster.spec);
     if (problem !== undefined) {
       return new HostError(problem.message, { code: "INVALID", what: problem.path });
     }

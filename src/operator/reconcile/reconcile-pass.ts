@@ -210,12 +210,12 @@ export class ReconcilePass {
     if (this.#isQuiet && last !== null && nowMs - last.seenMs < CERTIFICATES_EVERY_MS) {
       return { ...observation, certificateState: last.state };
     }
-    const certificateState = await this.#checkCertificates(observation, nowMs);
+    const certificateState = await this.#reconcileCertificates(observation, nowMs);
     memory.certificates = { state: certificateState, seenMs: nowMs };
     return { ...observation, certificateState };
   }
 
-  async #checkCertificates(
+  async #reconcileCertificates(
     observation: ClusterObservation,
     nowMs: number,
   ): Promise<CertificateState> {

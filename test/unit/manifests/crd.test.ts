@@ -478,7 +478,7 @@ describe("the definition of RaftCluster", () => {
     expect(policy.spec.validations.length).toBeGreaterThan(10);
     for (const { expression, message } of policy.spec.validations) {
       expect(expression).not.toMatch(/\b(self|oldSelf)\b/);
-      // `checkPolicy` looks at no other field.
+      // `whyNotMeetingPolicy` looks at no other field.
       expect(message).toMatch(/^spec\.resources\S* must /);
     }
   });
