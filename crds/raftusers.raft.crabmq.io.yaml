@@ -86,14 +86,14 @@ spec:
                   message: "spec.secret.copies must copy keys that the Secret has: endpoint, ca.crt, and tls.crt and tls.key or username and password"
               properties:
                 clusterName:
-                  description: The RaftCluster. Cannot be changed.
+                  description: The name of the RaftCluster. It cannot be changed.
                   type: string
                   maxLength: 40
                   x-kubernetes-validations:
                     - rule: (self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$'))
                       message: "must be a name of lower-case letters, digits and inner dashes"
                 clusterNamespace:
-                  description: Its namespace. If unset, the same as this resource's. Users of other namespaces must be tenants, and the cluster's `spec.auth.namespaceSelector` must select their namespace. Cannot be changed.
+                  description: The namespace of the RaftCluster. If unset, it is the namespace of this resource. Users in other namespaces must be tenants, and the cluster's `spec.auth.namespaceSelector` must select their namespace. This field cannot be changed.
                   type: string
                   maxLength: 63
                   x-kubernetes-validations:
@@ -122,11 +122,11 @@ spec:
                         message: "end needs a key that comes before it"
                     properties:
                       prefix:
-                        description: All keys that begin with this. If empty, all keys.
+                        description: Selects all keys that begin with this prefix. An empty prefix selects all keys.
                         type: string
                         maxLength: 1024
                       key:
-                        description: One key, or with `end` the first of a range.
+                        description: A single key or, together with `end`, the first key of a range.
                         type: string
                         minLength: 1
                         maxLength: 1024
@@ -149,7 +149,7 @@ spec:
                       message: "passwordSecretName needs type Password"
                   properties:
                     type:
-                      description: A certificate lasts 90 days and is renewed after 60.
+                      description: Whether the user logs in with a certificate or a password. A certificate is valid for 90 days and is renewed after 60.
                       type: string
                       enum: [Certificate, Password]
                       default: Certificate
@@ -157,14 +157,14 @@ spec:
                         - rule: self == oldSelf
                           message: "cannot be changed: create another RaftUser"
                     passwordSecretName:
-                      description: A Secret of this namespace whose key `password` has the password, of at most 72 bytes. After a change, the password before stays valid for a day. If unset, the operator creates a password.
+                      description: A Secret in this namespace whose key `password` holds the password, of at most 72 bytes. After a change, the previous password stays valid for a day. If unset, the operator creates a password.
                       type: string
                       maxLength: 253
                       x-kubernetes-validations: &secretName
                         - rule: (self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$'))
                           message: "must be a name of lower-case letters, digits, '-' and '.', with a letter or digit at both ends"
                     generation:
-                      description: Change it to revoke the credentials. All earlier certificates and passwords stop working at once, and the Secret gets new ones. A password of `passwordSecretName` must be changed there first.
+                      description: Change this value to revoke the credentials. All earlier certificates and passwords stop working at once, and the Secret gets new ones. If `passwordSecretName` is set, change the password in that Secret first.
                       type: integer
                       format: int32
                       minimum: 1
@@ -174,19 +174,19 @@ spec:
                   type: object
                   properties:
                     storage:
-                      description: Bytes that a tenant may store, including history, such as 2Gi. Beyond that, it can read and delete but not add.
+                      description: Bytes that a tenant may store, including history, such as 2Gi. A tenant that has reached the limit can read and delete data, but not add any.
                       type: string
                       maxLength: 32
                       x-kubernetes-validations:
                         - rule: isQuantity(self) && !quantity(self).isLessThan(quantity('1Ki')) && !quantity(self).isGreaterThan(quantity('1Pi'))
                           message: "must be a quantity from 1Ki to 1Pi"
                     watches:
-                      description: Open watches at each member. Further ones are cancelled.
+                      description: Maximum number of open watches on each member. Further watches are cancelled.
                       type: integer
                       format: int32
                       minimum: 1
                     callsPerSecond:
-                      description: Calls a second at each member; every 4 KiB count as one more. Further ones are delayed, and refused if they would wait too long.
+                      description: Maximum number of calls per second on each member. Every 4 KiB of data count as one more call. Further calls are delayed, and refused if they would wait too long.
                       type: integer
                       format: int32
                       minimum: 1
@@ -195,12 +195,12 @@ spec:
                   type: object
                   properties:
                     name:
-                      description: Its name. If unset, the name of this resource.
+                      description: The name of the Secret. If unset, it is the name of this resource.
                       type: string
                       maxLength: 253
                       x-kubernetes-validations: *secretName
                     copies:
-                      description: More keys for programs that expect other names, each with the key that it copies.
+                      description: Additional keys of the Secret, for programs that expect other names. Each entry maps a new key to the key whose value it copies.
                       type: object
                       maxProperties: 16
                       additionalProperties: {type: string, maxLength: 16}
@@ -210,7 +210,7 @@ spec:
                         - rule: self.all(name, !(name in ['endpoint', 'ca.crt', 'ca.key', 'tls.crt', 'tls.key', 'username', 'password']))
                           message: "must not replace a key of the Secret"
                     authorityKey:
-                      description: Adds `ca.key`, the key of the CA of users, and puts that CA first in `ca.crt`. For Kamaji, which signs certificates itself.
+                      description: Adds `ca.key`, the private key of the CA that signs users' certificates, and puts that CA first in `ca.crt`. This is meant for Kamaji, which signs certificates itself.
                       type: boolean
                 retentionPolicy:
                   description: What happens to a tenant's keys.
@@ -218,7 +218,7 @@ spec:
                   default: {}
                   properties:
                     whenDeleted:
-                      description: When this resource is deleted. A later tenant with the same namespace and name gets retained keys.
+                      description: Whether the tenant's keys are kept or deleted when this resource is deleted. A later tenant with the same namespace and name gets the retained keys.
                       type: string
                       enum: [Retain, Delete]
                       default: Retain
@@ -237,7 +237,7 @@ spec:
                   description: The user's name in the cluster and in its metrics.
                   type: string
                 keyPrefix:
-                  description: Where a root finds the keys of this tenant. The tenant itself does not see the prefix.
+                  description: The prefix under which a root user finds the keys of this tenant. The tenant itself does not see the prefix.
                   type: string
                 secretName:
                   description: The Secret with the credentials.
@@ -279,7 +279,7 @@ spec:
                       type: string
                       format: date-time
                 conditions:
-                  description: Ready. `kubectl wait --for=condition=Ready` waits until the credentials in the Secret work.
+                  description: The condition Ready. `kubectl wait --for=condition=Ready` waits until the credentials in the Secret work.
                   type: array
                   maxItems: 8
                   x-kubernetes-list-type: map
@@ -307,7 +307,7 @@ spec:
                         type: string
                         maxLength: 32768
                       observedGeneration:
-                        description: The generation of the spec that it describes.
+                        description: The generation of the spec that the condition describes.
                         type: integer
                         format: int64
                       lastTransitionTime:

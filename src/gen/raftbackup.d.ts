@@ -40,7 +40,7 @@ export interface RaftBackupSpec {
     /** A Secret whose entry `key` is the age identity that new files are encrypted to. The optional entry `recipients` lists additional public keys, and other entries, such as `old-key`, hold earlier identities for reading. */
     readonly secretName: string;
   };
-  /** The backup fails if it takes longer. */
+  /** The backup fails if it takes longer than this many seconds. */
   readonly timeoutSeconds: number;
   /** After this backup, delete all but this number of the cluster's newest backups from this destination. If unset, their number does not matter. */
   readonly keep?: number;
@@ -48,25 +48,25 @@ export interface RaftBackupSpec {
   readonly keepDays?: number;
 }
 
-/** What became of the backup. */
+/** The progress and the result of the backup. */
 export interface RaftBackupStatus {
   /** Pending, Running, Complete or Failed. */
   readonly phase?: string;
-  /** When its Job was created. */
+  /** When the backup's Job was created. */
   readonly startedAt?: string;
-  /** When it was complete, or had failed. */
+  /** When the backup completed or failed. */
   readonly completedAt?: string;
-  /** The file, for `raftctl snapshot restore`. On a volume, its path there. */
+  /** The location of the backup file, for `raftctl snapshot restore`. For a backup on a volume, it is the path in that volume. */
   readonly location?: string;
-  /** Its size. */
+  /** The size of the backup file in bytes. */
   readonly sizeBytes?: number;
-  /** Seconds from the start to the end. */
+  /** How many seconds the backup took. */
   readonly durationSeconds?: number;
-  /** The revision of the cluster that it contains. */
+  /** The revision of the cluster that the backup contains. */
   readonly revision?: number;
-  /** The SHA-256 of the whole file, after `sha256:`. */
+  /** The SHA-256 hash of the whole file, with the prefix `sha256:`. */
   readonly checksum?: string;
-  /** Complete and Failed. `kubectl wait --for=condition=Complete` waits for the backup. */
+  /** The conditions Complete and Failed. `kubectl wait --for=condition=Complete` waits for the backup. */
   readonly conditions?: readonly {
     /** Complete or Failed. */
     readonly type: string;

@@ -83,11 +83,11 @@ export interface SpecFields {
     readonly size: string;
     /** The StorageClass. If unset, the default of the Kubernetes cluster. */
     readonly storageClassName?: string;
-    /** What happens to the volume of a member that is gone for good. */
+    /** What happens to the volume of a member that is permanently removed. */
     readonly retentionPolicy: {
-      /** When the RaftCluster is deleted. A cluster of the same name that is created later adopts retained volumes. */
+      /** Whether the volumes are kept or deleted when the RaftCluster is deleted. A cluster of the same name that is created later adopts retained volumes. */
       readonly whenDeleted: "Retain" | "Delete";
-      /** When the member is removed by scaling in, or because its volume is damaged. With Retain, the operator does not replace a damaged member by itself, except in a local cluster, where it renames the folder. */
+      /** Whether a volume is kept or deleted when its member is removed by scaling in, or because the volume is damaged. With Retain, the operator does not replace a damaged member by itself, except in a local cluster, where it renames the folder. */
       readonly whenScaled: "Retain" | "Delete";
     };
   };
@@ -115,7 +115,7 @@ export interface SpecFields {
       readonly priorityClassName?: string;
       /** The user and groups that the pods run as, in place of the operator's own (65532). If empty, the platform chooses all of them, as OpenShift does. */
       readonly securityContext?: {
-        /** The user id. If unset, the one of the image, or the one that the platform assigns. */
+        /** The user id. If unset, the image's user id is used, or the id that the platform assigns. */
         readonly runAsUser?: number;
         /** The group id. If unset, the same number as runAsUser. */
         readonly runAsGroup?: number;
@@ -155,7 +155,7 @@ export interface SpecFields {
         readonly labelSelector?: {
           /** Labels that a selected object has. */
           readonly matchLabels?: Readonly<Record<string, string>>;
-          /** Conditions that a selected object meets, all of them. */
+          /** Conditions that a selected object must all meet. */
           readonly matchExpressions?: readonly {
             /** The key of the label. */
             readonly key: string;
@@ -231,7 +231,7 @@ export interface SpecFields {
             readonly labelSelector?: {
               /** Labels that a selected object has. */
               readonly matchLabels?: Readonly<Record<string, string>>;
-              /** Conditions that a selected object meets, all of them. */
+              /** Conditions that a selected object must all meet. */
               readonly matchExpressions?: readonly {
                 /** The key of the label. */
                 readonly key: string;
@@ -245,7 +245,7 @@ export interface SpecFields {
             readonly namespaceSelector?: {
               /** Labels that a selected object has. */
               readonly matchLabels?: Readonly<Record<string, string>>;
-              /** Conditions that a selected object meets, all of them. */
+              /** Conditions that a selected object must all meet. */
               readonly matchExpressions?: readonly {
                 /** The key of the label. */
                 readonly key: string;
@@ -258,9 +258,9 @@ export interface SpecFields {
             /** Namespaces of the other pods. If namespaceSelector is unset too, it is the cluster's own namespace. */
             readonly namespaces?: readonly string[];
           }[];
-          /** The places with the highest total weight of the terms that they meet are preferred. */
+          /** The Kubernetes nodes with the highest total weight of the terms that they meet are preferred. */
           readonly preferredDuringSchedulingIgnoredDuringExecution?: readonly {
-            /** Other pods, and what counts as near to them. */
+            /** Selects other pods, and defines which Kubernetes nodes count as near to those pods. */
             readonly podAffinityTerm: {
               /** A label of Kubernetes nodes, such as kubernetes.io/hostname. Kubernetes nodes with the same value count as near to each other. */
               readonly topologyKey: string;
@@ -268,7 +268,7 @@ export interface SpecFields {
               readonly labelSelector?: {
                 /** Labels that a selected object has. */
                 readonly matchLabels?: Readonly<Record<string, string>>;
-                /** Conditions that a selected object meets, all of them. */
+                /** Conditions that a selected object must all meet. */
                 readonly matchExpressions?: readonly {
                   /** The key of the label. */
                   readonly key: string;
@@ -282,7 +282,7 @@ export interface SpecFields {
               readonly namespaceSelector?: {
                 /** Labels that a selected object has. */
                 readonly matchLabels?: Readonly<Record<string, string>>;
-                /** Conditions that a selected object meets, all of them. */
+                /** Conditions that a selected object must all meet. */
                 readonly matchExpressions?: readonly {
                   /** The key of the label. */
                   readonly key: string;
@@ -309,7 +309,7 @@ export interface SpecFields {
             readonly labelSelector?: {
               /** Labels that a selected object has. */
               readonly matchLabels?: Readonly<Record<string, string>>;
-              /** Conditions that a selected object meets, all of them. */
+              /** Conditions that a selected object must all meet. */
               readonly matchExpressions?: readonly {
                 /** The key of the label. */
                 readonly key: string;
@@ -323,7 +323,7 @@ export interface SpecFields {
             readonly namespaceSelector?: {
               /** Labels that a selected object has. */
               readonly matchLabels?: Readonly<Record<string, string>>;
-              /** Conditions that a selected object meets, all of them. */
+              /** Conditions that a selected object must all meet. */
               readonly matchExpressions?: readonly {
                 /** The key of the label. */
                 readonly key: string;
@@ -336,9 +336,9 @@ export interface SpecFields {
             /** Namespaces of the other pods. If namespaceSelector is unset too, it is the cluster's own namespace. */
             readonly namespaces?: readonly string[];
           }[];
-          /** The places with the highest total weight of the terms that they meet are preferred. */
+          /** The Kubernetes nodes with the highest total weight of the terms that they meet are preferred. */
           readonly preferredDuringSchedulingIgnoredDuringExecution?: readonly {
-            /** Other pods, and what counts as near to them. */
+            /** Selects other pods, and defines which Kubernetes nodes count as near to those pods. */
             readonly podAffinityTerm: {
               /** A label of Kubernetes nodes, such as kubernetes.io/hostname. Kubernetes nodes with the same value count as near to each other. */
               readonly topologyKey: string;
@@ -346,7 +346,7 @@ export interface SpecFields {
               readonly labelSelector?: {
                 /** Labels that a selected object has. */
                 readonly matchLabels?: Readonly<Record<string, string>>;
-                /** Conditions that a selected object meets, all of them. */
+                /** Conditions that a selected object must all meet. */
                 readonly matchExpressions?: readonly {
                   /** The key of the label. */
                   readonly key: string;
@@ -360,7 +360,7 @@ export interface SpecFields {
               readonly namespaceSelector?: {
                 /** Labels that a selected object has. */
                 readonly matchLabels?: Readonly<Record<string, string>>;
-                /** Conditions that a selected object meets, all of them. */
+                /** Conditions that a selected object must all meet. */
                 readonly matchExpressions?: readonly {
                   /** The key of the label. */
                   readonly key: string;
@@ -400,7 +400,7 @@ export interface SpecFields {
   };
   /** The PodDisruptionBudget, which limits evictions of pods. */
   readonly podDisruptionBudget: {
-    /** Whether there is one. It prevents drains from costing the cluster its quorum. With one or two members it blocks every drain of their Kubernetes nodes. */
+    /** Whether the operator creates a PodDisruptionBudget, which prevents drains from costing the cluster its quorum. With one or two members, the budget blocks every drain of their Kubernetes nodes. */
     readonly enabled: boolean;
   };
   /** Seconds that a pod has to stop before it is killed. */
@@ -409,7 +409,7 @@ export interface SpecFields {
   readonly logLevel: "debug" | "info" | "warn" | "error";
   /** Maximum number of connections to each port of a node. If unset, it is 2,000, or more for clients if the node has memory for them. A change rolls the pods. */
   readonly connectionsMax?: number;
-  /** How much history of keys and values is kept. History beyond either limit is compacted automatically. If unset, the limits in status.compaction apply; without those, all history is kept. With tenants, it is then five minutes at most. A change restarts nothing. */
+  /** How much history of keys and values is kept. History beyond either limit is compacted automatically. If this field is unset, the limits in status.compaction apply, and without those all history is kept. A cluster with tenants keeps at most five minutes while this field is unset. A change restarts nothing. */
   readonly compaction?: {
     /** Seconds for which history is kept. If 0 or unset, its age does not matter. */
     readonly maxAgeSeconds?: number;
@@ -423,7 +423,7 @@ export interface SpecFields {
     /** How many bytes a scrub reads per second, at least 1048576. If unset, the node's default applies. */
     readonly bytesPerSecond?: number;
   };
-  /** Regular backups. Each is a RaftBackup. */
+  /** Scheduled backups. The operator creates a RaftBackup resource for each backup. */
   readonly backup?: {
     /** When to make a backup, written like the schedule of a CronJob. For example, "0 3 * * *" is every night at 3, and "@every 6h" is every six hours. */
     readonly schedule: string;
@@ -452,7 +452,7 @@ export interface SpecFields {
         /** The ID, ARN or alias of the KMS key with which the server encrypts new objects. If unset, the server chooses the key. */
         readonly kmsKeyId?: string;
       };
-      /** A volume of the same namespace. */
+      /** Stores the backups on a volume in the same namespace. */
       readonly volume?: {
         /** The PersistentVolumeClaim, which must exist. */
         readonly claimName: string;
@@ -465,25 +465,25 @@ export interface SpecFields {
       /** A Secret whose entry `key` is the age identity that new files are encrypted to. The optional entry `recipients` lists additional public keys, and other entries, such as `old-key`, hold earlier identities for reading. */
       readonly secretName: string;
     };
-    /** Number of backups to keep, unless continuous is set. */
+    /** The number of backups to keep. It does not apply if continuous is set. */
     readonly keep: number;
-    /** Older backups are deleted even if there are fewer than keep. The newest one always stays. If unset, their age does not matter. */
+    /** Backups older than this many days are deleted, even if there are fewer than `keep`. The newest backup always stays. If unset, backups are not deleted because of their age. */
     readonly keepDays?: number;
-    /** A pod copies every change to the bucket within seconds, so that any second can be restored. */
+    /** Turns on the continuous backup, for point-in-time recovery. A pod copies every change to the bucket within seconds, so that the state of any second can be restored. */
     readonly continuous?: {
-      /** How far back. Older snapshots and changes are deleted; the newest state always stays. */
+      /** For how many days in the past a state can be restored. Older snapshots and changes are deleted, but the newest state always stays. */
       readonly days: number;
     };
-    /** When a Job restores the newest backup to a scratch volume and checks its hash, written like the schedule of a CronJob. */
+    /** The schedule of trial restores, written like the schedule of a CronJob. In a trial restore, a Job restores the newest backup to a scratch volume and checks its hash. */
     readonly trialRestore?: string;
-    /** Makes no backups for now, also no continuous one. */
+    /** If true, no scheduled backups are made and the continuous backup stops. */
     readonly suspend: boolean;
   };
-  /** How a new cluster begins. Without effect on a cluster that exists. */
+  /** The initial data of a new cluster. This field has no effect on an existing cluster. */
   readonly bootstrap?: {
-    /** Begins with the data of a snapshot, of this program or of an etcd, instead of none. */
+    /** Starts the new cluster with the data of a snapshot instead of empty. The snapshot can come from a RaftCluster or from etcd. */
     readonly restore?: {
-      /** A RaftBackup in the same namespace, which is complete. */
+      /** The name of a completed RaftBackup in the same namespace. */
       readonly backupName?: string;
       /** Where the backups are kept. */
       readonly source?: {
@@ -508,7 +508,7 @@ export interface SpecFields {
           /** The ID, ARN or alias of the KMS key with which the server encrypts new objects. If unset, the server chooses the key. */
           readonly kmsKeyId?: string;
         };
-        /** A volume of the same namespace. */
+        /** Stores the backups on a volume in the same namespace. */
         readonly volume?: {
           /** The PersistentVolumeClaim, which must exist. */
           readonly claimName: string;
@@ -521,15 +521,15 @@ export interface SpecFields {
         /** A Secret with age identities, in the entry `key` and in any other entries, such as `old-key`. */
         readonly secretName: string;
       };
-      /** The snapshot in this place, as the key of an object or the path in the volume. With a slash at its end, a cluster's folder, from which the snapshot and the changes after it are chosen. */
+      /** The snapshot within `source`, as the key of an S3 object or as a path in the volume. A path that ends with a slash names a cluster's backup folder, from which the snapshot and the changes after it are chosen. */
       readonly path?: string;
-      /** The second to go back to, such as "2026-03-10T14:31:59Z" or "2026-03-10 16:31:59+02". */
+      /** The point in time to restore, to the second, such as "2026-03-10T14:31:59Z" or "2026-03-10 16:31:59+02". */
       readonly toTime?: string;
-      /** The revision to go back to, as far as the folder or the history in the snapshot reaches. If unset, the latest. */
+      /** The revision to restore. The backup folder or the history in the snapshot must contain it. If unset, the latest revision is restored. */
       readonly toRevision?: number;
       /** The timeline to restore from, in quotes, such as "1". `kubectl raft backups` lists the names. If unset, the newest timeline that has the requested state is used. Needs an image of release 0.4.0 or newer. */
       readonly timeline?: string;
-      /** By how many revisions the new cluster begins later. Clients that saw newer revisions than the snapshot has then read again. */
+      /** The number that is added to the revision of the restored cluster. It makes clients that have seen newer revisions than those in the snapshot read their data again. */
       readonly bumpRevision?: number;
       /** Set this to true if the file is a copy of an etcd's member/snap/db. Unlike a snapshot, such a copy does not end with a hash that could be checked. */
       readonly skipHashCheck?: boolean;
@@ -537,31 +537,31 @@ export interface SpecFields {
   };
   /** Pauses the operator for this cluster. Only the status is updated. */
   readonly paused: boolean;
-  /** Stops every pod. Volumes, members and the cluster's identity are kept, and it continues as it was once this is unset. */
+  /** If true, all pods are stopped. The volumes, the members and the cluster's identity are kept, and the cluster resumes once this field is unset. */
   readonly suspend?: boolean;
-  /** Encryption of connections. New clusters have certificates of their own. An existing cluster without them gets them once this is set, which replaces its pods once, one after another. */
+  /** TLS for the cluster's connections. New clusters get certificates from a CA of their own. An existing cluster without certificates gets them once this field is set, which replaces its pods once, one after another. */
   readonly tls?: {
     /** Connections of clients to port 2379. Changes restart nothing. */
     readonly client?: {
       /** Allow accepts TLS and plaintext, and is the default. Require refuses plaintext, and "Off" (in quotes) refuses TLS. */
       readonly mode?: "Off" | "Allow" | "Require";
-      /** Whether clients that use TLS must have a certificate; None is the default. With Optional, a certificate that a client has must be valid. */
+      /** Whether clients that use TLS must present a certificate. None is the default. With Optional, a client needs no certificate, but any certificate that it presents must be valid. */
       readonly certificates?: "None" | "Optional" | "Require";
       /** A Secret with ca.crt, the CAs that sign the certificates of clients. */
       readonly authoritySecretName?: string;
     };
     /** Connections between members, and from the operator to them. */
     readonly peers?: {
-      /** Members and the operator require certificates of each other. If unset, what status.tls.peersByDefault says applies, which is true for new clusters. A running cluster changes to this and back without an outage. */
+      /** If true, the members and the operator use mutual TLS with each other. If unset, status.tls.peersByDefault applies, which is true for new clusters. You can turn this on or off in a running cluster without an outage. */
       readonly enabled?: boolean;
     };
-    /** A Secret with tls.crt, tls.key and ca.crt to use as the certificate of all members, in place of those of the cluster's own CA. */
+    /** A Secret with tls.crt, tls.key and ca.crt. All members use this certificate instead of one from the cluster's own CA. */
     readonly secretName?: string;
-    /** More DNS names and IP addresses for certificates of the cluster's own CA, or of issuerRef. */
+    /** Additional DNS names and IP addresses for the members' certificate, if the cluster's own CA or issuerRef issues it. */
     readonly additionalNames?: readonly string[];
     /** An issuer of cert-manager that signs the certificate of all members, in place of the cluster's own CA. */
     readonly issuerRef?: {
-      /** Its name. */
+      /** The name of the issuer. */
       readonly name: string;
       /** Issuer (of the cluster's namespace), ClusterIssuer, or the kind of an external issuer. */
       readonly kind: string;
@@ -569,7 +569,7 @@ export interface SpecFields {
       readonly group: string;
     };
   };
-  /** More options of the nodes, by the names that they have on the command line of `raft-node`, which explains them. A change rolls the pods. An image that does not know an option refuses to start with it. */
+  /** Additional options for the nodes, named as on the command line of `raft-node`, whose help explains them. A change rolls the pods. An image that does not know an option refuses to start with it. */
   readonly options?: {
     /** Largest request of a client, in bytes. */
     readonly "request-bytes-max"?: number;
@@ -579,59 +579,59 @@ export interface SpecFields {
     readonly "proposals-pending-bytes-max"?: number;
     /** Maximum number of unanswered linearizable reads. */
     readonly "reads-pending-max"?: number;
-    /** Maximum number of messages from other members that wait. */
+    /** Maximum number of queued messages from other members. */
     readonly "inbox-messages-max"?: number;
     /** Maximum number of open calls on one connection. */
     readonly "connection-streams-max"?: number;
     /** Maximum number of unanswered proposals on one ProposeStream. */
     readonly "stream-proposals-max"?: number;
-    /** Longest time for a request, in milliseconds. */
+    /** The timeout of a request, in milliseconds. */
     readonly "request-timeout-ms"?: number;
     /** Applied entries kept in the log for members that lag. */
     readonly "log-retain-entries"?: number;
-    /** Maximum size of these entries, in bytes. */
+    /** Maximum total size of the applied entries that are kept in the log, in bytes. */
     readonly "log-retain-bytes"?: number;
-    /** Where each batch is written and synced, in the main thread or in a worker. */
+    /** Whether each batch of log entries is written and synced in the main thread or in a worker thread. */
     readonly "persist-mode"?: "thread" | "worker";
   };
   /** More environment variables of the nodes, as in a container. A change rolls the pods. */
   readonly env?: readonly {
     /** The name of the variable. */
     readonly name: string;
-    /** Its value. */
+    /** The value of the variable. */
     readonly value?: string;
-    /** Where its value is, one of both. */
+    /** The source of the variable's value. Set either secretKeyRef or configMapKeyRef. */
     readonly valueFrom?: {
       /** A key of a Secret or ConfigMap in the cluster's namespace. */
       readonly secretKeyRef?: {
-        /** The name of the object. */
+        /** The name of the Secret or ConfigMap. */
         readonly name: string;
-        /** The key in its data. */
+        /** The key in the data of the Secret or ConfigMap. */
         readonly key: string;
-        /** Whether pods may start without it. */
+        /** Whether pods may start if the object or its key does not exist. */
         readonly optional?: boolean;
       };
       /** A key of a Secret or ConfigMap in the cluster's namespace. */
       readonly configMapKeyRef?: {
-        /** The name of the object. */
+        /** The name of the Secret or ConfigMap. */
         readonly name: string;
-        /** The key in its data. */
+        /** The key in the data of the Secret or ConfigMap. */
         readonly key: string;
-        /** Whether pods may start without it. */
+        /** Whether pods may start if the object or its key does not exist. */
         readonly optional?: boolean;
       };
     };
   }[];
   /** The Service `NAME-client`, which is the address for clients. A change of its type or annotations restarts nothing. */
   readonly clientService?: {
-    /** How it can be reached. ClusterIP is the default, and works only inside of the cluster. */
+    /** The type of the Service. ClusterIP is the default, and works only inside the Kubernetes cluster. */
     readonly type?: "ClusterIP" | "NodePort" | "LoadBalancer";
-    /** Its annotations, for example for a cloud's load balancer. */
+    /** Annotations of the Service, for example for a cloud's load balancer. */
     readonly annotations?: Readonly<Record<string, string>>;
-    /** The address for clients outside of the cluster, as host:port. The member list contains it in place of the pods' addresses, and the certificate its host. A change rolls the pods. */
+    /** The address for clients outside the Kubernetes cluster, as host:port. The member list reports it instead of the pods' addresses, and its host is added to the certificate. A change rolls the pods. */
     readonly advertisedAddress?: string;
   };
-  /** Creates a NetworkPolicy, by which only members can connect to port 2380, and only they and pods in the operator's namespace to port 2382. It has an effect if the cluster's network enforces such policies. */
+  /** Creates a NetworkPolicy that lets only members connect to port 2380, and only members and pods in the operator's namespace connect to port 2382. It only has an effect if the network of the Kubernetes cluster enforces such policies. */
   readonly networkPolicy?: {
     /** Who can connect to port 2379, as `from` of a NetworkPolicy. If unset, everybody can. */
     readonly clients?: readonly {
@@ -639,7 +639,7 @@ export interface SpecFields {
       readonly podSelector?: {
         /** Labels that a selected object has. */
         readonly matchLabels?: Readonly<Record<string, string>>;
-        /** Conditions that a selected object meets, all of them. */
+        /** Conditions that a selected object must all meet. */
         readonly matchExpressions?: readonly {
           /** The key of the label. */
           readonly key: string;
@@ -653,7 +653,7 @@ export interface SpecFields {
       readonly namespaceSelector?: {
         /** Labels that a selected object has. */
         readonly matchLabels?: Readonly<Record<string, string>>;
-        /** Conditions that a selected object meets, all of them. */
+        /** Conditions that a selected object must all meet. */
         readonly matchExpressions?: readonly {
           /** The key of the label. */
           readonly key: string;
@@ -667,17 +667,17 @@ export interface SpecFields {
       readonly ipBlock?: {
         /** A range of addresses, such as 10.0.0.0/8. */
         readonly cidr: string;
-        /** Ranges inside of it that cannot connect. */
+        /** Ranges within `cidr` that cannot connect. */
         readonly except?: readonly string[];
       };
     }[];
-    /** The same for port 2381, whose metrics name all users. Probes always can. */
+    /** Who can connect to port 2381, as `from` of a NetworkPolicy. The metrics on this port contain the names of all users. Probes can always connect. */
     readonly metrics?: readonly {
       /** Selects pods by their labels. */
       readonly podSelector?: {
         /** Labels that a selected object has. */
         readonly matchLabels?: Readonly<Record<string, string>>;
-        /** Conditions that a selected object meets, all of them. */
+        /** Conditions that a selected object must all meet. */
         readonly matchExpressions?: readonly {
           /** The key of the label. */
           readonly key: string;
@@ -691,7 +691,7 @@ export interface SpecFields {
       readonly namespaceSelector?: {
         /** Labels that a selected object has. */
         readonly matchLabels?: Readonly<Record<string, string>>;
-        /** Conditions that a selected object meets, all of them. */
+        /** Conditions that a selected object must all meet. */
         readonly matchExpressions?: readonly {
           /** The key of the label. */
           readonly key: string;
@@ -705,22 +705,22 @@ export interface SpecFields {
       readonly ipBlock?: {
         /** A range of addresses, such as 10.0.0.0/8. */
         readonly cidr: string;
-        /** Ranges inside of it that cannot connect. */
+        /** Ranges within `cidr` that cannot connect. */
         readonly except?: readonly string[];
       };
     }[];
   };
-  /** Users of the etcd API, and their certificates. If unset, clients can enable users with `AuthEnable`, as in etcd. */
+  /** Authentication for the etcd API, and the certificates of its users. If unset, clients can turn authentication on with `AuthEnable`, as in etcd. */
   readonly auth?: {
-    /** Whether clients must be users. "Off" (in quotes) checks nothing, Allow checks the permissions of users and lets all other clients do everything, and Require refuses all others. A change restarts nothing. While it is set, `AuthEnable` and `AuthDisable` are refused. */
+    /** Whether clients must authenticate. "Off" turns authentication off; quote it, or YAML reads it as false. Allow checks the permissions of authenticated users and lets anonymous clients do everything. Require refuses anonymous clients. A change restarts nothing. While this field is set, `AuthEnable` and `AuthDisable` are refused. */
     readonly mode?: "Off" | "Allow" | "Require";
-    /** Users that get a certificate, each in the Secret `NAME-user-USER` with tls.crt, tls.key and ca.crt. The operator renews it. A Secret that is not listed any more stays until it or the cluster is deleted. */
+    /** Users that get a certificate, each in the Secret `NAME-user-USER` with tls.crt, tls.key and ca.crt. The operator renews the certificates. If you remove a user from this list, its Secret stays until you delete the Secret or the cluster. */
     readonly certificates?: readonly string[];
-    /** Other namespaces in which a RaftUser can be created for this cluster, as a tenant. If unset, none; `{}` selects all. Existing tenants stay when their namespace is no longer selected. */
+    /** Selects the other namespaces in which a RaftUser can be created for this cluster, as a tenant. If unset, no other namespace is selected; `{}` selects all. Existing tenants stay when their namespace is no longer selected. */
     readonly namespaceSelector?: {
       /** Labels that a selected object has. */
       readonly matchLabels?: Readonly<Record<string, string>>;
-      /** Conditions that a selected object meets, all of them. */
+      /** Conditions that a selected object must all meet. */
       readonly matchExpressions?: readonly {
         /** The key of the label. */
         readonly key: string;
@@ -730,22 +730,22 @@ export interface SpecFields {
         readonly values?: readonly string[];
       }[];
     };
-    /** Limits of all users but roots, where they have none of their own. Users of the etcd API get them too. */
+    /** The limits for every user that has no limits of its own, including users that were created through the etcd API. Root users have no limits. */
     readonly defaultLimits?: {
       /** Bytes that a tenant may store, including history, such as 2Gi. */
       readonly storage?: string;
-      /** Open watches at each member. */
+      /** Maximum number of open watches on each member. */
       readonly watches?: number;
-      /** Calls a second at each member. */
+      /** Maximum number of calls per second on each member. */
       readonly callsPerSecond?: number;
     };
-    /** The highest limits that a RaftUser of another namespace gets, whatever it asks for. If unset, it can choose any. */
+    /** The highest limits that a RaftUser in another namespace gets, whatever it asks for. If unset, such a RaftUser can choose any limits. */
     readonly maxLimits?: {
       /** Bytes that a tenant may store, including history, such as 2Gi. */
       readonly storage?: string;
-      /** Open watches at each member. */
+      /** Maximum number of open watches on each member. */
       readonly watches?: number;
-      /** Calls a second at each member. */
+      /** Maximum number of calls per second on each member. */
       readonly callsPerSecond?: number;
     };
   };

@@ -2,17 +2,17 @@
 
 /** Who the user is, and what it may do. With every default filled in. */
 export interface RaftUserSpec {
-  /** The RaftCluster. Cannot be changed. */
+  /** The name of the RaftCluster. It cannot be changed. */
   readonly clusterName: string;
-  /** Its namespace. If unset, the same as this resource's. Users of other namespaces must be tenants, and the cluster's `spec.auth.namespaceSelector` must select their namespace. Cannot be changed. */
+  /** The namespace of the RaftCluster. If unset, it is the namespace of this resource. Users in other namespaces must be tenants, and the cluster's `spec.auth.namespaceSelector` must select their namespace. This field cannot be changed. */
   readonly clusterNamespace?: string;
   /** A Tenant may do everything with keys of its own, and sees no others. Root may do everything. Ranges may use the keys in `ranges`. */
   readonly access: "Tenant" | "Root" | "Ranges";
   /** The keys that a user with `access` Ranges may use. */
   readonly ranges?: readonly {
-    /** All keys that begin with this. If empty, all keys. */
+    /** Selects all keys that begin with this prefix. An empty prefix selects all keys. */
     readonly prefix?: string;
-    /** One key, or with `end` the first of a range. */
+    /** A single key or, together with `end`, the first key of a range. */
     readonly key?: string;
     /** The first key after the range. */
     readonly end?: string;
@@ -21,34 +21,34 @@ export interface RaftUserSpec {
   }[];
   /** How the user logs in. */
   readonly authentication: {
-    /** A certificate lasts 90 days and is renewed after 60. */
+    /** Whether the user logs in with a certificate or a password. A certificate is valid for 90 days and is renewed after 60. */
     readonly type: "Certificate" | "Password";
-    /** A Secret of this namespace whose key `password` has the password, of at most 72 bytes. After a change, the password before stays valid for a day. If unset, the operator creates a password. */
+    /** A Secret in this namespace whose key `password` holds the password, of at most 72 bytes. After a change, the previous password stays valid for a day. If unset, the operator creates a password. */
     readonly passwordSecretName?: string;
-    /** Change it to revoke the credentials. All earlier certificates and passwords stop working at once, and the Secret gets new ones. A password of `passwordSecretName` must be changed there first. */
+    /** Change this value to revoke the credentials. All earlier certificates and passwords stop working at once, and the Secret gets new ones. If `passwordSecretName` is set, change the password in that Secret first. */
     readonly generation: number;
   };
   /** The user's limits. For those that are unset, the cluster's `spec.auth.defaultLimits` apply. */
   readonly limits?: {
-    /** Bytes that a tenant may store, including history, such as 2Gi. Beyond that, it can read and delete but not add. */
+    /** Bytes that a tenant may store, including history, such as 2Gi. A tenant that has reached the limit can read and delete data, but not add any. */
     readonly storage?: string;
-    /** Open watches at each member. Further ones are cancelled. */
+    /** Maximum number of open watches on each member. Further watches are cancelled. */
     readonly watches?: number;
-    /** Calls a second at each member; every 4 KiB count as one more. Further ones are delayed, and refused if they would wait too long. */
+    /** Maximum number of calls per second on each member. Every 4 KiB of data count as one more call. Further calls are delayed, and refused if they would wait too long. */
     readonly callsPerSecond?: number;
   };
   /** The Secret with the credentials, in this namespace. It has `endpoint`, `ca.crt`, and either `tls.crt` and `tls.key` or `username` and `password`. If it is deleted, it is written again within a minute, and earlier credentials stay valid. */
   readonly secret?: {
-    /** Its name. If unset, the name of this resource. */
+    /** The name of the Secret. If unset, it is the name of this resource. */
     readonly name?: string;
-    /** More keys for programs that expect other names, each with the key that it copies. */
+    /** Additional keys of the Secret, for programs that expect other names. Each entry maps a new key to the key whose value it copies. */
     readonly copies?: Readonly<Record<string, string>>;
-    /** Adds `ca.key`, the key of the CA of users, and puts that CA first in `ca.crt`. For Kamaji, which signs certificates itself. */
+    /** Adds `ca.key`, the private key of the CA that signs users' certificates, and puts that CA first in `ca.crt`. This is meant for Kamaji, which signs certificates itself. */
     readonly authorityKey?: boolean;
   };
   /** What happens to a tenant's keys. */
   readonly retentionPolicy: {
-    /** When this resource is deleted. A later tenant with the same namespace and name gets retained keys. */
+    /** Whether the tenant's keys are kept or deleted when this resource is deleted. A later tenant with the same namespace and name gets the retained keys. */
     readonly whenDeleted: "Retain" | "Delete";
   };
 }
@@ -61,7 +61,7 @@ export interface RaftUserStatus {
   readonly clusterUID?: string;
   /** The user's name in the cluster and in its metrics. */
   readonly userName?: string;
-  /** Where a root finds the keys of this tenant. The tenant itself does not see the prefix. */
+  /** The prefix under which a root user finds the keys of this tenant. The tenant itself does not see the prefix. */
   readonly keyPrefix?: string;
   /** The Secret with the credentials. */
   readonly secretName?: string;
@@ -85,7 +85,7 @@ export interface RaftUserStatus {
     /** Certificates whose validity begins earlier are revoked. */
     readonly validFrom: string;
   };
-  /** Ready. `kubectl wait --for=condition=Ready` waits until the credentials in the Secret work. */
+  /** The condition Ready. `kubectl wait --for=condition=Ready` waits until the credentials in the Secret work. */
   readonly conditions?: readonly {
     /** Ready. */
     readonly type: string;
@@ -95,7 +95,7 @@ export interface RaftUserStatus {
     readonly reason: string;
     /** Why, in a sentence for people. */
     readonly message: string;
-    /** The generation of the spec that it describes. */
+    /** The generation of the spec that the condition describes. */
     readonly observedGeneration?: number;
     /** When the status last changed. */
     readonly lastTransitionTime: string;

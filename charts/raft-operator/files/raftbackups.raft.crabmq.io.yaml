@@ -162,7 +162,7 @@ spec:
                       minLength: 1
                       maxLength: 253
                 timeoutSeconds:
-                  description: The backup fails if it takes longer.
+                  description: The backup fails if it takes longer than this many seconds.
                   type: integer
                   format: int32
                   minimum: 10
@@ -181,40 +181,40 @@ spec:
                   minimum: 1
                   maximum: 36500
             status:
-              description: What became of the backup.
+              description: The progress and the result of the backup.
               type: object
               properties:
                 phase:
                   description: Pending, Running, Complete or Failed.
                   type: string
                 startedAt:
-                  description: When its Job was created.
+                  description: When the backup's Job was created.
                   type: string
                   format: date-time
                 completedAt:
-                  description: When it was complete, or had failed.
+                  description: When the backup completed or failed.
                   type: string
                   format: date-time
                 location:
-                  description: The file, for `raftctl snapshot restore`. On a volume, its path there.
+                  description: The location of the backup file, for `raftctl snapshot restore`. For a backup on a volume, it is the path in that volume.
                   type: string
                 sizeBytes:
-                  description: Its size.
+                  description: The size of the backup file in bytes.
                   type: integer
                   format: int64
                 durationSeconds:
-                  description: Seconds from the start to the end.
+                  description: How many seconds the backup took.
                   type: integer
                   format: int64
                 revision:
-                  description: The revision of the cluster that it contains.
+                  description: The revision of the cluster that the backup contains.
                   type: integer
                   format: int64
                 checksum:
-                  description: The SHA-256 of the whole file, after `sha256:`.
+                  description: The SHA-256 hash of the whole file, with the prefix `sha256:`.
                   type: string
                 conditions:
-                  description: Complete and Failed. `kubectl wait --for=condition=Complete` waits for the backup.
+                  description: The conditions Complete and Failed. `kubectl wait --for=condition=Complete` waits for the backup.
                   type: array
                   maxItems: 8
                   x-kubernetes-list-type: map

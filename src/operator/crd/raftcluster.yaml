@@ -5,7 +5,7 @@
 # of a CRD. They become a policy beside it, in crds/ too. Kubernetes 1.29 has no such
 # policies; there the operator checks these rules before it writes the StatefulSet.
 #
-# The first document is for this repository alone:
+# The first YAML document of this file is only used by this repository:
 #   phrases   expressions that several rules share; each is inserted into the rules that call it
 #   metadata  the checks that Kubernetes makes of any resource's metadata, for `raftctl local`
 #
@@ -22,7 +22,8 @@ phrases:
   dnsName($name): $name.size() <= 253 && $name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
   # At most 63 characters after a DNS name of at most 253 and a slash.
   labelKey($key): $key.size() <= 317 && $key.indexOf('/') <= 253 && $key.matches('^([a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*/)?([A-Za-z0-9][-A-Za-z0-9_.]{0,61})?[A-Za-z0-9]$')
-  # At most 63 characters; [^\W_] is a letter or digit. Short, because rules cost by its length.
+  # At most 63 characters; [^\W_] is a letter or digit. The pattern is kept short,
+  # because the estimated cost of a rule grows with the length of its pattern.
   labelValue($value): $value.size() <= 63 && $value.matches('^([^\\W_]([-.\\w]*[^\\W_])?)?$')
   isSet($list): (has($list) && $list.size() > 0)
   # Five fields with any white space around them, or one of the abbreviations that a CronJob knows.
@@ -117,7 +118,7 @@ spec:
         - name: Ready
           type: string
           jsonPath: .status.conditions[?(@.type=="Ready")].status
-          description: The cluster runs as specified and accepts writes.
+          description: Whether the cluster runs as specified and accepts writes.
         - name: Desired
           type: integer
           jsonPath: .spec.replicas
@@ -136,7 +137,7 @@ spec:
         - name: Available
           type: string
           jsonPath: .status.conditions[?(@.type=="Available")].status
-          description: A quorum accepts writes.
+          description: Whether a quorum of members is available to accept writes.
         - name: Phase
           type: string
           jsonPath: .status.phase
@@ -180,7 +181,7 @@ spec:
               message: "metadata.name must have at most 40 characters: names of pods and labels are made from it"
             - rule: self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
               message: "metadata.name must start with a letter and hold only lower-case letters, digits and inner dashes (RFC 1035): names of Services are made from it"
-            # Here, because it looks at the status: until the cluster is made, a mistyped class can be
+            # This rule is at the root because it reads the status: until the cluster exists, a mistyped class can be
             # corrected.
             - rule: >-
                 !has(oldSelf.status) || !has(oldSelf.status.clusterID) || !has(self.spec.storage) || !has(oldSelf.spec.storage)
@@ -242,7 +243,7 @@ spec:
                 storage:
                   description: The volume of each member.
                   type: object
-                  # Written out: the rules below are checked on a default before those inside it are
+                  # The default is written out, because the rules below are checked on it before the nested defaults are
                   # filled in.
                   default:
                     size: 10Gi
@@ -265,17 +266,17 @@ spec:
                         - rule: unchanged() || dnsName(self)
                           message: "must be a DNS name: lower-case letters, digits, '-' and '.', with a letter or digit at both ends"
                     retentionPolicy:
-                      description: What happens to the volume of a member that is gone for good.
+                      description: What happens to the volume of a member that is permanently removed.
                       type: object
                       default: {}
                       properties:
                         whenDeleted:
-                          description: When the RaftCluster is deleted. A cluster of the same name that is created later adopts retained volumes.
+                          description: Whether the volumes are kept or deleted when the RaftCluster is deleted. A cluster of the same name that is created later adopts retained volumes.
                           type: string
                           enum: [Retain, Delete]
                           default: Retain
                         whenScaled:
-                          description: When the member is removed by scaling in, or because its volume is damaged. With Retain, the operator does not replace a damaged member by itself, except in a local cluster, where it renames the folder.
+                          description: Whether a volume is kept or deleted when its member is removed by scaling in, or because the volume is damaged. With Retain, the operator does not replace a damaged member by itself, except in a local cluster, where it renames the folder.
                           type: string
                           enum: [Retain, Delete]
                           default: Delete
@@ -310,7 +311,7 @@ spec:
                           message: "must have a whole number of huge pages"
                       additionalProperties: &quantity
                         description: A quantity, such as 100m, 0.5 or 256Mi.
-                        # No type that a CRD can name takes both 0.5 and 500m.
+                        # The value has no type, because no type of a CRD accepts both 0.5 and 500m.
                         x-kubernetes-preserve-unknown-fields: true
                         maxLength: 32
                         pattern: ^[+]?([0-9]+|[0-9]+[.][0-9]*|[.][0-9]+)(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei|[eE][+-]?[0-9]+)?$
@@ -397,7 +398,7 @@ spec:
                           type: object
                           properties:
                             runAsUser:
-                              description: The user id. If unset, the one of the image, or the one that the platform assigns.
+                              description: The user id. If unset, the image's user id is used, or the id that the platform assigns.
                               type: integer
                               format: int64
                               minimum: 1
@@ -524,7 +525,7 @@ spec:
                                     maxProperties: 32
                                     additionalProperties: { type: string, maxLength: 63 }
                                   matchExpressions:
-                                    description: Conditions that a selected object meets, all of them.
+                                    description: Conditions that a selected object must all meet.
                                     type: array
                                     maxItems: 16
                                     x-kubernetes-list-type: atomic
@@ -667,7 +668,7 @@ spec:
                                     - rule: unchanged() || self.all(t, podTermNamespaces(t))
                                       message: &namespaces "must have names of namespaces: at most 63 lower-case letters, digits and inner dashes"
                                   items: &podAffinityTerm
-                                    description: Other pods, and what counts as near to them.
+                                    description: Selects other pods, and defines which Kubernetes nodes count as near to those pods.
                                     type: object
                                     required: [topologyKey]
                                     properties:
@@ -685,7 +686,7 @@ spec:
                                         x-kubernetes-list-type: atomic
                                         items: { type: string, maxLength: 253 }
                                 preferredDuringSchedulingIgnoredDuringExecution:
-                                  description: The places with the highest total weight of the terms that they meet are preferred.
+                                  description: The Kubernetes nodes with the highest total weight of the terms that they meet are preferred.
                                   type: array
                                   maxItems: 16
                                   x-kubernetes-list-type: atomic
@@ -760,7 +761,7 @@ spec:
                   default: {}
                   properties:
                     enabled:
-                      description: Whether there is one. It prevents drains from costing the cluster its quorum. With one or two members it blocks every drain of their Kubernetes nodes.
+                      description: Whether the operator creates a PodDisruptionBudget, which prevents drains from costing the cluster its quorum. With one or two members, the budget blocks every drain of their Kubernetes nodes.
                       type: boolean
                       default: true
                 terminationGracePeriodSeconds:
@@ -782,9 +783,7 @@ spec:
                   minimum: 100
                   maximum: 100000
                 compaction:
-                  description: >-
-                    How much history of keys and values is kept. History beyond either limit is compacted automatically.
-                    If unset, the limits in status.compaction apply; without those, all history is kept. With tenants, it is then five minutes at most. A change restarts nothing.
+                  description: How much history of keys and values is kept. History beyond either limit is compacted automatically. If this field is unset, the limits in status.compaction apply, and without those all history is kept. A cluster with tenants keeps at most five minutes while this field is unset. A change restarts nothing.
                   type: object
                   properties:
                     maxAgeSeconds:
@@ -820,7 +819,7 @@ spec:
                         - rule: self >= 1048576 && self <= 1099511627776
                           message: "spec.integrityChecks.bytesPerSecond must be from 1048576 (1 MiB) to 1099511627776"
                 backup:
-                  description: Regular backups. Each is a RaftBackup.
+                  description: Scheduled backups. The operator creates a RaftBackup resource for each backup.
                   type: object
                   required: [schedule, destination]
                   x-kubernetes-validations:
@@ -903,7 +902,7 @@ spec:
                               minLength: 1
                               maxLength: 2048
                         volume:
-                          description: A volume of the same namespace.
+                          description: Stores the backups on a volume in the same namespace.
                           type: object
                           required: [claimName]
                           properties:
@@ -930,46 +929,46 @@ spec:
                           minLength: 1
                           maxLength: 253
                     keep:
-                      description: Number of backups to keep, unless continuous is set.
+                      description: The number of backups to keep. It does not apply if continuous is set.
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 10000
                       default: 7
                     keepDays:
-                      description: Older backups are deleted even if there are fewer than keep. The newest one always stays. If unset, their age does not matter.
+                      description: Backups older than this many days are deleted, even if there are fewer than `keep`. The newest backup always stays. If unset, backups are not deleted because of their age.
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 36500
                     continuous:
-                      description: A pod copies every change to the bucket within seconds, so that any second can be restored.
+                      description: Turns on the continuous backup, for point-in-time recovery. A pod copies every change to the bucket within seconds, so that the state of any second can be restored.
                       type: object
                       properties:
                         days:
-                          description: How far back. Older snapshots and changes are deleted; the newest state always stays.
+                          description: For how many days in the past a state can be restored. Older snapshots and changes are deleted, but the newest state always stays.
                           type: integer
                           format: int32
                           minimum: 1
                           maximum: 3650
                           default: 7
                     trialRestore:
-                      description: When a Job restores the newest backup to a scratch volume and checks its hash, written like the schedule of a CronJob.
+                      description: The schedule of trial restores, written like the schedule of a CronJob. In a trial restore, a Job restores the newest backup to a scratch volume and checks its hash.
                       type: string
                       maxLength: 1024
                       x-kubernetes-validations:
                         - rule: isSchedule(self)
                           message: "spec.backup.trialRestore must have five fields: minute, hour, day of the month, month and day of the week; or use @hourly, @daily, @midnight, @weekly, @monthly, @yearly, @annually or @every DURATION"
                     suspend:
-                      description: Makes no backups for now, also no continuous one.
+                      description: If true, no scheduled backups are made and the continuous backup stops.
                       type: boolean
                       default: false
                 bootstrap:
-                  description: How a new cluster begins. Without effect on a cluster that exists.
+                  description: The initial data of a new cluster. This field has no effect on an existing cluster.
                   type: object
                   properties:
                     restore:
-                      description: Begins with the data of a snapshot, of this program or of an etcd, instead of none.
+                      description: Starts the new cluster with the data of a snapshot instead of empty. The snapshot can come from a RaftCluster or from etcd.
                       type: object
                       x-kubernetes-validations:
                         - rule: has(self.backupName) != has(self.source)
@@ -984,7 +983,7 @@ spec:
                           message: "spec.bootstrap.restore.timeline needs a path that ends with '/': the folder of a continuous backup"
                       properties:
                         backupName:
-                          description: A RaftBackup in the same namespace, which is complete.
+                          description: The name of a completed RaftBackup in the same namespace.
                           type: string
                           minLength: 1
                           maxLength: 253
@@ -1000,7 +999,7 @@ spec:
                               minLength: 1
                               maxLength: 253
                         path:
-                          description: The snapshot in this place, as the key of an object or the path in the volume. With a slash at its end, a cluster's folder, from which the snapshot and the changes after it are chosen.
+                          description: The snapshot within `source`, as the key of an S3 object or as a path in the volume. A path that ends with a slash names a cluster's backup folder, from which the snapshot and the changes after it are chosen.
                           type: string
                           minLength: 1
                           maxLength: 1024
@@ -1008,11 +1007,11 @@ spec:
                             - rule: "!self.matches('(^|/)[.][.](/|$)')"
                               message: "must be a path inside of it, without .."
                         toTime:
-                          description: The second to go back to, such as "2026-03-10T14:31:59Z" or "2026-03-10 16:31:59+02".
+                          description: The point in time to restore, to the second, such as "2026-03-10T14:31:59Z" or "2026-03-10 16:31:59+02".
                           type: string
                           pattern: '^(\d{4}-((0[1-9]|1[0-2])-(0[1-9]|1\d|2[0-8])|(0[13-9]|1[0-2])-(29|30)|(0[13578]|1[02])-31)|(\d\d(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)-02-29)[Tt ]([01]\d|2[0-3]):[0-5]\d:([0-5]\d|60)([.,]\d+)? ?([Zz]|UTC|[+-]([01]\d|2[0-3])(:?[0-5]\d)?)$'
                         toRevision:
-                          description: The revision to go back to, as far as the folder or the history in the snapshot reaches. If unset, the latest.
+                          description: The revision to restore. The backup folder or the history in the snapshot must contain it. If unset, the latest revision is restored.
                           type: integer
                           format: int64
                           minimum: 1
@@ -1022,7 +1021,7 @@ spec:
                           maxLength: 100
                           pattern: "^[0-9]+(-[0-9A-Za-z.]+)?$"
                         bumpRevision:
-                          description: By how many revisions the new cluster begins later. Clients that saw newer revisions than the snapshot has then read again.
+                          description: The number that is added to the revision of the restored cluster. It makes clients that have seen newer revisions than those in the snapshot read their data again.
                           type: integer
                           format: int64
                           minimum: 1
@@ -1035,10 +1034,10 @@ spec:
                   type: boolean
                   default: false
                 suspend:
-                  description: Stops every pod. Volumes, members and the cluster's identity are kept, and it continues as it was once this is unset.
+                  description: If true, all pods are stopped. The volumes, the members and the cluster's identity are kept, and the cluster resumes once this field is unset.
                   type: boolean
                 tls:
-                  description: Encryption of connections. New clusters have certificates of their own. An existing cluster without them gets them once this is set, which replaces its pods once, one after another.
+                  description: TLS for the cluster's connections. New clusters get certificates from a CA of their own. An existing cluster without certificates gets them once this field is set, which replaces its pods once, one after another.
                   type: object
                   x-kubernetes-validations:
                     - rule: "!has(self.client) || !has(self.client.certificates) || self.client.certificates != 'Require' || (has(self.client.mode) && self.client.mode == 'Require')"
@@ -1055,7 +1054,7 @@ spec:
                           type: string
                           enum: ["Off", Allow, Require]
                         certificates:
-                          description: Whether clients that use TLS must have a certificate; None is the default. With Optional, a certificate that a client has must be valid.
+                          description: Whether clients that use TLS must present a certificate. None is the default. With Optional, a client needs no certificate, but any certificate that it presents must be valid.
                           type: string
                           enum: [None, Optional, Require]
                         authoritySecretName:
@@ -1068,15 +1067,15 @@ spec:
                       type: object
                       properties:
                         enabled:
-                          description: Members and the operator require certificates of each other. If unset, what status.tls.peersByDefault says applies, which is true for new clusters. A running cluster changes to this and back without an outage.
+                          description: If true, the members and the operator use mutual TLS with each other. If unset, status.tls.peersByDefault applies, which is true for new clusters. You can turn this on or off in a running cluster without an outage.
                           type: boolean
                     secretName:
-                      description: A Secret with tls.crt, tls.key and ca.crt to use as the certificate of all members, in place of those of the cluster's own CA.
+                      description: A Secret with tls.crt, tls.key and ca.crt. All members use this certificate instead of one from the cluster's own CA.
                       type: string
                       minLength: 1
                       maxLength: 253
                     additionalNames:
-                      description: More DNS names and IP addresses for certificates of the cluster's own CA, or of issuerRef.
+                      description: Additional DNS names and IP addresses for the members' certificate, if the cluster's own CA or issuerRef issues it.
                       type: array
                       maxItems: 100
                       x-kubernetes-list-type: set
@@ -1090,7 +1089,7 @@ spec:
                       required: [name]
                       properties:
                         name:
-                          description: Its name.
+                          description: The name of the issuer.
                           type: string
                           minLength: 1
                           maxLength: 253
@@ -1107,7 +1106,7 @@ spec:
                           maxLength: 253
                           default: cert-manager.io
                 options:
-                  description: More options of the nodes, by the names that they have on the command line of `raft-node`, which explains them. A change rolls the pods. An image that does not know an option refuses to start with it.
+                  description: Additional options for the nodes, named as on the command line of `raft-node`, whose help explains them. A change rolls the pods. An image that does not know an option refuses to start with it.
                   type: object
                   properties:
                     request-bytes-max:
@@ -1132,7 +1131,7 @@ spec:
                       minimum: 1
                       maximum: 1000000
                     inbox-messages-max:
-                      description: Maximum number of messages from other members that wait.
+                      description: Maximum number of queued messages from other members.
                       type: integer
                       minimum: 16
                       maximum: 1000000
@@ -1147,7 +1146,7 @@ spec:
                       minimum: 1
                       maximum: 100000
                     request-timeout-ms:
-                      description: Longest time for a request, in milliseconds.
+                      description: The timeout of a request, in milliseconds.
                       type: integer
                       minimum: 10
                       maximum: 600000
@@ -1157,13 +1156,13 @@ spec:
                       minimum: 1
                       maximum: 10000000
                     log-retain-bytes:
-                      description: Maximum size of these entries, in bytes.
+                      description: Maximum total size of the applied entries that are kept in the log, in bytes.
                       type: integer
                       format: int64
                       minimum: 65536
                       maximum: 68719476736
                     persist-mode:
-                      description: Where each batch is written and synced, in the main thread or in a worker.
+                      description: Whether each batch of log entries is written and synced in the main thread or in a worker thread.
                       type: string
                       enum: [thread, worker]
                 env:
@@ -1187,11 +1186,11 @@ spec:
                         minLength: 1
                         maxLength: 253
                       value:
-                        description: Its value.
+                        description: The value of the variable.
                         type: string
                         maxLength: 32768
                       valueFrom:
-                        description: Where its value is, one of both.
+                        description: The source of the variable's value. Set either secretKeyRef or configMapKeyRef.
                         type: object
                         maxProperties: 1
                         properties:
@@ -1201,17 +1200,17 @@ spec:
                             required: [name, key]
                             properties:
                               name:
-                                description: The name of the object.
+                                description: The name of the Secret or ConfigMap.
                                 type: string
                                 minLength: 1
                                 maxLength: 253
                               key:
-                                description: The key in its data.
+                                description: The key in the data of the Secret or ConfigMap.
                                 type: string
                                 minLength: 1
                                 maxLength: 253
                               optional:
-                                description: Whether pods may start without it.
+                                description: Whether pods may start if the object or its key does not exist.
                                 type: boolean
                           configMapKeyRef: *keyRef
                 clientService:
@@ -1219,23 +1218,23 @@ spec:
                   type: object
                   properties:
                     type:
-                      description: How it can be reached. ClusterIP is the default, and works only inside of the cluster.
+                      description: The type of the Service. ClusterIP is the default, and works only inside the Kubernetes cluster.
                       type: string
                       enum: [ClusterIP, NodePort, LoadBalancer]
                     annotations:
-                      description: Its annotations, for example for a cloud's load balancer.
+                      description: Annotations of the Service, for example for a cloud's load balancer.
                       type: object
                       maxProperties: 64
                       additionalProperties: { type: string, maxLength: 65536 }
                     advertisedAddress:
-                      description: The address for clients outside of the cluster, as host:port. The member list contains it in place of the pods' addresses, and the certificate its host. A change rolls the pods.
+                      description: The address for clients outside the Kubernetes cluster, as host:port. The member list reports it instead of the pods' addresses, and its host is added to the certificate. A change rolls the pods.
                       type: string
                       maxLength: 260
                       x-kubernetes-validations:
                         - rule: self.matches('^[A-Za-z0-9.-]+:[0-9]{1,5}$')
                           message: "spec.clientService.advertisedAddress must be a host and a port, such as db.example.com:2379"
                 networkPolicy:
-                  description: Creates a NetworkPolicy, by which only members can connect to port 2380, and only they and pods in the operator's namespace to port 2382. It has an effect if the cluster's network enforces such policies.
+                  description: Creates a NetworkPolicy that lets only members connect to port 2380, and only members and pods in the operator's namespace connect to port 2382. It only has an effect if the network of the Kubernetes cluster enforces such policies.
                   type: object
                   properties:
                     clients:
@@ -1259,27 +1258,27 @@ spec:
                                 minLength: 1
                                 maxLength: 64
                               except:
-                                description: Ranges inside of it that cannot connect.
+                                description: Ranges within `cidr` that cannot connect.
                                 type: array
                                 maxItems: 50
                                 x-kubernetes-list-type: atomic
                                 items: { type: string, minLength: 1, maxLength: 64 }
                     metrics:
-                      description: The same for port 2381, whose metrics name all users. Probes always can.
+                      description: Who can connect to port 2381, as `from` of a NetworkPolicy. The metrics on this port contain the names of all users. Probes can always connect.
                       type: array
                       maxItems: 50
                       x-kubernetes-list-type: atomic
                       items: *policyPeer
                 auth:
-                  description: Users of the etcd API, and their certificates. If unset, clients can enable users with `AuthEnable`, as in etcd.
+                  description: Authentication for the etcd API, and the certificates of its users. If unset, clients can turn authentication on with `AuthEnable`, as in etcd.
                   type: object
                   properties:
                     mode:
-                      description: Whether clients must be users. "Off" (in quotes) checks nothing, Allow checks the permissions of users and lets all other clients do everything, and Require refuses all others. A change restarts nothing. While it is set, `AuthEnable` and `AuthDisable` are refused.
+                      description: Whether clients must authenticate. "Off" turns authentication off; quote it, or YAML reads it as false. Allow checks the permissions of authenticated users and lets anonymous clients do everything. Require refuses anonymous clients. A change restarts nothing. While this field is set, `AuthEnable` and `AuthDisable` are refused.
                       type: string
                       enum: ["Off", Allow, Require]
                     certificates:
-                      description: Users that get a certificate, each in the Secret `NAME-user-USER` with tls.crt, tls.key and ca.crt. The operator renews it. A Secret that is not listed any more stays until it or the cluster is deleted.
+                      description: Users that get a certificate, each in the Secret `NAME-user-USER` with tls.crt, tls.key and ca.crt. The operator renews the certificates. If you remove a user from this list, its Secret stays until you delete the Secret or the cluster.
                       type: array
                       maxItems: 32
                       x-kubernetes-list-type: set
@@ -1290,7 +1289,7 @@ spec:
                           - rule: dnsName(self)
                             message: "must be a name of at most 64 lower-case letters, digits, '-' and '.', with a letter or digit at both ends: it becomes a part of a Secret's name"
                     namespaceSelector:
-                      description: Other namespaces in which a RaftUser can be created for this cluster, as a tenant. If unset, none; `{}` selects all. Existing tenants stay when their namespace is no longer selected.
+                      description: Selects the other namespaces in which a RaftUser can be created for this cluster, as a tenant. If unset, no other namespace is selected; `{}` selects all. Existing tenants stay when their namespace is no longer selected.
                       type: object
                       x-kubernetes-map-type: atomic
                       x-kubernetes-validations:
@@ -1298,7 +1297,7 @@ spec:
                           message: "must have values with the operators In and NotIn, and none with the others"
                       properties: *selectorFields
                     defaultLimits:
-                      description: Limits of all users but roots, where they have none of their own. Users of the etcd API get them too.
+                      description: The limits for every user that has no limits of its own, including users that were created through the etcd API. Root users have no limits.
                       type: object
                       properties: &userLimits
                         storage:
@@ -1309,17 +1308,17 @@ spec:
                             - rule: isQuantity(self) && !quantity(self).isLessThan(quantity('1Ki')) && !quantity(self).isGreaterThan(quantity('1Pi'))
                               message: "must be a quantity from 1Ki to 1Pi"
                         watches:
-                          description: Open watches at each member.
+                          description: Maximum number of open watches on each member.
                           type: integer
                           format: int32
                           minimum: 1
                         callsPerSecond:
-                          description: Calls a second at each member.
+                          description: Maximum number of calls per second on each member.
                           type: integer
                           format: int32
                           minimum: 1
                     maxLimits:
-                      description: The highest limits that a RaftUser of another namespace gets, whatever it asks for. If unset, it can choose any.
+                      description: The highest limits that a RaftUser in another namespace gets, whatever it asks for. If unset, such a RaftUser can choose any limits.
                       type: object
                       properties: *userLimits
             status:
@@ -1356,7 +1355,7 @@ spec:
                       description: The name of the image without tag and digest.
                       type: string
                     architectures:
-                      description: As in the label kubernetes.io/arch.
+                      description: The architectures, named as in the label kubernetes.io/arch.
                       type: array
                       items:
                         type: string
@@ -1374,7 +1373,7 @@ spec:
                       description: Whether members require certificates of each other while spec.tls.peers.enabled is unset.
                       type: boolean
                     policy:
-                      description: What the nodes were last told to demand of connections.
+                      description: The TLS policy that the operator last sent to the nodes.
                       type: object
                       required: [client, clientCertificates, peers]
                       properties:
@@ -1388,7 +1387,7 @@ spec:
                           description: TLS between members. One of Off, Prefer and Require.
                           type: string
                 auth:
-                  description: Whether clients must be users. Present if spec.auth is.
+                  description: The state of authentication. It is present if spec.auth is set.
                   type: object
                   required: [mode]
                   properties:
@@ -1396,12 +1395,12 @@ spec:
                       description: The mode in force. One of Off, Allow and Require.
                       type: string
                     lastAnonymousCall:
-                      description: The last call of a client without a user, while the mode was Allow or Require. It is brought up to date every five minutes.
+                      description: The last call from an unauthenticated client while the mode was Allow or Require. It is updated at most every five minutes.
                       type: object
                       required: [time, method, address]
                       properties:
                         time:
-                          description: When it was.
+                          description: The time of the call.
                           type: string
                           format: date-time
                         method:
@@ -1416,26 +1415,26 @@ spec:
                   required: [maxAgeSeconds, maxRevisions]
                   properties:
                     maxAgeSeconds:
-                      description: As in the spec.
+                      description: This limit has the same meaning as in spec.compaction.
                       type: integer
                       format: int64
                     maxRevisions:
-                      description: As in the spec.
+                      description: This limit has the same meaning as in spec.compaction.
                       type: integer
                       format: int64
                 backup:
-                  description: The regular backups. Present if spec.backup is.
+                  description: The state of the scheduled backups. It is present if spec.backup is set.
                   type: object
                   properties:
                     schedule:
-                      description: The schedule that nextTime follows, with its time zone.
+                      description: The schedule from which nextTime was computed, with its time zone.
                       type: string
                     nextTime:
                       description: When the next backup is due. Absent if there is none.
                       type: string
                       format: date-time
                     lastSuccessTime:
-                      description: When the last backup was complete.
+                      description: When the last successful backup completed.
                       type: string
                       format: date-time
                     lastFailureTime:
@@ -1446,11 +1445,11 @@ spec:
                       description: Why no backup is planned, or why the last one failed.
                       type: string
                 archive:
-                  description: The continuous backup and the trial restores, at most a minute old.
+                  description: The state of the continuous backup and of the trial restores. It is at most a minute old.
                   type: object
                   properties:
                     folder:
-                      description: Where the backups are.
+                      description: The folder that holds the backups.
                       type: string
                     recoverableFrom:
                       description: The earliest time that can be restored.
@@ -1461,7 +1460,7 @@ spec:
                       type: string
                       format: date-time
                     reason:
-                      description: Why the archive reaches no further. It is Archiving if all is well.
+                      description: The reason why nothing after recoverableUntil can be restored. It is Archiving if the continuous backup works normally.
                       type: string
                     message:
                       description: Explains the reason in a sentence.
@@ -1524,28 +1523,28 @@ spec:
                       type: object
                       properties:
                         schedule:
-                          description: The schedule that nextTime follows, with its time zone.
+                          description: The schedule from which nextTime was computed, with its time zone.
                           type: string
                         nextTime:
-                          description: When it is due.
+                          description: When the next trial restore is due.
                           type: string
                           format: date-time
                         jobName:
-                          description: The Job of the one that runs.
+                          description: The Job of the trial restore that is running.
                           type: string
                     lastTrialRestore:
-                      description: The last one that has ended.
+                      description: The result of the last trial restore that has ended.
                       type: object
                       properties:
                         time:
-                          description: When it ended.
+                          description: When the trial restore ended.
                           type: string
                           format: date-time
                         succeeded:
                           description: Whether the restored data had the hash of the cluster.
                           type: boolean
                         message:
-                          description: Why not.
+                          description: Why the trial restore failed, if it did.
                           type: string
                 earlierArchives:
                   description: The folders that the continuous backup wrote to earlier, for example before a recovery. The newest comes last.
@@ -1557,29 +1556,29 @@ spec:
                     required: [folder]
                     properties:
                       folder:
-                        description: Where the backups are.
+                        description: The folder that holds the backups.
                         type: string
                       recoverableFrom:
                         description: The earliest time that could be restored when the folder was last used.
                         type: string
                         format: date-time
                       recoverableUntil:
-                        description: The latest such time that the operator saw. The folder may reach about a minute further.
+                        description: The latest time that could be restored when the operator last checked the folder. The folder may reach about a minute further.
                         type: string
                         format: date-time
                 leader:
-                  description: The member that leads.
+                  description: The current leader.
                   type: object
                   required: [nodeID, podName, term]
                   properties:
                     nodeID:
-                      description: Its id in the Raft configuration.
+                      description: The leader's id in the Raft configuration.
                       type: string
                     podName:
-                      description: Its pod.
+                      description: The leader's pod.
                       type: string
                     term:
-                      description: The term in which it leads.
+                      description: The leader's Raft term.
                       type: string
                 members:
                   description: The members in the committed Raft configuration.
@@ -1592,29 +1591,29 @@ spec:
                     required: [nodeID, podName, ordinal, address, role, ready, storeID]
                     properties:
                       nodeID:
-                        description: Its id in the Raft configuration. It is never used for another member.
+                        description: The member's id in the Raft configuration. It is never used for another member.
                         type: string
                       podName:
-                        description: Its pod.
+                        description: The member's pod.
                         type: string
                       ordinal:
-                        description: The number at the end of its pod's name; -1 if that is not known.
+                        description: The number at the end of the name of the member's pod, or -1 if that is not known.
                         type: integer
                         format: int32
                       address:
-                        description: The address at which the other members reach it.
+                        description: The address at which the other members reach this member.
                         type: string
                       role:
-                        description: Voter, or Learner while it catches up.
+                        description: Voter, or Learner while the member catches up.
                         type: string
                       ready:
-                        description: Whether its pod serves clients.
+                        description: Whether the member's pod serves clients.
                         type: boolean
                       storeID:
-                        description: The id of the data on its volume.
+                        description: The id of the data on the member's volume.
                         type: string
                       machine:
-                        description: The Kubernetes node that its pod runs on.
+                        description: The Kubernetes node that the member's pod runs on.
                         type: string
                       lagEntries:
                         description: Log entries that a learner, or a member that is not ready, still lacks, rounded up to a power of two.
@@ -1662,7 +1661,7 @@ spec:
                       description: Bootstrap, AddMember, RemoveMember or ReplaceMember.
                       type: string
                     phase:
-                      description: Its progress, for people.
+                      description: The progress of the change. It is meant for people, not for programs.
                       type: string
                     nodeID:
                       description: The id of the member that is added or removed.
@@ -1706,7 +1705,7 @@ spec:
                       description: The id of the member that the new one replaces.
                       type: string
                     startedAt:
-                      description: When it began.
+                      description: When the operation began.
                       type: string
                       format: date-time
                 operator:
@@ -1715,10 +1714,10 @@ spec:
                   required: [name, seenAt]
                   properties:
                     name:
-                      description: Namespace and name of its Lease.
+                      description: The namespace and name of the operator's Lease.
                       type: string
                     seenAt:
-                      description: When it last reported that it runs.
+                      description: When the operator last reported that it is running.
                       type: string
                       format: date-time
                 joinTimeout:
@@ -1727,7 +1726,7 @@ spec:
                   required: [generation, attempts, retryAt, message]
                   properties:
                     generation:
-                      description: The generation of the spec that asked for it.
+                      description: The generation of the spec that asked for the new member.
                       type: integer
                       format: int64
                     attempts:
@@ -1735,7 +1734,7 @@ spec:
                       type: integer
                       format: int32
                     retryAt:
-                      description: When it is tried again.
+                      description: When the addition is tried again.
                       type: string
                       format: date-time
                     message:
@@ -1756,7 +1755,7 @@ spec:
                       description: The Kubernetes node that the member was to leave.
                       type: string
                     startedAt:
-                      description: When it began.
+                      description: When the move began.
                       type: string
                       format: date-time
                 recovery:
@@ -1777,22 +1776,22 @@ spec:
                       description: The id of the cluster that lost its quorum.
                       type: string
                     startedAt:
-                      description: When it began.
+                      description: When the recovery began.
                       type: string
                       format: date-time
                 abandoned:
-                  description: What is left of clusters that lost their quorum for good and were replaced by a new one.
+                  description: What is left of clusters that permanently lost their quorum and were replaced by a recovery.
                   type: object
                   required: [clusterIDs, volumes]
                   properties:
                     clusterIDs:
-                      description: Their ids. Their members serve nobody.
+                      description: The ids of the abandoned clusters. The members of these clusters serve no clients.
                       type: array
                       maxItems: 1000
                       items:
                         type: string
                     volumes:
-                      description: Their volumes, which nothing uses again. To release one, delete its claim, and then its pod if it has one.
+                      description: The volumes of the abandoned clusters, which the operator does not use again. To release a volume, delete its claim, and then its pod if it has one.
                       type: array
                       maxItems: 1000
                       items:
@@ -1829,12 +1828,12 @@ spec:
                         type: string
                         enum: ["True", "False", Unknown]
                       reason:
-                        description: Why, in one word for programs.
+                        description: The reason for the condition's status, as one word for programs.
                         type: string
                         minLength: 1
                         maxLength: 1024
                       message:
-                        description: Why, in a sentence for people.
+                        description: The reason for the condition's status, as a sentence for people.
                         type: string
                         maxLength: 32768
                       observedGeneration:
