@@ -45,7 +45,9 @@ function nextRun(
   try {
     const next = nextMs(schedule, { timeZone, afterMs, lastDueMs });
     return next === null
-      ? { problem: `spec.backup.${field} never comes, found ${JSON.stringify(schedule)}` }
+      ? {
+          problem: `spec.backup.${field} matches no future time, found ${JSON.stringify(schedule)}`,
+        }
       : { ms: next };
   } catch (error) {
     const given = `${JSON.stringify(schedule)} in ${JSON.stringify(timeZone)}`;

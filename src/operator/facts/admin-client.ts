@@ -573,7 +573,7 @@ export function adminErrorFrom(
 
 function invalid(address: string, field: string, found: string): AdminError {
   return new AdminError(
-    `the node at ${address} answered outside the admin contract: ${field} is ${found}`,
+    `the node at ${address} sent an invalid admin response: ${field} is ${found}`,
     { code: "INVALID_ANSWER", address, field },
   );
 }

@@ -18,13 +18,13 @@ export function obstacleToReplacing(
   const delay = (until: string): Blocked =>
     blockedBy("MembersNotHealthy", `${damaged.podName} is damaged, and is replaced once ${until}`);
   const { read = "", replace = "" } = view.podOf(damaged)?.rescue ?? {};
-  const byHand = `check the other members with raftctl check, and then give up its volume yourself: ${replace}`;
+  const byHand = `check the other members with raftctl check, and then delete its volume yourself: ${replace}`;
   if (others.length === 0) {
     return refusal("it has the only copy of the data: restore a backup");
   }
   if (others.length < majorityOf(view.voters.length) && !isSurplus) {
     return refusal(
-      `${namesOf(others)} alone is not a majority: check it with raftctl check, give up the damaged volume, and begin a new cluster with raftctl recover`,
+      `${namesOf(others)} alone is not a majority: check it with raftctl check, delete the damaged volume, and begin a new cluster with raftctl recover`,
     );
   }
   const risk = riskToLastCopy(view, damaged.nodeID);
@@ -46,7 +46,7 @@ export function obstacleToReplacing(
   const older = others.filter((voter) => view.nodeOf(voter)?.integrity === undefined);
   if (older.length > 0) {
     return refusal(
-      `the release of ${namesOf(older)} cannot scrub its data: make a backup, and then give up the damaged volume yourself: ${replace}`,
+      `the release of ${namesOf(older)} cannot scrub its data: make a backup, and then delete the damaged volume yourself: ${replace}`,
     );
   }
   return isAheadOfLeader(view, damaged)
@@ -85,7 +85,7 @@ export function riskToLastCopy(view: MembershipView, nodeID: string): Risk | nul
   return damaged.every((member) => view.damageOf(member)?.kind === "Repairing")
     ? { why: `the damaged values of ${namesOf(damaged)} are repaired`, endsByItself: true }
     : {
-        why: `${namesOf(damaged)} is damaged too, and no volume is given up that may have the last good copy of something: the condition DataIntact says what to do`,
+        why: `${namesOf(damaged)} is damaged too, and the operator deletes no volume that may hold the last good copy of some data: the condition DataIntact says what to do`,
         endsByItself: false,
       };
 }

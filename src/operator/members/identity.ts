@@ -92,7 +92,7 @@ function identifyNew(observation: ClusterObservation): Identity {
       const whose = assigned.map(({ pod, node }) => `${pod.name} of ${node.clusterId}`).join(", ");
       return {
         kind: "mismatch",
-        message: `the volumes belong to different clusters (${whose}): remove the volumes that do not belong here, nothing is written to any node meanwhile`,
+        message: `the volumes belong to different clusters (${whose}): remove the volumes that do not belong here, the operator changes no node until then`,
       };
     }
     // Old members can still have a leader if the list has not reached them. Once their id was in
@@ -187,7 +187,7 @@ function identifyKnown(
   if (foreign !== undefined) {
     return {
       kind: "mismatch",
-      message: `the volume of ${foreign.pod.name} belongs to cluster ${foreign.node.clusterId}, status.clusterID is ${clusterId}: put back the right volume`,
+      message: `the volume of ${foreign.pod.name} belongs to cluster ${foreign.node.clusterId}, status.clusterID is ${clusterId}: restore the volume that belongs to this cluster`,
     };
   }
   if (status.operation?.type === "Bootstrap") {

@@ -40,7 +40,7 @@ export function bringIn(view: MembershipView, incoming: Incoming): MembershipDec
     return actIn(
       "Joining",
       { kind: "amend", operation: incoming.withStore(node.storeId) },
-      `node ${nodeID} gets the store ${node.storeId} of ${seen.pod.name}`,
+      `node ${nodeID} is assigned to the store ${node.storeId} of ${seen.pod.name}`,
     );
   }
   if (node.storeId !== storeID) {
@@ -170,7 +170,7 @@ export function removeLearner(
   learner: ViewMember,
   because: string,
 ): MembershipDecision {
-  const message = `removing the learner again: ${because}`;
+  const message = `removing the learner to undo its addition: ${because}`;
   return actIn(
     "RollingBack",
     {

@@ -24,7 +24,7 @@ export function decideMembership(facts: PlanFacts): MembershipDecision {
   }
   const decision = decide(view);
   return decision.kind === "act" && !view.isSettled
-    ? waitIn(decision.phase, `${decision.message}; waiting until the leader knows the members`)
+    ? waitIn(decision.phase, `${decision.message}; waiting until the leader's member list is final`)
     : decision;
 }
 

@@ -44,7 +44,7 @@ function withdrawTimeout(view: MembershipView, operation: AddMemberOperation): M
   return actIn(
     "WaitingForPod",
     { kind: "amend", operation: continued },
-    `${view.podNameAt(operation.ordinal)} is heard from again`,
+    `${view.podNameAt(operation.ordinal)} responds again`,
   );
 }
 

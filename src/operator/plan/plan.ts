@@ -491,7 +491,7 @@ function joinTimeoutOf({ observation, nowMs }: Facts, why: string): JoinTimeoutS
     generation: metadata.generation,
     attempts,
     retryAt,
-    message: `${why}; tried again at ${retryAt}, or when the spec changes`,
+    message: `${why}; the operator retries at ${retryAt}, or when the spec changes`,
   };
 }
 

@@ -51,37 +51,37 @@ function startRecovery(
 ): RecoveryDecision {
   const [podName = "", storeId = "", ...rest] = request.split("/");
   if (podName === "" || storeId === "" || rest.length > 0) {
-    return refuse(`${JSON.stringify(request)} is not POD/STOREID`);
+    return refusalOf(`${JSON.stringify(request)} is not POD/STOREID`);
   }
   const { cluster, pods } = observation;
   const seen = pods.find(({ pod }) => pod.name === podName);
   if (seen === undefined) {
-    return refuse(`there is no pod ${podName}`);
+    return refusalOf(`there is no pod ${podName}`);
   }
   const { report } = seen;
   if (report.kind === "unreachable") {
     return { kind: "wait" };
   }
   if (report.status.storeId !== storeId) {
-    return refuse(`${podName} is on store ${report.status.storeId}, not on ${storeId}`);
+    return refusalOf(`${podName} is on store ${report.status.storeId}, not on ${storeId}`);
   }
   // Also of a cluster that an earlier survivor has abandoned.
   const survivor =
     report.status.state === "Assigned" ? { pod: seen.pod, node: report.status } : null;
   const clusterId = cluster.status?.clusterID ?? survivor?.node.clusterId;
   if (survivor === null || survivor.node.clusterId !== clusterId) {
-    return refuse(`${podName} has no data of this cluster`);
+    return refusalOf(`${podName} has no data of this cluster`);
   }
   if (isStoppedByDamage(survivor.node)) {
-    return refuse(
+    return refusalOf(
       `${podName} has stopped because its volume is damaged: choose another survivor, or restore a backup`,
     );
   }
   const why = whyNot(observation, survivor.node.clusterId);
-  return why === null ? { kind: "reserve", survivor } : refuse(why);
+  return why === null ? { kind: "reserve", survivor } : refusalOf(why);
 }
 
-function refuse(why: string): RecoveryDecision {
+function refusalOf(why: string): RecoveryDecision {
   return { kind: "refuse", why };
 }
 
@@ -171,7 +171,7 @@ function whyNotLost(observation: ClusterObservation, clusterId: string): string 
       !isStoppedByDamage(node),
   );
   return voters.size > 0 && present.length >= majorityOf(voters.size)
-    ? `${present.length} of ${voters.size} voters are there, which is a quorum: ${present.map(({ pod }) => pod.name).join(", ")}`
+    ? `${present.length} of ${voters.size} voters are running, which is a quorum: ${present.map(({ pod }) => pod.name).join(", ")}`
     : null;
 }
 

@@ -173,7 +173,7 @@ async function execute(
           type: "Normal",
           reason: "ResizingVolume",
           action: "ResizeVolume",
-          message: `${step.name} now asks for ${step.size}`,
+          message: `${step.name} now requests ${step.size}`,
         },
       ]);
     case "removeFinalizer":
@@ -270,7 +270,7 @@ async function deletePod(
           type: "Warning",
           reason: "LeadershipNotTransferred",
           action: "DeletePod",
-          message: `${step.podName} is replaced while it leads, and hands over when it stops: ${error.message}`,
+          message: `${step.podName} is still the leader while its pod is replaced, and transfers leadership when it stops: ${error.message}`,
         },
       ]);
     }

@@ -33,7 +33,7 @@ export function planAuthMode(observation: ClusterObservation): AuthModeStep {
     return { kind: "done" };
   }
   if (leader === null || spec.paused) {
-    return { kind: "wait", why: spec.paused ? "spec.paused is true" : "no member leads" };
+    return { kind: "wait", why: spec.paused ? "spec.paused is true" : "the cluster has no leader" };
   }
   if (mode === null) {
     return { kind: "set", mode, leader };
@@ -46,7 +46,7 @@ export function planAuthMode(observation: ClusterObservation): AuthModeStep {
   const ignorant = mode === "Require" ? findIgnorant(observation, members) : undefined;
   return ignorant === undefined
     ? { kind: "set", mode, leader }
-    : { kind: "wait", why: `${ignorant.pod.name} has not read the CAs of clients yet` };
+    : { kind: "wait", why: `${ignorant.pod.name} has not loaded the client CAs yet` };
 }
 
 /** The default limits that the cluster must be told; null if it has them, or cannot be told. */
@@ -119,14 +119,16 @@ export function authenticatedVerdict(observation: ClusterObservation): Verdict |
   if (auth === undefined) {
     return null;
   }
-  const wanted = auth.mode === undefined ? "that clients decide" : `spec.auth.mode ${auth.mode}`;
+  const wanted =
+    auth.mode === undefined ? "the removal of spec.auth.mode" : `spec.auth.mode ${auth.mode}`;
   const step = planAuthMode(observation);
   if (authRefusal !== undefined) {
     const what = step.kind === "set" ? wanted : "spec.auth.defaultLimits";
     return no("AuthModeRefused", `${what} is not in force: ${authRefusal}`);
   }
   if (step.kind !== "done") {
-    const why = step.kind === "wait" ? step.why : "the members are changing their mode";
+    const why =
+      step.kind === "wait" ? step.why : "the members are changing their authentication mode";
     return no("Changing", `${wanted} is not in force yet: ${why}`);
   }
   const report = reportOf(assignedPods(observation));
@@ -160,7 +162,7 @@ function inForce({ mode, lastAnonymousCall: last }: AuthStatus): Verdict {
       : `${last.address} called ${last.method} without a user at ${last.time}`;
   switch (mode) {
     case "Off":
-      return no("UsersNotChecked", "users are not checked: every client may do everything");
+      return no("UsersNotChecked", "authentication is off: every client may do everything");
     case "Allow":
       return call === null
         ? no("AnonymousAllowed", "clients without a user may do everything; none has called yet")

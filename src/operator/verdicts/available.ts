@@ -59,7 +59,7 @@ export function availableVerdict(facts: ConditionFacts): Verdict {
   ).length;
   const required = Math.max(1, quorum.required);
   if (answering >= required) {
-    return no("NoLeader", "no member leads: an election has not ended");
+    return no("NoLeader", "the cluster has no leader: an election is still in progress");
   }
   if (answering + silentVoters >= required) {
     return unknown("AdminUnreachable", `started but not answering: ${silentPods(facts)}`);
@@ -68,13 +68,20 @@ export function availableVerdict(facts: ConditionFacts): Verdict {
     .filter(({ node }) => isStoppedByDamage(node))
     .map(({ pod }) => `${pod.name} (its volume is damaged)`);
   const why = [silentPods(facts), ...stopped].filter((text) => text !== "").join(", ");
-  return no("QuorumLost", why === "" ? strangersSentence(facts) : `members do not run: ${why}`);
+  return no(
+    "QuorumLost",
+    why === ""
+      ? strangersSentence(facts)
+      : `the quorum is lost because members are not running: ${why}`,
+  );
 }
 
 /** All pods may run and answer without being members, because their volumes are new. */
 function strangersSentence({ observation }: ConditionFacts): string {
   const names = observation.pods.map(({ pod }) => pod.name).join(", ");
-  return names === "" ? "no member runs" : `too few members run; there are only ${names}`;
+  return names === ""
+    ? "no member is running"
+    : `too few members are running; the only pods are ${names}`;
 }
 
 function quorumSentence(quorum: Assessment["quorum"]): string {

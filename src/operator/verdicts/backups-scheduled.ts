@@ -23,7 +23,7 @@ export function backupsVerdict(
   }
   const trial = nextTrialTime(backup, nowMs);
   if (trial !== null && "problem" in trial) {
-    return no("InvalidSchedule", `backups are made, but none is tried: ${trial.problem}`);
+    return no("InvalidSchedule", `backups are made, but no trial restore runs: ${trial.problem}`);
   }
   return backup.suspend
     ? no("BackupsSuspended", "spec.backup.suspend is true: no backup is made")

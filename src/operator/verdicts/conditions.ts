@@ -123,9 +123,9 @@ function evenSizeVerdict({ observation }: ConditionFacts): Verdict {
   return replicas % 2 === 0
     ? yes(
         "EvenReplicas",
-        `${replicas} members survive the loss of ${spare}, as ${replicas - 1} do: prefer ${replicas - 1} or ${replicas + 1}`,
+        `${replicas} members tolerate the loss of ${spare}, which is no more than with ${replicas - 1} members: prefer ${replicas - 1} or ${replicas + 1}`,
       )
-    : no("OddReplicas", `${replicas} members survive the loss of ${spare}`);
+    : no("OddReplicas", `${replicas} members tolerate the loss of ${spare}`);
 }
 
 function upToDateVerdict({ observation, failure }: ConditionFacts): Verdict {

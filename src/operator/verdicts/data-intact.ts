@@ -88,7 +88,7 @@ function nextStepFor(facts: ConditionFacts, damaged: readonly DamagedMember[]): 
     return `the other members are not a majority: begin a new cluster from one of them with raftctl recover, or ${restore}`;
   }
   if (first !== undefined && second !== undefined) {
-    return `the operator replaces no member while several are damaged: check the others with raftctl check, and if they pass and are a majority, give up one damaged volume at a time (${first.replaceCommand}); otherwise ${restore}`;
+    return `the operator replaces no member while several are damaged: check the others with raftctl check, and if they pass and are a majority, delete one damaged volume at a time (${first.replaceCommand}); otherwise ${restore}`;
   }
   if (observation.cluster.spec.paused) {
     return "it is not replaced while spec.paused is true";
@@ -135,7 +135,7 @@ function membersDifferSentence({ observation, assessment }: ConditionFacts): str
   const difference = differenceSentence(observation, assessment.members);
   return difference === null
     ? null
-    : `${difference}: find out which state is right, replace the members with another one, and compare again with raftctl check`;
+    : `${difference}: find out which state is right, replace the members whose state is wrong, and compare again with raftctl check`;
 }
 
 function repairSentence(facts: ConditionFacts): string | null {

@@ -92,7 +92,7 @@ function findCrashLoops({ observation, nowMs }: ConditionFacts): Finding | null 
   }
   const which = looping.map(({ pod }) => `${pod.name} (${pod.problem ?? "not ready"})`).join(", ");
   return {
-    message: `restarts repeatedly: ${which}`,
+    message: `these pods restart repeatedly: ${which}`,
     needsPerson: looping.some(({ pod }) => !isToBeReplaced(observation, pod)),
   };
 }

@@ -54,8 +54,8 @@ export function nextPolicy(
       ? laggard(policy, members)
       : (unable ??
         (isStricter && ignorant !== undefined
-          ? `${ignorant.podName} has not read the CAs of clients yet`
-          : (laggard(policy, members) ?? "members take over the next TLS mode"))),
+          ? `${ignorant.podName} has not loaded the client CAs yet`
+          : (laggard(policy, members) ?? "the members are switching to the next TLS mode"))),
   };
 }
 
@@ -116,6 +116,6 @@ function laggard(policy: TlsPolicy, members: readonly MemberTls[]): string | nul
     return null;
   }
   return found.kind === "supported"
-    ? `${found.podName} has not taken over the TLS mode yet`
+    ? `${found.podName} has not switched to the new TLS mode yet`
     : firstProblem([found]);
 }

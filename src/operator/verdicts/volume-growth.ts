@@ -25,7 +25,7 @@ export function volumeGrowth(observation: ClusterObservation): VolumeGrowth | nu
   );
   if (problems.length === 0) {
     const names = growing.map(({ name }) => name).join(", ");
-    const message = `smaller than their claims: ${names}`;
+    const message = `waiting for volumes to grow to the size that their claims request: ${names}`;
     return { message, isRefused: false, needsPerson: false };
   }
   const advice = isSuspended(spec)

@@ -45,7 +45,7 @@ describe("a volume that was swapped under the store id that the operator recorde
     expect(
       await degradedBy(
         raftctl,
-        `the volume of it-0 belongs to cluster foreign, status.clusterID is ${clusterId}: put back the right volume`,
+        `the volume of it-0 belongs to cluster foreign, status.clusterID is ${clusterId}: restore the volume that belongs to this cluster`,
       ),
     ).toBe("IdentityMismatch");
     await stop(onForeign);

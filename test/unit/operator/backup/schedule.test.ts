@@ -61,7 +61,10 @@ describe("spec.backup", () => {
     [{ timeZone: "Europe/Berlin" }, { nextTime: "2026-03-11T02:00:00Z" }],
     [{ suspend: true }, { message: "spec.backup.suspend is true: no backup is made" }],
     [{ schedule: "0 25 * * *" }, { message: expect.stringContaining('"0 25 * * *"') as string }],
-    [{ schedule: "0 0 31 2 *" }, { message: expect.stringContaining("never comes") as string }],
+    [
+      { schedule: "0 0 31 2 *" },
+      { message: expect.stringContaining("matches no future time") as string },
+    ],
     [{ timeZone: "Mars" }, { message: expect.stringContaining('in "Mars"') as string }],
   ])("with %o reports %o", async (schedule, status) => {
     const world = await startAt("2026-03-10T02:00:00Z", schedule);

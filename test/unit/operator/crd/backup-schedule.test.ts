@@ -80,7 +80,7 @@ it.each([
   ["*/0 * * * *", "/STEP of at least 1"],
   ["0 0 * * noday", "the day of the week must be"],
   ["@every 1d", "@every needs a duration with the units h, m or s"],
-  ["0 0 30 2 *", "never comes"],
+  ["0 0 30 2 *", "matches no future time"],
 ])("explains why %j makes no backup", (schedule, why) => {
   expect(nextTime({ ...REST, schedule }, 0)).toEqual({ problem: expect.stringContaining(why) });
 });

@@ -154,7 +154,7 @@ describe("whether clients must be users", () => {
 
     expect(await planned("Require", [])).toEqual({
       kind: "wait",
-      why: "demo-0 has not read the CAs of clients yet",
+      why: "demo-0 has not loaded the client CAs yet",
     });
     expect(await planned("Allow", [])).toMatchObject({ kind: "set", mode: "Allow" });
     const authorities = [...certificates.clientFingerprints];

@@ -29,7 +29,7 @@ describe("the condition BackupsScheduled", () => {
   it.each([
     [{ timeZone: "Europe/Berln" }, "InvalidSchedule", "Europe/Berln"],
     [{ schedule: "0 25 * * *" }, "InvalidSchedule", "0 25 * * *"],
-    [{ schedule: "0 0 31 2 *" }, "InvalidSchedule", "never comes"],
+    [{ schedule: "0 0 31 2 *" }, "InvalidSchedule", "matches no future time"],
   ])("says with an event, too, that %o makes no backup", async (backup, reason, found) => {
     const world = await startWith(backup);
 

@@ -113,7 +113,7 @@ describe("a new member that never comes", () => {
 
     expect([...world.pods.keys()]).toEqual([0]);
     expect(world.message("ScaleBlocked")).toBe(
-      `${why}; tried again at 1970-01-01T00:20:00Z, or when the spec changes`,
+      `${why}; the operator retries at 1970-01-01T00:20:00Z, or when the spec changes`,
     );
     expect(world.events.find(({ reason }) => reason === "JoinTimeout")?.message).toBe(why);
   });

@@ -45,7 +45,7 @@ describe("a lost volume", () => {
     expect(world.condition("Degraded")).toBe("True/VolumeLost");
     expect(world.condition("Stalled")).toBe("True/VolumeLost");
     expect(world.message("Available")).toBe(
-      "too few members run; there are only demo-0, demo-1, demo-2",
+      "too few members are running; the only pods are demo-0, demo-1, demo-2",
     );
     expect(world.bootstraps).toHaveLength(1);
     expect(world.theRaft().members.size).toBe(3);

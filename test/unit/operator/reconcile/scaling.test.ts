@@ -155,7 +155,9 @@ describe("a leader that does not know yet who is a member", () => {
 
     expect(world.workload?.size).toBe(4);
     expect(world.theRaft().voters).toHaveLength(3);
-    expect(world.message("Progressing")).toContain("waiting until the leader knows the members");
+    expect(world.message("Progressing")).toContain(
+      "waiting until the leader's member list is final",
+    );
     expect(world.condition("Degraded")).toMatch(/^False/);
     world.theRaft().isChangePending = false;
     await settle(world);

@@ -68,7 +68,7 @@ describe("the policy of a running cluster", () => {
 
     expect(nextPolicy(OPEN, wanted, members.map(report))).toEqual({
       policy: { ...wanted, clientCertificates: "None" },
-      waitingFor: "a-0 has not read the CAs of clients yet",
+      waitingFor: "a-0 has not loaded the client CAs yet",
     });
     expect(nextPolicy(wanted, wanted, members.map(report)).policy).toEqual(wanted);
   });
