@@ -16,7 +16,7 @@ import { LocalHost, clusterFolder } from "./local-host/local-host.ts";
 import type { LocalHostOptions } from "./local-host/local-host.ts";
 
 export interface LocalOperatorOptions extends LocalHostOptions {
-  /** How long each process may take to end when the operator stops. */
+  /** How long each node's process may take to exit when the operator stops. */
   readonly stopGraceMs: number;
 }
 
@@ -30,7 +30,10 @@ export interface LocalOperatorDependencies {
   readonly crashPoint?: (name: string) => void;
 }
 
-/** Polling interval: other programs may change the resource, and nodes send no notifications. */
+/**
+ * The interval between reconciles. Polling is needed because other programs may change the
+ * resource, and nodes send no notifications.
+ */
 const LOOK_EVERY_MS = 500;
 const PROGRESS_MS = 150;
 const FAILURE_FIRST_MS = 200;
@@ -47,7 +50,7 @@ export class LocalOperator {
   readonly #folder: string;
   readonly #host: LocalHost;
   readonly #reconciler: ClusterReconciler;
-  /** Ends the wait between two reconciles. */
+  /** Ends the sleep between two reconciles early. */
   #wake: () => void = () => undefined;
   #isRung = false;
 
@@ -71,14 +74,15 @@ export class LocalOperator {
   }
 
   /**
-   * Runs the cluster until the signal aborts ("stopped": processes are ended in order, and all data
-   * stays on disk) or its resource is gone ("deleted").
+   * Runs the cluster until the signal aborts or its resource is gone. After an abort, the processes
+   * are stopped gracefully, all data stays on disk, and the result is "stopped". Otherwise the
+   * result is "deleted".
    *
-   * Errors of the host or a node are retried; any other error is a bug and is thrown. On a full
-   * disk the members serve on.
+   * Errors of the host or of a node are retried, and any other error is a bug and is thrown. If the
+   * disk fills up, the members keep serving.
    *
    * @throws HostError UNAVAILABLE if another process runs the cluster, or if the disk is full
-   * before it runs.
+   * before the cluster runs.
    */
   async run(signal: AbortSignal): Promise<"stopped" | "deleted"> {
     let outcome: "stopped" | "deleted" = "stopped";
@@ -130,7 +134,10 @@ export class LocalOperator {
     return "stopped";
   }
 
-  /** The user's own certificates stay, as Secrets do. */
+  /**
+   * Removes the cluster's folder if no volume is left in it. Certificates that the user has
+   * supplied are kept, as Secrets would be on Kubernetes.
+   */
   async #removeIfEmpty(): Promise<void> {
     if (await this.#host.hasVolumes()) {
       return;
@@ -150,8 +157,9 @@ export class LocalOperator {
   }
 
   /**
-   * Waits for the time, a change or the signal; a change right before the call is not lost. The
-   * timer keeps the process alive, because running the cluster is its purpose.
+   * Sleeps until the delay has passed, the host reports a change, or the signal aborts. A change
+   * that was reported right before the call ends the sleep at once. The timer keeps the process
+   * alive on purpose, because the process exists to run the cluster.
    */
   #sleep(delayMs: number, signal: AbortSignal): Promise<void> {
     if (this.#isRung || signal.aborted) {

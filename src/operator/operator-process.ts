@@ -34,17 +34,26 @@ import { UserReconciler } from "./users/user-reconciler.ts";
 import { WATCHED_USERS } from "./users/watched-users.ts";
 
 export interface OperatorProcessOptions {
-  /** Empty: all namespaces. */
+  /** The namespaces to watch. An empty list means all namespaces. */
   readonly namespaces: readonly string[];
   readonly defaultNodeImage: string;
-  /** The Kubernetes nodes that it runs on, as in their label `kubernetes.io/arch`. */
+  /**
+   * The CPU architectures that the default node image runs on, named as in the label
+   * `kubernetes.io/arch`.
+   */
   readonly defaultNodeArchitectures: readonly string[];
   /** The namespace of the pod that this process runs in; null outside of the cluster. */
   readonly podNamespace: string | null;
-  /** Null: no leader election. Use it only if no other operator runs. */
+  /**
+   * The Lease for leader election among operators. Null turns leader election off, which is only
+   * safe if no other operator runs.
+   */
   readonly lease: { readonly namespace: string; readonly name: string } | null;
   readonly listenHttp: { readonly host: string; readonly port: number };
-  /** Whether the metrics are only for users that the API server knows and allows to get them. */
+  /**
+   * Whether requests for metrics must be authenticated and authorized through the Kubernetes API
+   * server.
+   */
   readonly metricsAuthentication: boolean;
   readonly workers: number;
   readonly adminDial: AdminDial;
@@ -134,7 +143,8 @@ export class OperatorProcess {
       nowMs: Date.now,
       onCreated: (cluster) => this.#loop.look(cluster),
     });
-    // In other namespaces the operator keeps its rights until everything is cleaned up.
+    // Only the namespaces in which the operator can lose its permissions need special care when
+    // they are deleted. In all others, it keeps its permissions until everything is cleaned up.
     const own = options.lease?.namespace;
     this.#ending = new EndingNamespaces({
       ...shared,
@@ -150,8 +160,8 @@ export class OperatorProcess {
       reconcileTimeoutMs: options.reconcileTimeoutMs,
       drainMs: options.drainMs,
       informer: INFORMER_DEFAULTS,
-      // At most the interval between two reconciles of a healthy cluster: a single refused write
-      // must not delay repairs.
+      // The backoff is at most the interval between two reconciles of a healthy cluster, so that a
+      // single refused write does not delay repairs.
       queue: { backoff: { baseMs: 200, maxMs: 30_000 }, keysMax: CLUSTERS_MAX },
     };
     this.#backups = createBackupLoops(loop, { ...shared, events: this.#events });
@@ -188,8 +198,8 @@ export class OperatorProcess {
   }
 
   /**
-   * Runs until the signal aborts. Then it stops in order: no new reconciles, the running ones, the
-   * Lease, the last events.
+   * Runs the operator until the signal aborts. It then starts no new reconciles, waits for the
+   * running ones, releases the Lease, and writes the last events.
    *
    * @throws ListenError if the HTTP port is taken, LeaseLostError if work continued after the Lease
    * was lost, InvariantError for a bug.
@@ -225,10 +235,12 @@ export class OperatorProcess {
   }
 
   async #reconcile(signals: Parameters<MainLoop["reconcile"]>[0]): Promise<void> {
-    // Another operator may have changed clusters meanwhile.
+    // Drop the cached observations, because another operator may have changed clusters while it
+    // held the Lease.
     this.#reconciler.forgetLooks();
     const ended = new AbortController();
-    // Each call to a leader listens to it. Node.js warns of more than ten.
+    // Each call to a cluster's leader adds a listener to this signal, and Node.js would warn of
+    // more than ten.
     setMaxListeners(0, ended.signal);
     const watching = this.#leaders.run(ended.signal, (key) => this.#loop.look(key));
     try {
@@ -239,7 +251,10 @@ export class OperatorProcess {
     }
   }
 
-  /** A bug in one loop ends them all. */
+  /**
+   * Runs the reconcile loops of all resource kinds. If one loop throws, which means a bug, all of
+   * them are stopped.
+   */
   async #reconcileAll({ stop, fence }: Parameters<MainLoop["reconcile"]>[0]): Promise<void> {
     const failed = new AbortController();
     const ending = AbortSignal.any([stop, failed.signal]);

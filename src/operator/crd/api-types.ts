@@ -8,12 +8,12 @@ import type { TlsPolicy } from "../../tls/policy.ts";
 export { API_GROUP, API_VERSION, KIND, PLURAL } from "../../gen/raftcluster.js";
 export const FINALIZER = "raft.crabmq.io/cleanup";
 /**
- * Annotation by which a person asks for a new cluster from one survivor, after a permanent loss of
- * quorum: `POD/STOREID`.
+ * The annotation with which a user asks to recover from a permanent loss of quorum. Its value,
+ * `POD/STOREID`, names the surviving member from which a new cluster is started.
  */
 export const RECOVER_FROM = "raft.crabmq.io/recover-from";
 
-/** The largest cluster; the CRD allows no more replicas. */
+/** The maximum number of members of a cluster. The CRD allows no more replicas. */
 export const MEMBERS_MAX = 9;
 
 export interface ObjectMeta {
@@ -29,7 +29,7 @@ export interface ObjectMeta {
   readonly annotations?: Readonly<Record<string, string>>;
 }
 
-/** The spec after defaulting. */
+/** The spec of a RaftCluster, with the CRD's defaults filled in. */
 export type RaftClusterSpec = SpecFields;
 
 export type AuthMode = NonNullable<NonNullable<RaftClusterSpec["auth"]>["mode"]>;
@@ -55,7 +55,10 @@ export type ConditionType =
 export interface Condition {
   readonly type: ConditionType;
   readonly status: "True" | "False" | "Unknown";
-  /** CamelCase and stable, because programs compare it. */
+  /**
+   * The cause of the condition as one CamelCase word. It must stay stable, because programs compare
+   * it.
+   */
   readonly reason: string;
   /** A sentence for the user. */
   readonly message: string;
@@ -66,22 +69,34 @@ export interface Condition {
 export interface MemberStatus {
   readonly nodeID: string;
   readonly podName: string;
-  /** -1 if neither a pod nor the address tells the ordinal. */
+  /**
+   * The number in the name of the member's pod, or -1 if neither a pod nor the member's address
+   * shows it.
+   */
   readonly ordinal: number;
   readonly address: string;
   readonly role: "Voter" | "Learner";
   readonly ready: boolean;
   readonly storeID: string;
-  /** Where its pod runs; absent if that is not known, or is always the same. */
+  /**
+   * The Kubernetes node that the member's pod runs on. It is absent if unknown, and in a local
+   * cluster.
+   */
   readonly machine?: string;
   /**
-   * How far a learner or unready member is behind. Rounded up to a power of two, so that it does
-   * not change with every write.
+   * How many log entries a learner or an unready member is behind the leader. The number is rounded
+   * up to a power of two, so that it does not change with every write.
    */
   readonly lagEntries?: number;
-  /** When its last scrub ended. A change of this alone does not cause a write of the status. */
+  /**
+   * When the member's last scrub (a check of all its data) ended. The operator does not write the
+   * status just because this time has changed.
+   */
   readonly lastScrubTime?: string;
-  /** The number of damaged values that were repaired on its volume. Absent if there were none. */
+  /**
+   * The number of damaged values that were repaired on the member's volume. It is absent if there
+   * were none.
+   */
   readonly repairedValues?: number;
 }
 
@@ -114,21 +129,36 @@ export interface AddMemberOperation {
   readonly phase?: OperationPhase;
   readonly nodeID: string;
   readonly ordinal: number;
-  /** Written before Join is sent, so that an id is never given to two stores. */
+  /**
+   * The id of the data store on the new member's volume. It is recorded before the Join call is
+   * sent, so that one node id is never given to two stores.
+   */
   readonly storeID?: string;
-  /** The volume that was at this ordinal before. It is not deleted if it may hold a user's data. */
+  /**
+   * The uid of the volume that already existed at this ordinal when the addition began. Undoing the
+   * addition does not delete that volume if it may hold a user's data.
+   */
   readonly volumeUID?: string;
-  /** A volume at this ordinal whose node was removed earlier: it has to be deleted first. */
+  /**
+   * The uid of a volume at this ordinal that belongs to a removed member. It has to be deleted
+   * before the new member can start.
+   */
   readonly staleVolumeUID?: string;
-  /** Why the operation is given up; set if the member did not join in time. */
+  /** Why the addition is being undone. It is set if the new member did not join in time. */
   readonly abandonedBecause?: string;
   readonly startedAt: string;
 }
 
-/** The scrub that the other voters must pass before a damaged member is removed. */
+/**
+ * A request for the scrub (a check of all stored data) that the other voters must pass before a
+ * damaged member is removed.
+ */
 export interface ScrubRequest {
   readonly id: string;
-  /** The results only count for this generation of the spec and this configuration. */
+  /**
+   * The generation of the spec when the scrub was requested. The results only count while this
+   * generation and `configurationIndex` are current.
+   */
   readonly generation: number;
   readonly configurationIndex: string;
   readonly requestedAt: string;
@@ -142,7 +172,10 @@ export interface RemoveMemberOperation {
   readonly storeID: string;
   /** The member's volume when the removal was decided; only this volume may be deleted. */
   readonly volumeUID?: string;
-  /** Present if the member is removed because its volume is damaged. */
+  /**
+   * The scrub that the other voters must pass first. It is only present if the member is removed
+   * because its volume is damaged.
+   */
   readonly scrub?: ScrubRequest;
   readonly startedAt: string;
 }
@@ -163,13 +196,14 @@ export type MembershipOperation =
   | ReplaceMemberOperation;
 
 /**
- * The single change in progress. It is written before it is executed, so that another operator can
- * continue it.
+ * The one bootstrap or membership change that is in progress. It is recorded in the status before
+ * it is executed, so that another operator can continue it.
  */
 export type OperationStatus = BootstrapOperation | MembershipOperation;
 
 /**
- * A new member that did not join in time. It is tried again after a pause or when the spec changes.
+ * Records that a new member did not join in time. The addition is tried again after a pause, or
+ * when the spec changes.
  */
 export interface JoinTimeoutStatus {
   readonly generation: number;
@@ -178,7 +212,10 @@ export interface JoinTimeoutStatus {
   readonly message: string;
 }
 
-/** Written before the pod is deleted, so that the pod is not deleted again after it came back. */
+/**
+ * Records the move of a member to another Kubernetes node. It is written before the pod is deleted,
+ * so that the pod is not deleted again after it has come back.
+ */
 export interface MoveStatus {
   readonly podName: string;
   readonly podUID: string;
@@ -186,20 +223,28 @@ export interface MoveStatus {
   readonly startedAt: string;
 }
 
-/** Written before the survivor is told, so that another operator uses the same id. */
+/**
+ * Records a recovery from a permanent loss of quorum. It is written before the surviving member is
+ * told to start the new cluster, so that another operator continues with the same cluster id.
+ */
 export interface RecoveryStatus {
   readonly podName: string;
   readonly storeID: string;
-  /** Of the new cluster. */
+  /** The id of the new cluster that the recovery creates. */
   readonly clusterID: string;
   readonly abandonedClusterID: string;
   readonly startedAt: string;
 }
 
-/** What earlier clusters of this resource have left, which lost their quorum for good. */
+/**
+ * The ids and volumes of this resource's earlier clusters, which permanently lost their quorum and
+ * were replaced by a recovery.
+ */
 export interface AbandonedStatus {
   readonly clusterIDs: readonly string[];
-  /** Not used again while they exist. */
+  /**
+   * The volumes of the abandoned clusters. Their ordinals are not reused while the volumes exist.
+   */
   readonly volumes: readonly {
     readonly name: string;
     readonly uid: string;
@@ -208,19 +253,24 @@ export interface AbandonedStatus {
 }
 
 export interface TlsRecord {
-  /** What the nodes are told; absent until one has answered. */
+  /**
+   * The TLS policy that the operator sends to the nodes. It is absent until a node has responded.
+   */
   readonly policy?: TlsPolicy;
   /**
-   * Whether members require certificates of each other while the spec does not say. Recorded when
-   * the cluster is new, because older clusters must not change with the operator.
+   * Whether members use mutual TLS with each other while `spec.tls.peers.enabled` is unset. It is
+   * recorded when the cluster is created, so that upgrading the operator does not change older
+   * clusters.
    */
   readonly peersByDefault?: boolean;
 }
 
 export interface AuthStatus {
-  /** The mode in force. */
+  /** The authentication mode that the nodes currently enforce. */
   readonly mode: AuthMode;
-  /** Not brought up to date with each call. */
+  /**
+   * The last call from an unauthenticated client. It is updated periodically, not after each call.
+   */
   readonly lastAnonymousCall?: {
     readonly time: string;
     readonly method: string;
@@ -229,7 +279,7 @@ export interface AuthStatus {
 }
 
 export interface BackupScheduleStatus {
-  /** What `nextTime` was computed from. */
+  /** The cron schedule from which `nextTime` was computed. */
   readonly schedule?: string;
   readonly nextTime?: string;
   readonly lastSuccessTime?: string;
@@ -237,38 +287,50 @@ export interface BackupScheduleStatus {
   readonly message?: string;
 }
 
-/** A part of an archive that can be restored. */
+/** A period of the continuous backup from which a state can be restored. */
 export interface ArchivePeriod {
   readonly from: string;
   readonly until: string;
   readonly fromRevision: number;
   readonly untilRevision: number;
-  /** Absent for a single snapshot, and if the archiver is of release 0.3.0. */
+  /**
+   * The timeline that the period belongs to. It is absent for a single snapshot, and if the archive
+   * pod runs release 0.3.0.
+   */
   readonly timeline?: string;
 }
 
-/** The continuous backup, if it has a `folder`, and the trial restores. */
+/**
+ * The status of the continuous backup and of the trial restores. Without a continuous backup,
+ * `folder` is absent.
+ */
 export interface ArchiveStatus {
   readonly folder?: string;
   readonly recoverableFrom?: string;
   readonly recoverableUntil?: string;
-  /** Why the archive reaches no further. */
+  /** Why nothing after `recoverableUntil` can be restored, as one word for programs. */
   readonly reason?: string;
   readonly message?: string;
   readonly periods?: readonly ArchivePeriod[];
-  /** The archiver caught up with these revisions after an outage, so their times are unknown. */
+  /**
+   * Periods that can be restored by revision but not by time. The archive pod caught up with them
+   * after an outage, so the times of their revisions are unknown.
+   */
   readonly byRevisionOnly?: readonly ArchivePeriod[];
-  /** A gap without `until` has not ended. */
+  /** Periods that cannot be restored. A gap without `until` has not ended yet. */
   readonly gaps?: readonly { readonly from: string; readonly until?: string }[];
-  /** Resources of backups before it are deleted. */
+  /**
+   * The oldest snapshot that the archive keeps. The RaftBackup resources of older backups are
+   * deleted.
+   */
   readonly oldestKept?: string;
   /** During a suspension, the revision that the archive has to reach before the members stop. */
   readonly targetRevision?: number;
   readonly trialRestore?: {
-    /** What `nextTime` was computed from. */
+    /** The cron schedule from which `nextTime` was computed. */
     readonly schedule: string;
     readonly nextTime: string;
-    /** Of the one that runs. */
+    /** The name of the Job of the trial restore that is running, if any. */
     readonly jobName?: string;
   };
   readonly lastTrialRestore?: {
@@ -287,7 +349,9 @@ export interface EarlierArchive {
 
 export interface RaftClusterStatus {
   readonly observedGeneration?: number;
-  /** For users and the printer column; the operator never reads it. */
+  /**
+   * A one-word summary for users and for the column in `kubectl get`. The operator never reads it.
+   */
   readonly phase?:
     | "Pending"
     | "Bootstrapping"
@@ -300,28 +364,47 @@ export interface RaftClusterStatus {
   readonly replicas?: number;
   readonly readyReplicas?: number;
   readonly selector?: string;
-  /** The node image, chosen once. */
+  /**
+   * The image that the nodes use while `spec.image` is unset, so that upgrading the operator does
+   * not change their image.
+   */
   readonly image?: string;
-  /** What Kubernetes nodes the images of one repository run on. Written once, for a new cluster. */
+  /**
+   * The CPU architectures that the images in `repository` can run on. This is written once, when
+   * the cluster is created.
+   */
   readonly nodeImages?: { readonly repository: string; readonly architectures: readonly string[] };
   /**
-   * Written before the bootstrap that uses it. Once it is set, the cluster is never bootstrapped
-   * again.
+   * The id of the Raft cluster. It is written before the bootstrap that uses it, and once it is
+   * set, the cluster is never bootstrapped again.
    */
   readonly clusterID?: string;
-  /** The lowest id that is not reserved. It is increased before the reserved id is used. */
+  /**
+   * The lowest node id that has never been reserved. It is increased before a reserved id is used.
+   */
   readonly nextNodeID?: string;
-  /** The limits of history of a new cluster. They apply while the spec has none. */
+  /**
+   * The limits on key history that the cluster got when it was created. They apply while
+   * `spec.compaction` sets none.
+   */
   readonly compaction?: { readonly maxAgeSeconds: number; readonly maxRevisions: number };
-  /** Present if the nodes have certificates. */
+  /** The cluster's TLS state. It is only present if the nodes have certificates. */
   readonly tls?: TlsRecord;
-  /** Present if `spec.auth` is, once a node has reported it. */
+  /**
+   * The cluster's authentication state. It is present if `spec.auth` is set and a node has reported
+   * its mode.
+   */
   readonly auth?: AuthStatus;
-  /** Written by the schedule of backups, and by nothing else. */
+  /**
+   * The state of the scheduled backups. Only the reconciler of backup schedules writes this field.
+   */
   readonly backup?: BackupScheduleStatus;
-  /** Written by the reconciler of archives, and by nothing else. */
+  /** The state of the continuous backup. Only the archive reconciler writes this field. */
   readonly archive?: ArchiveStatus;
-  /** Written by the reconciler of archives, too. The newest folder comes last. */
+  /**
+   * The folders that the continuous backup used earlier, with the newest last. Only the archive
+   * reconciler writes this field.
+   */
   readonly earlierArchives?: readonly EarlierArchive[];
   readonly leader?: { readonly nodeID: string; readonly podName: string; readonly term: string };
   readonly members?: readonly MemberStatus[];
@@ -330,11 +413,14 @@ export interface RaftClusterStatus {
     readonly healthyVoters: number;
     readonly required: number;
     readonly faultTolerance: number;
-    /** Absent if the Kubernetes nodes are not known. */
+    /**
+     * How many Kubernetes nodes may fail without losing the quorum. It is absent if it is not known
+     * where the voters run.
+     */
     readonly machineFaultTolerance?: number;
   };
   readonly operation?: OperationStatus;
-  /** The operator that works on the resource, and when it last did. */
+  /** The operator that manages this resource, and when it last reported that it is running. */
   readonly operator?: { readonly name: string; readonly seenAt: string };
   readonly joinTimeout?: JoinTimeoutStatus;
   readonly move?: MoveStatus;
@@ -353,7 +439,7 @@ export interface RaftCluster {
 
 export interface ClusterEvent {
   readonly type: "Normal" | "Warning";
-  /** CamelCase. */
+  /** The cause of the event, as one CamelCase word. */
   readonly reason: string;
   /** What the operator was doing, CamelCase (events.k8s.io `action`). */
   readonly action: string;

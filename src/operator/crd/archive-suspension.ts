@@ -7,13 +7,19 @@ import { isSuspended, type RaftCluster } from "./api-types.ts";
  */
 export type SuspensionStage = "CatchingUp" | "Finishing";
 
-/** When each stage is given up, counted from the moment at which the cluster became unavailable. */
+/**
+ * The timeout of each stage of a suspension, counted from the moment at which the cluster became
+ * unavailable.
+ */
 export const STAGE_LIMITS_MS: Readonly<Record<SuspensionStage, number>> = {
   CatchingUp: 60_000,
   Finishing: 120_000,
 };
 
-/** Returns null if the cluster is not suspended, or if no archive has anything left to do. */
+/**
+ * Returns the stage that the suspension of a cluster with a continuous backup is in. Returns null
+ * if the cluster is not suspended, or if its continuous backup has nothing left to upload.
+ */
 export function suspensionStage({ spec, status }: RaftCluster): SuspensionStage | null {
   const { folder, reason } = status?.archive ?? {};
   const isArchived = spec.backup?.continuous !== undefined && !spec.backup.suspend;
@@ -25,9 +31,11 @@ export function suspensionStage({ spec, status }: RaftCluster): SuspensionStage 
 }
 
 /**
- * The first status of a suspension sets Available to False, so that condition tells every operator
- * when the suspension began. A cluster that was already unavailable gets less time or none, since
- * its archive cannot read from it.
+ * Whether a stage of the suspension has exceeded its timeout.
+ *
+ * The first status written during a suspension sets Available to False, so that condition tells
+ * every operator when the suspension began. A cluster that was already unavailable gets less time
+ * or none, since its continuous backup cannot read from it.
  */
 export function isStageOverdue(
   { status }: RaftCluster,
@@ -40,7 +48,10 @@ export function isStageOverdue(
   );
 }
 
-/** The stage that the suspension still waits for; null once its time is over. */
+/**
+ * Returns the stage of the continuous backup that a suspension still has to wait for, or null if
+ * there is none or the stage has timed out.
+ */
 export function awaitedStage(cluster: RaftCluster, nowMs: number): SuspensionStage | null {
   const stage = suspensionStage(cluster);
   return stage === null || isStageOverdue(cluster, { stage, nowMs }) ? null : stage;

@@ -5,7 +5,10 @@ import { CronError, type CronSchedule, nextCronTime, parseCron } from "./cron.ts
 
 export type Schedule = NonNullable<RaftClusterSpec["backup"]>;
 
-/** Why a schedule never makes a backup, a sentence; null if it does. */
+/**
+ * Returns a sentence that explains why a schedule will never make a backup, or null if the schedule
+ * works.
+ */
 export function scheduleProblem(schedule: Schedule, nowMs: number): string | null {
   const next = nextTime(schedule, nowMs);
   return "problem" in next ? next.problem : null;
@@ -13,7 +16,10 @@ export function scheduleProblem(schedule: Schedule, nowMs: number): string | nul
 
 type NextTime = { readonly ms: number } | { readonly problem: string };
 
-/** `lastDueMs` keeps the rhythm of `@every`, even if the last backup started late. */
+/**
+ * Returns when the next backup after `afterMs` is due. An `@every` interval is counted from
+ * `lastDueMs`, so that a backup that started late does not shift the following ones.
+ */
 export function nextTime(
   { schedule, timeZone }: Schedule,
   afterMs: number,
@@ -22,7 +28,10 @@ export function nextTime(
   return nextRun({ field: "schedule", schedule, timeZone, lastDueMs }, afterMs);
 }
 
-/** Null if no trial restores are asked for. */
+/**
+ * Returns when the next trial restore after `afterMs` is due, or null if the spec asks for no trial
+ * restores.
+ */
 export function nextTrialTime(
   { trialRestore: schedule, timeZone }: Schedule,
   afterMs: number,
@@ -57,7 +66,11 @@ function nextRun(
   }
 }
 
-/** @throws if the schedule or the time zone is wrong. */
+/**
+ * Returns the next time at which the cron schedule is due, or null if it never is.
+ *
+ * @throws if the schedule or the time zone is invalid.
+ */
 function nextMs(
   text: string,
   time: { readonly timeZone: string; readonly afterMs: number; readonly lastDueMs: number },
@@ -77,8 +90,9 @@ function nextMs(
 }
 
 /**
- * Released versions also accept what a CronJob refuses, such as 7 for Sunday, `L` for the last day
- * of a month and `MON#1` for its first Monday. These schedules keep their meaning.
+ * Parses a schedule that a Kubernetes CronJob would refuse but that earlier releases accepted, such
+ * as 7 for Sunday, `L` for the last day of a month or `MON#1` for its first Monday. These schedules
+ * must keep their meaning.
  */
 function extendedSchedule(text: string, timezone: string, refusal: CronError): Cron {
   try {

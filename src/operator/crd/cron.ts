@@ -8,16 +8,21 @@ const SECOND_MS = 1000;
 const MINUTE_MS = 60_000;
 const HOUR_MS = 3_600_000;
 const DAY_MS = 86_400_000;
-/** The longest wait is that for a 29 February. */
+/**
+ * How far ahead to search for the next due time. The longest possible wait is for a 29 February.
+ */
 const SEARCH_MS = 9 * 366 * DAY_MS;
-/** Time zones differ from UTC, and change their clocks, only by multiples of this. */
+/**
+ * All UTC offsets of time zones, and all their clock changes, are multiples of a quarter of an
+ * hour.
+ */
 const QUARTER_MS = 15 * MINUTE_MS;
-/** More than any time zone moves its clocks for daylight saving time. */
+/** An upper bound on how far any time zone moves its clocks for daylight saving time. */
 const CLOCK_CHANGE_MAX_MS = 3 * HOUR_MS;
 
 interface CronField {
   readonly values: ReadonlySet<number>;
-  /** The field has a `*` or `?` without a step of more than 1. */
+  /** Whether the cron field is unrestricted: it has a `*` or `?` without a step of more than 1. */
   readonly isAny: boolean;
 }
 
@@ -32,7 +37,7 @@ interface CronTimes {
 
 export type CronSchedule = CronTimes | { readonly kind: "interval"; readonly ms: number };
 
-/** The text is not a schedule that a CronJob accepts. */
+/** Thrown for a text that a Kubernetes CronJob would not accept as a schedule. */
 export class CronError extends Error {
   override readonly name = "CronError";
 }
@@ -41,7 +46,7 @@ interface Bounds {
   readonly what: string;
   readonly min: number;
   readonly max: number;
-  /** The names of the values, beginning with that of `min`. */
+  /** Names that may be used instead of numbers, such as `jan`. The first name stands for `min`. */
   readonly names?: readonly string[];
 }
 
@@ -82,10 +87,17 @@ const UNIT_MS: ReadonlyMap<string, number> = new Map([
   ["m", MINUTE_MS],
   ["h", HOUR_MS],
 ]);
-/** Go counts a duration in nanoseconds with 63 bits, which are about 292 years. */
+/**
+ * The longest duration that Go can parse. Go counts nanoseconds in 63 bits, which is about 292
+ * years.
+ */
 const DURATION_MAX_MS = 2 ** 63 / 1e6;
 
-/** @throws CronError */
+/**
+ * Parses a schedule in the syntax of a Kubernetes CronJob.
+ *
+ * @throws CronError if the text is not a valid schedule.
+ */
 export function parseCron(text: string): CronSchedule {
   if (text.startsWith(EVERY)) {
     const seconds = Math.floor(parseDuration(text.slice(EVERY.length)) / SECOND_MS);
@@ -121,7 +133,7 @@ function parseDuration(text: string): number {
       `@every needs a duration with the units h, m or s, such as 1h30m, and got ${JSON.stringify(text)}`,
     );
   }
-  // Rounding removes the error of binary fractions, such as that of 4.35 hours.
+  // Rounding removes the floating-point error that a duration such as 4.35 hours would have.
   return (text.startsWith("-") ? -1 : 1) * (Math.round(sum * 1000) / 1000);
 }
 
@@ -203,7 +215,10 @@ export function nextCronTime(
   return null;
 }
 
-/** Returns the midnight that begins the first matching day, which may be the clock's own day. */
+/**
+ * Returns the midnight that begins the first day matching the schedule, on or after the day of
+ * `clock`.
+ */
 function nextMatchingDay(schedule: CronTimes, clock: Date): number | null {
   const { minutes, hours, days, months, weekdays } = schedule;
   if (minutes.values.size === 0 || hours.values.size === 0) {
@@ -214,7 +229,8 @@ function nextMatchingDay(schedule: CronTimes, clock: Date): number | null {
     const date = new Date(ms);
     const isDay = days.values.has(date.getUTCDate());
     const isWeekday = weekdays.values.has(date.getUTCDay());
-    // If both fields restrict the days, it is enough that one of them matches.
+    // As in cron, if both the day of the month and the day of the week are restricted, it is enough
+    // that one of them matches.
     const matches = days.isAny || weekdays.isAny ? isDay && isWeekday : isDay || isWeekday;
     if (matches && months.values.has(date.getUTCMonth() + 1)) {
       return ms;

@@ -3,9 +3,12 @@ export type HostErrorDetail =
   | { readonly code: "NOT_FOUND"; readonly what: string }
   | { readonly code: "FORBIDDEN"; readonly what: string }
   | { readonly code: "INVALID"; readonly what: string }
-  /** Nothing is wrong: the pod may be evicted later. */
+  /** The eviction of a pod was refused for now. This is not a failure: it may succeed later. */
   | { readonly code: "EVICTION_REFUSED"; readonly retryAfterMs: number | null }
-  /** Can be retried after `retryAfterMs`, or with the queue's own backoff. */
+  /**
+   * The request failed temporarily. It can be retried after `retryAfterMs` or, if that is null,
+   * with the work queue's backoff.
+   */
   | { readonly code: "UNAVAILABLE"; readonly retryAfterMs: number | null };
 
 export interface HostErrorOptions extends ErrorOptions {
@@ -17,11 +20,14 @@ export class HostError extends Error {
   override readonly name = "HostError";
   readonly detail: HostErrorDetail;
   /**
-   * Of `ensure`: the disruption budget allows drains to stop too many pods. Until that is
-   * corrected, no member may be added or removed.
+   * Set by `Host.ensure` if the PodDisruptionBudget currently allows drains to stop too many pods.
+   * Until that is corrected, no member may be added or removed.
    */
   readonly budgetTooLoose: boolean;
-  /** The reason for the conditions where nothing is wrong, but something takes long. */
+  /**
+   * If the step has not failed but only takes long, this is the reason that the conditions report
+   * meanwhile. It is null for a real failure.
+   */
   readonly progress: string | null;
 
   constructor(message: string, detail: HostErrorDetail, options: HostErrorOptions = {}) {

@@ -19,41 +19,57 @@ export const HTTP_PORT = 2381;
 export const ADMIN_PORT = 2382;
 
 /**
- * Users cannot set this label in `podTemplate`, because the schema reserves its prefix. So it
- * selects exactly this cluster's objects.
+ * The label with the cluster's name. Users cannot set it in `podTemplate`, because the schema
+ * reserves its prefix, so it selects exactly this cluster's objects.
  */
 export const CLUSTER_LABEL = "raft.crabmq.io/cluster";
-/** Hash of the pod template. Each pod carries the hash of the template that it was created from. */
+/**
+ * An annotation with the hash of the pod template. Each pod carries the hash of the template that
+ * it was created from.
+ */
 export const TEMPLATE_HASH_ANNOTATION = "raft.crabmq.io/template-hash";
 /**
- * Hash of the template's input. If it is equal while `TEMPLATE_HASH_ANNOTATION` differs, only the
- * operator's own defaults have changed.
+ * An annotation with the hash of the inputs from which the pod template was built. If it is
+ * unchanged while `TEMPLATE_HASH_ANNOTATION` differs, only the operator's own defaults have
+ * changed.
  */
 export const TEMPLATE_INPUT_HASH_ANNOTATION = "raft.crabmq.io/template-input-hash";
-/** On the StatefulSet: `status.nodeImages`, in case that the status is lost. */
+/**
+ * An annotation on the StatefulSet with a copy of `status.nodeImages`, in case the status is lost.
+ */
 export const NODE_IMAGES_ANNOTATION = "raft.crabmq.io/node-images";
-/** On the StatefulSet of a recovered cluster: the lowest ordinal that gets a pod. */
+/**
+ * An annotation on the StatefulSet of a recovered cluster. It holds the lowest ordinal that gets a
+ * pod.
+ */
 export const FIRST_ORDINAL_ANNOTATION = "raft.crabmq.io/first-ordinal";
 /**
- * On the token's Secret: the version of the Secret at which a cluster was last listed as abandoned.
+ * An annotation on the admin token's Secret. It holds the resource version that the Secret had when
+ * a cluster was last listed in it as abandoned.
  */
 export const ABANDONED_AT_ANNOTATION = "raft.crabmq.io/abandoned-at-version";
 
-/** On the Job of a RaftBackup and its pods: the backup's name. */
+/** A label on the Job of a RaftBackup and on its pods. It holds the backup's name. */
 export const BACKUP_LABEL = "raft.crabmq.io/backup";
 /**
- * On a RaftBackup's pods: the cluster that they connect to. They do not have `CLUSTER_LABEL`, which
- * would count them as members.
+ * A label on the pods of a RaftBackup that names the cluster they connect to. These pods do not
+ * have `CLUSTER_LABEL`, because it would make them count as members.
  */
 export const CLIENT_OF_LABEL = "raft.crabmq.io/client-of";
-/** On the pod of a continuous backup: the cluster's name. */
+/** A label on the pod of a continuous backup. It holds the cluster's name. */
 export const ARCHIVE_LABEL = "raft.crabmq.io/archive-of";
-/** On a RaftBackup that a schedule made: the cluster's name. */
+/** A label on each RaftBackup that a schedule has created. It holds the cluster's name. */
 export const SCHEDULED_LABEL = "raft.crabmq.io/scheduled-for";
 
-/** On the Secret of a RaftUser: the resource's name, which may be too long for a label. */
+/**
+ * An annotation on the Secret of a RaftUser. It holds the RaftUser's name, which may be too long
+ * for a label.
+ */
 export const USER_ANNOTATION = "raft.crabmq.io/user";
-/** On the same Secret: `status.credentials` as it was when the Secret was written. */
+/**
+ * An annotation on the Secret of a RaftUser. It holds `status.credentials` as it was when the
+ * Secret was written.
+ */
 export const CREDENTIALS_ANNOTATION = "raft.crabmq.io/credentials";
 
 /** The field manager for server-side apply, and the value of `app.kubernetes.io/managed-by`. */
@@ -64,9 +80,12 @@ export const DATA_VOLUME_NAME = "data";
  * The key of the admin token in its Secret, which is also the name of the file that a node reads.
  */
 export const TOKEN_KEY = "token";
-/** Where each pod of a cluster has that file. */
+/** The path at which each pod of a cluster mounts the admin token's Secret. */
 export const TOKEN_PATH = "/etc/raft/admin-token";
-/** In the same Secret: the ids of clusters that were replaced, one on each line. */
+/**
+ * The key in the admin token's Secret that lists the ids of abandoned clusters, one per line. A
+ * cluster is abandoned when a recovery replaces it.
+ */
 export const ABANDONED_KEY = "abandoned-clusters";
 
 export function statefulSetName(clusterName: string): string {
@@ -88,8 +107,8 @@ export function podDisruptionBudgetName(clusterName: string): string {
 }
 
 /**
- * Never just the cluster's name: a cluster called `default` must not change its namespace's
- * ServiceAccount.
+ * Returns the name of the pods' ServiceAccount. It has a suffix so that a cluster called `default`
+ * does not overwrite its namespace's default ServiceAccount.
  */
 export function serviceAccountName(clusterName: string): string {
   return `${clusterName}-node`;
@@ -99,9 +118,14 @@ export function tokenSecretName(clusterName: string): string {
   return `${clusterName}-admin-token`;
 }
 
-/** On a volume claim: the uid of the RaftCluster whose snapshot is restored to it. */
+/**
+ * An annotation on a volume claim that a snapshot is restored to. It holds the uid of the
+ * RaftCluster that the restore is for.
+ */
 export const RESTORED_FOR_ANNOTATION = "raft.crabmq.io/restored-for";
-/** On the same claim, once it holds the whole snapshot. */
+/**
+ * An annotation that is set on a volume claim once a snapshot has been completely restored to it.
+ */
 export const RESTORED_ANNOTATION = "raft.crabmq.io/restored";
 
 /** The Job that makes a RaftBackup. */
@@ -119,22 +143,28 @@ export function issuedSecretName(clusterName: string): string {
   return `${clusterName}-issued-tls`;
 }
 
-/** What every node loads: its certificate, the key, and whom it trusts. */
+/**
+ * Returns the name of the Secret that every node loads, with its certificate, its key and the
+ * trusted CAs.
+ */
 export function tlsSecretName(clusterName: string): string {
   return `${clusterName}-tls`;
 }
 
-/** The cluster's own CA with its key. No pod mounts it. */
+/** Returns the name of the Secret with the cluster's own CA and that CA's key. No pod mounts it. */
 export function authoritySecretName(clusterName: string): string {
   return `${clusterName}-authority`;
 }
 
-/** The CA that signs for clients only, with its key. No pod mounts it. */
+/**
+ * Returns the name of the Secret with the CA that signs only client certificates, and that CA's
+ * key. No pod mounts it.
+ */
 export function usersSecretName(clusterName: string): string {
   return `${clusterName}-users`;
 }
 
-/** A certificate of that CA, for this user. */
+/** Returns the name of the Secret with this user's client certificate. */
 export function userSecretName(clusterName: string, user: string): string {
   return `${clusterName}-user-${user}`;
 }
@@ -181,14 +211,17 @@ export function selectorLabels(clusterName: string): Readonly<Record<string, str
   return { [CLUSTER_LABEL]: clusterName };
 }
 
-/** The selector as text, for `status.selector` (the scale subresource) and for lists. */
+/**
+ * Returns the label selector of the cluster's pods as text, for `status.selector` (the scale
+ * subresource) and for list requests.
+ */
 export function selectorText(clusterName: string): string {
   return `${CLUSTER_LABEL}=${clusterName}`;
 }
 
 /**
- * The labels of all objects of the cluster. They contain no version, because a new one would change
- * the pod template with each operator.
+ * Returns the labels of all objects of the cluster. They contain no version, because each operator
+ * upgrade would then change the pod template.
  */
 export function objectLabels(clusterName: string): Readonly<Record<string, string>> {
   return {

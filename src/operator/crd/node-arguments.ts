@@ -2,7 +2,10 @@ import type { RaftClusterSpec } from "./api-types.ts";
 
 /** How long a pod that is being deleted keeps serving before its node is stopped. */
 export const STOP_DELAY_SECONDS = 2;
-/** With less time than this, the node's own default could be too long. */
+/**
+ * If the pod's termination grace period is shorter than this, the node's default shutdown time
+ * could exceed it, so the node is given a shorter one.
+ */
 const SHORT_STOP_SECONDS = 30;
 
 /** Where a node finds its files, where it listens, and how other nodes reach it. */
@@ -50,12 +53,19 @@ export function specArguments({
   ];
 }
 
-/** The node may need this time twice, to hand over and to answer, and then closes its storage. */
+/**
+ * Returns the node's `--shutdown-grace-ms`, which is 40 % of what is left of the pod's grace period
+ * after the stop delay. The node may need this time twice, to transfer leadership and to finish
+ * open requests, and then still has to close its storage.
+ */
 function shutdownGraceMs(seconds: number): number {
   return (seconds - STOP_DELAY_SECONDS) * 400;
 }
 
-/** The whole command line of a node, whichever host runs it. */
+/**
+ * Returns the complete command line of a node, which is built in the same way on Kubernetes and
+ * locally.
+ */
 export function nodeArguments(
   location: NodeLocation,
   fromSpec: readonly string[],
@@ -73,7 +83,10 @@ export function nodeArguments(
   ];
 }
 
-/** Identifies a node's process if its pid was not recorded. */
+/**
+ * Returns the `--data-dir` argument of a node. It also identifies the node's process if the pid was
+ * not recorded.
+ */
 export function dataFolderArgument(dataFolder: string): string {
   return `--data-dir=${dataFolder}`;
 }

@@ -1,16 +1,19 @@
 import type { RaftClusterStatus } from "./api-types.ts";
 
-/** For images that say nothing, and for those of older releases. */
+/**
+ * The CPU architectures that are assumed for an image whose architectures are not recorded,
+ * including the images of older releases.
+ */
 export const USUAL_ARCHITECTURES: readonly string[] = ["amd64"];
 
 export type ImageRecord = NonNullable<RaftClusterStatus["nodeImages"]>;
 
-/** The name without tag and digest, which all releases of an image share. */
+/** Returns the image's name without tag and digest, which all releases of the image share. */
 export function repositoryOf(image: string): string {
   return image.replace(/@.*$/, "").replace(/:[^/:]*$/, "");
 }
 
-/** For an annotation. */
+/** Formats an image record as the value of an annotation. `readImageRecord` parses it. */
 export function imageRecordText({ repository, architectures }: ImageRecord): string {
   return [repository, ...architectures].join(" ");
 }

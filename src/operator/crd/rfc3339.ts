@@ -1,9 +1,9 @@
-/** With whole seconds, as Kubernetes writes times. */
+/** Formats a time in RFC 3339 with whole seconds, as Kubernetes does. */
 export function rfc3339(unixMs: number): string {
   return new Date(unixMs).toISOString().replace(/\.\d{3}Z$/, "Z");
 }
 
-/** What `parseTime` accepts, for messages. */
+/** Describes the time formats that `parseTime` accepts, for use in error messages. */
 export const TIME_FORMS =
   "a time with its zone, such as 2026-03-10T14:31:59Z or 2026-03-10T15:31:59+01:00";
 
@@ -20,7 +20,7 @@ export function parseTime(text: string): number | null {
   const [, day, minute, second, fraction = "", hours = "+00", minutes = "00"] =
     TIME.exec(text) ?? [];
   const midnightMs = Date.parse(`${day}T00:00:00Z`);
-  // Date takes 30 February for a day in March.
+  // Date would silently turn an impossible day, such as 30 February, into a day in March.
   if (day === undefined || Number.isNaN(midnightMs) || !rfc3339(midnightMs).startsWith(day)) {
     return null;
   }
@@ -29,7 +29,10 @@ export function parseTime(text: string): number | null {
   return Date.parse(`${day}T${minute}:${seconds}${hours}:${minutes}`);
 }
 
-/** Rewrites a time that `parseTime` accepts in UTC, a form that every release of raftctl reads. */
+/**
+ * Converts a time that `parseTime` accepts to UTC, in a form that every release of raftctl can
+ * read.
+ */
 export function plainTime(text: string): string {
   const unixMs = parseTime(text);
   return unixMs === null ? text : new Date(unixMs).toISOString().replace(".000Z", "Z");

@@ -3,17 +3,20 @@ import type { Rule, Schema } from "../../gen/raftcluster.js";
 import { isJsonObject, isWithin, quantityValue, show, within } from "./schema.ts";
 import type { SchemaProblem } from "./schema.ts";
 
-/** A value in a resource and, if the resource is changed, its previous value. */
+/** A value in a resource and, if the resource is being updated, its previous value. */
 interface FieldValue {
   readonly value: unknown;
   readonly before?: unknown;
   readonly path: string;
 }
 
-/** The whole resource, because messages name fields by their full path. */
+/**
+ * The whole resource before and after a change. It is needed because messages name fields by their
+ * full path.
+ */
 type Roots = Omit<FieldValue, "path">;
 
-/** A Kubernetes quantity, as a value in rules. */
+/** A Kubernetes quantity, such as 256Mi, as a value in CEL validation rules. */
 class Quantity {
   readonly value: number;
 
@@ -26,7 +29,10 @@ class Quantity {
   }
 }
 
-/** The rule language CEL, with those of Kubernetes' extensions that the CRD uses. */
+/**
+ * The environment that evaluates CEL validation rules, with the Kubernetes extensions that the CRD
+ * uses.
+ */
 const ENVIRONMENT = new Environment({ unlistedVariablesAreDyn: false, enableOptionalTypes: true })
   .registerVariable("self", "dyn")
   .registerVariable("oldSelf", "dyn")
@@ -67,8 +73,8 @@ export function whyNotMeetingRules(
 }
 
 /**
- * Returns every rule that the change from one value to the other breaks. Both values must have the
- * right shape.
+ * Returns every rule of the CRD that the change from `field.before` to `field.value` breaks. Both
+ * values must match the schema.
  */
 export function whyNotMeetingChangeRules(
   schema: Schema,
@@ -85,7 +91,8 @@ function brokenRules(
 ): readonly SchemaProblem[] {
   const { value, before, path } = field;
   const isShaped = !which.shape.some((one) => isWithin(one.path, path) || isWithin(path, one.path));
-  // A rule about several fields may not concern the one with the wrong shape.
+  // The rules of an object are evaluated even if one of its fields has the wrong shape, because a
+  // rule may only concern the other fields.
   const hasFields = schema.type === "object" && schema.properties !== undefined;
   const own = (isShaped || hasFields ? (schema.rules ?? []) : [])
     .filter(({ when }) => when === which.when && (when === "always" || before !== undefined))
@@ -134,7 +141,10 @@ function evaluate(rule: string, value: unknown, before?: unknown): "kept" | "bro
   }
 }
 
-/** In CEL integers have the type `int`, which is BigInt here. */
+/**
+ * Converts a JSON value for CEL. Integers need CEL's type `int`, which the library represents as
+ * BigInt.
+ */
 function asCel(value: unknown): unknown {
   if (typeof value === "number") {
     return Number.isInteger(value) ? BigInt(value) : value;
@@ -147,7 +157,10 @@ function asCel(value: unknown): unknown {
     : value;
 }
 
-/** The rule's message, as a sentence with the field and its value; the reason comes last. */
+/**
+ * Builds the message for a broken rule: a sentence that names the field and its value, followed by
+ * the rule's explanation.
+ */
 function describe({ rule, message, when }: Rule, field: FieldValue, roots: Roots): SchemaProblem {
   const [named] = /^(?:metadata|spec)(?:\.\w+)+/.exec(message) ?? [];
   const { path, value } =
@@ -178,7 +191,10 @@ function fieldOf(value: unknown, name: string): unknown {
   return isJsonObject(value) ? value[name] : undefined;
 }
 
-/** The single item of a list or map that breaks the rule, if there is one. */
+/**
+ * Returns the first item of a list or map that breaks the rule on its own, or the whole value if
+ * there is no such item.
+ */
 function culpritOf(
   rule: string,
   { value, path }: { readonly value: unknown; readonly path: string },

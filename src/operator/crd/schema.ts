@@ -212,7 +212,7 @@ function whyNotMatchingObject(
   return [...missing, ...tooMany, ...inside];
 }
 
-/** The path of a field; the path of the whole resource is empty. */
+/** Appends a key to the path of a field. The path of the whole resource is the empty string. */
 export function within(path: string, key: string): string {
   return path === "" ? key : `${path}.${key}`;
 }
@@ -224,7 +224,7 @@ export function isWithin(path: string, outer: string): boolean {
   );
 }
 
-/** Any value, as a short text for messages. */
+/** Formats any value as JSON of at most 80 characters, for use in messages. */
 export function show(value: unknown): string {
   const text = JSON.stringify(value) ?? "nothing";
   return text.length > 80 ? `${text.slice(0, 77)}...` : text;

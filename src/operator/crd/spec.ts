@@ -14,7 +14,7 @@ export interface RaftClusterManifest {
     readonly labels: Readonly<Record<string, string>>;
     readonly annotations: Readonly<Record<string, string>>;
   };
-  /** With all defaults filled in. */
+  /** The spec, with all defaults filled in. */
   readonly spec: RaftClusterSpec;
 }
 
@@ -24,7 +24,10 @@ export type ManifestResult =
 
 const TOP_FIELDS = ["apiVersion", "kind", "metadata", "spec", "status"];
 const METADATA_FIELDS = ["name", "namespace", "labels", "annotations"];
-/** The part of the CRD that has `admissionRules`. */
+/**
+ * The part of the CRD's schema that has `admissionRules`, which Kubernetes enforces with an
+ * admission policy.
+ */
 const POLICY_SCHEMA = only(RESOURCE_SCHEMA, ["spec", "resources"]);
 
 /**
@@ -46,8 +49,8 @@ export function parseManifest(
   const { metadata, spec } = value;
   const hasMetadata = isJsonObject(metadata);
   const resource = withDefaults(RESOURCE_SCHEMA, {
-    // A missing name counts as an invalid one. If all metadata is missing, that is reported
-    // instead.
+    // A missing name is reported as an invalid name. If the whole metadata is missing, only that is
+    // reported.
     metadata: hasMetadata ? { name: "", ...pick(metadata, METADATA_FIELDS) } : { name: "none" },
     spec,
   });
@@ -66,7 +69,10 @@ export function parseManifest(
     : { kind: "manifest", manifest: checkedManifest(resource) };
 }
 
-/** Checks that no immutable field of an existing resource changes. Pure. */
+/**
+ * Returns a problem for each immutable field of an existing resource that the new spec would
+ * change.
+ */
 export function whyNotValidSpecChange(
   before: Pick<RaftCluster, "spec" | "status">,
   after: RaftClusterSpec,
@@ -76,7 +82,10 @@ export function whyNotValidSpecChange(
   return whyNotMeetingChangeRules(RESOURCE_SCHEMA, change);
 }
 
-/** Checks what an API server refuses by the policy beside the CRD, which older ones lack. Pure. */
+/**
+ * Returns the problems for which the admission policy that is installed with the CRD would refuse
+ * this spec. The operator checks them itself, because older API servers lack such policies.
+ */
 export function whyNotMeetingPolicy({ resources }: RaftClusterSpec): readonly SchemaProblem[] {
   return whyNotValidResource({ spec: { resources } }, POLICY_SCHEMA);
 }
@@ -90,7 +99,7 @@ function whyNotValidResource(
   return [...shape, ...whyNotMeetingRules(schema, whole, shape)];
 }
 
-/** The schema with this field alone. */
+/** Returns a copy of the schema that contains only the field at this path. */
 function only(schema: Schema, [name, ...rest]: readonly string[]): Schema {
   const field = schema.type === "object" && name !== undefined ? schema.properties?.[name] : null;
   return name === undefined || field === null || field === undefined
@@ -136,7 +145,8 @@ function whyNotValidMetadataFields(metadata: JsonObject): readonly SchemaProblem
 }
 
 /**
- * The only place that converts validated JSON to the type, which is generated from the same schema.
+ * Casts a validated resource to the manifest type. This is the only such cast, and it is safe
+ * because the type is generated from the schema that validated the resource.
  */
 function checkedManifest(resource: unknown): RaftClusterManifest {
   // oxlint-disable-next-line typescript/no-unsafe-type-assertion

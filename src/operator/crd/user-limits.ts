@@ -1,10 +1,10 @@
 import type { RaftClusterSpec } from "./api-types.ts";
 import { quantityValue } from "./schema.ts";
 
-/** Limits of a user, as the specs of RaftCluster and RaftUser have them. */
+/** The limits of a user, in the form that the specs of RaftCluster and RaftUser use. */
 export type SpecLimits = NonNullable<NonNullable<RaftClusterSpec["auth"]>["defaultLimits"]>;
 
-/** The same for nodes. 0: none. */
+/** The limits of a user, in the form that nodes accept. A value of 0 means no limit. */
 export interface UserLimits {
   readonly storageBytes: number;
   readonly watches: number;
@@ -16,7 +16,10 @@ export function toUserLimits(limits: SpecLimits = {}): UserLimits {
   return { storageBytes: Math.ceil(quantityValue(storage) ?? 0), watches, callsPerSecond };
 }
 
-/** Each limit of `limits`, or that of `max` if it is lower or the only one. */
+/**
+ * Caps `limits` at `max`. A limit that is unset, or higher than its maximum, is replaced with that
+ * maximum.
+ */
 export function capLimits(limits: SpecLimits, max: SpecLimits = {}): SpecLimits {
   const [own, highest] = [toUserLimits(limits), toUserLimits(max)];
   const isCapped = (name: keyof UserLimits): boolean =>

@@ -1,11 +1,14 @@
 import type { RaftCluster } from "../crd/api-types.ts";
 
-/** The ids in the list of abandoned clusters, which has one on each line. */
+/** Parses the list of abandoned clusters, which has one cluster id per line. */
 export function parseAbandoned(list: string): readonly string[] {
   return list.split(/\s+/).filter((id) => id !== "");
 }
 
-/** The list of abandoned clusters with one more id, or one less. */
+/**
+ * Returns the list of abandoned clusters with this cluster id added, or removed if `isOver` is
+ * true.
+ */
 export function changeAbandoned(
   before: string,
   { clusterId, isOver }: { readonly clusterId: string; readonly isOver: boolean },

@@ -19,22 +19,25 @@ import { decodeIntegrity, type NodeIntegrity } from "./node-integrity.ts";
 
 const v1 = raft.v1;
 
-/** A member, according to a node's applied configuration. */
+/** A member of the cluster, as listed in the Raft configuration that a node has applied. */
 export interface NodeMember {
   readonly nodeId: number;
   readonly address: string;
   readonly storeId: string;
   readonly role: "Voter" | "Learner";
-  /** Known only to the leader; 0 on other nodes. */
+  /**
+   * The highest log index that is replicated to this member. Only the leader knows it; other nodes
+   * report 0.
+   */
   readonly matchIndex: number;
   readonly recentlyActive: boolean;
-  /** Known only to the leader: a snapshot is being sent to this member. */
+  /** Whether a snapshot is being sent to this member. Only the leader knows this. */
   readonly receivingSnapshot: boolean;
 }
 
 /**
- * A node's own status. A stopping node without an identity is reported as an error, not as
- * unassigned, because it may come back as anything.
+ * The status that a node reports about itself. A node that is stopping and has no identity causes
+ * an error instead of being reported as unassigned, because it may restart in any state.
  */
 export type NodeStatus =
   | {
@@ -55,16 +58,22 @@ export type NodeStatus =
       readonly commitIndex: number;
       readonly appliedIndex: number;
       readonly members: readonly NodeMember[];
-      /** Null until a leader has sent this node a configuration. */
+      /**
+       * The log index of the node's Raft configuration. It is null until a leader has sent this
+       * node a configuration.
+       */
       readonly configurationIndex: number | null;
       readonly highestNodeId: number;
       readonly joint: boolean;
       /**
-       * Known only to the leader: its log may hold a membership change that `members` does not show
-       * yet.
+       * Whether the log may hold a membership change that `members` does not show yet. Only the
+       * leader knows this.
        */
       readonly changePending: boolean;
-      /** Known only to the leader: the node that leadership is being transferred to. */
+      /**
+       * The id of the node that leadership is being transferred to, if any. Only the leader knows
+       * this.
+       */
       readonly leadTransfereeId: number | null;
       readonly ready: boolean;
       readonly notReadyReason: string;
@@ -80,9 +89,15 @@ export type NodeStatus =
        * reason, and absent from nodes of versions that do not report it.
        */
       readonly restartReason?: string;
-      /** Clusters that the node will never begin, because their recoveries were given up. */
+      /**
+       * The ids of new clusters whose recovery was cancelled. The node will never start a cluster
+       * with one of these ids.
+       */
       readonly givenUpClusterIds?: readonly string[];
-      /** The end of the log, and the revision of the applied keys. 0 from versions without it. */
+      /**
+       * The index and term of the last log entry, and the revision of the key-value store. Older
+       * releases do not report these and give 0.
+       */
       readonly lastIndex?: number;
       readonly lastTerm?: number;
       readonly revision?: number;
@@ -97,25 +112,37 @@ export type NodeStatus =
         /** Set if the logs agree, but comparisons found that the node's state differs. */
         readonly stateDiffers?: true;
       };
-      /** Absent from nodes of versions that do not check their data. */
+      /**
+       * The results of the node's data integrity checks. It is absent from nodes of releases
+       * without such checks.
+       */
       readonly integrity?: NodeIntegrity;
       readonly tls?: NodeTls;
-      /** Absent from nodes without users: older versions, and other state machines. */
+      /**
+       * The node's authentication state. It is absent if the node does not support users, as with
+       * older releases and custom state machines.
+       */
       readonly auth?: NodeAuth;
     };
 
-/** Absent from nodes of versions without TLS. */
+/** The TLS state that a node reports. Nodes of releases without TLS do not report it. */
 export interface NodeTls {
-  /** The policy in force. */
+  /** The TLS policy that the node currently enforces. */
   readonly policy: TlsPolicy;
   /** SHA-256 of the certificate in use; null if there is none. */
   readonly certificate: string | null;
-  /** SHA-256 of the CAs that the node trusts, for members and for clients. */
+  /**
+   * The SHA-256 fingerprints of the CAs that the node trusts for members. `clientAuthorities` has
+   * those for clients.
+   */
   readonly trusted: readonly string[];
   readonly clientAuthorities: readonly string[];
-  /** False for older releases, which need the root of each CA. */
+  /**
+   * Whether the node accepts an intermediate CA as a trust anchor. Older releases do not, and need
+   * the root certificate of each CA.
+   */
   readonly trustsIntermediates: boolean;
-  /** Why the files as they are now are not in use; null if they are. */
+  /** Why the node could not load the current certificate files, or null if it uses them. */
   readonly problem: string | null;
 }
 
@@ -125,7 +152,7 @@ export interface AdminTarget {
   /** `host:port` of the node's admin port. */
   readonly address: string;
   readonly token: string;
-  /** Default: plaintext. */
+  /** The TLS settings for the connection. Without them, the connection uses plaintext. */
   readonly security?: ChannelSecurity | null;
 }
 
@@ -135,19 +162,37 @@ export interface AdminCallOptions {
 }
 
 export interface StatusCallOptions extends AdminCallOptions {
-  /** The size of the volume's claim, which the node then respects. Nodes may not know it yet. */
+  /**
+   * The size of the volume claim, which the node then treats as its storage limit. Older releases
+   * may ignore it.
+   */
   readonly claimBytes?: number;
-  /** Where the node finds the members, for as long as their names lead to earlier pods. */
+  /**
+   * The current IP addresses of the members. The node uses them while the members' DNS names still
+   * resolve to earlier pods.
+   */
   readonly peerPlaces?: readonly { readonly address: string; readonly foundAt: string }[];
-  /** The command that the error for a client's membership change names. */
+  /**
+   * The command that scales the cluster. The node suggests it in the error when a client tries to
+   * change the members.
+   */
   readonly scaleCommand?: string;
-  /** How much history is kept. Not a node option, so that a change restarts nothing. */
+  /**
+   * How much key history the node keeps. It is sent here instead of on the command line, so that
+   * changing it needs no restart.
+   */
   readonly historyBounds?: HistoryBounds;
-  /** True if nobody has chosen them, so that a cluster with tenants keeps less. */
+  /**
+   * True if the user has not chosen `historyBounds`. A cluster with tenants then keeps less
+   * history.
+   */
   readonly historyBoundsAreDefault?: boolean;
-  /** What the node demands of connections. */
+  /** The TLS policy that the node must enforce on its connections. */
   readonly tlsPolicy?: TlsPolicy;
-  /** Every cluster whose members must serve nobody; replaces what was told before. */
+  /**
+   * The ids of all clusters that a recovery has replaced, whose members must not serve clients. The
+   * list replaces the one that was sent before.
+   */
   readonly abandonedClusterIds?: readonly string[];
   readonly checkSchedule?: CheckSchedule;
 }
@@ -165,14 +210,17 @@ export interface BootstrapCall {
   readonly peerAddress: string;
 }
 
-/** Gives an unassigned node an identity in an existing cluster. */
+/** The request that gives an unassigned node its node id in an existing cluster. */
 export interface JoinCall {
   readonly clusterId: string;
   readonly nodeId: number;
   readonly storeId: string;
 }
 
-/** Begins a new cluster with one member of another that has lost its quorum for good. */
+/**
+ * Tells one surviving member of a cluster that has permanently lost its quorum to start a new
+ * cluster.
+ */
 export interface RecoverCall {
   readonly clusterId: string;
   readonly abandonedClusterId: string;
@@ -180,8 +228,8 @@ export interface RecoverCall {
 }
 
 /**
- * Every membership change carries the configuration that it was planned on. The leader refuses it
- * if the configuration has changed since.
+ * Every membership change carries the index of the Raft configuration that it was planned on. The
+ * leader refuses the change if the configuration has changed since.
  */
 interface FencedCall {
   readonly configurationIndex: number;
@@ -194,53 +242,67 @@ export interface AddLearnerNodeCall extends FencedCall {
 }
 
 export interface AddNodeCall extends FencedCall {
-  /** A voter that is removed in the same change. */
+  /** The id of a voter that is removed in the same configuration change, or null. */
   readonly replacesNodeId: number | null;
 }
 
 export type RemoveNodeCall = FencedCall;
 
-/** `nodeId` is the voter that should lead. */
+/** Asks the leader to transfer leadership to the voter `nodeId`. */
 export type TransferLeadershipCall = FencedCall;
 
 export interface SetAuthModeCall {
-  /** Null: the mode stays as it is, and clients can change it. */
+  /** The authentication mode to enforce. Null keeps the current mode and lets clients change it. */
   readonly mode: AuthMode | null;
-  /** The command that the error for a client's change names. */
+  /**
+   * The command that changes the mode. The node suggests it in the error when a client tries to
+   * change the mode.
+   */
   readonly command: string;
 }
 
 /**
- * The operator's connection to one node. It is an interface, so that plans can be tested without a
- * network. Every call may be repeated. After UNREACHABLE it is unknown whether the call took
- * effect; the next status shows it.
+ * The calls that the operator makes to a node's admin port. This is an interface so that plans can
+ * be tested without a network. Every call may be repeated. After an UNREACHABLE error it is unknown
+ * whether the call took effect, and the node's next status shows it.
  */
 export interface AdminApi {
-  /** @throws AdminError */
+  /**
+   * Returns the node's status, and sends it the settings in `options`.
+   *
+   * @throws AdminError
+   */
   status(target: AdminTarget, options: StatusCallOptions): Promise<NodeStatus>;
   /**
-   * Idempotent.
+   * Creates a new cluster with this node as its only member. The call is idempotent.
    *
    * @throws AdminError REFUSED if the volume has another identity or another store; UNREACHABLE if
    * it is unknown whether the call took effect.
    */
   bootstrap(target: AdminTarget, call: BootstrapCall, options: AdminCallOptions): Promise<void>;
-  /** @throws AdminError REFUSED if the volume has another identity or another store. */
+  /**
+   * Gives an unassigned node its cluster id and node id in an existing cluster.
+   *
+   * @throws AdminError REFUSED if the volume has another identity or another store.
+   */
   join(target: AdminTarget, call: JoinCall, options: AdminCallOptions): Promise<void>;
   /**
-   * Idempotent. The node restarts afterwards.
+   * Makes this surviving member start a new cluster with its data. The node restarts afterwards.
+   * The call is idempotent.
    *
    * @throws AdminError REFUSED if the node has a leader, or another identity or store.
    */
   recover(target: AdminTarget, call: RecoverCall, options: AdminCallOptions): Promise<void>;
   /**
-   * Makes the node refuse that call of `recover` for good. Idempotent.
+   * Cancels a recovery: the node permanently refuses a `recover` call with the same arguments. The
+   * call is idempotent.
    *
    * @throws AdminError REFUSED if the node has begun the new cluster, or is of an older release.
    */
   giveUpRecovery(target: AdminTarget, call: RecoverCall, options: AdminCallOptions): Promise<void>;
   /**
-   * Restarts the node in its container, if it still has a reason for it. Does not wait for that.
+   * Restarts the node inside its container, if the node still reports a reason to be restarted. The
+   * call does not wait for the restart.
    *
    * @throws AdminError
    */
@@ -252,19 +314,24 @@ export interface AdminApi {
    */
   startScrub(target: AdminTarget, id: string, options: AdminCallOptions): Promise<void>;
   /**
-   * Decides for the whole cluster whether clients must be users. Any member accepts it. Idempotent.
+   * Sets the authentication mode of the whole cluster. Any member accepts the call, and it is
+   * idempotent.
    *
    * @throws AdminError REFUSED if the cluster cannot have the mode yet.
    */
   setAuthMode(target: AdminTarget, call: SetAuthModeCall, options: AdminCallOptions): Promise<void>;
-  /** The same for the limits of users that have none of their own. */
+  /**
+   * Sets the limits for users that have none of their own, for the whole cluster. Any member
+   * accepts the call, and it is idempotent.
+   */
   setDefaultLimits(
     target: AdminTarget,
     limits: UserLimits,
     options: AdminCallOptions,
   ): Promise<void>;
   /**
-   * The next four calls must go to the leader.
+   * Adds a node as a learner. This call must go to the leader, as must `addNode`, `removeNode` and
+   * `transferLeadership`.
    *
    * @throws AdminError REFUSED if the node does not lead, the configuration has changed, or the
    * change would cost the quorum.
@@ -276,7 +343,7 @@ export interface AdminApi {
   ): Promise<void>;
   addNode(target: AdminTarget, call: AddNodeCall, options: AdminCallOptions): Promise<void>;
   removeNode(target: AdminTarget, call: RemoveNodeCall, options: AdminCallOptions): Promise<void>;
-  /** Returns once the other node leads. */
+  /** Transfers leadership to another voter, and returns once that voter is the leader. */
   transferLeadership(
     target: AdminTarget,
     call: TransferLeadershipCall,
@@ -286,16 +353,22 @@ export interface AdminApi {
 
 /** An open connection to one node. */
 export interface AdminConnection extends Disposable {
-  /** @throws AdminError */
+  /**
+   * Returns the node's status.
+   *
+   * @throws AdminError
+   */
   status(options: AdminCallOptions): Promise<NodeStatus>;
 }
 
 export type AdminErrorDetail =
-  /** No response in time, or none that shows what the node did. */
+  /**
+   * The node did not respond in time, or its response does not show whether the call took effect.
+   */
   | { readonly code: "UNREACHABLE"; readonly address: string }
-  /** The node refused: it has another identity or another store. */
+  /** The node refused the call, for example because it has another identity or another store. */
   | { readonly code: "REFUSED"; readonly address: string; readonly grpcCode: number }
-  /** Wrong or missing token. */
+  /** The admin token is wrong or missing. */
   | { readonly code: "UNAUTHENTICATED"; readonly address: string }
   /** The response violates the contract, e.g. an id above 2^53 or an unknown state. */
   | { readonly code: "INVALID_ANSWER"; readonly address: string; readonly field: string };
@@ -346,7 +419,10 @@ const SET_AUTH_MODE = adminMethod("SetAuthMode", {
   response: v1.SetAuthModeResponse,
 });
 const CHECK_CODECS = { request: v1.StartCheckRequest, response: v1.StartCheckResponse };
-/** Pass these two methods to `call`. A release without checks refuses them. */
+/**
+ * The methods that start a scrub and a comparison of the members' states, for use with `call`. A
+ * release without integrity checks refuses both.
+ */
 export const START_SCRUB: CheckMethod = clientMethod("raft.v1.Checks", "StartScrub", CHECK_CODECS);
 export const START_COMPARISON: CheckMethod = clientMethod(
   "raft.v1.Checks",
@@ -391,7 +467,10 @@ const REFUSALS: ReadonlySet<number> = new Set([
  * Calls are too rare to need a cache. To ask one node repeatedly, use `connect`.
  */
 export class AdminClient implements AdminApi {
-  /** For as long as the node stays at its address. */
+  /**
+   * Opens a connection for repeated status calls. It only works while the node keeps its IP
+   * address.
+   */
   connect(target: AdminTarget): AdminConnection {
     const channel = open(target);
     return {
@@ -507,7 +586,11 @@ export class AdminClient implements AdminApi {
   }
 }
 
-/** @throws AdminError */
+/**
+ * Makes one unary gRPC call to a node's admin port, on a channel of its own.
+ *
+ * @throws AdminError
+ */
 export async function call<Request, Response>(
   target: AdminTarget,
   method: ClientMethod<Request, Response>,
@@ -578,7 +661,10 @@ function invalid(address: string, field: string, found: string): AdminError {
   );
 }
 
-/** Validates a response. Ids and indexes above 2^53 - 1 would silently become wrong numbers. */
+/**
+ * Validates a node's status response and converts it. Ids and indexes above 2^53 - 1 are refused,
+ * because they would silently become wrong numbers.
+ */
 export function statusFrom(answer: raft.v1.StatusResponse, address: string): NodeStatus {
   const number = (field: string, value: number): number => {
     if (!Number.isSafeInteger(value) || value < 0) {

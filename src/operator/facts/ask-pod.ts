@@ -10,27 +10,30 @@ import type { RaftCluster } from "../crd/api-types.ts";
 import type { HistoryBounds } from "../crd/compaction.ts";
 import type { PodObservation } from "./host.ts";
 
-/** The result of asking one pod. A pod that does not answer is neither assigned nor unassigned. */
+/**
+ * The result of asking one pod's node for its status. If the node does not respond, it is unknown
+ * whether it belongs to a cluster.
+ */
 export type NodeReport =
   | { readonly kind: "answered"; readonly status: NodeStatus }
   | { readonly kind: "unreachable"; readonly reason: string };
 
 export interface PodAnswer {
   readonly report: NodeReport;
-  /** How the node was reached. Default: plaintext. */
+  /** The TLS settings with which the node was reached. They are absent or null for plaintext. */
   readonly security?: ChannelSecurity | null;
 }
 
 /**
- * A node refuses smaller limits, with which it could store nothing, and larger ones, which a
- * network's file system without a size has.
+ * The range of volume sizes that is sent to a node. A node refuses a smaller size, with which it
+ * could store nothing, and a larger one, which a network file system without a size limit reports.
  */
 const CLAIM_BYTES_MIN = 64 * 1024 * 1024;
 const CLAIM_BYTES_MAX = Number.MAX_SAFE_INTEGER;
 
 /**
- * Asks by TLS or in plaintext. While the status of a cluster from before TLS does not say what is
- * used, it is whatever works.
+ * Asks a pod's node for its status, over TLS or in plaintext as the cluster's status says. If a
+ * cluster is older than TLS support and its status has no TLS policy yet, both are tried.
  */
 export async function askSecurely(
   admin: Pick<AdminApi, "status">,
@@ -58,7 +61,10 @@ export async function askSecurely(
   return last ?? { report: { kind: "unreachable", reason } };
 }
 
-/** Null is plaintext. */
+/**
+ * Returns the TLS settings with which to try to reach a pod, in order. A null entry stands for
+ * plaintext.
+ */
 function waysToReach(
   { peerAddress }: PodObservation,
   { spec, status }: RaftCluster,
@@ -77,8 +83,9 @@ function waysToReach(
   if (policy !== undefined) {
     return policy.peers === "Off" ? plaintext : tls;
   }
-  // Recorded before the policy only if the cluster was created with certificates. Then no node
-  // needs plaintext, and whoever makes TLS fail must not get the token.
+  // `peersByDefault` is only recorded before the policy if the cluster was created with
+  // certificates. No node needs plaintext then, and an attacker who makes TLS fail must not get the
+  // admin token.
   const isCreatedWithTls = peersByDefault !== undefined && spec.tls?.peers?.enabled !== false;
   return isCreatedWithTls ? tls : [...tls, ...plaintext];
 }
@@ -127,7 +134,8 @@ async function askPod(
   } catch (error) {
     signal.throwIfAborted();
     if (error instanceof AdminError) {
-      // A process in a crash loop has logged the reason.
+      // If the process is in a crash loop, the reason that it has logged says more than the
+      // connection error.
       const isSilent = error.code === "UNREACHABLE" && pod.problem !== null;
       return { kind: "unreachable", reason: isSilent ? pod.problem : describe(error) };
     }
@@ -136,8 +144,8 @@ async function askPod(
 }
 
 /**
- * Leaves out details that differ with each attempt: the text appears in conditions, and every
- * change of a condition is a write.
+ * Describes a failed status call without the details that differ with each attempt. The text
+ * appears in conditions, and every change of a condition causes a write of the status.
  */
 function describe(error: AdminError): string {
   switch (error.detail.code) {
@@ -161,7 +169,7 @@ export function notDialled(pod: PodObservation): NodeReport {
   return { kind: "unreachable", reason: pod.problem ?? "it has not started yet" };
 }
 
-/** Why the node itself asks for a restart; empty if it does not. */
+/** Returns why the node itself asks to be restarted, or an empty string if it does not. */
 export function restartReasonOf(report: NodeReport): string {
   return report.kind === "answered" && report.status.state === "Assigned"
     ? (report.status.restartReason ?? "")

@@ -15,7 +15,10 @@ export interface ObservedPod extends PodAnswer {
   readonly pod: PodObservation;
 }
 
-/** All facts that a plan is based on. */
+/**
+ * Everything that the operator has observed about one cluster, from the host and from its nodes.
+ * The next step is planned from it.
+ */
 export interface ClusterObservation
   extends Pick<
     HostObservation,
@@ -28,21 +31,30 @@ export interface ClusterObservation
     | "makesBackups"
     | "setsVolumesAside"
   > {
-  /** By ordinal, ascending. */
+  /** The cluster's pods with the responses of their nodes, sorted by ordinal. */
   readonly pods: readonly ObservedPod[];
-  /** The token with which the nodes were asked; null if none was asked. */
+  /** The admin token with which the nodes were called, or null if no node was called. */
   readonly adminToken: string | null;
-  /** The list of abandoned clusters that the host gives to the nodes. Default: empty. */
+  /**
+   * The ids of the clusters that a recovery has replaced, as listed in the file that every node
+   * reads. The default is an empty list.
+   */
   readonly abandonedClusterIds?: readonly string[];
-  /** What the nodes load; null if they have no certificates, or none that can be used. */
+  /** The certificates that the nodes load, or null if they have none that can be used. */
   readonly certificates?: Credentials | null;
-  /** Only looked up while a member reports damage that a backup may have to repair. */
+  /**
+   * The cluster's latest complete backup. It is only looked up while a member reports damage that
+   * may need a restore.
+   */
   readonly latestBackup?: CompleteBackup | null;
   /** The names of managed users that have no RaftUser; null or absent if that is not known. */
   readonly undeclaredUsers?: readonly string[] | null;
-  /** Why the nodes do not adopt the mode of users that the spec asks for; absent if they do. */
+  /**
+   * Why the nodes refused the authentication settings that the spec asks for. It is absent if they
+   * did not refuse.
+   */
   readonly authRefusal?: string;
-  /** Of the last look at the certificates; absent if they were not looked at. */
+  /** The result of the last check of the certificates. It is absent if they were not checked. */
   readonly certificateState?: CertificateState;
 }
 
@@ -55,11 +67,14 @@ export interface ListedUsers {
 
 export interface UndeclaredUsersQuestion {
   readonly observation: ClusterObservation;
-  /** Keeps the list from one reconcile of this cluster to the next. */
+  /** Caches the list of managed users from one reconcile of this cluster to the next. */
   readonly memory: { managedUsers: ListedUsers | null };
 }
 
-/** Nodes of one cluster that are asked concurrently: all of the largest cluster. */
+/**
+ * How many nodes of one cluster are asked concurrently. It is enough to ask all members of the
+ * largest cluster at once.
+ */
 const CONCURRENCY_MAX = MEMBERS_MAX;
 const CHECK_INTERVAL_SECONDS_DEFAULT = 86_400;
 
@@ -73,7 +88,7 @@ export async function ask(
   signal: AbortSignal,
 ): Promise<ClusterObservation> {
   const { cluster, volumes, adminToken } = seen;
-  // Those that cannot be used are reported when the certificates are checked.
+  // Unusable certificates are ignored here. They are reported when the certificates are checked.
   const certificates = seen.certificates === null ? null : credentialsOf(seen.certificates);
   const settings = settingsOf(seen);
   const answers = new Map<string, PodAnswer>();
@@ -93,7 +108,10 @@ export async function ask(
   return { ...seen, pods, certificates };
 }
 
-/** What all nodes of the cluster are told. They keep a setting that is undefined. */
+/**
+ * Returns the settings that are sent to every node with the status request. If a setting is
+ * undefined, the nodes keep its current value.
+ */
 function settingsOf(
   seen: Look,
 ): Omit<PodRequest, "token" | "deadlineMs" | "claimBytes" | "signal"> {
@@ -102,8 +120,8 @@ function settingsOf(
   const peerPlaces = podsToAsk(seen).flatMap(({ peerAddress: address, peerFoundAt: foundAt }) =>
     foundAt === null ? [] : [{ address, foundAt }],
   );
-  // The nodes of a paused cluster keep their settings. So do those of a cluster whose status was
-  // lost, until their settings are recorded again.
+  // The nodes of a paused cluster keep their current settings. The same holds for a cluster whose
+  // status was lost, until the status records the settings again.
   const hasNewSettings = !spec.paused && status?.clusterID !== undefined;
   return {
     peerPlaces,
@@ -111,8 +129,8 @@ function settingsOf(
     tlsPolicy: spec.paused ? undefined : status?.tls?.policy,
     historyBounds: hasNewSettings ? historyBoundsOf(cluster) : undefined,
     historyBoundsAreDefault: !isCompactionAsked(spec),
-    // The schedule is sent even without this field, so that removing the field restores the
-    // defaults.
+    // The schedule is sent even if `spec.integrityChecks` is unset, so that removing the field
+    // restores the defaults.
     checkSchedule: spec.paused
       ? undefined
       : {
@@ -120,12 +138,16 @@ function settingsOf(
           bytesPerSecond: 0,
           ...spec.integrityChecks,
         },
-    // Safety comes before a pause. If the status was lost, the nodes keep what they know.
+    // This list is sent even while the cluster is paused, because safety depends on it. If the
+    // status was lost, the nodes keep the list that they have.
     abandonedClusterIds: status?.clusterID === undefined ? undefined : abandonedClusters(status),
   };
 }
 
-/** Also of a recovery that may still be given up. */
+/**
+ * Returns the ids of all abandoned clusters, including the cluster that a recovery in progress
+ * replaces, although that recovery may still be cancelled.
+ */
 function abandonedClusters({ abandoned, recovery }: RaftClusterStatus): readonly string[] {
   return [
     ...(abandoned?.clusterIDs ?? []),

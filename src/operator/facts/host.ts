@@ -2,13 +2,16 @@ import type { CertificateStore } from "../cluster-certificates/certificate-store
 import type { ClusterKey } from "../crd/names.ts";
 import type { RaftCluster, RaftClusterStatus, ClusterEvent } from "../crd/api-types.ts";
 
-/** A process that has run for this long is no longer in a crash loop, as for the kubelet. */
+/**
+ * A process that has run for this long no longer counts as crash-looping. The kubelet uses the same
+ * time.
+ */
 export const RAN_WELL_MS = 600_000;
 
 export interface GrowthProblem {
-  /** In the words of the volume's driver. */
+  /** The error message from the volume's storage driver. */
   readonly message: string;
-  /** Its driver tries again, but that cannot help before a person acts. */
+  /** True if the storage driver's retries cannot succeed until a person acts. */
   readonly needsPerson: boolean;
 }
 
@@ -19,24 +22,37 @@ export interface VolumeObservation {
   readonly uid: string;
   readonly terminating: boolean;
   /**
-   * The capacity of its claim; null if the host limits the node itself, or if it is not known yet.
+   * The capacity of the volume's claim. It is null if it is not known yet, or if the host passes
+   * the size limit to the node itself.
    */
   readonly bytes: number | null;
-  /** The size that its claim asks for; null if volumes have no size of their own. */
+  /**
+   * The size that the volume's claim requests, or null if this host's volumes have no size of their
+   * own.
+   */
   readonly requestedBytes: number | null;
-  /** Why it stays smaller than its claim; null if no problem is known. */
+  /**
+   * Why the volume does not grow to the size that its claim requests, or null if no problem is
+   * known.
+   */
   readonly growthProblem: GrowthProblem | null;
-  /** It has grown, except for its file system, which grows when the next pod uses it. */
+  /**
+   * True if the volume has grown but its file system has not. The file system grows when the next
+   * pod mounts the volume.
+   */
   readonly growsWithNextPod: boolean;
-  /** Why no pod can use it, in the host's words; null if no problem is known. */
+  /** The host's explanation of why no pod can use the volume, or null if no problem is known. */
   readonly problem: string | null;
 }
 
 /** State of a pod that is being deleted. */
 export interface PodTermination {
-  /** When its grace period ends, RFC 3339. */
+  /** When the pod's grace period ends, in RFC 3339. */
   readonly dueAt: string;
-  /** What the user can do if the pod still exists after that, in the host's words. */
+  /**
+   * Advice for the user in case the pod still exists after its grace period. The text depends on
+   * the host.
+   */
   readonly ifOverdue: string;
 }
 
@@ -45,46 +61,54 @@ export interface PodObservation {
   readonly ordinal: number;
   readonly name: string;
   readonly uid: string;
-  /** Its process has started and it is not being deleted, so it may answer calls. */
+  /**
+   * True if the pod's process has started and the pod is not being deleted, so that its node may
+   * respond to calls.
+   */
   readonly running: boolean;
   readonly terminating: boolean;
-  /** RFC 3339; null if the host does not say. */
+  /** When the pod was created, in RFC 3339, or null if the host does not report it. */
   readonly createdAt: string | null;
   /**
-   * Null if the pod is not being deleted, or if the host itself makes sure that it ends (local).
+   * The state of the pod's deletion. It is null if the pod is not being deleted, and in a local
+   * cluster, where the host itself makes sure that the process ends.
    */
   readonly termination: PodTermination | null;
-  /** True if it passes its readiness probe. */
+  /** True if the pod passes its readiness probe. */
   readonly ready: boolean;
-  /** Restarts of its process since its last long run. */
+  /** How often the pod's process has restarted since it last ran for a long time. */
   readonly restarts: number;
   /**
-   * When its process was started, RFC 3339; null if it does not run, or if the host itself resets
-   * `restarts` during a long run (local).
+   * When the pod's process was started, in RFC 3339. It is null if the process is not running, and
+   * in a local cluster, where the host itself resets `restarts` during a long run.
    */
   readonly runsSince: string | null;
   /**
-   * Why it does not run, or runs and is not ready, in the host's words (ImagePullBackOff,
-   * Unschedulable, exit code); null if no reason is known.
+   * The host's explanation of why the pod is not running or not ready, such as ImagePullBackOff,
+   * Unschedulable or an exit code. It is null if no reason is known.
    */
   readonly problem: string | null;
-  /** Where it runs; null if that is not known yet, or is always the same (local). */
+  /**
+   * The Kubernetes node that the pod runs on. It is null if that is not known yet, and in a local
+   * cluster.
+   */
   readonly machine: string | null;
   /**
-   * Whether another Kubernetes node with fewer pods of this cluster could run it with its volume.
-   * Null if no Kubernetes node was looked for.
+   * Whether another Kubernetes node with fewer pods of this cluster could run this pod with its
+   * volume. It is null if the host did not search for one.
    */
   readonly hasBetterMachine: boolean | null;
-  /** `host:port` of its admin port, reachable from the operator. */
+  /** The `host:port` at which the operator reaches the pod's admin port. */
   readonly adminAddress: string;
-  /** `host:port` of its peer port, as the other members use it. */
+  /** The `host:port` at which the other members reach the pod's peer port. */
   readonly peerAddress: string;
   /**
-   * The same port by IP address; null if it has none yet, or if `peerAddress` can never lead to
-   * an earlier pod (local).
+   * The pod's peer port with its IP address instead of its DNS name. It is null if the pod has no
+   * IP address yet, and in a local cluster, where `peerAddress` can never resolve to an earlier
+   * pod.
    */
   readonly peerFoundAt: string | null;
-  /** True if it runs the template that the current spec asks for. */
+  /** True if the pod was created from the template that the current spec asks for. */
   readonly upToDate: boolean;
   /**
    * Why `upToDate` is false, else null. "spec": a field of the spec, or the image, has changed
@@ -93,17 +117,17 @@ export interface PodObservation {
    * compares a hash of spec and image in an annotation.)
    */
   readonly outdatedBy: "spec" | "operatorDefaults" | null;
-  /** Commands for the user of a member that has diverged. */
+  /** Shell commands that messages suggest to the user if this member has diverged or is damaged. */
   readonly rescue: {
-    /** Prints the member's data. */
+    /** A shell command that prints the member's data. */
     readonly read: string;
-    /** Deletes the member's volume and has the member replaced. */
+    /** A shell command that deletes the member's volume, so that the member is replaced. */
     readonly replace: string;
   };
 }
 
 export interface WorkloadObservation {
-  /** The highest ordinal that gets a pod, plus one. It is 0 if there are to be no pods. */
+  /** The highest ordinal that gets a pod, plus one. It is 0 if the workload should have no pods. */
   readonly size: number;
   /**
    * The lowest ordinal that gets a pod. Null if the pods begin at 0 because the host was not asked
@@ -111,73 +135,108 @@ export interface WorkloadObservation {
    */
   readonly firstOrdinal: number | null;
   /**
-   * Changes with every change of the size, so that a size which was changed and restored is
-   * noticed. Null if only one operator can use the host at a time.
+   * A number that changes whenever the workload's size does, so that a size which was changed and
+   * then restored is noticed. It is null if only one operator can use the host at a time.
    */
   readonly version: number | null;
-  /** True if its pods have a folder with certificates. */
+  /** True if the workload's pods have a folder with TLS certificates. */
   readonly hasCertificates: boolean;
-  /** `status.nodeImages` as it was when the template was written; null if it had none. */
+  /**
+   * The value of `status.nodeImages` when the pod template was written, or null if the status had
+   * none.
+   */
   readonly nodeImages: NonNullable<RaftClusterStatus["nodeImages"]> | null;
-  /** True if it is being deleted, and something such as a finalizer still keeps it. */
+  /** True if the workload is being deleted, but something such as a finalizer still keeps it. */
   readonly terminating: boolean;
-  /** The image of its template. */
+  /** The image in the workload's pod template. */
   readonly image: string;
-  /** True if `ensure` would write the same template for this spec and image. */
+  /**
+   * True if the workload has the pod template that `Host.ensure` would write for the current spec
+   * and image.
+   */
   readonly upToDate: boolean;
-  /** The command that shows why a pod is not created; null if there is none. */
+  /**
+   * A command with which the user can find out why a pod is not created, or null if the host has no
+   * such command.
+   */
   readonly whereToAsk: string | null;
-  /** Why the first missing pod is not created, in the host's words; null if it is not known. */
+  /**
+   * The host's explanation of why the first missing pod is not created, or null if it is not known.
+   */
   readonly whyPodIsMissing: string | null;
-  /** True if somebody has changed other fields of it, which `ensure` restores. */
+  /**
+   * True if somebody has changed fields of the workload outside its pod template, which
+   * `Host.ensure` restores.
+   */
   readonly needsRepair: boolean;
-  /** What somebody has changed in its pod template, and how to undo that; null: nothing. */
+  /**
+   * Describes what somebody has changed by hand in the workload's pod template, and how to undo it.
+   * It is null if nothing was changed.
+   */
   readonly changedByHand: string | null;
 }
 
-/** The current facts that a reconcile decides from, except those that only the nodes know. */
+/**
+ * What the host (Kubernetes or this computer) currently knows about a cluster. A reconcile decides
+ * from these facts and from what the nodes report.
+ */
 export interface HostObservation {
   readonly cluster: RaftCluster;
-  /** Null before the first `ensure`. */
+  /**
+   * The workload that runs the pods (a StatefulSet on Kubernetes), or null until `Host.ensure` has
+   * created it.
+   */
   readonly workload: WorkloadObservation | null;
   readonly pods: readonly PodObservation[];
   readonly volumes: readonly VolumeObservation[];
   /** The command that changes the number of members. */
   readonly scaleCommand: string;
-  /** The command that changes whether clients must be users. */
+  /** The command with which a user changes the cluster's authentication mode. */
   readonly authCommand: string;
-  /** True if the resource is being deleted, and its pods and volumes shall stay and run. */
+  /**
+   * True if the resource is being deleted but its pods and volumes must be left running, as with
+   * `kubectl delete --cascade=orphan`.
+   */
   readonly orphaned: boolean;
-  /** Whether new clusters get certificates without being asked. */
+  /** Whether new clusters get TLS certificates even if their spec does not ask for them. */
   readonly encryptsByDefault: boolean;
-  /** Whether `spec.backup` has an effect. */
+  /** Whether this host supports the scheduled backups of `spec.backup`. */
   readonly makesBackups: boolean;
-  /** Whether a retained volume can be renamed, so that its ordinal gets an empty one (local). */
+  /**
+   * Whether the host can rename a retained volume, so that its ordinal gets an empty volume. Only
+   * the local host can.
+   */
   readonly setsVolumesAside: boolean;
   /**
-   * Whether the facts that are not watched are still as they were read; null if there are none.
+   * Checks whether the facts that no watch covers are still as they were read. It is null if
+   * watches cover the whole observation.
    */
   readonly isCurrent: ((signal: AbortSignal) => Promise<boolean>) | null;
 }
 
 export interface WorkloadRequest {
   readonly size: number;
-  /** Ordinals below this one get no pod. Ask for more than 0 only after 0 was observed. */
+  /**
+   * The lowest ordinal that gets a pod. Request more than 0 only after the workload has reported a
+   * `firstOrdinal`, which shows that the host supports it.
+   */
   readonly firstOrdinal?: number | undefined;
   readonly image: string;
   /** How many pods must stay available while Kubernetes nodes are drained. */
   readonly minAvailable: number;
-  /** The observed size that this decision was based on; null if there was no workload. */
+  /**
+   * The size that the workload had when this request was planned, or null if there was no workload.
+   */
   readonly observedSize: number | null;
-  /** The observed version. */
+  /** The `version` that the workload had when this request was planned. */
   readonly observedVersion: number | null;
 }
 
 /** The files that every node of a cluster is given. In Kubernetes, they are in one Secret. */
 export interface SharedFiles {
-  /** The token for the cluster's admin ports; null before the first `ensure`. */
+  /** The token for the nodes' admin ports, or null until `Host.ensure` has created it. */
   readonly adminToken: string | null;
-  /** The members of these clusters serve nobody. */
+  /** The ids of the clusters that a recovery has replaced. Their members must not serve clients. */
   readonly abandonedClusterIds: readonly string[];
 }
 
@@ -191,8 +250,9 @@ export interface PodRemoval {
   readonly ordinal: number;
   readonly uid: string;
   /**
-   * The cluster can do without this pod only while all others stay. So the pod is evicted, as
-   * drains do: together they stop no more pods than the disruption budget allows.
+   * True to evict the pod, as a drain does, instead of deleting it. This is for a pod that the
+   * cluster can only spare while all others keep running: all evictions together stop no more pods
+   * than the disruption budget allows.
    */
   readonly evict: boolean;
 }
@@ -203,7 +263,10 @@ export interface PodRemoval {
  * so a new operator can take over after any of them.
  */
 export interface Host {
-  /** Null if the resource does not exist. */
+  /**
+   * Reads the resource with its workload, pods and volumes. Returns null if the resource does not
+   * exist.
+   */
   observe(key: ClusterKey, signal: AbortSignal): Promise<HostObservation | null>;
   /**
    * Creates or updates everything that the cluster runs on, with a pod of `image` for each ordinal
@@ -215,7 +278,7 @@ export interface Host {
    */
   ensure(cluster: RaftCluster, workload: WorkloadRequest, signal: AbortSignal): Promise<void>;
   addFinalizer(cluster: RaftCluster, signal: AbortSignal): Promise<void>;
-  /** The resource disappears after this. */
+  /** Removes the operator's finalizer, after which a deleted resource disappears. */
   removeFinalizer(cluster: RaftCluster, signal: AbortSignal): Promise<void>;
   /** Deletes the workload and its pods without waiting for them; volumes stay. */
   deleteWorkload(cluster: RaftCluster, signal: AbortSignal): Promise<void>;
@@ -226,9 +289,10 @@ export interface Host {
     signal: AbortSignal,
   ): Promise<void>;
   /**
-   * Deletes a volume that is in use, and the pod with this uid, so that the workload starts another
-   * pod on an empty volume. A host that sets volumes aside does that instead, if the spec retains
-   * them. Objects with other uids stay. Does not wait for the pod to end.
+   * Deletes a volume that is in use together with its pod, so that the workload starts another pod
+   * on an empty volume. If the spec retains volumes and the host can rename them, the volume is
+   * renamed instead. A volume or pod with a different uid is left alone. The call does not wait for
+   * the pod to end.
    */
   discardVolume(
     cluster: RaftCluster,
@@ -236,7 +300,8 @@ export interface Host {
     signal: AbortSignal,
   ): Promise<void>;
   /**
-   * Asks for another size of a volume that reports `requestedBytes`. `size` is a quantity.
+   * Requests a new size for a volume that reports `requestedBytes`. `size` is a Kubernetes
+   * quantity, such as 10Gi.
    * @throws HostError INVALID if the volume cannot have that size.
    */
   resizeVolume(
@@ -252,8 +317,8 @@ export interface Host {
   deletePod(cluster: RaftCluster, pod: PodRemoval, signal: AbortSignal): Promise<void>;
   /**
    * Replaces the status of exactly this version of the resource and returns the stored resource.
-   * @throws HostError CONFLICT if the resource has changed since: nothing is written, and the
-   * reconcile starts again.
+   * @throws HostError CONFLICT if the resource has changed since it was read. Nothing is written
+   * then, and the reconcile starts again.
    */
   writeStatus(
     cluster: RaftCluster,
@@ -262,8 +327,9 @@ export interface Host {
   ): Promise<RaftCluster>;
   recordEvent(cluster: RaftCluster, event: ClusterEvent): void;
   /**
-   * Tells all nodes, also those that start later, that the cluster with this id was replaced, or
-   * with `isOver` that it goes on. Its members serve nobody then.
+   * Adds a cluster id to the list of abandoned clusters, or removes it if `isOver` is true. All
+   * nodes read that list, including those that start later, and the members of a listed cluster do
+   * not serve clients.
    */
   setAbandoned(
     cluster: RaftCluster,
@@ -271,8 +337,9 @@ export interface Host {
     signal: AbortSignal,
   ): Promise<void>;
   /**
-   * Takes the cluster with this id off the list of abandoned clusters, if `isWronglyAbandoned`
-   * holds for a resource that is read after the list. Returns whether it was taken off.
+   * Takes this cluster id off the list of abandoned clusters if it is there by mistake. The
+   * resource is read again after the list, and `isWronglyAbandoned` must hold for it. Returns
+   * whether the id was taken off.
    * @throws HostError CONFLICT if the list was written after it was read.
    */
   clearWrongAbandonment(

@@ -1,30 +1,36 @@
 import { oneLine } from "../../utils/one-line.ts";
 import { type JsonRecord, isRecord, textAt } from "../../utils/json.ts";
 
-/** A longer reason would hide the rest of a condition's message. */
+/**
+ * The maximum length of a reason taken from a log. A longer one would hide the rest of a
+ * condition's message.
+ */
 const REASON_LENGTH_MAX = 500;
 /**
- * How Node.js and most other programs begin the line with the reason for which they end. What
- * belongs to another error, such as its cause, is indented.
+ * Matches the line in which Node.js and most other programs print the error that ends them.
+ * Indented lines do not match, because they belong to another error, such as the cause.
  */
 const ERROR_LINE = /^(?:Uncaught )?\S*(?:error|fatal)\b[^:]*: ./i;
-/** How this project's programs begin each line about a wrong command. */
+/** Matches the lines in which this project's programs report an invalid command line. */
 const PROGRAM_LINE = /^raft[-\w]*: ./;
 
 type Line =
-  /** A log record of this project's programs that names no reason. */
+  /**
+   * A JSON log record from one of this project's programs that does not say why the process ended.
+   */
   | { readonly kind: "record" }
   | { readonly kind: "reason"; readonly text: string }
   | { readonly kind: "wrongCommand"; readonly text: string }
   | { readonly kind: "printed"; readonly text: string };
 
 /**
- * Why a process ended, from the end of its log or from the sentence that it has left instead. The
- * last reason counts; if there is none, everything that was printed does. Null if that is nothing.
+ * Finds out why a process ended, from the tail of its log or from its termination message. Returns
+ * the last error in the text or, if there is none, everything that was printed. Returns null if
+ * nothing was printed.
  */
 export function loggedReason(log: string): string | null {
   const lines = log.split("\n").filter((line) => line.trim() !== "");
-  // The end of a log may begin within a record.
+  // The tail of a log may begin in the middle of a JSON record.
   const isCut = lines.length > 1 && lines[0]?.startsWith("{") === false && lines[0].endsWith('"}');
   const found = (isCut ? lines.slice(1) : lines).map(read);
   const reason = lastReason(found) ?? everythingPrinted(found);
@@ -37,12 +43,16 @@ function lastReason(lines: readonly Line[]): string | null {
   if (line?.kind !== "wrongCommand") {
     return line?.kind === "reason" ? line.text : null;
   }
-  // There is one line for each wrong option.
+  // Each invalid option has its own line, so all consecutive lines of this kind belong to the
+  // reason.
   const first = lines.slice(0, last).findLastIndex(({ kind }) => kind !== "wrongCommand") + 1;
   return textOf(lines.slice(first, last + 1));
 }
 
-/** If it is too long, its last line tells more than its beginning. */
+/**
+ * Joins all plain lines that the process printed. If that is too long, only the last line is
+ * returned, because it says more than the beginning.
+ */
 function everythingPrinted(lines: readonly Line[]): string {
   const printed = lines.filter(({ kind }) => kind === "printed");
   const text = textOf(printed);
@@ -70,7 +80,10 @@ function loggedError(record: JsonRecord): string | null {
   return isError ? textAt(record, "err", "message") : null;
 }
 
-/** An empty record if a full disk has cut it off; null if the line is no record. */
+/**
+ * Parses a line as a JSON log record. Returns an empty record if the line was cut off, as happens
+ * on a full disk, and null if it is not a record.
+ */
 function parseRecord(line: string): JsonRecord | null {
   if (!line.startsWith("{")) {
     return null;

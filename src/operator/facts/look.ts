@@ -2,13 +2,24 @@ import type { StoredCertificates } from "../cluster-certificates/certificate-sto
 import type { ClusterKey } from "../crd/names.ts";
 import type { Host, HostObservation, PodObservation } from "./host.ts";
 
-/** What the host knows of a cluster, and what it takes to ask its nodes. */
+/**
+ * One observation of a cluster as its host (Kubernetes or this computer) sees it, with the
+ * credentials that are needed to call its nodes.
+ */
 export interface Look extends HostObservation {
-  /** Null if there is no node to ask, or before the first `ensure`. */
+  /**
+   * The token for the nodes' admin ports. It is null if there is no node to call, or until
+   * `Host.ensure` has created it.
+   */
   readonly adminToken: string | null;
-  /** The clusters that the nodes are told are abandoned. Empty if there is no node to ask. */
+  /**
+   * The ids of the clusters that a recovery has replaced, as the nodes see them. The list is empty
+   * if there is no node to call.
+   */
   readonly abandonedClusterIds: readonly string[];
-  /** What the nodes load; null if there is no node to ask, or if they have no certificates. */
+  /**
+   * The certificates that the nodes load, or null if they have none or there is no node to call.
+   */
   readonly certificates: StoredCertificates | null;
 }
 
@@ -35,7 +46,10 @@ export async function look(host: Host, key: ClusterKey, signal: AbortSignal): Pr
   return { ...seen, ...shared, pods, certificates };
 }
 
-/** During a deletion no node is asked. */
+/**
+ * Returns the running pods whose nodes should be asked for their status. While the resource is
+ * being deleted, no node is asked.
+ */
 export function podsToAsk({ cluster, pods }: HostObservation): readonly PodObservation[] {
   return cluster.metadata.deletionTimestamp === undefined
     ? pods.filter((pod) => pod.running && !pod.terminating)

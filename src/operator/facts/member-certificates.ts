@@ -3,7 +3,10 @@ import type { MemberCertificates } from "../cluster-certificates/certificate-kee
 import type { MemberReport } from "../cluster-certificates/plan-certificates.ts";
 import type { ClusterObservation } from "./ask.ts";
 
-/** What decides about the next certificates of a cluster: which ones its pods have loaded. */
+/**
+ * Collects which certificates the cluster's pods have loaded. This decides when the next
+ * certificates can be rolled out.
+ */
 export function memberCertificates(observation: ClusterObservation): MemberCertificates {
   const { pods } = observation;
   const old = pods.find(
@@ -24,7 +27,7 @@ function reportsOf({ pods }: ClusterObservation): readonly MemberReport[] {
         return [{ name: pod.name, leaf: null, trusted: [], clientAuthorities: [] }];
       }
       const { tls } = report.status;
-      // Pods from before the roll have no certificates to replace.
+      // A pod that was created before the cluster got certificates has none that need replacing.
       return tls === undefined || (tls.certificate === null && !pod.upToDate)
         ? []
         : [

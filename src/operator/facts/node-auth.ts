@@ -10,30 +10,36 @@ const MODES = {
   Require: Message.AUTH_MODE_REQUIRE,
 } as const satisfies Readonly<Record<AuthMode, number>>;
 
-/** Whether the clients of a node must be users. */
+/** The authentication state that a node reports. */
 export interface NodeAuth {
-  /** The mode in force. */
+  /** The authentication mode that the node currently enforces. */
   readonly mode: AuthMode;
-  /** Whether clients cannot change it. */
+  /** True if the operator manages the authentication mode, so that clients cannot change it. */
   readonly isManaged: boolean;
   readonly lastAnonymousCall: AnonymousCall | null;
-  /** Absent from nodes of releases without managed users. */
+  /**
+   * The limits for users that have none of their own. Nodes of releases without managed users do
+   * not report them.
+   */
   readonly defaultLimits?: UserLimits;
 }
 
-/** A call without a user, since the node's process started. */
+/** A call from an unauthenticated client, which the node has received since its process started. */
 export interface AnonymousCall {
   readonly atMs: number;
   readonly method: string;
   readonly address: string;
 }
 
-/** Null: clients can change it. */
+/** Encodes an authentication mode for the SetAuthMode call. Null leaves the mode to the clients. */
 export function encodeAuthMode(mode: AuthMode | null): raft.v1.AuthMode {
   return mode === null ? Message.AUTH_MODE_UNSPECIFIED : MODES[mode];
 }
 
-/** Null if the node has no users. `unknown` makes the error for a mode that is not known here. */
+/**
+ * Decodes the authentication state in a node's status, or returns null if the node does not support
+ * users. `unknown` creates the error for a mode that this release does not know.
+ */
 export function decodeAuth(
   { auth }: Pick<raft.v1.StatusResponse, "auth">,
   unknown: (mode: number) => Error,

@@ -29,7 +29,7 @@ export interface NodeDamage {
 export interface NodeScrub {
   readonly ids: readonly string[];
   readonly startedAtSeconds: number;
-  /** This is 0 while the scrub is running. */
+  /** When the scrub ended, in Unix seconds, or 0 while it is running. */
   readonly finishedAtSeconds: number;
   readonly bytesRead: number;
   readonly bytesExpected: number;
@@ -50,7 +50,7 @@ export interface NodeComparison {
   readonly index: number;
   readonly members: readonly {
     readonly nodeId: number;
-    /** The hash in hexadecimal, or null if the member gave none. */
+    /** The hash of the member's state in hexadecimal, or null if the member reported none. */
     readonly hash: string | null;
     readonly problem: string;
   }[];
@@ -73,7 +73,8 @@ export function decodeIntegrity(status: raft.v1.IntegrityStatus.$Properties): No
 function decodeDamage(damage: raft.v1.Damage.$Properties): NodeDamage {
   const { PERMANENT, REPAIRING } = v1.Damage.Kind;
   return {
-    // A kind that a later release adds must not lead to a replacement.
+    // A kind of damage that a later release adds counts as NoGoodCopy, because it must not cause
+    // the member to be replaced.
     kind:
       damage.kind === PERMANENT
         ? "Permanent"

@@ -1,11 +1,14 @@
 import type { PodObservation } from "./host.ts";
 
-/** How long a working host may take after the grace period, to release volumes and report. */
+/**
+ * A pod's deletion counts as overdue this long after its grace period. A working host needs some
+ * time to release the volumes and report that the pod is gone.
+ */
 const OVERDUE_AFTER_MS = 30_000;
 
 /**
- * Explains a pod that still exists although its deletion is overdue: until it is gone, it may still
- * be writing. Null if it is not overdue.
+ * Returns a sentence for the user about a pod that still exists although its deletion is overdue,
+ * or null for any other pod. Until such a pod is gone, it may still be writing to its volume.
  */
 export function overduePodSentence(pod: PodObservation, nowMs: number): string | null {
   const { name, termination } = pod;

@@ -1,6 +1,7 @@
 /**
- * How many Kubernetes nodes may fail with a quorum left, whichever they are. Takes the Kubernetes
- * node of each healthy voter. Undefined if one of them is not known.
+ * Returns how many Kubernetes nodes may fail, in the worst case, without losing the quorum.
+ * `machines` has the Kubernetes node of each healthy voter. Returns undefined if any of these is
+ * unknown.
  */
 export function machineFaultTolerance(
   machines: readonly (string | undefined)[],

@@ -9,7 +9,9 @@ const v1 = raft.v1;
 export interface ManagedUser {
   readonly name: string;
   readonly access: "Tenant" | "Root" | "Ranges";
-  /** Empty unless it is a tenant. */
+  /**
+   * The prefix under which a tenant's keys are stored. It is empty for users that are not tenants.
+   */
   readonly keyPrefix: string;
   readonly ranges: readonly {
     readonly key: Uint8Array;
@@ -18,35 +20,53 @@ export interface ManagedUser {
     readonly write: boolean;
   }[];
   readonly limits: UserLimits;
-  /** Null: it logs in with a certificate. */
+  /** The user's password, or null if the user logs in with a certificate. */
   readonly password: string | null;
-  /** Earlier certificates are revoked. When it changes, so are earlier passwords and tokens. */
+  /**
+   * The user's certificates from before this time are revoked. Changing the time also revokes
+   * earlier passwords and tokens.
+   */
   readonly validFromMs: number;
-  /** The command that the error for a client's change names. */
+  /**
+   * The command that changes this user. The node suggests it in the error when a client tries to
+   * change the user.
+   */
   readonly command: string;
 }
 
 /** What a cluster knows of a managed user. */
 export interface StoredUser {
   readonly exists: boolean;
-  /** Earlier certificates are revoked. It never falls while the user exists. */
+  /**
+   * The user's certificates from before this time are revoked. The time never decreases while the
+   * user exists.
+   */
   readonly validFromMs: number;
-  /** Null unless it is a tenant whose bytes are counted. */
+  /**
+   * How many bytes the user stores, or null unless the user is a tenant whose bytes have been
+   * counted.
+   */
   readonly storedBytes: number | null;
 }
 
-/** Any member accepts these calls, and each may be repeated. All throw AdminError. */
+/**
+ * The admin calls with which the operator manages users. Any member accepts them, and each may be
+ * repeated. All of them throw AdminError.
+ */
 export interface UserAdmin {
   readUser(target: AdminTarget, name: string, options: AdminCallOptions): Promise<StoredUser>;
-  /** A password that this replaces stays valid until `previousUntilMs`. */
+  /**
+   * Creates or updates a managed user. If this changes the password, the previous one stays valid
+   * until `previousUntilMs`.
+   */
   putUser(
     target: AdminTarget,
     put: { readonly user: ManagedUser; readonly previousUntilMs: number },
     options: AdminCallOptions,
   ): Promise<void>;
-  /** Leaves a user of that name alone if clients have created it. */
+  /** Deletes a managed user. A user of the same name that clients have created is left alone. */
   deleteUser(target: AdminTarget, name: string, options: AdminCallOptions): Promise<void>;
-  /** Of a tenant whose user is deleted. */
+  /** Deletes all keys of a tenant whose user has been deleted. */
   deleteKeys(target: AdminTarget, keyPrefix: string, options: AdminCallOptions): Promise<void>;
 }
 
@@ -82,7 +102,11 @@ const ACCESS = {
 
 /** `raft.v1.ManagedUsers` over gRPC. */
 export class UserAdminClient implements UserAdmin {
-  /** Returns each managed user with the command that changes it. @throws AdminError */
+  /**
+   * Returns each managed user with the command that changes it.
+   *
+   * @throws AdminError
+   */
   async listUsers(
     target: AdminTarget,
     options: AdminCallOptions,

@@ -22,17 +22,18 @@ export interface Assessment {
   /** The node of this cluster that reports itself as leader in the highest term. */
   readonly leader: AssignedPod | null;
   /**
-   * From the leader's committed configuration, or the last recorded members if there is no leader.
+   * The members in the leader's committed configuration or, if there is no leader, the members that
+   * the status last recorded.
    */
   readonly members: readonly MemberStatus[];
   readonly quorum: Quorum;
   /**
-   * Pod names of voters whose node does not answer or reports itself unhealthy. Not among them: a
-   * pod whose node is healthy but that its host does not report as ready yet, and a node that has
-   * only just lost its leader.
+   * The pod names of the voters whose node does not respond or reports itself unhealthy. This does
+   * not include a pod whose node is healthy but that the host does not report as ready yet, or a
+   * node that has only just lost its leader.
    */
   readonly unhealthy: readonly string[];
-  /** Voters whose pod has started but does not answer. They may be up or down. */
+  /** The number of voters whose pod has started but does not respond. They may be up or down. */
   readonly silentVoters: number;
 }
 
@@ -117,7 +118,10 @@ function membersOf(facts: {
     .sort((left, right) => Number(left.nodeID) - Number(right.nodeID));
 }
 
-/** A member that does not answer keeps what it reported last. */
+/**
+ * Returns a member's last scrub time and its count of repaired values for the status. A member that
+ * does not respond keeps the values that it reported last.
+ */
 function checksOf(
   integrity: NodeIntegrity | undefined,
   previous: MemberStatus | undefined,
@@ -132,7 +136,10 @@ function checksOf(
   };
 }
 
-/** Rounds up to a power of two. An exact number would change the status in every reconcile. */
+/**
+ * Rounds a member's lag up to a power of two. An exact number would change the status in every
+ * reconcile.
+ */
 function roundedLag(entries: number): number {
   return entries <= 0 ? 0 : 2 ** Math.ceil(Math.log2(entries));
 }
@@ -159,8 +166,8 @@ function podOf(facts: {
 }
 
 /**
- * The node answered, has the store that the member book names, is in the leader's term, and reports
- * itself ready.
+ * Whether a member is healthy: its node has responded, has the store that the cluster's member list
+ * records for it, is in the leader's term, and reports itself ready.
  */
 export function isHealthy(
   member: Pick<MemberStatus, "nodeID" | "storeID">,
@@ -170,7 +177,9 @@ export function isHealthy(
   return own.some(({ node }) => node.term === leader?.node.term && isWell(node, member));
 }
 
-/** The node is this member, has the right store, and reports itself ready for clients. */
+/**
+ * Whether the node is this member, has the member's store, and reports itself ready for clients.
+ */
 function isWell(
   node: AssignedPod["node"],
   member: Pick<MemberStatus, "nodeID" | "storeID">,

@@ -2,8 +2,8 @@ import { type Blocked, blockedBy } from "./decision.ts";
 import { majorityOf, type MembershipView, namesOf, type ViewMember } from "./membership-view.ts";
 
 /**
- * Why this voter, whose damage is permanent, must not be given up now; null if only the scrubs of
- * the others are still needed. The reason is MemberDamaged if a person has to act.
+ * Returns why a voter with permanent damage must not be replaced now, or null if it can be replaced
+ * once the other voters have passed a scrub. The reason is MemberDamaged if a person has to act.
  *
  * `isSurplus` is true if scaling in removes this member anyway.
  */
@@ -57,14 +57,16 @@ export function obstacleToReplacing(
 }
 
 interface Risk {
-  /** If it ends by itself, this says what to wait for. Otherwise it gives the reason. */
+  /**
+   * If the risk ends by itself, this text says what to wait for. Otherwise it describes the risk.
+   */
   readonly why: string;
   readonly endsByItself: boolean;
 }
 
 /**
- * Why the volume of this node may have the last good copy of something, judging by what the other
- * members report; null if nothing suggests that.
+ * Returns why the volume of this node may hold the last good copy of some data, judging by what the
+ * other members report. Returns null if nothing suggests that.
  */
 export function riskToLastCopy(view: MembershipView, nodeID: string): Risk | null {
   const diverged = view.members.filter((member) => view.hasDiverged(member));
@@ -91,8 +93,9 @@ export function riskToLastCopy(view: MembershipView, nodeID: string): Risk | nul
 }
 
 /**
- * A leader has every committed entry, unless volumes were set back. A member that follows this
- * leader has nothing else, although it seems to be ahead if it was asked a moment later.
+ * Whether the damaged member may hold committed entries that the leader lacks, which only happens
+ * after volumes were restored to an earlier state. A member that follows this leader never counts
+ * as ahead, although its commit index can be higher if it was asked a moment later.
  */
 function isAheadOfLeader(view: MembershipView, damaged: ViewMember): boolean {
   const node = view.nodeOf(damaged);

@@ -6,11 +6,14 @@ import { type AssignedPod, assignedPods } from "./identity.ts";
 export interface DamagedMember {
   readonly member: MemberStatus;
   readonly damage: NodeDamage;
-  /** The commands with which the owner can give up the member's volume. */
+  /**
+   * The shell commands with which the user can delete the member's volume and have the member
+   * replaced.
+   */
   readonly replaceCommand: string;
 }
 
-/** The pod whose node answers as this member. */
+/** Returns the pod whose node reports this member's node id and store id, if there is one. */
 export function answerOf(
   observation: ClusterObservation,
   { nodeID, storeID }: Pick<MemberStatus, "nodeID" | "storeID">,
@@ -40,8 +43,9 @@ export function isStoppedByDamage({ integrity }: AssignedPod["node"]): boolean {
 }
 
 /**
- * Describes the difference that the latest comparison found, or returns null if there is none. A
- * difference is resolved once the members that are left had the same hash.
+ * Describes the difference between the members' states that their latest hash comparison found, or
+ * returns null if there is none. A difference counts as resolved once all remaining members had the
+ * same hash in that comparison.
  */
 export function differenceSentence(
   observation: ClusterObservation,
@@ -69,7 +73,10 @@ export function differenceSentence(
     : `the last comparison found different states at index ${latest.index} (hash ${groups.join("; hash ")})`;
 }
 
-/** The index orders comparisons even if the members' clocks differ. */
+/**
+ * Whether the comparison `one` is more recent than `other`. The log index decides first, because
+ * the members' clocks may differ.
+ */
 function isLater(one: NodeComparison, other: NodeComparison): boolean {
   return one.index === other.index
     ? one.finishedAtSeconds > other.finishedAtSeconds

@@ -18,7 +18,10 @@ export type MembershipDecision =
   | { readonly kind: "leaderUnknown" }
   | {
       readonly kind: "act";
-      /** Null before the change is reserved. */
+      /**
+       * The phase of the membership change, or null if the change is not recorded in the status
+       * yet.
+       */
       readonly phase: OperationPhase | null;
       readonly intent: MembershipIntent;
       /** A sentence that describes what is being done. */

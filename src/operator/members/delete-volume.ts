@@ -1,7 +1,10 @@
 import type { VolumeObservation } from "../facts/host.ts";
 import { actIn, waitIn, type MembershipDecision } from "./decision.ts";
 
-/** Deletes the volume of a pod that is gone, then waits until it is gone too. */
+/**
+ * Returns the decision to delete the volume of a pod that is gone, or to wait if that volume is
+ * already being deleted.
+ */
 export function deleteVolume(
   volume: VolumeObservation,
   {

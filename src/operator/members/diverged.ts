@@ -3,8 +3,8 @@ import { assignedPods } from "./identity.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 
 /**
- * Tells the user what to do about members whose committed entries or state differ from the
- * majority's. Empty if there are none.
+ * Returns a message that tells the user what to do about members whose committed entries or state
+ * differ from the majority's. The message is empty if there are no such members.
  */
 export function divergedSentence(observation: ClusterObservation): string {
   return assignedPods(observation)

@@ -5,9 +5,9 @@ import type { PodObservation } from "../facts/host.ts";
 import type { ClusterObservation, ObservedPod } from "../facts/ask.ts";
 
 /**
- * Members have lower ordinals than this, even after the largest cluster has moved past the volumes
- * of three recoveries. A volume beyond it is a copy that somebody keeps, such as
- * `data-demo-20260131`.
+ * The operator only inspects volumes with a lower ordinal than this. Members stay below it even
+ * after the largest cluster has moved past the abandoned volumes of three recoveries. A volume with
+ * a higher number is a copy that somebody keeps, such as `data-demo-20260131`.
  */
 const DISCOVERED_ORDINALS_MAX = 4 * MEMBERS_MAX;
 
@@ -17,10 +17,13 @@ export interface AssignedPod {
 }
 
 /**
- * Which cluster the volumes belong to. This alone decides what may be done to the nodes.
+ * The operator's conclusion about which Raft cluster the volumes belong to. This alone decides what
+ * may be done to the nodes.
  */
 export type Identity =
-  /** There is no cluster id yet, and some pod has not reported its state. */
+  /**
+   * The status has no cluster id yet, and at least one pod has not reported what is on its volume.
+   */
   | { readonly kind: "undecided"; readonly message: string }
   | {
       readonly kind: "allUnassigned";
@@ -29,7 +32,10 @@ export type Identity =
   /** A cluster exists on the volumes, but the status does not record it. */
   | { readonly kind: "adoptable"; readonly leader: AssignedPod | null; readonly clusterId: string }
   | { readonly kind: "mismatch"; readonly message: string }
-  /** Reserved in the status, but not yet confirmed by the pod. */
+  /**
+   * The status has reserved the ids for a new cluster, but the first pod's node has not been
+   * bootstrapped with them yet.
+   */
   | {
       readonly kind: "bootstrapDue";
       readonly pod: PodObservation;
@@ -37,11 +43,16 @@ export type Identity =
       readonly nodeId: number;
     }
   | { readonly kind: "bootstrapUnknown"; readonly message: string }
-  /** The store that the status names is gone. Nothing is ever created in its place. */
+  /**
+   * The data that the status refers to is gone. The operator never creates an empty cluster in its
+   * place.
+   */
   | { readonly kind: "volumeLost"; readonly message: string }
   | { readonly kind: "established" };
 
-/** Pure. */
+/**
+ * Determines which Raft cluster the volumes belong to, from the status and the nodes' responses.
+ */
 export function identify(observation: ClusterObservation): Identity {
   const status = observation.cluster.status ?? {};
   return status.clusterID === undefined
@@ -60,7 +71,10 @@ export function discoverySize({ workload, volumes }: ClusterObservation): number
   return Math.max(1, workload?.size ?? 0, ...sizes);
 }
 
-/** Without the members of clusters that were replaced after they had lost their quorum. */
+/**
+ * Returns the pods whose nodes have responded and have a cluster id and node id. Members of
+ * abandoned clusters, which a recovery has replaced, are left out.
+ */
 export function assignedPods(observation: ClusterObservation): readonly AssignedPod[] {
   const { clusterIDs: abandoned = [] } = observation.cluster.status?.abandoned ?? {};
   return observation.pods.flatMap(({ pod, report }) =>
@@ -95,8 +109,9 @@ function identifyNew(observation: ClusterObservation): Identity {
         message: `the volumes belong to different clusters (${whose}): remove the volumes that do not belong here, the operator changes no node until then`,
       };
     }
-    // Old members can still have a leader if the list has not reached them. Once their id was in
-    // the status, it would be taken off the list.
+    // An abandoned cluster can still have a leader if its members have not seen the list of
+    // abandoned clusters yet. It must not be adopted, because once its id is in the status, the id
+    // would be taken off that list.
     if (observation.abandonedClusterIds?.includes(clusterId) === true) {
       const whose = assigned.map(({ pod }) => pod.name).join(", ");
       return {
@@ -130,8 +145,8 @@ function identifyNew(observation: ClusterObservation): Identity {
 }
 
 /**
- * Explains if a node uses the id of a committed member on another volume than the member book says;
- * null if all match.
+ * Returns an explanation if a node uses a member's id on a different store than the leader's
+ * configuration records for that member. Returns null if all nodes match.
  */
 function strangerTo(leader: AssignedPod, assigned: readonly AssignedPod[]): string | null {
   const book = new Map(leader.node.members.map((member) => [member.nodeId, member]));
@@ -145,8 +160,8 @@ function strangerTo(leader: AssignedPod, assigned: readonly AssignedPod[]): stri
 }
 
 /**
- * Explains if a volume was made for a cluster of another name, so that its node does not start;
- * null if there is none.
+ * Returns an explanation if a volume was created for a cluster with a different name, so that its
+ * node does not start. Returns null if there is no such volume.
  */
 function copyAmong(assigned: readonly AssignedPod[]): string | null {
   const copy = assigned.find(({ pod, node }) => {
@@ -162,7 +177,10 @@ function untilKnown(silent: readonly string[]): string {
   return `waiting for ${silent.join(", ")}: the contents of all volumes must be known before a cluster is created`;
 }
 
-/** Pods up to the required size that have not reported their state, each with the reason. */
+/**
+ * Lists the pods that must report their state before a cluster is created but have not done so,
+ * each with the reason.
+ */
 function silentPods(observation: ClusterObservation): readonly string[] {
   const silent: string[] = [];
   const size = discoverySize(observation);
@@ -201,7 +219,10 @@ function identifyKnown(
   return identifyLeaderless(observation, status, clusterId);
 }
 
-/** Without a leader, so many volumes may be lost that there will never be one again. */
+/**
+ * Determines the identity of a known cluster that has no leader. The result is `volumeLost` if so
+ * many volumes are empty that no leader can ever be elected again.
+ */
 function identifyLeaderless(
   observation: ClusterObservation,
   status: RaftClusterStatus,
@@ -253,7 +274,8 @@ function identifyReserved(
     };
   }
   if (node.state === "Unassigned") {
-    // A volume may have been put there since the reservation.
+    // Check all volumes again, because somebody may have added one with data since the bootstrap
+    // was reserved.
     const silent = silentPods(observation);
     if (silent.length > 0) {
       return { kind: "bootstrapUnknown", message: untilKnown(silent) };

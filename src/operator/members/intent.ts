@@ -14,8 +14,8 @@ export interface NodeTarget {
 }
 
 /**
- * Calls to the leader. The leader refuses them if the configuration has changed since they were
- * planned.
+ * The steps that are calls to the leader. The leader refuses them if the Raft configuration has
+ * changed since they were planned.
  */
 export type LeaderStep =
   | {
@@ -54,7 +54,7 @@ export type DeleteVolumeStep = {
   readonly ordinal: number;
   readonly uid: string;
   readonly name: string;
-  /** Why, for the event. */
+  /** Why the volume is deleted. The text appears in the Kubernetes event. */
   readonly because: string;
 };
 
@@ -78,12 +78,12 @@ export const LEADER_STEPS: ReadonlySet<string> = new Set<LeaderStep["kind"]>([
   "transferLeadership",
 ]);
 
-/** The result of planning a membership change, before it becomes a status update. */
+/** The action that a membership change needs next, before the planner turns it into a step. */
 export type MembershipIntent =
   | {
       readonly kind: "reserve";
       readonly operation: MembershipOperation;
-      /** The highest id in use or reserved, including this operation's. */
+      /** The highest node id that is in use or reserved, including the id in this operation. */
       readonly highestNodeId: number;
       readonly event: ClusterEvent;
     }
@@ -91,7 +91,10 @@ export type MembershipIntent =
   | {
       readonly kind: "end";
       readonly event: ClusterEvent;
-      /** Why the new member was given up if it did not join in time; null for every other end. */
+      /**
+       * The message to record if the operation ends because the new member did not join in time. It
+       * is null if the operation ends for any other reason.
+       */
       readonly joinTimeout: string | null;
     }
   | JoinStep

@@ -8,11 +8,11 @@ import type { MembershipView, ViewMember } from "./membership-view.ts";
 
 type IncomingOperation = AddMemberOperation | ReplaceMemberOperation;
 
-/** The differences between adding and replacing a member. */
+/** The parts of bringing in a new member that differ between an addition and a replacement. */
 export interface Incoming {
   readonly operation: IncomingOperation;
   readonly withStore: (storeID: string) => IncomingOperation;
-  /** The same operation with another node id, for another store. */
+  /** Returns a copy of the operation with a new node id and store id. */
   readonly renewed: (nodeID: string, storeID: string) => IncomingOperation;
   /** Decides what to do if the pod's node has another identity than the operation's. */
   readonly withOtherIdentity: (node: AssignedNodeStatus) => MembershipDecision;
@@ -63,8 +63,8 @@ export function bringIn(view: MembershipView, incoming: Incoming): MembershipDec
 }
 
 /**
- * The volume was lost before the leader added the member. An id always belongs to a single store,
- * so the new store gets the next id.
+ * Reserves a new node id because the new member's volume was lost before the leader added the
+ * member. A node id always belongs to a single store, so the new store cannot reuse the old id.
  */
 function renew(view: MembershipView, incoming: Incoming, storeId: string): MembershipDecision {
   const { nodeID, ordinal } = incoming.operation;
@@ -137,8 +137,8 @@ export function promote(
 }
 
 /**
- * A healthy member whose pod has another address than the member book says, because its volume has
- * moved. The member book is corrected.
+ * Corrects the address that the cluster records for a healthy member whose volume has moved to a
+ * pod with a different address. Returns null if all addresses are right.
  */
 export function correctMovedAddress(view: MembershipView): MembershipDecision | null {
   for (const member of view.members) {

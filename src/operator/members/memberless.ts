@@ -1,9 +1,9 @@
 import type { PlanFacts } from "./membership-view.ts";
 
 /**
- * Whether the pod of this ordinal has no member, and gets none now. A recovery leaves such pods
- * until the members have ordinals in a row again, and so does a member that was never added or has
- * left. They cannot become ready, and nothing waits for them.
+ * Whether the pod at this ordinal has no member and is not about to get one. Such pods exist after
+ * a recovery, until the members have consecutive ordinals again, and where a member was never added
+ * or has left. They cannot become ready, and nothing waits for them.
  */
 export function isMemberless(
   ordinal: number,

@@ -28,7 +28,10 @@ export interface ViewMember extends MemberStatus {
   readonly isHealthy: boolean;
 }
 
-/** A leader always has a configuration; every change is fenced by its index. */
+/**
+ * The status of a leader, which always has a Raft configuration. Every membership change carries
+ * that configuration's index, so that the leader can refuse outdated changes.
+ */
 export type LeadingNodeStatus = AssignedNodeStatus & { readonly configurationIndex: number };
 
 interface ViewFacts {
@@ -37,13 +40,16 @@ interface ViewFacts {
   readonly nowMs: number;
 }
 
-/** What every part of a plan is based on. */
+/** The facts about a cluster from which the operator plans its next step. */
 export interface PlanFacts extends ViewFacts {
-  /** Null if no membership change can be planned. */
+  /** The facts for planning membership changes, or null if no such change can be planned now. */
   readonly view: MembershipView | null;
 }
 
-/** To be called once for each observation. */
+/**
+ * Derives the facts for planning from an observation of the cluster. Call it once for each
+ * observation.
+ */
 export function planFacts(observation: ClusterObservation, nowMs: number): PlanFacts {
   const facts = { observation, assessment: assess(observation), nowMs };
   return { ...facts, view: MembershipView.of(facts) };
@@ -58,10 +64,14 @@ export class MembershipView {
   readonly spec: RaftClusterSpec;
   readonly generation: number;
   readonly resourceVersion: string;
-  /** False if the spec retains volumes, and a retained volume would keep its ordinal. */
+  /**
+   * Whether the operator may get rid of a member's volume. It is false if the spec retains volumes
+   * and the host cannot rename a volume to free its ordinal.
+   */
   readonly mayDiscardVolumes: boolean;
   /**
-   * Describes a difference between the members' states that is not resolved; null if there is none.
+   * Describes an unresolved difference between the members' states that a hash comparison has
+   * found, or is null if there is none.
    */
   readonly difference: string | null;
   readonly operation: MembershipOperation | null;
@@ -127,8 +137,8 @@ export class MembershipView {
   }
 
   /**
-   * Null if no change can be planned: there is no cluster yet, a volume is wrong, or no leader has
-   * a configuration.
+   * Creates the view, or returns null if no membership change can be planned: there is no cluster
+   * yet, a volume is lost or belongs elsewhere, or no leader has a configuration.
    */
   static of(facts: ViewFacts): MembershipView | null {
     const { identity, leader } = facts.assessment;
@@ -148,8 +158,9 @@ export class MembershipView {
   }
 
   /**
-   * The number of voters to reach next. To give a member another ordinal, the cluster first grows
-   * by one member and then shrinks again. The largest cluster does it the other way round.
+   * The number of voters to reach next, which is normally `spec.replicas`. To move a member to
+   * another ordinal, the cluster first grows by one member and then shrinks again. A cluster of the
+   * maximum size shrinks first.
    */
   get target(): number {
     const { replicas } = this.spec;
@@ -159,7 +170,10 @@ export class MembershipView {
     return replicas < MEMBERS_MAX ? replicas + 1 : replicas - 1;
   }
 
-  /** Only a recovered cluster changes ordinals, and it only begins while all voters are healthy. */
+  /**
+   * Whether a member has to be moved to another ordinal now. This only happens after a recovery,
+   * and only begins while all voters are healthy.
+   */
   get #changesOrdinal(): boolean {
     return (
       this.#isRecovered &&
@@ -174,7 +188,7 @@ export class MembershipView {
     return this.voters.filter((voter) => !voter.isHealthy);
   }
 
-  /** No node has seen a higher id, and the status has reserved none. */
+  /** The highest node id that any node has seen or that the status has reserved. */
   get highestNodeId(): number {
     const reported = this.#assigned.flatMap(({ node }) => [node.nodeId, node.highestNodeId]);
     return Math.max(this.#reservedNodeId, this.leader.highestNodeId, ...reported);
@@ -203,12 +217,12 @@ export class MembershipView {
     return knowsMembers(this.leader);
   }
 
-  /** The pod that answers as this member; null if there is none. */
+  /** Returns the pod whose node has responded as this member, or null if there is none. */
   podOf(member: ViewMember): PodObservation | null {
     return this.#assigned.find(({ node }) => isSelf(node, member))?.pod ?? null;
   }
 
-  /** The member's own status; null if it does not answer. */
+  /** Returns the status that the member itself reports, or null if it does not respond. */
   nodeOf(member: ViewMember): AssignedNodeStatus | null {
     return this.#assigned.find(({ node }) => isSelf(node, member))?.node ?? null;
   }
@@ -254,7 +268,10 @@ export class MembershipView {
     return problem === null || pod.running ? reason : `${reason}; ${problem}`;
   }
 
-  /** The same, for a pod that did not come in time. */
+  /**
+   * Explains why the pod at this ordinal did not come up in time. If the pod was never created, the
+   * text names the command that shows why.
+   */
   whyMissingAt(ordinal: number): string {
     const isMade = this.podAt(ordinal) !== null;
     return isMade || this.#whereToAsk === null || this.#whyPodIsMissing !== null
@@ -263,9 +280,9 @@ export class MembershipView {
   }
 
   /**
-   * Waits until the pod at this ordinal is gone. Call it only while there is one: until it is
-   * really gone, not just terminating, its volume and its ordinal must not be used for anything
-   * else.
+   * Returns the decision to wait until the pod at this ordinal is gone. Call it only while that pod
+   * exists. Until the pod is really gone, not just terminating, its volume and its ordinal must not
+   * be used for anything else.
    */
   waitUntilGone(
     ordinal: number,
@@ -279,7 +296,7 @@ export class MembershipView {
       : blockedBy("PodStuckTerminating", `${message}; ${overdue}`, phase);
   }
 
-  /** True if the leader or the member itself reports that they are in contact. */
+  /** True if the member is in contact with the leader, according to either of them. */
   isHeardFrom(member: ViewMember): boolean {
     const { recentlyActive, receivingSnapshot } = member.node;
     return (
@@ -299,14 +316,18 @@ export class MembershipView {
     );
   }
 
-  /** True if the member's ordinal is known to have another volume than the member's own. */
+  /**
+   * True if the pod at the member's ordinal is known to run on a different volume than the member's
+   * own.
+   */
   hasLostVolume(member: ViewMember): boolean {
     const found = this.nodeAt(member.ordinal);
     if (found === null || this.podOf(member) !== null) {
       return false;
     }
     if (found.storeId === member.storeID) {
-      // It was asked before another operator gave it its identity, and the leader after that.
+      // This is the member's own store. The node was asked just before another operator gave it its
+      // identity, and the leader was asked afterwards.
       return false;
     }
     const sitsThere = found.state === "Assigned" ? this.memberOf(String(found.nodeId)) : null;
@@ -328,8 +349,8 @@ function isSelf(node: AssignedNodeStatus, member: MemberStatus): boolean {
 }
 
 /**
- * True if the leader's member list is final. A new leader, or one with a pending change, does not
- * know yet who is a member.
+ * True if the leader's member list is final. It is not final while the leader is new or has a
+ * membership change pending.
  */
 export function knowsMembers({
   joint,

@@ -14,8 +14,8 @@ import { continueRemoval, startRemoval, victimOf } from "./scale-in.ts";
 import { continueAddition, resumeAddition, startAddition } from "./scale-out.ts";
 
 /**
- * The next membership change. Only one runs at a time: the current one is completed or undone
- * before another begins. Pure.
+ * Decides the next step of changing the members. Only one membership change runs at a time: the
+ * current one is completed or undone before another begins.
  */
 export function decideMembership(facts: PlanFacts): MembershipDecision {
   const { view } = facts;

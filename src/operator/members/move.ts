@@ -4,9 +4,12 @@ import { countByMachine } from "../facts/placement.ts";
 import { isMemberless } from "./memberless.ts";
 import { majorityOf, type PlanFacts } from "./membership-view.ts";
 
-/** The next part of moving a member to another Kubernetes node. */
+/** The next step of moving a member to another Kubernetes node. */
 export interface Move {
-  /** `reserve`: the move has to be recorded before the pod is deleted. */
+  /**
+   * With `reserve`, the move still has to be recorded in the status. With `due`, it is recorded and
+   * the pod can be deleted.
+   */
   readonly kind: "reserve" | "due";
   readonly pod: PodObservation;
   readonly machine: string;
@@ -49,7 +52,8 @@ export function planMove(facts: PlanFacts): Move | null {
   const last = cluster.status?.move;
   const moved = pods.find(({ pod }) => pod.name === last?.podName)?.pod;
   if (last !== undefined && moved !== undefined && isCrowded(moved)) {
-    // The better Kubernetes node may be gone since the move was recorded.
+    // The Kubernetes node that the member could move to may have disappeared since the move was
+    // recorded.
     const isDue = moved.uid === last.podUID && moved.hasBetterMachine === true;
     return isDue ? { kind: "due", ...moveFrom(last.machine, moved) } : null;
   }
@@ -69,9 +73,10 @@ export function planMove(facts: PlanFacts): Move | null {
 }
 
 /**
- * The move that stays recorded. It is forgotten once no single Kubernetes node is needed for the
- * quorum, or if no better Kubernetes node was left when the pod came back, because then nothing was
- * tried.
+ * Returns the move of a member to another Kubernetes node that the status should keep recording, or
+ * null. A move is forgotten once the quorum depends on no single Kubernetes node. It is also
+ * forgotten if no better Kubernetes node was left when the pod came back, because then nothing was
+ * really tried.
  */
 export function openMove({
   observation,
@@ -80,7 +85,8 @@ export function openMove({
   const { members, quorum } = assessment;
   const move = observation.cluster.status?.move;
   const moved = observation.pods.find(({ pod }) => pod.name === move?.podName)?.pod;
-  // Kubernetes nodes that are lost later say nothing about this move.
+  // Only the moment when the pod has just come back counts. Kubernetes nodes that are lost later
+  // say nothing about this move.
   const isJustBack = moved !== undefined && moved.uid !== move?.podUID && !moved.ready;
   const couldSpreadFurther = observation.pods.some(
     ({ pod }) =>

@@ -41,7 +41,7 @@ export function wantedOrdinals({ observation, assessment }: OrdinalFacts): reado
     .reduce((best, range) => (membersIn(range) > membersIn(best) ? range : best));
 }
 
-/** The lowest ordinal that needs a pod, apart from that of a member which is being added. */
+/** Returns the lowest ordinal that needs a pod, not counting a member that is being added. */
 export function lowestNeededOrdinal(facts: OrdinalFacts): number {
   const { observation, assessment } = facts;
   const taken = assessment.members.map(({ ordinal }) => ordinal).filter((ordinal) => ordinal >= 0);
@@ -57,12 +57,15 @@ export function ordinalsToRead(observation: ClusterObservation): readonly number
     : [];
 }
 
-/** Only a recovered cluster skips ordinals, and only once its host has shown that it can. */
+/**
+ * Whether the pods may begin at an ordinal above 0. Only a recovered cluster does that, and only
+ * once its host has shown that it supports a first ordinal.
+ */
 function maySkipOrdinals({ cluster, workload }: ClusterObservation): boolean {
   return cluster.status?.abandoned !== undefined && (workload?.firstOrdinal ?? null) !== null;
 }
 
-/** Returns `length` ordinals in a row. */
+/** Returns `length` consecutive ordinals, beginning with `first`. */
 export function rangeOf(first: number, length: number): readonly number[] {
   return Array.from({ length }, (_, offset) => first + offset);
 }

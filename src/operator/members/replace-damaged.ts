@@ -14,9 +14,15 @@ import {
   victimOf,
 } from "./scale-in.ts";
 
-/** How long a passed scrub counts, in addition to the time that the slowest member needed. */
+/**
+ * How long the result of a passed scrub stays valid, in addition to the time that the slowest
+ * member's scrub took.
+ */
 const RESULT_VALID_MS = 600_000;
-/** The least time between two rounds of scrubs, so that one which fails at once is no busy loop. */
+/**
+ * The minimum time between two rounds of scrubs, so that a scrub which fails at once does not cause
+ * a busy loop.
+ */
 const SCRUB_AGAIN_MS = 60_000;
 
 /**
@@ -73,7 +79,7 @@ export function continueReplacingDamaged(
     return cancelRemoval(`${stays}: ${lost.podName}, whose volume is gone, is replaced first`);
   }
   if (view.nodeOf(damaged) === null) {
-    // Only its own answer shows that it is still damaged, and that it has not diverged.
+    // Only the member's own response can show that it is still damaged and has not diverged.
     return waitIn("Scrubbing", view.silenceAt(damaged.ordinal));
   }
   if (view.damageOf(damaged)?.kind !== "Permanent") {
@@ -104,7 +110,10 @@ function obstacleOf(
   return obstacleToReplacing(view, damaged, { isSurplus });
 }
 
-/** The resource's version makes the id unique, because writing the request changes that version. */
+/**
+ * Creates a request for the other voters to scrub their data. The resource version makes the
+ * request's id unique, because writing the request to the status changes that version.
+ */
 function newRequest(view: MembershipView, { nodeID }: ViewMember): ScrubRequest {
   return {
     id: `replace-${nodeID}-${view.nowMs}-${view.resourceVersion}`,
@@ -114,7 +123,10 @@ function newRequest(view: MembershipView, { nodeID }: ViewMember): ScrubRequest 
   };
 }
 
-/** Returns null once every other voter has recently passed the scrub that was requested. */
+/**
+ * Returns the next step towards having every other voter pass the requested scrub, or null once all
+ * of them have recently passed it.
+ */
 function awaitScrubs(
   view: MembershipView,
   replacement: {
@@ -131,7 +143,7 @@ function awaitScrubs(
       { kind: "amend", operation: { ...operation, scrub: newRequest(view, damaged) } },
       `the other members scrub their data again ${before}, because ${why}`,
     );
-  // Pausing the cluster changes the generation, too.
+  // Pausing the cluster also changes the generation, so the scrubs are repeated after a pause.
   if (
     request.generation !== view.generation ||
     request.configurationIndex !== String(view.leader.configurationIndex)
@@ -179,15 +191,19 @@ function progressOf(
 }
 
 /**
- * The time since the request is measured by the operator's clock, and the duration of each scrub by
- * its member's, so clocks that differ do no harm.
+ * Whether the scrub results are too old to justify removing a member. The time since the request is
+ * measured on the operator's clock, and the duration of each scrub on its member's clock, so clock
+ * skew does no harm.
  */
 function areOutdated(results: readonly NodeScrub[], request: ScrubRequest, nowMs: number): boolean {
   const seconds = results.map((scrub) => scrub.finishedAtSeconds - scrub.startedAtSeconds);
   return nowMs - Date.parse(request.requestedAt) > Math.max(0, ...seconds) * 1000 + RESULT_VALID_MS;
 }
 
-/** The removal is committed. The volume is still kept if another member has reported a problem. */
+/**
+ * Deletes the volume of a damaged member whose removal is committed. The volume is kept while
+ * another member reports a problem, because it may hold the last good copy of some data.
+ */
 function giveUpVolume(view: MembershipView, operation: RemoveMemberOperation): MembershipDecision {
   const { nodeID, ordinal, volumeUID } = operation;
   const volume = view.volumeAt(ordinal);
@@ -211,7 +227,8 @@ function giveUpVolume(view: MembershipView, operation: RemoveMemberOperation): M
       message: `waiting until ${pod.name} is gone`,
     });
   }
-  // A pod that has no machine yet is a new one, which does not keep the old volume from going.
+  // A pod that is not scheduled to a Kubernetes node yet is a new one, and does not block the
+  // deletion of the old volume.
   const isInUse = pod !== undefined && (pod.running || pod.machine !== null);
   if (volume.terminating && !isInUse) {
     return waitIn("DeletingVolume", waitingForVolume(volume));

@@ -14,8 +14,8 @@ export function lostMembers(view: MembershipView): readonly ViewMember[] {
 }
 
 /**
- * A voter whose volume is certainly lost is replaced at once. Waiting would not bring it back, and
- * until then the cluster counts a voter that cannot vote.
+ * Begins to replace a voter whose volume is known to be lost. There is no delay, because waiting
+ * would not bring the volume back, and meanwhile the cluster counts a voter that cannot vote.
  */
 export function startReplacement(view: MembershipView, lost: ViewMember): MembershipDecision {
   const block = quorumBlock(view, lost);
@@ -42,8 +42,8 @@ export function startReplacement(view: MembershipView, lost: ViewMember): Member
 }
 
 /**
- * Continues a replacement that is missing from the status (the status was wiped): there is a
- * learner at a voter's ordinal.
+ * Records a replacement again that is missing from the status because the status was wiped. A
+ * learner at the same ordinal as a voter shows that the replacement was in progress.
  */
 export function resumeReplacement(
   view: MembershipView,
@@ -58,9 +58,9 @@ export function resumeReplacement(
 }
 
 /**
- * A new member takes the place of one whose volume is lost. It is brought in as a learner, and then
- * gets the vote of the lost one in a single change. If the lost one comes back before that, the
- * replacement is undone.
+ * Continues the replacement of a voter whose volume is lost. The new member is added as a learner,
+ * and a single configuration change then promotes it and removes the lost voter. If the lost voter
+ * comes back before that, the replacement is undone.
  */
 export function continueReplacement(
   view: MembershipView,
@@ -93,7 +93,10 @@ export function continueReplacement(
     : decision;
 }
 
-/** Null if the replacement continues. */
+/**
+ * Removes the learner of a replacement if the lost voter is back, or if the learner's own volume is
+ * damaged or lost. Returns null if the replacement should continue.
+ */
 function undoLearner(
   view: MembershipView,
   newcomer: ViewMember,
@@ -110,7 +113,10 @@ function undoLearner(
     : null;
 }
 
-/** Null if the replacement continues. */
+/**
+ * Ends a replacement whose new member is not in the configuration, if the lost voter is back or the
+ * new member was already removed. Returns null if the replacement should continue.
+ */
 function undoBeforeLearner(
   view: MembershipView,
   { nodeID }: ReplaceMemberOperation,
@@ -147,7 +153,8 @@ function bringInNewcomer(
 }
 
 /**
- * An overdue replacement is reported but not undone: the ordinal belongs to a member, and the old
+ * Whether the new member of a replacement is still silent after the join timeout. An overdue
+ * replacement is reported but not undone, because the ordinal belongs to a member and the old
  * volume is gone.
  */
 function isOverdue(view: MembershipView, operation: ReplaceMemberOperation): boolean {
@@ -159,8 +166,8 @@ function isOverdue(view: MembershipView, operation: ReplaceMemberOperation): boo
 }
 
 /**
- * A replacement needs a healthy quorum of the old configuration without the lost voter. So the only
- * voter of a cluster cannot be replaced.
+ * Blocks a replacement unless a majority of the current voters is healthy without the lost voter,
+ * and returns null otherwise. This means that the only voter of a cluster cannot be replaced.
  */
 function quorumBlock(view: MembershipView, lost: ViewMember): MembershipDecision | null {
   const healthy = view.voters.length - view.unhealthyVoters.length;
@@ -207,7 +214,10 @@ function finish(view: MembershipView, operation: ReplaceMemberOperation): Member
   );
 }
 
-/** Somebody has made the new member a voter without removing the old one. */
+/**
+ * Removes the replaced voter. This is only needed if somebody has promoted the new member without
+ * removing the old one.
+ */
 function removeReplaced(view: MembershipView, old: ViewMember): MembershipDecision {
   const message = `removing node ${old.nodeID}, which was replaced`;
   return actIn(

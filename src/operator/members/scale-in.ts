@@ -9,14 +9,15 @@ import { lostMembers } from "./replace.ts";
 import type { LeaderStep } from "./intent.ts";
 
 /**
- * After this time a leader that cannot hand over is removed anyway. It steps down when its removal
- * is committed, which costs an election.
+ * How long a removal waits for a leader to transfer its leadership before the leader is removed
+ * anyway. The leader then steps down when its removal is committed, which causes an election.
  */
 const TRANSFER_PATIENCE_MS = 60_000;
 
 /**
- * The member to remove. A StatefulSet can only remove pods at the ends of its range, so this is the
- * lowest member if it is below the wanted ordinals or has none, and otherwise the highest.
+ * Chooses the voter to remove when scaling in. A StatefulSet can only remove pods at the ends of
+ * its range, so this is the voter with the lowest ordinal if that ordinal is unknown or below the
+ * wanted range, and otherwise the voter with the highest ordinal.
  */
 export function victimOf(view: MembershipView): ViewMember | null {
   const voters = view.voters.toSorted((one, other) => one.ordinal - other.ordinal);
@@ -106,8 +107,8 @@ export function removeVoter(view: MembershipView, victim: ViewMember): Membershi
 }
 
 /**
- * Cancelling is safe while the removal is not committed. If it commits after all, the next
- * configuration shows it.
+ * Cancels the removal of a member. This is safe while the removal is not committed. If it commits
+ * after all, the next configuration shows that.
  */
 export function cancelRemoval(message: string): MembershipDecision {
   return actIn(
@@ -118,8 +119,8 @@ export function cancelRemoval(message: string): MembershipDecision {
 }
 
 /**
- * Returns null if the member may be removed: the remaining members have a healthy quorum, and none
- * of them is about to come back.
+ * Returns why the member must not be removed now, or null if it may be: it has not diverged, and
+ * all remaining voters are healthy and undamaged.
  */
 function blockOf(view: MembershipView, victim: ViewMember): Blocked | null {
   if (view.hasDiverged(victim)) {
@@ -153,8 +154,8 @@ function blockOf(view: MembershipView, victim: ViewMember): Blocked | null {
 }
 
 /**
- * The healthy voter with the longest log, and the lowest ordinal among equals. Null if only
- * `leaving` is healthy.
+ * Chooses the next leader: the healthy voter with the longest log or, among equals, with the lowest
+ * ordinal. Returns null if no voter other than `leaving` is healthy.
  */
 export function successorOf(
   view: Pick<MembershipView, "voters">,
@@ -199,7 +200,10 @@ export function moveLeadership(view: MembershipView, victim: ViewMember): Member
     : actIn("MovingLeadership", transfer, transfer.event.message);
 }
 
-/** The removal is committed: now the pod is deleted, then the volume if the policy says so. */
+/**
+ * Cleans up after a member's removal is committed: waits until its pod is gone, and then deletes
+ * its volume if the retention policy says so.
+ */
 export function cleanUpAfterRemoval(
   view: MembershipView,
   operation: RemoveMemberOperation,

@@ -46,7 +46,10 @@ export function startAddition(view: MembershipView): MembershipDecision {
   });
 }
 
-/** Continues with a learner that is missing from the status, because the status was wiped. */
+/**
+ * Records the addition of a learner again that is missing from the status because the status was
+ * wiped.
+ */
 export function resumeAddition(view: MembershipView, learner: ViewMember): MembershipDecision {
   return reserve(view, {
     type: "AddMember",
@@ -99,7 +102,10 @@ function endAddition(view: MembershipView, { nodeID, podName }: ViewMember): Mem
   );
 }
 
-/** One more voter may raise the majority, so the healthy voters have to be enough for that too. */
+/**
+ * Promotes the learner, unless too few voters would be healthy afterwards. One more voter may raise
+ * the number that a majority needs.
+ */
 function promoteIfQuorumStays(view: MembershipView, learner: ViewMember): MembershipDecision {
   const votersAfter = view.voters.length + 1;
   const healthyAfter = votersAfter - view.unhealthyVoters.length;
@@ -113,9 +119,9 @@ function promoteIfQuorumStays(view: MembershipView, learner: ViewMember): Member
 }
 
 /**
- * The node has another id than the operation. A higher one than the leader knows was given to it by
- * an operator whose status was lost, and the addition continues with that. A lower one belongs to a
- * member that was removed.
+ * Handles a new member's node that already has a different node id than the operation. An id above
+ * all that the leader knows was assigned by an operator whose status was lost, so the addition
+ * continues with that id. A lower id belongs to a member that was removed, so the volume is stale.
  */
 function resolveOtherIdentity(
   view: MembershipView,
@@ -128,7 +134,8 @@ function resolveOtherIdentity(
 }
 
 /**
- * True if this ordinal must stay without a pod, so that the workload must not grow to include it.
+ * True if the ordinal of this addition must have no pod, because its volume is stale or the
+ * addition is being undone. The workload must then not include the ordinal.
  */
 export function leavesOrdinal(view: MembershipView, operation: AddMemberOperation): boolean {
   const member = view.memberOf(operation.nodeID);

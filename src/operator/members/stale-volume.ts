@@ -5,8 +5,8 @@ import { deleteVolume } from "./delete-volume.ts";
 import type { MembershipView } from "./membership-view.ts";
 
 /**
- * The volume that stands in the way of an addition: the new member's pod has found the data of a
- * member that was removed, and a removed member cannot return. Null if there is none.
+ * Returns the volume that blocks an addition, or null if there is none. The new member's pod has
+ * found the data of a removed member on that volume, and a removed member cannot return.
  */
 export function staleVolumeOf(
   { volumes }: MembershipView,
@@ -16,8 +16,9 @@ export function staleVolumeOf(
 }
 
 /**
- * Records that the volume of the new member's pod belongs to a removed node. Then the pod goes,
- * which only one at an end of the range can: any other volume has to be deleted by hand.
+ * Records that the volume of the new member's pod belongs to a removed member, so that the pod and
+ * the volume get deleted. A StatefulSet can only remove a pod at an end of its range, so a stale
+ * volume at any other ordinal has to be deleted by hand.
  */
 export function recordStaleVolume(
   view: MembershipView,
@@ -40,7 +41,10 @@ export function recordStaleVolume(
   );
 }
 
-/** The pod is deleted first, so that a user who keeps the data can delete or move the claim. */
+/**
+ * Deletes a removed member's volume that blocks an addition, if the retention policy allows it. The
+ * pod is deleted first in any case, so that a user who keeps the data can delete or move the claim.
+ */
 export function clearStaleVolume(
   view: MembershipView,
   operation: AddMemberOperation,

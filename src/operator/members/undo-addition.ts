@@ -7,17 +7,18 @@ import { lostMembers } from "./replace.ts";
 import { staleVolumeOf } from "./stale-volume.ts";
 
 /**
- * Whether the addition has to be undone: the member is not wanted any more, or did not join in time
- * and this is recorded. One that is already a voter is scaled in instead.
+ * Whether an addition has to be undone, because the member is not wanted any more or the status
+ * records that it did not join in time. A member that is already a voter is removed by scaling in
+ * instead.
  */
 export function isAbandoned(view: MembershipView, operation: AddMemberOperation): boolean {
   return isUnwanted(view, operation) || isRecordedTimeout(view, operation);
 }
 
 /**
- * Records why a member did not join in time. This comes before its pod is deleted, because
- * afterwards nobody could tell. If the member answers after all, the record is withdrawn and the
- * addition continues. Null if the record is right.
+ * Records in the status why a new member did not join in time. This happens before its pod is
+ * deleted, because the cause cannot be found afterwards. If the member responds after all, the
+ * record is withdrawn and the addition continues. Returns null if the record needs no change.
  */
 export function correctTimeoutRecord(
   view: MembershipView,
@@ -80,8 +81,9 @@ function whyUndone(view: MembershipView, operation: AddMemberOperation): WhyUndo
 }
 
 /**
- * The workload has shrunk already, so the pod only has to go. Null if nothing is left to delete. A
- * StatefulSet can only remove pods at the ends of its range, so any other pod stays.
+ * Waits until the pod of an undone addition is gone, and then deletes its volume. The workload has
+ * already shrunk, so the pod ends by itself. Returns null if nothing is left to delete. A
+ * StatefulSet can only remove pods at the ends of its range, so a pod in the middle stays.
  */
 function deletePodAndVolume(
   view: MembershipView,
@@ -97,7 +99,8 @@ function deletePodAndVolume(
     return view.waitUntilGone(ordinal, { phase: "RollingBack", message });
   }
   const volume = view.volumeAt(ordinal);
-  // One that was there before may hold a user's data, unless the node has reported it as empty.
+  // A volume that existed before the addition may hold a user's data, unless the node has reported
+  // it as empty.
   const isOwn = storeID !== undefined || volume?.uid !== volumeUID;
   return volume === null || !isOwn
     ? null
@@ -135,8 +138,8 @@ function isUnwanted(view: MembershipView, operation: AddMemberOperation): boolea
     return view.hasLostVolume(learner) || view.damageOf(learner)?.kind === "Permanent";
   }
   const wasRemoved = Number(operation.nodeID) <= view.leader.highestNodeId;
-  // The addition may be waiting for a pod that fits on no Kubernetes node. So it gives way to the
-  // replacement of a lost member, and to a lower ordinal that an abandoned volume has freed.
+  // The addition may be waiting for a pod that fits on no Kubernetes node. So it is cancelled if a
+  // lost member needs to be replaced, or if deleting an abandoned volume has freed a lower ordinal.
   const isMisplaced =
     operation.storeID === undefined && !view.wantedOrdinals.includes(operation.ordinal);
   return wasRemoved || isMisplaced || lostMembers(view).length > 0;
@@ -146,7 +149,10 @@ function isRecordedTimeout(view: MembershipView, operation: AddMemberOperation):
   return operation.abandonedBecause !== undefined && hasTimedOut(view, operation);
 }
 
-/** Only time without contact counts: a large snapshot may take as long as it needs. */
+/**
+ * Whether the join timeout has passed and the new member is silent. A member that is in contact
+ * never times out, because a large snapshot may take any amount of time.
+ */
 function hasTimedOut(view: MembershipView, operation: AddMemberOperation): boolean {
   const { nodeID, ordinal, startedAt } = operation;
   const learner = view.memberOf(nodeID);

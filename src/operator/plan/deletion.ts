@@ -4,8 +4,8 @@ import type { ClusterObservation } from "../facts/ask.ts";
 import type { Step } from "./step.ts";
 
 /**
- * The next step of a deletion, or what it waits for. It asks none of the cluster's nodes, because a
- * namespace with a dead cluster must be deletable.
+ * Returns the next step of deleting a cluster, or the reason to wait. It does not depend on any of
+ * the cluster's nodes, because a namespace with a dead cluster must be deletable.
  */
 export function planDeletion(observation: ClusterObservation): Step | "Deleting" | "NotOurs" {
   const { cluster, workload, pods, volumes } = observation;

@@ -1,9 +1,9 @@
 import type { ClusterObservation, ObservedPod } from "../facts/ask.ts";
 
 /**
- * The image that the pods should have. The running image takes precedence over this operator's
- * default, so that an upgrade of the operator restarts no node. The status has no image only if
- * `spec.image` was removed before it ever ran; then the default is used.
+ * Returns the image that the pods should have. The running image takes precedence over this
+ * operator's default, so that an upgrade of the operator restarts no node. The status only lacks an
+ * image if `spec.image` was removed before that image ever ran, and then the default is used.
  */
 export function wantedImage(
   { cluster, workload, pods }: ClusterObservation,
@@ -15,8 +15,9 @@ export function wantedImage(
 }
 
 /**
- * The image for the status, which is used once `spec.image` is gone: one from the spec is recorded
- * only when a node has run it, because it may be one that nobody can pull.
+ * Returns the image to record in the status, which is used if `spec.image` is removed later. An
+ * image from the spec is only recorded once a node has run it, because it may be impossible to
+ * pull.
  */
 export function recordedImage(
   { cluster, pods }: ClusterObservation,
@@ -26,7 +27,10 @@ export function recordedImage(
   return isProven ? wanted : cluster.status?.image;
 }
 
-/** Whether the pod was made with the image that is wanted now, and its node has worked. */
+/**
+ * Whether this pod shows that the wanted image works: it was created with that image, and its node
+ * is ready or responds.
+ */
 function provesImage({ pod, report }: ObservedPod): boolean {
   const hasImage = pod.upToDate || pod.outdatedBy !== "spec";
   return hasImage && (pod.ready || report.kind === "answered");

@@ -39,7 +39,10 @@ export interface PlanContext {
   readonly defaults: {
     /** The node image if neither spec, status nor workload names one. */
     readonly image: string;
-    /** The Kubernetes nodes that it runs on, as in their label. */
+    /**
+     * The CPU architectures that the default image runs on, named as in the label
+     * `kubernetes.io/arch`.
+     */
     readonly architectures?: readonly string[];
     /** Interval between reconciles while nothing changes. */
     readonly steadyRequeueMs: number;
@@ -47,27 +50,34 @@ export interface PlanContext {
     readonly progressRequeueMs: number;
   };
   /**
-   * The id for a cluster that is bootstrapped in this reconcile; not used before the status records
-   * it.
+   * The id to use if this reconcile creates a new cluster. It is recorded in the status before any
+   * node gets it.
    */
   readonly newClusterId: string;
   /**
-   * What `ensure` last did for this generation. Null if it is due again, to undo changes that
-   * somebody made by hand.
+   * What the last `ensure` step, which writes the workload and the cluster's other objects, did for
+   * this generation. It is null if that step is due again, for example to undo changes made by
+   * hand.
    */
   readonly ensured: Ensured | null;
   /** The failed step that the status has to report. */
   readonly failure: StepFailure | null;
-  /** Steps that cannot be executed in this reconcile. Steps that do not need them follow. */
+  /**
+   * The kinds of steps that cannot be executed in this reconcile. The plan continues with steps
+   * that do not depend on them.
+   */
   readonly skipped?: ReadonlySet<StepKind>;
   /**
-   * This operator's name in the status, and whether its sign of life is due. Absent where there can
-   * be only one operator.
+   * This operator's name in the status, and whether it is time to refresh its heartbeat there. It
+   * is absent where there can be only one operator.
    */
   readonly operator?: { readonly name: string; readonly isDue: boolean };
-  /** Why the next pod of a roll has to wait, as a part of a sentence. Absent if it does not. */
+  /**
+   * Why a rolling update cannot restart its next pod yet, as a clause for a message. It is absent
+   * if the update is not waiting.
+   */
   readonly rollWaits?: string | undefined;
-  /** Keeps short-lived states out of the conditions. */
+  /** The filter that keeps short-lived states out of the conditions. */
   readonly transients?: Transients;
   /**
    * The disruption budget allows drains to stop too many pods, so no member may be added or
@@ -78,8 +88,8 @@ export interface PlanContext {
 
 export interface Ensured extends WorkloadTarget {
   /**
-   * Done in this reconcile, or refused: a difference that remains would not be fixed by doing it
-   * again.
+   * True if the `ensure` step was executed in this reconcile, or if the host refused it. Repeating
+   * the step now would then not fix a difference that remains.
    */
   readonly inThisPass: boolean;
 }
@@ -96,14 +106,17 @@ interface Facts extends Verdicts {
   readonly image: string;
 }
 
-/** Returns the next step. Pure, except that `transients` remembers the conditions. */
+/**
+ * Returns the next step that brings the cluster closer to its spec. The only side effect is that
+ * `context.transients` remembers the conditions.
+ */
 export function plan(verdicts: Verdicts, context: PlanContext): Step {
   const facts = factsOf(verdicts, context);
   const step = decide(facts);
   return step.kind === "wait" ? updateStatus(facts, step) : step;
 }
 
-/** The update that brings only the status up to date; null if it is. */
+/** Returns a step that only updates the status, or null if the status is up to date. */
 export function planStatus(verdicts: Verdicts, context: PlanContext): StatusUpdate | null {
   const facts = factsOf(verdicts, context);
   const step = updateStatus(facts, wait(facts, "StepFailed"));
@@ -115,7 +128,10 @@ function factsOf(verdicts: Verdicts, context: PlanContext): Facts {
   return { ...verdicts, context, image };
 }
 
-/** Before the operator waits, the status is brought up to date. */
+/**
+ * Replaces a `wait` step with a write of the status if the status has changed or the operator's
+ * heartbeat is due.
+ */
 function updateStatus(facts: Facts, step: Wait): Wait | StatusUpdate {
   const { observation, context } = facts;
   const status = statusOf(facts, context.failure);
@@ -156,12 +172,13 @@ function decide(facts: Facts): Step {
     return typeof step === "string" ? wait(facts, step) : step;
   }
   const isSkipped = (kind: StepKind): boolean => context.skipped?.has(kind) === true;
-  // First, because everything else may be waiting for space on a full volume.
+  // Volumes are resized first, because everything else may be waiting for space on a full volume.
   const resize = isSkipped("resizeVolume") ? null : planResize(observation);
   if (resize !== null) {
     return resize;
   }
-  // A running cluster is repaired even without it. Only a new cluster has to wait for it.
+  // If the finalizer cannot be added, a running cluster is still repaired. Only a new cluster has
+  // to wait for the finalizer.
   const goesWithout = isSkipped("addFinalizer") && observation.workload !== null;
   if (metadata.finalizers?.includes(FINALIZER) !== true && !goesWithout) {
     return { kind: "addFinalizer" };
@@ -182,14 +199,20 @@ function decide(facts: Facts): Step {
   return ensureStep(facts) ?? recoveryStep(facts) ?? roll() ?? decideIdentity(facts);
 }
 
-/** The members keep running while a continuous backup catches up with them. */
+/**
+ * Returns the next step for a suspended cluster. Its members keep running until the continuous
+ * backup, if there is one, has caught up with them.
+ */
 function suspensionStep(facts: Facts): Step {
   const stage = awaitedStage(facts.observation.cluster, facts.nowMs);
   const stop = stage === "CatchingUp" ? null : ensureStep(facts);
   return stop ?? wait(facts, stage === null ? "Suspended" : "Archiving");
 }
 
-/** With certificates, pods that have none yet do not run with the current spec any more. */
+/**
+ * Marks all pods as outdated if the cluster is about to get certificates and the workload has none
+ * yet, because these pods no longer match the spec.
+ */
 function withOutdatedPods(facts: Facts): Facts {
   const { observation } = facts;
   if (observation.workload?.hasCertificates ?? false) {
@@ -203,7 +226,9 @@ function withOutdatedPods(facts: Facts): Facts {
 }
 
 /**
- * Only for a new cluster, because older ones keep their template, and for one that lost its status.
+ * Returns the record of the node image's CPU architectures for the status. A new cluster gets the
+ * operator's defaults. An older cluster must keep its pod template, so it only gets the record that
+ * it already had, which the workload still knows if the status was lost.
  */
 function imageRecord({
   observation: { workload, cluster },
@@ -347,7 +372,8 @@ function decideIdentity(facts: Facts): Step {
     case "volumeLost":
       return wait(facts, "VolumeLost");
     case "allUnassigned":
-      // Once the cluster exists, its storage class can no longer be corrected.
+      // Do not bootstrap while the workload is refused: once the cluster exists, its storage class
+      // can no longer be corrected.
       return facts.context.failure?.step === "ensure" && facts.context.failure.needsPerson
         ? wait(facts, "StepFailed")
         : reserveBootstrap(facts, identity.first);
@@ -427,7 +453,10 @@ function moveStep(facts: Facts): Step | null {
   }
 }
 
-/** They change the number of voters, or of pods without a vote, that a drain finds. */
+/**
+ * The steps that change how many voters, or pods without a vote, a drain finds. They have to wait
+ * while the disruption budget is too loose.
+ */
 const MEMBER_STEPS: ReadonlySet<MembershipIntent["kind"]> = new Set([
   "join",
   "addLearnerNode",
@@ -495,7 +524,10 @@ function joinTimeoutOf({ observation, nowMs }: Facts, why: string): JoinTimeoutS
   };
 }
 
-/** Ready, or waiting for the user: in both cases there is no reason to look again soon. */
+/**
+ * Whether the cluster is ready, or is available and waiting for the user. In both cases there is no
+ * reason to reconcile again soon.
+ */
 function isSettled({ conditions: { Ready, Stalled, Available } }: Facts): boolean {
   return Ready.status === "True" || (Stalled.status === "True" && Available.status === "True");
 }
@@ -535,8 +567,8 @@ function adopt(facts: Facts, clusterId: string): Step {
     Number(cluster.status?.nextNodeID ?? 1) - 1,
     ...assigned.flatMap(({ nodeId, highestNodeId }) => [nodeId, highestNodeId]),
   );
-  // Nodes that kept running after the status was lost still know their limits of history. Limits
-  // from the spec are not recorded, because they must end when the user removes them.
+  // Nodes that kept running after the status was lost still know their history limits. Limits from
+  // the spec are not recorded, because they must stop applying when the user removes them.
   const compaction = isCompactionAsked(cluster.spec)
     ? undefined
     : assigned.map(({ historyBounds }) => historyBounds).find(isBounded);
@@ -556,7 +588,8 @@ function adopt(facts: Facts, clusterId: string): Step {
 }
 
 /**
- * Computes the status with these decisions recorded. An operation that is not among them has ended.
+ * Computes the status with these decisions recorded, and the events to emit with it. If `decisions`
+ * has no `operation`, the operation in progress is removed from the status.
  */
 function decided(
   { observation, context, nowMs, mayMove }: Facts,

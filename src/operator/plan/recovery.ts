@@ -9,14 +9,18 @@ import { majorityOf, type PlanFacts } from "../members/membership-view.ts";
 import type { SurvivorCall } from "./step.ts";
 
 /**
- * What a permanent loss of quorum needs next. A person asks for the recovery, by an annotation that
- * names the survivor; no observation can tell lost members from late ones.
+ * The next step of recovering from a permanent loss of quorum. A user has to ask for the recovery
+ * with an annotation that names the surviving member, because the operator cannot tell lost members
+ * from members that are only late.
  */
 export type RecoveryDecision =
-  /** The request is invalid, or the cluster goes on without it. */
+  /** The recovery request is invalid, or the cluster can continue without a recovery. */
   | { readonly kind: "refuse"; readonly why: string }
   | { readonly kind: "reserve"; readonly survivor: AssignedPod }
-  /** The old cluster has its quorum back before the survivor has left it. */
+  /**
+   * The old cluster has regained its quorum before the survivor left it, so the recovery is
+   * cancelled.
+   */
   | {
       readonly kind: "giveUp";
       readonly recovery: RecoveryStatus;
@@ -28,12 +32,18 @@ export type RecoveryDecision =
       readonly recovery: RecoveryStatus;
       readonly survivor: AssignedPod;
     }
-  /** The survivor is the new cluster; the request still has to be removed. */
+  /**
+   * The survivor has started the new cluster, and the annotation that asked for the recovery still
+   * has to be removed.
+   */
   | { readonly kind: "forgetRequest" }
   | { readonly kind: "finish"; readonly recovery: RecoveryStatus; readonly survivor: AssignedPod }
   | { readonly kind: "wait" };
 
-/** Null if no recovery is asked for or in progress. Pure. */
+/**
+ * Decides the next step of a recovery from a permanent loss of quorum. Returns null if no recovery
+ * is requested or in progress.
+ */
 export function decideRecovery(observation: ClusterObservation): RecoveryDecision | null {
   const { status, metadata } = observation.cluster;
   const request = metadata.annotations?.[RECOVER_FROM];
@@ -65,7 +75,8 @@ function startRecovery(
   if (report.status.storeId !== storeId) {
     return refusalOf(`${podName} is on store ${report.status.storeId}, not on ${storeId}`);
   }
-  // Also of a cluster that an earlier survivor has abandoned.
+  // The survivor may also belong to a cluster that an earlier recovery has abandoned, which
+  // `assignedPods` would leave out.
   const survivor =
     report.status.state === "Assigned" ? { pod: seen.pod, node: report.status } : null;
   const clusterId = cluster.status?.clusterID ?? survivor?.node.clusterId;
@@ -102,8 +113,8 @@ function continueRecovery(
       ? { kind: "finish", recovery, survivor }
       : { kind: "forgetRequest" };
   }
-  // A survivor that stops or does not answer may have left. Then the old cluster must not go on.
-  // The same holds for one that cannot open its database.
+  // A survivor that is stopping, does not respond or cannot open its database may already have left
+  // the old cluster. The recovery is then not cancelled, because the old cluster must not continue.
   const isUsable = survivor !== undefined && !isStoppedByDamage(survivor.node);
   if (isUsable && !survivor.node.stopping) {
     const why =
@@ -115,15 +126,16 @@ function continueRecovery(
       ? { kind: "recover", recovery, survivor }
       : { kind: "giveUp", recovery, survivor, why };
   }
-  // The survivor may never come back, either, so a person can name another one.
+  // The chosen survivor may never come back either, so the user can name another one.
   const isForAnother = request !== undefined && !request.endsWith(`/${recovery.storeID}`);
   const goesOnAnyway = isUsable ? whyNotLost : () => null;
   return isForAnother ? startRecovery(observation, request, goesOnAnyway) : { kind: "wait" };
 }
 
 /**
- * The id of the running cluster if it is listed as abandoned by mistake, and otherwise null. A
- * member of another cluster shows that the status may be an old copy, so the entry then stays.
+ * Returns the id of the running cluster if it is listed as abandoned by mistake, and otherwise
+ * null. If a volume belongs to another cluster, the status may be an old copy, so the entry is
+ * trusted and the result is null.
  */
 export function wronglyAbandonedId({ observation, assessment }: PlanFacts): string | null {
   const { cluster, abandonedClusterIds = [] } = observation;
@@ -132,7 +144,9 @@ export function wronglyAbandonedId({ observation, assessment }: PlanFacts): stri
     : (abandonedClusterIds.find((clusterId) => isWronglyAbandoned(cluster, clusterId)) ?? null);
 }
 
-/** Where to ask for a recovery or to give it up, and with which request. */
+/**
+ * Returns the survivor's address and the request for the call that starts or cancels a recovery.
+ */
 export function callOfSurvivor({
   recovery,
   survivor,
@@ -147,7 +161,10 @@ export function callOfSurvivor({
   };
 }
 
-/** Why the cluster can go on by itself, as a sentence; null if it has lost its quorum. */
+/**
+ * Returns a sentence that explains why the cluster can continue without a recovery, or null if it
+ * has lost its quorum.
+ */
 function whyNotLost(observation: ClusterObservation, clusterId: string): string | null {
   const own = assignedPods(observation).filter(({ node }) => node.clusterId === clusterId);
   const leader = leaderOf(own);
@@ -176,9 +193,9 @@ function whyNotLost(observation: ClusterObservation, clusterId: string): string 
 }
 
 /**
- * What is abandoned by a recovery that begins. If an earlier one did not end, its survivor may have
- * left the old cluster unseen. Then it must not begin another one beside this, and the old cluster
- * never goes on.
+ * Returns the clusters to list as abandoned when a recovery begins while an earlier one has not
+ * ended. The earlier survivor may have left the old cluster unnoticed. So both the old cluster and
+ * the cluster of the earlier recovery are abandoned, and neither can ever run beside the new one.
  */
 export function abandonedByStart({
   cluster,
@@ -196,8 +213,9 @@ export function abandonedByStart({
 }
 
 /**
- * Everything that the recovered cluster leaves behind. A volume may be the only one with some
- * write, so nothing uses it again before a person has deleted its claim. Empty volumes are free.
+ * Returns the cluster ids and volumes that a finished recovery abandons. An old volume may hold the
+ * only copy of some write, so it is not reused until a person has deleted its claim. Empty volumes
+ * are not abandoned.
  */
 export function abandonedBy(
   { cluster, pods, volumes }: ClusterObservation,
@@ -220,9 +238,10 @@ export function abandonedBy(
 }
 
 /**
- * Pods of the old cluster that nobody reaches. Once their Kubernetes nodes return, Kubernetes would
- * call them ready and send clients to them before they know that they are abandoned. Deleted ones
- * are never ready again, and start anew with the list of abandoned clusters.
+ * Returns the unreachable pods of the old cluster, which a recovery must delete. Otherwise, once
+ * their Kubernetes nodes return, Kubernetes would report them ready and send clients to them before
+ * they know that they are abandoned. A deleted pod never becomes ready again, and its successor
+ * starts with the list of abandoned clusters.
  */
 export function stalePods(
   { pods }: ClusterObservation,

@@ -9,23 +9,24 @@ import { transferFrom } from "../members/scale-in.ts";
 import type { Step } from "./step.ts";
 
 /**
- * How much the cluster loses when a pod restarts, least first. `idle`: no vote. `sick`: the vote of
- * a pod that its host does not report as ready.
+ * The roles that a pod can have in a rolling update, ordered by how much the cluster loses when the
+ * pod restarts, least first. An `idle` pod has no vote. A `sick` pod has a vote, but its host does
+ * not report it as ready.
  */
 const STANDINGS = ["idle", "sick", "voting", "leading"] as const;
 
 type Standing = (typeof STANDINGS)[number];
 
 interface Voters {
-  /** The highest possible number of voters, whether or not they answer. */
+  /** The highest number of voters that the cluster may have, whether or not they respond. */
   readonly count: number;
   /** Names of the pods whose nodes can vote now. */
   readonly able: ReadonlySet<string>;
 }
 
 /**
- * Returns the next pod to restart, with the current spec or with what was changed of the pod
- * itself; one at a time.
+ * Returns the step that restarts the next pod of a rolling update, or null. Pods are restarted one
+ * at a time, because the spec has changed or because their node asks for a restart.
  * - A pod without a vote is restarted at once, because everything else may be waiting for it.
  * - An unready voter comes next, because the new spec may fix it. The others must be enough for a
  *   quorum or, if there is no leader, must all be able to vote.
@@ -33,8 +34,9 @@ interface Voters {
  *   in progress. The leader is last, after it has handed leadership over.
  * - A single voter is restarted too: whoever changes the spec accepts the short outage.
  *
- * Only a ready voter is evicted, and only where the quorum can spare one. Budgets refuse the
- * eviction of unready pods while others are unready too, and the new spec may be what repairs them.
+ * Only a ready voter is evicted instead of deleted, and only where the quorum can spare one.
+ * Disruption budgets refuse the eviction of unready pods while others are unready too, and the new
+ * spec may be what repairs them.
  */
 export function planRoll(facts: PlanFacts): Step | null {
   const { observation, assessment } = facts;
@@ -42,7 +44,8 @@ export function planRoll(facts: PlanFacts): Step | null {
   const isUnderWay = observation.pods.some(
     ({ pod }) => pod.terminating && !isMemberless(pod.ordinal, facts),
   );
-  // With the old template the pod would come back unchanged and be restarted for ever.
+  // While the workload still has the old template, a pod would come back unchanged and be restarted
+  // forever.
   if (isUnderWay || observation.workload?.upToDate !== true) {
     return null;
   }

@@ -26,13 +26,19 @@ export type WaitReason =
   | "Scaling"
   | "StepFailed";
 
-/** The values that the workload is built from. */
+/** The values from which the workload (the StatefulSet on Kubernetes) is built. */
 export interface WorkloadTarget {
   readonly size: number;
-  /** The lowest ordinal that gets a pod. Only a recovered cluster has one. */
+  /**
+   * The lowest ordinal that gets a pod. It is only set for a cluster that has been recovered after
+   * a loss of quorum.
+   */
   readonly firstOrdinal?: number | undefined;
   readonly image: string;
-  /** How many pods must stay available during a drain; see `minAvailable`. */
+  /**
+   * How many pods the disruption budget keeps available during a drain. The function `minAvailable`
+   * computes it.
+   */
   readonly minAvailable: number;
 }
 
@@ -42,21 +48,26 @@ interface StatusStep {
 }
 
 /**
- * The next thing to do. Each step is idempotent or guarded by a version, so that an operator may
- * die before, during or after it.
+ * One action that the operator's plan asks for next. Each step is idempotent or guarded by a
+ * version, so that an operator may die before, during or after it.
  */
 export type Step =
   | { readonly kind: "addFinalizer" }
   | {
       readonly kind: "ensure";
       readonly workload: WorkloadTarget;
-      /** The observed size. If it has changed, somebody else is scaling the workload. */
+      /**
+       * The workload's size when this step was planned. If the size has changed since, somebody
+       * else is scaling the workload.
+       */
       readonly observedSize: number | null;
       readonly observedVersion: number | null;
     }
   /** Records that the nodes get certificates, before any pod is created with them. */
   | ({ readonly kind: "recordTls" } & StatusStep)
-  /** Records the identity of the first member before it is used. */
+  /**
+   * Records the cluster id and the first member's node id in the status, before any node gets them.
+   */
   | ({ readonly kind: "reserveBootstrap" } & StatusStep)
   | {
       readonly kind: "bootstrap";
@@ -68,29 +79,44 @@ export type Step =
   /** Takes over an existing cluster that was found on the volumes. */
   | ({ readonly kind: "adopt" } & StatusStep)
   /**
-   * These record the next membership change, including its new node id, before any of it is
-   * executed.
+   * The three `reserve...` steps record the next membership change in the status, including its new
+   * node id, before any of it is executed.
    */
   | ({ readonly kind: "reserveAddition" } & StatusStep)
   | ({ readonly kind: "reserveRemoval" } & StatusStep)
   | ({ readonly kind: "reserveReplacement" } & StatusStep)
-  /** Adds new facts to the change in progress. */
+  /** Updates the status's record of the membership change in progress with new facts. */
   | ({ readonly kind: "amendOperation" } & StatusStep)
-  /** The change in progress is complete or undone. */
+  /** Removes the membership change from the status, because it is complete or has been undone. */
   | ({ readonly kind: "endOperation" } & StatusStep)
-  /** Records the identity of the new cluster before anything of the old one is given up. */
+  /**
+   * Records the id of the new cluster that a recovery creates, before anything of the old cluster
+   * is given up.
+   */
   | ({ readonly kind: "reserveRecovery" } & StatusStep)
-  /** From here on, members of the old cluster that return serve nobody. */
+  /**
+   * Tells the survivor to start the new cluster. From then on, members of the old cluster that
+   * return do not serve clients.
+   */
   | ({ readonly kind: "recover" } & SurvivorCall)
   | { readonly kind: "forgetRecoveryRequest"; readonly events: readonly ClusterEvent[] }
   | ({
       readonly kind: "endRecovery";
-      /** Of the old cluster, and out of reach: they must not be ready again when they return. */
+      /**
+       * The unreachable pods of the old cluster. They are deleted, so that they are not ready again
+       * when they return.
+       */
       readonly stale: readonly PodRemoval[];
     } & StatusStep)
-  /** The old cluster goes on, so its members may serve again. */
+  /**
+   * Cancels a recovery because the old cluster continues, so that its members may serve clients
+   * again.
+   */
   | ({ readonly kind: "giveUpRecovery" } & SurvivorCall & StatusStep)
-  /** The cluster was listed as abandoned by mistake, so its members may serve again. */
+  /**
+   * Takes a cluster that was listed as abandoned by mistake off that list, so that its members may
+   * serve clients again.
+   */
   | { readonly kind: "clearWrongAbandonment"; readonly clusterId: string }
   | JoinStep
   | LeaderStep
@@ -99,14 +125,17 @@ export type Step =
       readonly ordinal: number;
       readonly uid: string;
       readonly podName: string;
-      /** Why, for the event. */
+      /** The reason of the Kubernetes event that reports the pod's deletion. */
       readonly reason: "RollingUpdate" | "MovingMember";
       readonly because: string;
-      /** As for the host: the cluster can do without this pod only while all others stay. */
+      /**
+       * True to evict the pod, which respects the disruption budget, because the cluster can only
+       * spare it while all other pods keep running.
+       */
       readonly evict: boolean;
       /**
-       * Attempted once before a leader's pod is deleted. If it fails, the node still hands over
-       * when it is stopped.
+       * A transfer of leadership that is attempted once before the leader's pod is deleted. If it
+       * fails, the node still transfers leadership when it is stopped.
        */
       readonly handOver: Extract<LeaderStep, { kind: "transferLeadership" }> | null;
     }
@@ -114,7 +143,7 @@ export type Step =
   | {
       readonly kind: "restartNode";
       readonly node: NodeTarget;
-      /** Why, for the event. */
+      /** Why the node is restarted. The text appears in the Kubernetes event. */
       readonly because: string;
     }
   | { readonly kind: "deleteWorkload" }
@@ -123,16 +152,16 @@ export type Step =
       readonly ordinal: number;
       readonly uid: string;
       readonly name: string;
-      /** A quantity. */
+      /** The new size as a Kubernetes quantity, such as 10Gi. */
       readonly size: string;
     }
   | StartScrubStep
   | DiscardVolumeStep
   | DeleteVolumeStep
   | { readonly kind: "removeFinalizer" }
-  /** Ends this reconcile. */
+  /** Writes the status and ends this reconcile. */
   | ({ readonly kind: "writeStatus"; readonly requeueAfterMs: number | null } & StatusStep)
-  /** Ends this reconcile. */
+  /** Ends this reconcile without a change. The next one follows after `requeueAfterMs`. */
   | {
       readonly kind: "wait";
       readonly requeueAfterMs: number | null;
@@ -141,7 +170,7 @@ export type Step =
 
 export type StepKind = Step["kind"];
 
-/** A recovery, as the member that survives is told of it. */
+/** The address of the surviving member, and the request that starts or cancels a recovery on it. */
 export interface SurvivorCall {
   readonly node: NodeTarget;
   readonly call: RecoverCall;

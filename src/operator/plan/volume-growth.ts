@@ -4,10 +4,16 @@ import type { ClusterObservation } from "../facts/ask.ts";
 import { quantityValue } from "../crd/schema.ts";
 import type { Step } from "./step.ts";
 
-/** A claim can only be taken back to more than its volume has. */
+/**
+ * Kubernetes only lets a claim's request be reduced to a size above the volume's capacity, so this
+ * margin is added.
+ */
 const ABOVE_CAPACITY_BYTES = 1024 * 1024;
 
-/** The next volume whose claim asks for another size than the spec; null if there is none. */
+/**
+ * Returns the step that resizes the next volume whose claim requests a different size than the
+ * spec, or null if there is none.
+ */
 export function planResize(
   observation: ClusterObservation,
 ): Extract<Step, { kind: "resizeVolume" }> | null {
@@ -22,9 +28,10 @@ export function planResize(
 }
 
 /**
- * A quantity, or null if the claim may stay as it is. A volume that is larger than the spec says
- * stays so. A claim that asks for too much, for example after a typo, is taken back as far as
- * possible while its volume has not grown yet.
+ * Returns the size that a volume's claim should request, as a Kubernetes quantity, or null if the
+ * claim can stay as it is. A volume that is larger than the spec says never shrinks. A request that
+ * is too large, for example after a typo, is reduced as far as possible while the volume has not
+ * grown yet.
  */
 function sizeToRequest(
   { bytes: capacity, requestedBytes }: VolumeObservation,

@@ -7,9 +7,10 @@ import { lowestNeededOrdinal, ordinalsToRead, rangeOf } from "../members/ordinal
 import { leavesOrdinal } from "../members/scale-out.ts";
 
 /**
- * The highest ordinal that needs a pod, plus one. Each member needs a pod, and so does a member
- * that is being added. The size shrinks only if a leader with a quorum agrees, and never below a
- * member's ordinal. This also corrects a workload that somebody has scaled by hand.
+ * Returns the size of the workload, which is the highest ordinal that needs a pod, plus one. Each
+ * member needs a pod, and so does a member that is being added. The size only shrinks while there
+ * is a leader with a healthy quorum, and never below a member's ordinal. This also corrects a
+ * workload that somebody has scaled by hand.
  */
 export function workloadSize(facts: PlanFacts): number {
   const { observation, assessment, view } = facts;
@@ -37,8 +38,9 @@ export function workloadSize(facts: PlanFacts): number {
 }
 
 /**
- * The lowest ordinal that needs a pod; undefined unless the cluster was recovered. Raising it stops
- * pods, so that needs the same agreement as a smaller size, unless the cluster has no pods.
+ * Returns the lowest ordinal that needs a pod, or undefined unless the cluster was recovered.
+ * Raising it stops pods, so it is only raised while there is a leader with a healthy quorum, or
+ * while the cluster has no pods.
  */
 export function workloadFirstOrdinal(facts: PlanFacts): number | undefined {
   const { cluster, workload } = facts.observation;
@@ -70,13 +72,14 @@ function ordinalsOf(operation: OperationStatus, view: MembershipView | null): re
 }
 
 /**
- * How many pods must stay available during a drain: all except those that the quorum can spare.
+ * Returns how many pods must stay available during a drain: all except those that the quorum can
+ * spare.
  *
- * While a member is added or removed there is one pod more than voters. A learner's pod counts as
- * available, so a drain could remove a voter's pod instead. So the number to spare is taken from
- * the smaller of the two configurations until the extra pod is gone. A voter that has no vote now
- * already counts as spared, as long as its pod counts as available. If the voters are unknown,
- * nothing is spared.
+ * While a member is added or removed, there is one pod more than there are voters. A learner's pod
+ * counts as available, so a drain could remove a voter's pod in its place. The number to spare is
+ * therefore taken from the smaller of the two configurations until the extra pod is gone. A voter
+ * that cannot vote now, but whose pod Kubernetes counts as available, uses up one of the spare
+ * pods. If the voters are unknown, no pod can be spared.
  */
 export function minAvailable(facts: PlanFacts, size: number): number {
   const { observation, assessment } = facts;
@@ -90,8 +93,8 @@ export function minAvailable(facts: PlanFacts, size: number): number {
     (voter) => isReplaced(voter, facts) || isCutOffUnnoticed(voter, facts),
   ).length;
   const spare = Math.max(0, staying.length - majorityOf(staying.length) - lost);
-  // These pods never count as available, so the budget must not demand them, unless Kubernetes
-  // still calls one ready that has lost its member.
+  // Pods without a member never count as available, so the budget must not demand them. The
+  // exception is a pod that has lost its member but that Kubernetes still reports as ready.
   const all = [...new Set([...rangeOf(0, size), ...pods.map(({ pod }) => pod.ordinal)])];
   const isReady = (ordinal: number): boolean =>
     observation.pods.some(({ pod }) => pod.ordinal === ordinal && pod.ready && !pod.terminating);
@@ -100,8 +103,8 @@ export function minAvailable(facts: PlanFacts, size: number): number {
 }
 
 /**
- * Whether another member replaces this voter, which lost its volume. If the status was wiped, only
- * the learner shows it.
+ * Whether this voter has lost its volume and is being replaced by another member. If the status was
+ * wiped, only a learner at the same ordinal shows that.
  */
 function isReplaced(voter: MemberStatus, { observation, assessment }: PlanFacts): boolean {
   const { operation } = observation.cluster.status ?? {};

@@ -83,7 +83,8 @@ async function execute(
       await writeStatus(step, host, request);
       return;
     case "endRecovery":
-      // First, because nobody would do it after the status is written.
+      // The pods are deleted first, because nothing would retry their deletion once the status is
+      // written.
       for (const pod of step.stale) {
         await host.deletePod(cluster, pod, signal);
       }
@@ -106,7 +107,8 @@ async function execute(
       await host.forgetRecoveryRequest(cluster, signal);
       return recordEvents(host, cluster, step.events);
     case "giveUpRecovery": {
-      // First, because a call of `recover` may still be on its way, also from another operator.
+      // The survivor is told first, because a `recover` call may still be in flight, possibly from
+      // another operator.
       const target = await targetOf(step.node, host, request);
       await admin.giveUpRecovery(target, step.call, { deadlineMs, signal }).catch(unlessOlder);
       const clusterId = step.call.abandonedClusterId;
@@ -184,8 +186,9 @@ async function execute(
 }
 
 /**
- * Before the workload shrinks, the status is written as it is, which fails if another operator has
- * written it since: it may have made a member of the last pod, without changing the size.
+ * Creates or updates the workload and the cluster's other objects. Before the workload shrinks, the
+ * status is written back unchanged, which fails if another operator has written it in the meantime.
+ * That operator may have added a member on the last pod without changing the workload's size.
  */
 async function ensure(
   { workload, observedSize, observedVersion }: Extract<Step, { kind: "ensure" }>,
@@ -277,7 +280,7 @@ async function deletePod(
   }
   const { ordinal, uid, evict } = step;
   await host.deletePod(cluster, { ordinal, uid, evict }, request.signal);
-  // Told afterwards, because the pod may have to stay for now.
+  // The event is recorded after the deletion, because the eviction may be refused for now.
   recordEvents(host, cluster, [
     {
       type: "Normal",
@@ -288,7 +291,7 @@ async function deletePod(
   ]);
 }
 
-/** Throws the error again, unless it says that the node's release lacks the method. */
+/** Rethrows the error, unless it says that the node's release is too old to have the method. */
 function unlessOlder(error: unknown): void {
   const detail = error instanceof AdminError ? error.detail : null;
   if (detail?.code !== "REFUSED" || detail.grpcCode !== RPC_CODE.UNIMPLEMENTED) {

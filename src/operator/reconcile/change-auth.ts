@@ -6,13 +6,19 @@ export type AuthChange =
   | Extract<ReturnType<typeof planAuthMode>, { kind: "set" }>
   | NonNullable<ReturnType<typeof planDefaultLimits>>;
 
-/** The mode comes first, because it protects the cluster. Null if nothing can be changed now. */
+/**
+ * Returns the next change of the cluster's authentication settings, or null if nothing can be
+ * changed now. The mode is set before the default limits, because it protects the cluster.
+ */
 export function nextAuthChange(observation: ClusterObservation): AuthChange | null {
   const step = planAuthMode(observation);
   return step.kind === "set" ? step : planDefaultLimits(observation);
 }
 
-/** Returns why the cluster refuses the change; null if it has adopted it. */
+/**
+ * Sends a change of the authentication settings to the leader. Returns why the change failed, or
+ * null if the cluster has accepted it.
+ */
 export async function changeAuth(
   change: AuthChange,
   { authCommand: command, adminToken, pods }: ClusterObservation,

@@ -3,7 +3,10 @@ import { keyText, type ClusterKey } from "../crd/names.ts";
 import { Transients } from "../verdicts/transients.ts";
 import { ClusterMemory } from "./cluster-memory.ts";
 
-/** One memory for each existing resource. */
+/**
+ * Keeps one `ClusterMemory`, the in-process state between reconciles, for each existing
+ * RaftCluster.
+ */
 export class ClusterMemories {
   readonly #transientMs: number;
   readonly #memories = new Map<string, ClusterMemory>();
@@ -12,7 +15,10 @@ export class ClusterMemories {
     this.#transientMs = options.transientMs;
   }
 
-  /** A new one if the resource was deleted and created again. */
+  /**
+   * Returns the memory of this resource. A resource that was deleted and created again gets a new
+   * memory.
+   */
   of(cluster: RaftCluster): ClusterMemory {
     const known = this.find(cluster.metadata);
     if (known?.isOf(cluster) === true) {
@@ -31,7 +37,7 @@ export class ClusterMemories {
     this.#memories.delete(keyText(key));
   }
 
-  /** How many resources are left to other operators. */
+  /** How many resources this operator leaves alone because another operator manages them. */
   get leftToOthers(): number {
     return [...this.#memories.values()].filter(({ otherOperator }) => otherOperator !== null)
       .length;

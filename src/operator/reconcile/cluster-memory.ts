@@ -9,17 +9,20 @@ import type { StepFailure } from "../verdicts/step-failure.ts";
 import type { CertificateState } from "../cluster-certificates/certificate-keeper.ts";
 import type { Transients } from "../verdicts/transients.ts";
 
-/** A step that the host refused. Kept until the step succeeds or is not planned any more. */
+/**
+ * A step that the host (for example the Kubernetes API server) has refused. It is remembered until
+ * the step succeeds or is no longer planned.
+ */
 export interface HostRefusal {
   readonly failure: StepFailure;
   readonly error: HostError;
-  /** Refusals in a row. */
+  /** How many times in a row the host has refused the step. */
   readonly attempts: number;
 }
 
-/** A pod that has to stay for now. */
+/** Records that the eviction of a pod was refused for now, and why. */
 interface PodHold {
-  /** The host is not asked again before this time. */
+  /** The eviction is not tried again before this time. */
   readonly untilMs: number;
   readonly why: string;
 }
@@ -31,30 +34,40 @@ interface Attempt extends WorkloadTarget {
 }
 
 /**
- * Attempts before the status reports a refusal that the host itself expects to end soon. Others are
- * reported at once.
+ * If the host expects a refusal to end soon, the status only reports it after this many attempts.
+ * Other refusals are reported at once.
  */
 const BRIEF_ATTEMPTS_REPORTED = 3;
 const SIGN_OF_LIFE_EVERY_MS = 60_000;
-/** An `ensure` that the host refused is retried after this multiple of the time it took. */
+/**
+ * When the host refuses an `ensure` step, the retry waits for this multiple of the time that the
+ * step took.
+ */
 const PAUSE_FACTOR = 2;
 /**
- * The pause between two repairs. It doubles with every second one, because somebody may undo each
- * of them. What a repair writes looks like a change too, so most repairs are followed by another
- * one that finds nothing.
+ * The backoff between two repairs of objects that somebody has changed by hand. It grows because
+ * somebody may keep undoing the repairs. It only doubles with every second repair: a repair's own
+ * writes are reported as changes too, so most repairs are followed by another that finds nothing.
  */
 const REPAIR_PAUSE: BackoffOptions = { baseMs: 100, maxMs: 60_000 };
-/** Each period of this length without a repair makes up for one repair. */
+/**
+ * The count of repairs, which drives their backoff, drops by one for each period of this length
+ * without a repair.
+ */
 const REPAIR_FORGOTTEN_MS = 60_000;
 
 /**
- * What was tried for one resource. No decision about members depends on it: it only avoids needless
- * writes, and lets repairs continue before a write that the host refused is retried.
+ * The in-process record of what the operator has tried for one RaftCluster. No decision about
+ * members depends on it. It only avoids needless writes, and lets repairs continue before a write
+ * that the host refused is retried.
  */
 export class ClusterMemory {
   readonly #uid: string;
   #ensure: Attempt | null = null;
-  /** Recent repairs. */
+  /**
+   * How often objects that somebody had changed were restored recently. The count drives the
+   * backoff.
+   */
   #repairs = 0;
   #statusWrittenMs = -Infinity;
   #otherOperator: string | null = null;
@@ -77,14 +90,14 @@ export class ClusterMemory {
     return metadata.uid === this.#uid;
   }
 
-  /** The last `ensure`; null if the next one is due. */
+  /** Returns what the last `ensure` step wrote, or null if that step is due again. */
   ensured(
     { metadata }: RaftCluster,
     now: {
       readonly nowMs: number;
       readonly everyMs: number;
       readonly inThisPass: boolean;
-      /** Somebody may have changed an object that only `ensure` restores. */
+      /** True if somebody may have changed an object that only the `ensure` step restores. */
       readonly isDamaged: boolean;
     },
   ): Ensured | null {
@@ -102,7 +115,7 @@ export class ClusterMemory {
     return { size, firstOrdinal, image, minAvailable, inThisPass };
   }
 
-  /** Whether an `ensure` that the host refused may be retried. */
+  /** Whether it is time to retry an `ensure` step that the host has refused. */
   isRetryDue(nowMs: number): boolean {
     const last = this.#ensure;
     return (
@@ -112,7 +125,7 @@ export class ClusterMemory {
     );
   }
 
-  /** The time until a damaged object may be repaired. */
+  /** Returns how long the backoff still delays restoring an object that somebody has changed. */
   repairInMs(nowMs: number): number {
     const last = this.#ensure;
     return last === null || this.#repairs === 0
@@ -136,7 +149,10 @@ export class ClusterMemory {
     };
   }
 
-  /** Returns whether this is news. Null: no other operator works on the resource. */
+  /**
+   * Records which other operator manages the resource, or null for none. Returns whether that has
+   * changed.
+   */
   rememberOther(operator: string | null): boolean {
     const isNews = operator !== this.#otherOperator;
     this.#otherOperator = operator;
@@ -148,10 +164,11 @@ export class ClusterMemory {
   }
 
   /**
-   * Returns whether somebody has lately replaced a status that this operator had signed. An
-   * operator of a release that does not sign does so, and it undoes all other changes as well.
-   * Where the CRD has no such field, no signature is ever seen. A status that was merely wiped has
-   * no conditions either, so it does not count.
+   * Records whether the status carries this operator's name, and returns whether somebody has
+   * recently replaced such a status with one that has no name. An operator of an older release does
+   * that, and it undoes all other changes as well. If the CRD lacks `status.operator`, the name is
+   * never seen and the result is false. A status that was merely wiped has no conditions either, so
+   * it does not count.
    */
   rememberSignature({ status }: RaftCluster, own: string | null, nowMs: number): boolean {
     const isWritten = status?.conditions !== undefined && status.conditions.length > 0;
@@ -166,12 +183,18 @@ export class ClusterMemory {
     this.#statusWrittenMs = nowMs;
   }
 
-  /** Whether other operators could soon conclude that nobody works on the resource. */
+  /**
+   * Whether the operator should refresh its heartbeat in the status, because other operators could
+   * soon conclude that nobody manages the resource.
+   */
   isSignOfLifeDue(nowMs: number): boolean {
     return nowMs - this.#statusWrittenMs >= SIGN_OF_LIFE_EVERY_MS;
   }
 
-  /** Returns how many reconciles in a row the leader has ended by refusing a call. */
+  /**
+   * Counts a reconcile that ended because the leader refused a call, and returns how many have
+   * ended that way in a row.
+   */
   countLeaderRefusal(): number {
     this.#reconcilesRefusedByLeader += 1;
     return this.#reconcilesRefusedByLeader;
@@ -181,7 +204,10 @@ export class ClusterMemory {
     this.#reconcilesRefusedByLeader = 0;
   }
 
-  /** Returns whether this is news. */
+  /**
+   * Records that the host refused a step. Returns whether the refusal is new or has a different
+   * message than before.
+   */
   rememberHostRefusal(step: StepKind, refusal: Omit<HostRefusal, "attempts">): boolean {
     const before = this.#hostRefusals.get(step);
     this.#hostRefusals.set(step, { ...refusal, attempts: (before?.attempts ?? 0) + 1 });
@@ -192,7 +218,10 @@ export class ClusterMemory {
     this.#hostRefusals.delete(step);
   }
 
-  /** Keeps these, and that of `ensure`, which is not retried in every reconcile. */
+  /**
+   * Forgets the host's refusals of all steps except `steps` and `ensure`. The refusal of `ensure`
+   * is kept because that step is not retried in every reconcile.
+   */
   forgetOtherHostRefusals(steps: ReadonlySet<StepKind>): void {
     for (const step of this.#hostRefusals.keys()) {
       if (step !== "ensure" && !steps.has(step)) {
@@ -201,7 +230,7 @@ export class ClusterMemory {
     }
   }
 
-  /** Those that need human action come first. */
+  /** The steps that the host currently refuses. Refusals that need human action come first. */
   get hostRefusals(): readonly HostRefusal[] {
     return [...this.#hostRefusals.values()].toSorted(
       (one, other) => Number(other.failure.needsPerson) - Number(one.failure.needsPerson),

@@ -32,28 +32,31 @@ export class ClusterReconciler {
     this.#looks = new Looks({ host, isWatched });
   }
 
-  /** How many resources are left to other operators. */
+  /** How many resources this operator leaves alone because another operator manages them. */
   get leftToOthers(): number {
     return this.#memories.leftToOthers;
   }
 
   /**
-   * Somebody has changed an object of the cluster. `isHidden`: no look includes it, as for a
-   * Service.
+   * Tells the reconciler that somebody has changed an object of the cluster. `isHidden` is true if
+   * observations do not include that kind of object, as with a Service.
    */
   noticeChange(key: ClusterKey, { isHidden }: { readonly isHidden: boolean }): void {
     this.#looks.stir(key, isHidden ? "hidden" : "visible");
   }
 
-  /** Another operator may have changed clusters meanwhile. */
+  /**
+   * Drops all cached observations. Call it when another operator may have changed clusters in the
+   * meantime.
+   */
   forgetLooks(): void {
     this.#looks.forgetAll();
   }
 
   /**
-   * Takes one resource as far towards its spec as is possible now. Conflicts and nodes that do not
-   * answer are not errors; the resource is reconciled again. The status reports a step that the
-   * host refuses, and all steps that do not need it follow.
+   * Brings one cluster as close to its spec as is possible now. Conflicts and nodes that do not
+   * respond are not errors; the resource is reconciled again. If the host refuses a step, the
+   * status reports that, and the steps that do not depend on it are still executed.
    *
    * @throws HostError if the host cannot be read, or refuses a step while nothing else is in
    * progress.

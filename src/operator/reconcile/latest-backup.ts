@@ -5,8 +5,9 @@ import type { Host } from "../facts/host.ts";
 import { assignedPods } from "../members/identity.ts";
 
 /**
- * Adds the backup that the condition DataIntact should name. It costs a request, so it is only
- * looked up while a member has damage that is not being repaired. Nothing else depends on it.
+ * Adds the cluster's latest backup to the observation, so that the condition DataIntact can name
+ * it. The lookup costs a request, so it is only made while a member has damage that is not being
+ * repaired. Nothing else depends on it.
  */
 export async function withLatestBackup(
   observation: ClusterObservation,

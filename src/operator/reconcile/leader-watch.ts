@@ -5,9 +5,11 @@ import { type ClusterKey, keyText } from "../crd/names.ts";
 import { pause } from "../../utils/call-deadline.ts";
 
 export interface LeaderWatchOptions {
-  /** Pause between two rounds. */
+  /** The interval between two rounds of polling all leaders. */
   readonly everyMs: number;
-  /** If a leader takes longer to answer, its cluster is reconciled. */
+  /**
+   * The timeout of a status call. If a leader takes longer to respond, its cluster is reconciled.
+   */
   readonly deadlineMs: number;
   /** How many leaders are asked concurrently. */
   readonly concurrencyMax: number;
@@ -20,17 +22,21 @@ export const LEADER_WATCH_DEFAULTS: LeaderWatchOptions = {
 };
 
 /**
- * At the end of each election timeout, a leader forgets which members were active until they answer
- * its next heartbeat. So a changed answer only counts if it is given this often, with pauses.
+ * A changed status only counts once the leader has reported a change this many times, with pauses
+ * in between. The reason is that at the end of each election timeout, a leader forgets which
+ * members were active until they respond to its next heartbeat.
  */
 const ANSWERS_MIN = 3;
 const AGAIN_MS = 300;
-/** With many clusters a round takes long. The pause after it is this multiple of its length. */
+/**
+ * With many clusters, a round of polling takes long. The pause after a round is at least this
+ * multiple of the round's duration.
+ */
 const PAUSE_FACTOR = 4;
 
 interface Followed {
   readonly key: ClusterKey;
-  /** Its answer when its cluster was last reconciled. */
+  /** A digest of the leader's status at the time when its cluster was last reconciled. */
   readonly answer: string;
 }
 
@@ -40,16 +46,16 @@ interface Connected {
 }
 
 /**
- * Asks the leader of each settled cluster for its status every few seconds. No event of the host
- * reports that a leader is lost, or that it has lost contact with a member. This needs no request
- * to the API server.
+ * Polls the leader of each settled cluster for its status every few seconds. This is needed because
+ * no Kubernetes event reports that a leader is lost, or that it has lost contact with a member. The
+ * polling sends no request to the API server.
  */
 export class LeaderWatch {
   readonly #options: LeaderWatchOptions;
   readonly #connect: (target: AdminTarget) => AdminConnection;
   readonly #clock: Clock;
   readonly #followed = new Map<string, Followed>();
-  /** Connections stay open from one reconcile to the next. */
+  /** The connections to the leaders, by cluster. They stay open from one reconcile to the next. */
   readonly #connections = new Map<string, Connected>();
 
   constructor(
@@ -64,7 +70,10 @@ export class LeaderWatch {
     this.#clock = dependencies.clock;
   }
 
-  /** `answering`: the nodes that answered the operator itself just now. */
+  /**
+   * Starts polling a cluster's leader. `answering` has the ids of the nodes that have just
+   * responded to the operator, which the leader is expected to report as active.
+   */
   follow(
     key: ClusterKey,
     target: AdminTarget,
@@ -78,7 +87,8 @@ export class LeaderWatch {
     const name = keyText(key);
     this.#followed.set(name, { key, answer: digestOf({ ...status, members }) });
     const { address, token, security } = this.#connections.get(name)?.target ?? {};
-    // An open connection goes on, whatever certificate it began with.
+    // An open connection is kept when certificates change. Only a switch between TLS and plaintext
+    // matters.
     const isSecuredAlike = ((security ?? null) === null) === ((target.security ?? null) === null);
     if (address !== target.address || token !== target.token || !isSecuredAlike) {
       this.#disconnect(name);
@@ -91,8 +101,8 @@ export class LeaderWatch {
   }
 
   /**
-   * Calls `onNews` once for each cluster whose leader gives another answer or none, until
-   * the signal aborts. The cluster is not followed any more then.
+   * Polls the leaders until the signal aborts. If a leader's status changes or the leader does not
+   * respond, `onNews` is called once for its cluster, and that cluster is no longer polled.
    */
   async run(signal: AbortSignal, onNews: (key: ClusterKey) => void): Promise<void> {
     while (!signal.aborted) {
@@ -106,7 +116,8 @@ export class LeaderWatch {
       const ask = async (): Promise<void> => {
         for (let one = waiting.shift(); one !== undefined; one = waiting.shift()) {
           const isNews = await this.#hasNews(one, signal);
-          // It may have been reconciled meanwhile.
+          // The cluster may have been reconciled during the call, which replaces or removes its
+          // entry.
           if (isNews && !signal.aborted && this.#followed.get(keyText(one.key)) === one) {
             this.forget(one.key);
             this.#disconnect(keyText(one.key));
@@ -140,7 +151,10 @@ export class LeaderWatch {
     }
   }
 
-  /** Null if it does not answer as a member. */
+  /**
+   * Returns a digest of the leader's current status, or null if the node does not respond as a
+   * member.
+   */
   async #ask({ key }: Followed, signal: AbortSignal): Promise<string | null> {
     const { deadlineMs } = this.#options;
     const connection = this.#connections.get(keyText(key))?.connection;
@@ -156,7 +170,10 @@ export class LeaderWatch {
   }
 }
 
-/** What the status of the resource depends on, without what grows with each write. */
+/**
+ * Returns the parts of a leader's status that the resource's status depends on, as a string to
+ * compare. Values that grow with each write are left out.
+ */
 function digestOf(status: AssignedNodeStatus): string {
   const { clusterId, nodeId, leading, term, stopping, ready, spaceShortage, divergence } = status;
   return JSON.stringify([

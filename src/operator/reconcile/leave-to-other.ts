@@ -4,8 +4,8 @@ import type { ClusterMemory } from "./cluster-memory.ts";
 import type { ClusterReconcilerDependencies } from "./options.ts";
 
 /**
- * Leaves the resource alone if another operator works on it: two that do not know of each other
- * would undo each other's work. An event reports it once. Returns whether there is another one.
+ * Returns whether another operator manages the resource, and reports that once in an event. This
+ * operator must then leave the resource alone, because the two would undo each other's work.
  */
 export async function leaveToOther(
   cluster: RaftCluster,

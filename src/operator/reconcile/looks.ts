@@ -5,8 +5,9 @@ import type { Host } from "../facts/host.ts";
 import { type Look, look } from "../facts/look.ts";
 
 /**
- * What somebody may have changed since `ensure` began to run. `hidden`: an object that no look
- * includes, such as a Service, so that only `ensure` can restore it.
+ * Which of a cluster's objects somebody may have changed since the last `ensure` step began.
+ * `hidden` means an object that observations do not include, such as a Service, so that only
+ * running `ensure` again can restore it.
  */
 type Change = "none" | "visible" | "hidden";
 
@@ -16,25 +17,34 @@ interface Entry {
 }
 
 /**
- * Looks at clusters, and remembers the last look at each until something changes. A remembered look
- * can show that there is nothing to do, without a request to the host. Every other decision needs a
- * new one.
+ * Observes clusters through the host, and caches the last observation (`Look`) of each until
+ * something changes. A cached observation can show that there is nothing to do, without a request
+ * to the host. Every other decision needs a fresh one.
  */
 export class Looks {
   readonly #host: Host;
   readonly #isWatched: (() => boolean) | null;
-  /** One for each cluster that this process has worked on. */
+  /** The cache entries, one for each cluster that this process has reconciled. */
   readonly #entries = new Map<string, Entry>();
 
-  /** `isWatched`: see `ClusterReconcilerDependencies`. */
+  /**
+   * `isWatched` returns whether watches currently report every change, which makes the cache
+   * usable. It is null if the host has no watches.
+   */
   constructor(dependencies: { readonly host: Host; readonly isWatched: (() => boolean) | null }) {
     this.#host = dependencies.host;
     this.#isWatched = dependencies.isWatched;
   }
 
-  /** Null if the resource does not exist. @throws HostError if the host cannot be read. */
+  /**
+   * Observes the cluster through the host and caches the result. Returns null if the resource does
+   * not exist.
+   *
+   * @throws HostError if the host cannot be read.
+   */
   async take(key: ClusterKey, signal: AbortSignal): Promise<Look | null> {
-    // A change that is reported meanwhile replaces this entry, and the look is not remembered.
+    // If a change is reported while the host is being read, it replaces this entry, so the outdated
+    // observation is not cached.
     const entry = this.#begin(key);
     entry.look = await look(this.#host, key, signal);
     if (entry.look === null) {
@@ -43,7 +53,10 @@ export class Looks {
     return entry.look;
   }
 
-  /** The last look; null if something may have changed since. */
+  /**
+   * Returns the cached observation of the cluster, or null if something may have changed since it
+   * was made.
+   */
   async recall(key: ClusterKey, signal: AbortSignal): Promise<Look | null> {
     const entry = this.#entries.get(keyText(key));
     const known = entry?.change === "none" && this.#isWatched?.() === true ? entry.look : null;
@@ -51,7 +64,7 @@ export class Looks {
     return isCurrent ? known : null;
   }
 
-  /** Adds what this operator itself has just written or read. */
+  /** Updates the cached observation with what this operator itself has just written or read. */
   update(
     key: ClusterKey,
     news: { readonly cluster: RaftCluster } | { readonly certificates: StoredCertificates | null },
@@ -62,13 +75,16 @@ export class Looks {
     }
   }
 
-  /** Somebody has changed something that belongs to the cluster. */
+  /** Drops the cached observation because somebody has changed an object of the cluster. */
   stir(key: ClusterKey, change: Exclude<Change, "none">): void {
     const known = this.#entries.get(keyText(key))?.change;
     this.forget(key, known === "hidden" ? "hidden" : change);
   }
 
-  /** For each write. `change` is what may have changed since `ensure`; by default, it stays. */
+  /**
+   * Drops the cached observation, which is needed for each write. `change` says what may have
+   * changed since the last `ensure` step. Without it, the recorded value is kept.
+   */
   forget(key: ClusterKey, change?: Change): void {
     if (this.#entries.has(keyText(key))) {
       this.#begin(key, change);
@@ -79,7 +95,10 @@ export class Looks {
     this.#entries.clear();
   }
 
-  /** Whether there may be an object that only `ensure` can restore. */
+  /**
+   * Whether somebody may have changed an object that observations do not include, so that only the
+   * `ensure` step can restore it.
+   */
   mayBeDamaged(key: ClusterKey): boolean {
     return this.#isWatched !== null && this.#entries.get(keyText(key))?.change === "hidden";
   }

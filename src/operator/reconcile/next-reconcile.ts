@@ -1,22 +1,25 @@
 import type { ClusterObservation } from "../facts/ask.ts";
 import type { ClusterMemory } from "./cluster-memory.ts";
 
-/** Damage during a reconcile is repaired by the next one, which begins soon but not at once. */
+/**
+ * If somebody changes an object during a reconcile, the next reconcile restores it, but waits at
+ * least this long.
+ */
 const REPAIR_REQUEUE_MS_MIN = 100;
 
 /**
- * When the next reconcile has to follow, given what the plan says. While members are changing or
- * missing it follows soon, whatever the host has refused.
+ * Returns the delay before the next reconcile, starting from the delay that the plan asks for.
+ * While members are changing or missing, the delay is short, whatever the host has refused.
  *
- * @throws HostError what the host refused, if nothing else is in progress. The queue then retries
- * at growing intervals.
+ * @throws HostError if the host refused a step and nothing else is in progress. The work queue then
+ * retries with backoff.
  */
 export function nextReconcileMs(
   observation: ClusterObservation,
   plannedMs: number | null,
   circumstances: {
     readonly memory: ClusterMemory;
-    /** The plan expects no change soon. */
+    /** True if the plan expects no change soon. */
     readonly isSettled: boolean;
     readonly isDamaged: boolean;
     readonly nowMs: number;
@@ -44,7 +47,10 @@ function mayRepair({ cluster: { metadata, spec } }: ClusterObservation): boolean
   return !spec.paused && metadata.deletionTimestamp === undefined;
 }
 
-/** Null if nothing was planned: then only a change leads to another reconcile. */
+/**
+ * Returns the shorter of the two delays. If no reconcile is planned, the result stays null, and
+ * only a change leads to another reconcile.
+ */
 function earlierOf(plannedMs: number | null, repairMs: number): number | null {
   return plannedMs === null ? null : Math.min(plannedMs, repairMs);
 }

@@ -7,7 +7,10 @@ import type { Logger } from "../../utils/logger.ts";
 export interface ClusterReconcilerOptions {
   /** The node image if neither spec nor status names one (`--default-node-image`). */
   readonly defaultImage: string;
-  /** The Kubernetes nodes that the default image runs on, as in their label. Default: amd64. */
+  /**
+   * The CPU architectures that the default image runs on, named as in the label
+   * `kubernetes.io/arch`. Default: amd64.
+   */
   readonly defaultArchitectures?: readonly string[];
   /** Deadline of each call to a node. Default 2000. */
   readonly adminDeadlineMs?: number;
@@ -46,8 +49,9 @@ export interface ClusterReconcilerDependencies {
    */
   readonly crashPoint?: (name: string) => void;
   /**
-   * Whether `ClusterReconciler.noticeChange` is called now for every change of every cluster. Then
-   * a reconcile of a healthy cluster sends the host no request. Absent: it is never called.
+   * Returns whether watches currently report every change of every cluster to
+   * `ClusterReconciler.noticeChange`. If so, reconciling a healthy cluster needs no request to the
+   * host. Leave it out if there are no watches.
    */
   readonly isWatched?: () => boolean;
   /** Finds the managed users that have no RaftUser. Returns null if that is not known now. */
@@ -55,8 +59,11 @@ export interface ClusterReconcilerDependencies {
     question: UndeclaredUsersQuestion,
     signal: AbortSignal,
   ) => Promise<readonly string[] | null>;
-  /** Watches the leaders of settled clusters until their next reconcile. */
+  /** Polls the leaders of settled clusters until their next reconcile. */
   readonly leaders?: Pick<LeaderWatch, "follow" | "forget">;
-  /** Whether the operator with this name still runs, if that can be found out. Default: it does. */
+  /**
+   * Returns whether the operator with this name is still running. Without this function, another
+   * operator is assumed to be running.
+   */
   readonly isRunning?: (operator: string, signal: AbortSignal) => Promise<boolean>;
 }

@@ -1,9 +1,15 @@
 import type { RaftCluster } from "../crd/api-types.ts";
 
-/** An operator that was not seen for so long does not run any more. */
+/**
+ * An operator that has not refreshed its heartbeat in the status for this long is considered to
+ * have stopped.
+ */
 export const OPERATOR_GONE_MS = 180_000;
 
-/** The operator of another name that works on this resource; null if there is none. */
+/**
+ * Returns the name of another operator that currently manages this resource, or null if there is
+ * none.
+ */
 export function otherOperator(
   { status }: RaftCluster,
   own: string | null,
@@ -18,7 +24,7 @@ export function otherOperator(
     : operator.name;
 }
 
-/** Whether an operator that was last seen then does not run any more. */
+/** Whether an operator whose last heartbeat was at `seenAt` is considered to have stopped. */
 export function isGone(seenAt: string, nowMs: number): boolean {
   return nowMs - Date.parse(seenAt) >= OPERATOR_GONE_MS;
 }

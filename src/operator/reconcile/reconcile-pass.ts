@@ -32,32 +32,42 @@ import { changeAuth, nextAuthChange } from "./change-auth.ts";
 import { outcomeOfError, type StepOutcome } from "./step-outcome.ts";
 
 export interface ReconcileResult {
-  /** When to reconcile again even if nothing changes; null: only after a change. */
+  /**
+   * The delay before the next reconcile if nothing changes. With null, only a change causes another
+   * reconcile.
+   */
   readonly requeueAfterMs: number | null;
 }
 
 /**
- * The first refusal may be due to an outdated configuration. A second one, after a fresh
- * observation, is final for this reconcile.
+ * How many calls the leader may refuse before the reconcile ends. The first refusal may be due to
+ * an outdated configuration, so the step is planned once more from a fresh observation.
  */
 const LEADER_REFUSALS_MAX = 2;
 /**
- * Reconciles in a row that the leader ends by refusing a call before the status reports it. For a
- * moment between two heartbeats, a leader may believe that it has lost its quorum.
+ * The status only reports that the leader refuses a call once this many reconciles in a row have
+ * ended that way. For a moment between two heartbeats, a leader may wrongly believe that it has
+ * lost its quorum.
  */
 const REFUSED_RECONCILES_REPORTED = 3;
-/** Steps in one reconcile; after that, other resources get their turn. */
+/** The maximum number of steps in one reconcile, so that one resource cannot starve the others. */
 const STEPS_MAX = 32;
-/** Interval between calls of `ensure` that changed nothing. */
+/**
+ * How often the `ensure` step, which writes the workload and the cluster's other objects, is
+ * repeated when nothing requires it.
+ */
 const ENSURE_EVERY_MS = 60_000;
-/** The same while the host reports no change: not everything that `ensure` writes is watched. */
+/**
+ * How often the `ensure` step is repeated while the host reports no change at all. It is still
+ * needed, because not every object that it writes is watched.
+ */
 const QUIET_ENSURE_EVERY_MS = 1_800_000;
 /** Interval between checks whether another operator still works on a resource. */
 const OTHERS_REQUEUE_MS = 60_000;
 
 /**
- * One reconcile of one resource. It repeats look, ask, judge, plan and act, one step at a time,
- * until nothing more can be done now.
+ * One reconcile of one resource. It repeats the five steps look (observe the host), ask (call the
+ * nodes), judge, plan and act, executing one action per round, until nothing more can be done now.
  */
 export class ReconcilePass {
   readonly #key: ClusterKey;
@@ -67,16 +77,25 @@ export class ReconcilePass {
   readonly #memories: ClusterMemories;
   readonly #logger: Logger;
   readonly #act: ActDependencies;
-  /** The last look was remembered, so nothing has changed since the last reconcile. */
+  /**
+   * True while this reconcile works from a cached observation, which means that nothing has changed
+   * since the last reconcile.
+   */
   #isQuiet = true;
-  /** The first round with a live look. */
+  /** True until the first round with a fresh observation has planned its step. */
   #isFirstRound = true;
-  /** `ensure` was executed, or the host refused it. */
+  /** True once this reconcile has executed the `ensure` step, or the host has refused it. */
   #ensured = false;
-  /** After all repairs, an `ensure` that the host refused in an earlier reconcile is retried. */
+  /**
+   * True if the next round retries an `ensure` step that the host refused in an earlier reconcile.
+   * The retry comes after all other repairs.
+   */
   #retriesEnsure = false;
   #leaderRefusals = 0;
-  /** Why this reconcile could not change the mode of users; null if it could, or has not tried. */
+  /**
+   * Why this reconcile could not change the authentication settings, or null if it succeeded or has
+   * not tried.
+   */
   #authRefusal: string | null = null;
   /** Steps that cannot be executed in this reconcile. */
   readonly #skipped: Set<StepKind>;
@@ -105,7 +124,11 @@ export class ReconcilePass {
     this.#skipped = new Set(isPodHeld ? ["deletePod"] : []);
   }
 
-  /** @throws HostError as `ClusterReconciler.reconcile` does. */
+  /**
+   * Runs the reconcile and returns when the next one is due.
+   *
+   * @throws HostError as `ClusterReconciler.reconcile` does.
+   */
   async run(): Promise<ReconcileResult> {
     this.#dependencies.leaders?.forget(this.#key);
     for (let steps = 0; steps < STEPS_MAX; steps += 1) {
@@ -119,7 +142,10 @@ export class ReconcilePass {
     return { requeueAfterMs: this.#options.progressRequeueMs };
   }
 
-  /** Look, ask, judge, plan, act: one step. Returns null if another round has to follow. */
+  /**
+   * Observes the cluster, asks its nodes, judges the facts, and plans and executes one step.
+   * Returns null if another round has to follow.
+   */
   async #runRound(): Promise<ReconcileResult | null> {
     const seen = await this.#look();
     if (seen === null) {
@@ -167,8 +193,9 @@ export class ReconcilePass {
   }
 
   /**
-   * A reconcile begins with the remembered look, which costs the host no request, unless something
-   * was refused or left to another operator. Every later look is live.
+   * Observes the cluster. The first round of a reconcile uses the cached observation, which costs
+   * no request to the host, unless a step was refused or another operator manages the resource. All
+   * later rounds read from the host.
    */
   async #look(): Promise<Look | null> {
     const { looks } = this.#dependencies;
@@ -180,8 +207,9 @@ export class ReconcilePass {
   }
 
   /**
-   * Whether a remembered look is enough. The only write that may follow it is the operator's sign
-   * of life, which applies to exactly the remembered version.
+   * Whether the planned step changes nothing, so that a cached observation is enough for it. The
+   * only write that may be based on a cached observation is the operator's heartbeat in the status,
+   * which only succeeds on exactly the cached version.
    */
   #isSteady(step: Step, observation: ClusterObservation): boolean {
     const { cluster, certificateState } = observation;
@@ -197,7 +225,10 @@ export class ReconcilePass {
     );
   }
 
-  /** Nothing else waits for certificates: their state is only reported. */
+  /**
+   * Issues and renews the cluster's certificates if that is due, and adds their state to the
+   * observation. No other step waits for the certificates; their state is only reported.
+   */
   async #keepCertificates(observation: ClusterObservation): Promise<ClusterObservation> {
     const { cluster } = observation;
     const isOver = cluster.metadata.deletionTimestamp !== undefined;
@@ -240,8 +271,9 @@ export class ReconcilePass {
   }
 
   /**
-   * Tells the cluster whether clients must be users, and their default limits. Nothing else waits
-   * for that: a refusal is only reported. Null after a change, so that another round has to follow.
+   * Sends the authentication mode and the users' default limits to the cluster if they differ from
+   * the spec. No other step waits for this, and a refusal is only reported. Returns null after a
+   * change, because another round has to follow.
    */
   async #keepAuthMode(observation: ClusterObservation): Promise<ClusterObservation | null> {
     const step = nextAuthChange(observation);
@@ -259,7 +291,7 @@ export class ReconcilePass {
     return { ...observation, authRefusal: this.#authRefusal };
   }
 
-  /** Executes the step and draws the consequences. Returns null if another round has to follow. */
+  /** Executes the step and handles its outcome. Returns null if another round has to follow. */
   async #carryOut(
     step: ActingStep,
     observation: ClusterObservation,
@@ -314,7 +346,7 @@ export class ReconcilePass {
         looks.update(this.#key, { cluster: written });
       }
     } catch (error) {
-      // It may have been carried out.
+      // The step may have taken effect despite the error, so the cached observation is dropped.
       looks.forget(this.#key, isEnsure ? "hidden" : undefined);
       this.#signal.throwIfAborted();
       const { progressRequeueMs } = this.#options;
@@ -326,7 +358,7 @@ export class ReconcilePass {
     return { kind: "done" };
   }
 
-  /** Executes an `ensure`, and remembers it unless its result is unknown. */
+  /** Executes an `ensure` step, and records the attempt unless its result is unknown. */
   async #ensure(
     step: Extract<Step, { kind: "ensure" }>,
     observation: ClusterObservation,
@@ -343,14 +375,17 @@ export class ReconcilePass {
     return outcome;
   }
 
-  /** Returns whether an `ensure` that the host refused earlier is due again in this reconcile. */
+  /**
+   * Schedules the retry of an `ensure` step that the host refused earlier, if that is due in this
+   * reconcile. Returns whether it is.
+   */
   #scheduleEnsureRetry(observation: ClusterObservation): boolean {
     this.#retriesEnsure =
       !this.#ensured && this.#memoryOf(observation).isRetryDue(this.#dependencies.now());
     return this.#retriesEnsure;
   }
 
-  /** The host keeps the pod for now, so no pod is deleted for a while. */
+  /** Handles a refused eviction: no pod is deleted until `retryAfterMs` has passed. */
   #holdPod(
     observation: ClusterObservation,
     { why, retryAfterMs }: Extract<StepOutcome, { kind: "held" }>,
@@ -370,7 +405,10 @@ export class ReconcilePass {
     }
   }
 
-  /** The first refusal leads to another round, which plans the step from fresh observations. */
+  /**
+   * Handles a call that the leader refused. The first refusal leads to another round, which plans
+   * the step from a fresh observation, and the second ends the reconcile.
+   */
   async #retryAfterLeaderRefusal(
     observation: ClusterObservation,
     failure: StepFailure,
@@ -385,7 +423,10 @@ export class ReconcilePass {
     return { requeueAfterMs: this.#options.progressRequeueMs };
   }
 
-  /** The host refused this kind of step. The steps that do not need it follow in later rounds. */
+  /**
+   * Records that the host refused this kind of step, so that later rounds skip it and execute the
+   * steps that do not depend on it.
+   */
   async #continueWithout(
     step: StepKind,
     observation: ClusterObservation,
@@ -402,16 +443,17 @@ export class ReconcilePass {
         this.#logger.info("a step is in progress", { ...this.#key, step, progress: message });
       }
     }
-    // Reported first, because the other steps may take long.
+    // The failure is reported right away, because the other steps may take long.
     if (memory.failure !== null) {
       await this.#reportFailure(observation, memory.failure);
     }
   }
 
   /**
-   * Reports the loss of availability before the first step, because the steps that come before the
-   * status may take long or fail. Only for this is a second plan computed from one observation, and
-   * only if the step is not the status itself. Returns whether the status was written.
+   * Writes the status before the reconcile's first step if the cluster has just become unavailable,
+   * because the steps that normally precede the status write may take long or fail. This is the
+   * only case in which a second plan is computed from one observation, and it is skipped if the
+   * step writes the status anyway. Returns whether the status was written.
    */
   async #reportOutageBefore(step: Step, verdicts: Verdicts): Promise<boolean> {
     if (step.kind === "wait" || step.kind === "writeStatus") {
@@ -424,7 +466,10 @@ export class ReconcilePass {
     return isOutage && this.#writeStatus(update, observation);
   }
 
-  /** Best effort: the caller knows the failure itself. */
+  /**
+   * Tries to write a step's failure to the status. A failed write is only logged, since the caller
+   * handles the original failure.
+   */
   async #reportFailure(observation: ClusterObservation, failure: StepFailure): Promise<void> {
     const verdicts = judge(observation, { nowMs: this.#dependencies.now(), mayMove: false });
     const update = planStatus(verdicts, { ...this.#contextOf(observation), failure });
@@ -433,7 +478,7 @@ export class ReconcilePass {
     }
   }
 
-  /** Returns whether it was written. */
+  /** Writes the status and returns whether that succeeded. A failure is logged. */
   async #writeStatus(update: StatusUpdate, observation: ClusterObservation): Promise<boolean> {
     const outcome = await this.#execute(update, observation);
     if (outcome.kind !== "done") {
@@ -443,7 +488,11 @@ export class ReconcilePass {
     return outcome.kind === "done";
   }
 
-  /** @throws HostError if the host refused a step and nothing else is in progress. */
+  /**
+   * Ends the reconcile and returns when the next one is due.
+   *
+   * @throws HostError if the host refused a step and nothing else is in progress.
+   */
   #finish(observation: ClusterObservation, plannedMs: number | null): ReconcileResult {
     const isSettled = plannedMs !== null && plannedMs > this.#options.progressRequeueMs;
     if (isSettled) {
@@ -453,7 +502,7 @@ export class ReconcilePass {
     if (!this.#skipped.has("deletePod")) {
       memory.podHold = null;
     }
-    // What was not refused again in this reconcile is settled.
+    // Earlier refusals that did not recur in this reconcile are over.
     memory.forgetOtherHostRefusals(this.#skipped);
     const nowMs = this.#dependencies.now();
     return {
@@ -484,7 +533,10 @@ export class ReconcilePass {
     }
   }
 
-  /** Whether somebody may have changed an object that only `ensure` restores. */
+  /**
+   * Whether somebody may have changed an object, such as a Service, that only the `ensure` step
+   * restores.
+   */
   get #isDamaged(): boolean {
     return this.#dependencies.looks.mayBeDamaged(this.#key);
   }

@@ -7,17 +7,23 @@ import type { StepFailure } from "../verdicts/step-failure.ts";
 
 export type StepOutcome =
   | { readonly kind: "done" }
-  /** Nothing is wrong, but this reconcile ends: the next one sees what has happened. */
+  /** Nothing is wrong, but this reconcile ends, and the next one observes what has happened. */
   | { readonly kind: "again"; readonly requeueAfterMs: number }
   /** The leader refused the call, which may have been planned on outdated facts. */
   | { readonly kind: "refusedByLeader"; readonly failure: StepFailure }
-  /** The host refused the step. Steps that do not need it still follow. */
+  /** The host refused the step. Steps that do not depend on it are still executed. */
   | { readonly kind: "refusedByHost"; readonly failure: StepFailure; readonly error: HostError }
   | { readonly kind: "failed"; readonly failure: StepFailure; readonly error: Error }
-  /** Nothing is wrong, but the pod must stay for now. Steps that do not need it still follow. */
+  /**
+   * The eviction of a pod was refused for now, which is not a failure. Steps that do not depend on
+   * it are still executed.
+   */
   | { readonly kind: "held"; readonly why: string; readonly retryAfterMs: number };
 
-/** Delay before the retry after a conflict: the other writer has already finished. */
+/**
+ * The delay before the retry after a write conflict. It is short, because the other writer has
+ * already finished.
+ */
 const CONFLICT_REQUEUE_MS = 100;
 
 interface Circumstances {
@@ -26,7 +32,7 @@ interface Circumstances {
 }
 
 /**
- * What an error of a step means for the reconcile.
+ * Classifies the error of a step by what it means for the rest of the reconcile.
  *
  * @throws the error itself if it comes neither from a node nor from the host.
  */
@@ -80,7 +86,7 @@ function outcomeOfHostError(
   return { kind: "refusedByHost", failure, error };
 }
 
-/** Whether the step would only write a workload that is there already. */
+/** Whether the step is an `ensure` whose workload already exists exactly as requested. */
 function isInPlace(step: ActingStep, workload: WorkloadObservation | null): boolean {
   return (
     step.kind === "ensure" &&

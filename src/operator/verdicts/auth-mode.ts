@@ -9,17 +9,22 @@ import { type AssignedPod, assignedPods, leaderOf } from "../members/identity.ts
 import type { Verdict } from "./transients.ts";
 import { no, yes } from "./verdict.ts";
 
-/** With many anonymous clients, the status is written this often, not after each of their calls. */
+/**
+ * The last anonymous call in the status is updated at most this often, so that anonymous clients do
+ * not cause a write with each call.
+ */
 const CALL_REPORTED_EVERY_MS = 300_000;
 
 export type AuthModeStep =
   | { readonly kind: "done" }
-  /** `why` is a sentence. */
+  /** The authentication mode cannot be changed yet. `why` explains that in a sentence. */
   | { readonly kind: "wait"; readonly why: string }
-  /** `mode` null: clients may change it. */
+  /**
+   * The authentication mode has to be sent to the leader. A `mode` of null lets clients change it.
+   */
   | { readonly kind: "set"; readonly mode: AuthMode | null; readonly leader: AssignedPod };
 
-/** What the cluster must be told, so that its clients must be users as the spec says. Pure. */
+/** Decides what has to be done so that the cluster enforces the authentication mode of the spec. */
 export function planAuthMode(observation: ClusterObservation): AuthModeStep {
   const { spec, metadata } = observation.cluster;
   const mode = spec.auth?.mode ?? null;
@@ -28,7 +33,7 @@ export function planAuthMode(observation: ClusterObservation): AuthModeStep {
   const current = reportOf(members);
   const isManaged = current?.isManaged === true;
   const isDone = mode === null ? !isManaged : isManaged && current.mode === mode;
-  // Where nobody answers, what the status says still holds.
+  // If no node responds, the mode that the status records is assumed to hold still.
   if (isDone || members.length === 0 || metadata.deletionTimestamp !== undefined) {
     return { kind: "done" };
   }
@@ -49,7 +54,10 @@ export function planAuthMode(observation: ClusterObservation): AuthModeStep {
     : { kind: "wait", why: `${ignorant.pod.name} has not loaded the client CAs yet` };
 }
 
-/** The default limits that the cluster must be told; null if it has them, or cannot be told. */
+/**
+ * Returns the default user limits to send to the leader, or null if the cluster already has them or
+ * cannot be updated now.
+ */
 export function planDefaultLimits(
   observation: ClusterObservation,
 ): { readonly limits: UserLimits; readonly leader: AssignedPod } | null {
@@ -65,12 +73,15 @@ export function planDefaultLimits(
     : { limits, leader };
 }
 
-/** What the leader says, or during an election any other member. */
+/**
+ * Returns the authentication state that the leader reports or, during an election, that any other
+ * member reports.
+ */
 function reportOf(members: readonly AssignedPod[]): NodeAuth | undefined {
   return (leaderOf(members) ?? members.find(({ node }) => node.auth !== undefined))?.node.auth;
 }
 
-/** A member that would refuse users with a certificate, because it does not know its CA. */
+/** Finds a member that would refuse users' certificates because it has not loaded their CA yet. */
 function findIgnorant(
   { certificates }: ClusterObservation,
   members: readonly AssignedPod[],
@@ -81,7 +92,9 @@ function findIgnorant(
   );
 }
 
-/** What the status says of users; undefined if the spec does not mention them. Pure. */
+/**
+ * Computes `status.auth`. Returns undefined if `spec.auth` is unset or the mode is not known yet.
+ */
 export function authRecord(observation: ClusterObservation): AuthStatus | undefined {
   const { spec, status } = observation.cluster;
   const members = assignedPods(observation);
@@ -112,7 +125,10 @@ function lastCall(
   return isNews ? { time: rfc3339(last.atMs), method: last.method, address: last.address } : known;
 }
 
-/** Whether every client is a user; null if the spec does not mention them. Pure. */
+/**
+ * Judges the condition Authenticated, which is True if every client must authenticate. Returns null
+ * if `spec.auth` is unset.
+ */
 export function authenticatedVerdict(observation: ClusterObservation): Verdict | null {
   const { cluster, certificateState, authRefusal } = observation;
   const { auth } = cluster.spec;

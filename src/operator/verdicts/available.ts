@@ -5,7 +5,10 @@ import { deletionSentence, silentPods } from "./silence.ts";
 import type { Verdict } from "./transients.ts";
 import { conditionOf, type ConditionFacts, no, unknown, yes } from "./verdict.ts";
 
-/** A cluster is created exactly once. Whatever happens to it later, it stays initialized. */
+/**
+ * Judges the condition Initialized. A cluster is created exactly once, so the condition stays True
+ * whatever happens later.
+ */
 export function initializedVerdict({ observation, assessment }: ConditionFacts): Verdict {
   const { cluster } = observation;
   const { clusterID, operation } = cluster.status ?? {};
@@ -24,8 +27,8 @@ export function initializedVerdict({ observation, assessment }: ConditionFacts):
 }
 
 /**
- * True when the reserved member answers with its identity and leads: the bootstrap in status is
- * complete.
+ * Whether the bootstrap that the status records is complete: the first member responds with its
+ * reserved identity and is the leader.
  */
 export function bootstrapConfirmed(assessment: Assessment): boolean {
   return assessment.identity.kind === "established" && assessment.leader !== null;
@@ -76,7 +79,10 @@ export function availableVerdict(facts: ConditionFacts): Verdict {
   );
 }
 
-/** All pods may run and answer without being members, because their volumes are new. */
+/**
+ * Explains a lost quorum when all pods run and respond, but too few of them are members because
+ * their volumes are new.
+ */
 function strangersSentence({ observation }: ConditionFacts): string {
   const names = observation.pods.map(({ pod }) => pod.name).join(", ");
   return names === ""

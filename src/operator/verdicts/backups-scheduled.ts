@@ -3,7 +3,10 @@ import type { ClusterObservation } from "../facts/ask.ts";
 import type { Verdict } from "./transients.ts";
 import { no, yes } from "./verdict.ts";
 
-/** Whether the backups that the spec asks for will be made; null if it asks for none. */
+/**
+ * Judges the condition BackupsScheduled, which says whether the backups that the spec asks for will
+ * be made. Returns null if the spec asks for none.
+ */
 export function backupsVerdict(
   { cluster, makesBackups }: ClusterObservation,
   nowMs: number,

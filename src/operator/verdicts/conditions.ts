@@ -14,12 +14,13 @@ import { type ConditionFacts, conditionOf, no, unknown, yes } from "./verdict.ts
 import { volumeGrowth } from "./volume-growth.ts";
 
 /**
- * The state of this moment. Progressing and Reconciling are not included, because they follow from
- * what the status reports as Ready and Stalled.
+ * What each condition would say at this moment, before short-lived states are filtered out.
+ * Progressing and Reconciling are not included, because they follow from what the status reports as
+ * Ready and Stalled.
  */
 export type ConditionVerdicts = Readonly<
   Record<Exclude<ConditionType, "Progressing" | "Reconciling" | OptionalType>, Verdict> &
-    /** Null: this cluster does not have the condition. */
+    /** An optional condition is null if this cluster does not have it. */
     Record<OptionalType, Verdict | null>
 >;
 
@@ -58,8 +59,9 @@ export function judgeConditions(facts: ConditionFacts): ConditionVerdicts {
 }
 
 /**
- * The conditions for the status, in a fixed order. `lastTransitionTime` changes only with `status`.
- * Without `transients` they report the state of this moment.
+ * Returns the conditions for the status, in a fixed order. A condition's `lastTransitionTime`
+ * changes only when its `status` does. `transients` filters out short-lived states; without it, the
+ * conditions report the state of this moment.
  */
 export function reportConditions(
   facts: ConditionFacts,

@@ -17,7 +17,10 @@ const KEYS_MAX = 10;
 const KEY_BYTES_MAX = 100;
 const DESCRIPTION_LENGTH_MAX = 400;
 
-/** What the checks of the members' data have found. Null if no member's release has checks. */
+/**
+ * Judges the condition DataIntact from the members' integrity checks. Returns null if no member
+ * runs a release with such checks.
+ */
 export function dataIntactVerdict(facts: ConditionFacts): Verdict | null {
   const {
     observation,
@@ -38,7 +41,8 @@ export function dataIntactVerdict(facts: ConditionFacts): Verdict | null {
   const answers = members.map((member) => answerOf(observation, member)?.node);
   const isChecked = answers.some((node) => node?.integrity !== undefined);
   const before = conditionOf(observation.cluster, "DataIntact");
-  // Damage is still there while its member restarts, and cannot report it.
+  // Keep the previous verdict while a member does not respond: a restarting member cannot report
+  // its damage, but still has it.
   if (
     before !== undefined &&
     answers.includes(undefined) &&
@@ -58,7 +62,10 @@ function withDamage(
   );
 }
 
-/** Names the members that must be replaced, and what the operator or the owner does about it. */
+/**
+ * Returns a message that names the members with permanent damage and says what the operator or the
+ * user does about it. Returns null if there are none.
+ */
 export function permanentDamageSentence(facts: ConditionFacts): string | null {
   const damaged = withDamage(facts, "Permanent");
   if (damaged.length === 0) {
@@ -98,7 +105,10 @@ function nextStepFor(facts: ConditionFacts, damaged: readonly DamagedMember[]): 
     : "it is replaced once the other members have a leader";
 }
 
-/** Whether no replacement can follow without a person, because too many voters are damaged. */
+/**
+ * Whether so many voters are permanently damaged that the operator cannot replace them without a
+ * person.
+ */
 export function hasTooManyDamagedVoters(facts: ConditionFacts): boolean {
   const { voters, required } = facts.assessment.quorum;
   const count = withDamage(facts, "Permanent").filter(
@@ -107,7 +117,10 @@ export function hasTooManyDamagedVoters(facts: ConditionFacts): boolean {
   return count > 1 || (count === 1 && voters - 1 < required && facts.assessment.leader === null);
 }
 
-/** Names the keys that no member can repair, and the backup that has them. */
+/**
+ * Returns a message that names the damaged keys of which no member has a good copy, and the backup
+ * to restore them from. Returns null if there is no such damage.
+ */
 export function noGoodCopySentence(facts: ConditionFacts): string | null {
   const damaged = withDamage(facts, "NoGoodCopy");
   if (damaged.length === 0) {
@@ -121,10 +134,11 @@ export function noGoodCopySentence(facts: ConditionFacts): string | null {
     ...names.slice(0, KEYS_MAX),
     ...(hasMore ? ["and more (see raftctl status)"] : []),
   ].join(", ");
-  // A damaged log entry has no key.
+  // The list of keys can be empty, because a damaged log entry has no key.
   const which = names.length === 0 ? "" : `; their keys are ${list}`;
   const revision = Math.max(0, ...keys.map(({ modRevision }) => modRevision));
-  // Members that need such a value to apply their log are unready, and accept no more writes.
+  // A member that needs a damaged value to apply its log becomes unready and accepts no more
+  // writes, so overwriting the key would not help.
   const advice = damaged.some(({ member }) => member.ready)
     ? "All other data is served. Overwrite or delete these keys, or restore"
     : "If these members stay unready, they cannot apply their log without the values: restore";
@@ -145,10 +159,11 @@ function repairSentence(facts: ConditionFacts): string | null {
     : `damaged values on ${podNames(damaged)} are being fetched from other members`;
 }
 
-/** Names the best source for data that was written up to this revision. */
+/** Names the best backup from which to restore data that was written up to this revision. */
 function backupFor({ cluster, latestBackup = null }: ClusterObservation, revision: number): string {
   const archive = cluster.status?.archive;
-  // An abandoned timeline may have higher revisions, but with other data.
+  // Only the newest period counts. An abandoned timeline may have higher revisions, but with
+  // different data.
   const archived = archive?.periods?.at(-1)?.untilRevision ?? -1;
   if (
     archive?.folder !== undefined &&

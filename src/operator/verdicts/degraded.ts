@@ -11,7 +11,7 @@ import {
 import { isRestarting } from "./restarting.ts";
 import { nameWithSilence } from "./silence.ts";
 
-/** The worst first. */
+/** The reasons of the condition Degraded, with the most serious first. */
 export const DEGRADED_REASONS = [
   "IdentityMismatch",
   "VolumeLost",
@@ -28,7 +28,10 @@ export type DegradedReason = (typeof DEGRADED_REASONS)[number];
 
 interface Finding {
   readonly message: string;
-  /** It ends neither by itself nor by a change in progress: the cluster is stalled. */
+  /**
+   * True if the problem ends neither by itself nor through a change in progress, so that the
+   * cluster is stalled.
+   */
   readonly needsPerson: boolean;
 }
 
@@ -39,7 +42,10 @@ interface Problem extends Finding {
 /** An unready pod with at least this many restarts counts as crash-looping, not as slow. */
 const CRASH_LOOP_RESTARTS = 5;
 
-/** How each reason is found, and whether it then waits for a person. */
+/**
+ * For each reason of the condition Degraded, the function that detects the problem and says whether
+ * it needs a person.
+ */
 const FINDERS: Readonly<Record<DegradedReason, (facts: ConditionFacts) => Finding | null>> = {
   IdentityMismatch: ({ assessment: { identity } }) =>
     identity.kind === "mismatch" ? { message: identity.message, needsPerson: true } : null,
@@ -49,7 +55,8 @@ const FINDERS: Readonly<Record<DegradedReason, (facts: ConditionFacts) => Findin
     const message = divergedSentence(observation);
     return message === "" ? null : { message, needsPerson: true };
   },
-  // Where the replacement is only blocked, ScaleBlocked decides whether that needs a person.
+  // If the member's replacement is merely blocked, the condition ScaleBlocked decides whether a
+  // person has to act.
   MemberDamaged: (facts) => {
     const message = permanentDamageSentence(facts);
     return message === null ? null : { message, needsPerson: hasTooManyDamagedVoters(facts) };
@@ -67,7 +74,7 @@ const FINDERS: Readonly<Record<DegradedReason, (facts: ConditionFacts) => Findin
   MembersUnhealthy: findUnhealthy,
 };
 
-/** All problems of the members, the worst first. */
+/** Returns all problems of the cluster's members, with the most serious first. */
 export function findProblems(facts: ConditionFacts): readonly Problem[] {
   return DEGRADED_REASONS.flatMap((reason) => {
     const finding = FINDERS[reason](facts);
@@ -76,8 +83,9 @@ export function findProblems(facts: ConditionFacts): readonly Problem[] {
 }
 
 /**
- * A pod that is about to be replaced for a corrected spec does not need human action: tools that
- * wait would give up that very correction.
+ * Finds pods that are in a crash loop. A pod that is about to be replaced because the spec has
+ * changed does not count as needing a person. Otherwise, deployment tools that wait for the cluster
+ * would abort the very change that fixes it.
  */
 function findCrashLoops({ observation, nowMs }: ConditionFacts): Finding | null {
   const looping = observation.pods.filter(
@@ -98,8 +106,9 @@ function findCrashLoops({ observation, nowMs }: ConditionFacts): Finding | null 
 }
 
 /**
- * A node that is not ready may lack disk space only until the leader has sent it the state. While
- * pods or members are being changed, the shortage may end with that, so nobody has to act yet.
+ * Finds nodes that lack disk space. A person only has to act if such a node is ready and no change
+ * is in progress: an unready node may lack space only until the leader has sent it the state, and a
+ * change of pods or members may end the shortage too.
  */
 function findFullVolumes({ observation, membership }: ConditionFacts): Finding | null {
   const full = observation.pods.flatMap(({ pod, report }) => {
@@ -118,7 +127,7 @@ function findFullVolumes({ observation, membership }: ConditionFacts): Finding |
       };
 }
 
-/** Old history is the usual reason for a full volume. */
+/** Returns advice on keeping less key history, which is the usual cause of a full volume. */
 function historyAdvice({ cluster }: ClusterObservation): string {
   return isBounded(historyBoundsOf(cluster))
     ? "set spec.compaction to keep less history"
@@ -134,7 +143,10 @@ function shortageOf(report: ObservedPod["report"]): {
     : { shortage: "", ready: false };
 }
 
-/** Members usually come back. If a pod cannot, `Stalled` reports that with its own reason. */
+/**
+ * Finds unhealthy voters that are not just restarting. They do not need a person, because members
+ * usually come back. If a pod cannot, the condition Stalled reports that with its own reason.
+ */
 function findUnhealthy(facts: ConditionFacts): Finding | null {
   const { observation, assessment } = facts;
   const { unhealthy, quorum } = assessment;
@@ -151,7 +163,10 @@ function findUnhealthy(facts: ConditionFacts): Finding | null {
       };
 }
 
-/** A node in a crash loop may answer between two crashes without being ready. */
+/**
+ * Returns the pod's name with the reason why it is unhealthy. The pod's problem is shown even if
+ * its node responds, because a node in a crash loop may respond between two crashes.
+ */
 function nameWithReason(facts: ConditionFacts, name: string): string {
   const found = facts.observation.pods.find(({ pod }) => pod.name === name);
   return found?.report.kind === "answered" && found.pod.problem !== null

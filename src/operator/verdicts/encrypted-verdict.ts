@@ -3,7 +3,10 @@ import type { ClusterObservation } from "../facts/ask.ts";
 import type { Verdict } from "./transients.ts";
 import { IN_FORCE, planPolicy } from "./tls-record.ts";
 
-/** Whether connections use TLS as the spec asks, and what is wrong with the certificates. */
+/**
+ * Judges the condition Encrypted: whether connections use TLS as the spec asks, and whether
+ * anything is wrong with the certificates.
+ */
 export function encryptedVerdict(observation: ClusterObservation): Verdict {
   const { certificateState: state } = observation;
   if (state !== undefined && state.problem !== null) {

@@ -7,23 +7,32 @@ import { type ConditionVerdicts, judgeConditions } from "./conditions.ts";
 
 interface Circumstances {
   readonly nowMs: number;
-  /** False while the host refuses steps, or keeps pods. */
+  /**
+   * Whether a member may be moved to another Kubernetes node. It is false while the host refuses a
+   * step or the eviction of a pod.
+   */
   readonly mayMove: boolean;
 }
 
-/** What follows from the facts. The next step and the status are based on it. */
+/**
+ * The conclusions that the operator draws from one observation of a cluster. The next step and the
+ * status are based on them.
+ */
 export interface Verdicts extends PlanFacts, Circumstances {
   readonly membership: MembershipDecision;
-  /** The next part of moving a member to another Kubernetes node; null if there is none. */
+  /** The next step of moving a member to another Kubernetes node, or null if there is none. */
   readonly move: Move | null;
   /**
-   * Without steps that the host refused: a plan that saw them would try them again every few
-   * seconds.
+   * The conditions as they would be without any step that the host has refused. A plan that saw
+   * such failures would retry the steps every few seconds.
    */
   readonly conditions: ConditionVerdicts;
 }
 
-/** Pure. */
+/**
+ * Draws the conclusions from an observation: the next membership change, the next move of a member,
+ * and the conditions. It has no side effects.
+ */
 export function judge(
   observation: ClusterObservation,
   { nowMs, mayMove }: Circumstances,

@@ -1,32 +1,36 @@
 import type { ClientCertificates, PeerMode, TlsPolicy } from "../../tls/policy.ts";
 
-/** What one member says of itself. */
+/** The TLS state that one member reports. */
 export type MemberTls =
   | { readonly podName: string; readonly kind: "silent" }
-  /** Its program is of a release without TLS. */
+  /** The member runs a release without TLS support. */
   | { readonly podName: string; readonly kind: "unsupported" }
   | {
       readonly podName: string;
       readonly kind: "supported";
       readonly policy: TlsPolicy;
-      /** Why it cannot use TLS yet, a part of a sentence; null if it can. */
+      /** Why the member cannot use TLS yet, as a clause for a message, or null if it can. */
       readonly problem: string | null;
-      /** Whether it knows the CAs that clients' certificates are signed by. */
+      /** Whether the member has loaded the CAs that sign the clients' certificates. */
       readonly knowsClientAuthorities: boolean;
     };
 
 export interface NextPolicy {
-  /** What members are told from now on. */
+  /** The TLS policy that is sent to the members from now on. */
   readonly policy: TlsPolicy;
-  /** Why the wanted policy is not in force everywhere yet, a sentence; null once it is. */
+  /**
+   * A sentence that explains why the wanted TLS policy is not in force on all members yet, or null
+   * once it is.
+   */
   readonly waitingFor: string | null;
 }
 
 const STRICTNESS: readonly ClientCertificates[] = ["None", "Optional", "Require"];
 
 /**
- * Leads a running cluster to the wanted policy without an outage. A demand that some member could
- * not meet waits; everything else comes into force at once.
+ * Returns the next TLS policy on the way from the current policy to the wanted one, so that a
+ * running cluster changes without an outage. A requirement that some member could not meet yet is
+ * postponed, and everything else takes effect at once.
  */
 export function nextPolicy(
   current: TlsPolicy,
@@ -60,8 +64,9 @@ export function nextPolicy(
 }
 
 /**
- * In the middle, "Prefer", every member accepts plaintext and TLS. So each step may begin as soon
- * as all members are at the one before.
+ * Returns the next TLS mode between members. Every change passes through "Prefer", in which a
+ * member accepts both plaintext and TLS, so each step may begin as soon as all members have reached
+ * the previous one.
  */
 function nextPeerMode(
   mode: PeerMode,
@@ -103,7 +108,9 @@ function firstProblem(members: readonly MemberTls[]): string | null {
   return null;
 }
 
-/** The first member where the policy is not in force. */
+/**
+ * Describes the first member that does not enforce the TLS policy yet, or returns null if all do.
+ */
 function laggard(policy: TlsPolicy, members: readonly MemberTls[]): string | null {
   const found = members.find(
     (one) =>

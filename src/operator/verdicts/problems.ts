@@ -50,7 +50,10 @@ export function degradedVerdict(facts: ConditionFacts): Verdict {
     : no("AllMembersHealthy", "no member is known to be unhealthy");
 }
 
-/** Reasons that block scaling until the user acts. The others end when a member comes back. */
+/**
+ * The reasons of the condition ScaleBlocked that last until the user acts. The other reasons end
+ * when a member comes back.
+ */
 const NEEDS_PERSON: ReadonlySet<string> = new Set<ScaleBlockReason>([
   "JoinTimeout",
   "StaleVolume",
@@ -58,7 +61,10 @@ const NEEDS_PERSON: ReadonlySet<string> = new Set<ScaleBlockReason>([
   "PodStuckTerminating",
 ]);
 
-/** Stalled is True if recovery needs human action. The message says which, the worst first. */
+/**
+ * Judges the condition Stalled, which is True if the cluster needs human action. The message
+ * describes the most serious such problem.
+ */
 export function stalledVerdict({
   facts,
   scaleBlocked,
@@ -73,7 +79,8 @@ export function stalledVerdict({
   if (problem !== undefined) {
     return yes(problem.reason, problem.message);
   }
-  // Degraded only says that the member is unhealthy. This is the command that helps.
+  // The condition Degraded only says that such a member is unhealthy. This message has the command
+  // that helps.
   const overdue = overduePods(facts);
   if (overdue !== "") {
     return yes("PodStuckTerminating", overdue);

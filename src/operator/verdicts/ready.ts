@@ -4,7 +4,10 @@ import { deletionSentence } from "./silence.ts";
 import type { Verdict } from "./transients.ts";
 import { type ConditionFacts, no, yes } from "./verdict.ts";
 
-/** Other verdicts on the same facts, which Ready sums up. */
+/**
+ * The facts about a cluster, and the verdicts of the other conditions that the condition Ready sums
+ * up.
+ */
 interface ReadyFacts {
   readonly facts: ConditionFacts;
   readonly initialized: Verdict;
@@ -13,7 +16,10 @@ interface ReadyFacts {
   readonly upToDate: Verdict;
 }
 
-/** Reasons of UpToDate for what the user has changed in the spec. */
+/**
+ * The reasons of the condition UpToDate which mean that a user's change to the spec has not been
+ * applied yet.
+ */
 const BY_SPEC: ReadonlySet<string> = new Set([
   "RollingUpdate",
   "ResizingVolumes",
@@ -21,8 +27,8 @@ const BY_SPEC: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Ready is True if the cluster serves and runs as specified. Otherwise it has the most serious
- * reason why not.
+ * Judges the condition Ready, which is True if the cluster serves clients and runs as specified.
+ * Otherwise the verdict gives the most serious reason why it does not.
  */
 export function readyVerdict(input: ReadyFacts): Verdict {
   const { facts } = input;
@@ -37,7 +43,10 @@ export function readyVerdict(input: ReadyFacts): Verdict {
   );
 }
 
-/** The cluster is being deleted, or its volumes are lost or those of another one. */
+/**
+ * Returns a False verdict if the cluster is being deleted, or if its volumes are lost or belong to
+ * another cluster. Otherwise it returns null.
+ */
 function whyNoCluster(facts: ConditionFacts): Verdict | null {
   const { identity } = facts.assessment;
   if (facts.observation.cluster.metadata.deletionTimestamp !== undefined) {
@@ -53,7 +62,11 @@ function whyNoCluster(facts: ConditionFacts): Verdict | null {
   }
 }
 
-/** An outage is more serious than a failed step, and that explains why there is no cluster yet. */
+/**
+ * Returns a False verdict if the cluster is unavailable, a step has failed, or the cluster does not
+ * exist yet. They are checked in this order, because an outage is the most serious, and a failed
+ * step may explain why there is no cluster yet.
+ */
 function whyNotServing({ facts, initialized, available }: ReadyFacts): Verdict | null {
   const isInitialized = initialized.status === "True";
   if (isInitialized && available.status !== "True") {
@@ -68,7 +81,10 @@ function whyNotServing({ facts, initialized, available }: ReadyFacts): Verdict |
   return isInitialized ? null : no(initialized.reason, initialized.message);
 }
 
-/** The cluster serves, but with other members or pods than the spec asks for. */
+/**
+ * Returns a False verdict if the cluster serves clients but its members or pods differ from the
+ * spec. Otherwise it returns null.
+ */
 function whyNotAsSpecified({ facts, scaleBlocked, upToDate }: ReadyFacts): Verdict | null {
   if (scaleBlocked.status === "True") {
     return no("ScaleBlocked", scaleBlocked.message);
@@ -81,8 +97,9 @@ function whyNotAsSpecified({ facts, scaleBlocked, upToDate }: ReadyFacts): Verdi
 }
 
 /**
- * All members are ready, but the operator is about to stop one. Whoever stops another one as soon
- * as the cluster is Ready would cost the quorum.
+ * Returns a False verdict if the operator is about to stop a member, even though all members are
+ * ready. Otherwise, somebody who stops another member as soon as the cluster is Ready would cause a
+ * loss of quorum.
  */
 function whyNextRestart({ observation, move }: ConditionFacts): Verdict | null {
   if (move !== null) {
@@ -146,7 +163,10 @@ function changeVerdict({ observation, assessment, membership }: ConditionFacts):
   }
 }
 
-/** `ready` and `stalled` as the status reports them. */
+/**
+ * Judges the condition Progressing. `ready` and `stalled` are the verdicts that the status reports,
+ * after short-lived states were filtered out.
+ */
 export function progressingVerdict(input: {
   readonly facts: ConditionFacts;
   readonly verdicts: { readonly Initialized: Verdict; readonly UpToDate: Verdict };

@@ -1,14 +1,17 @@
 import type { ClusterObservation } from "../facts/ask.ts";
 import { overduePodSentence } from "../facts/overdue-pod.ts";
 
-/** How long a new pod may take to be a healthy member before that is called a problem. */
+/** How long a new pod may take to become a healthy member before that is reported as a problem. */
 const START_PATIENCE_MS = 60_000;
-/** The host makes a missing pod at once, or says why not. */
+/**
+ * How long a member without a pod can count as restarting. The limit is generous, because the host
+ * either creates a missing pod at once or reports why it cannot.
+ */
 const MISSING_PATIENCE_MS = 600_000;
 
 /**
- * Whether a member is only away because its pod is being replaced: by the operator for a new spec,
- * or by somebody who drains a Kubernetes node or deletes the pod.
+ * Whether a member is only down because its pod is being replaced, either by the operator for a new
+ * spec, or by somebody who drains a Kubernetes node or deletes the pod.
  */
 export function isRestarting(
   facts: { readonly observation: ClusterObservation; readonly nowMs: number },
@@ -30,14 +33,19 @@ export function isRestarting(
   );
 }
 
-/** Reasons for not being Ready while the operator stops one member after another. */
+/**
+ * The reasons that the condition Ready has while the operator restarts one member after another.
+ */
 const STOPPING_A_MEMBER: ReadonlySet<string> = new Set([
   "RollingUpdate",
   "MemberRestarting",
   "MovingMember",
 ]);
 
-/** Whether the status tells of nothing worse than a restart, and has not done so for too long. */
+/**
+ * Whether the recorded condition Ready is True, or has been False only for a limited time because
+ * of a planned restart.
+ */
 function wasFine({ cluster }: ClusterObservation, nowMs: number): boolean {
   const ready = cluster.status?.conditions?.find(({ type }) => type === "Ready");
   return (

@@ -20,20 +20,26 @@ import { nextRecord } from "./tls-record.ts";
 import type { Transients } from "./transients.ts";
 
 /**
- * Computes the whole status. Decisions that cannot be observed again (clusterID, nextNodeID, image,
- * compaction, the operation in progress) are kept; everything else is computed anew. Pure.
+ * Computes the whole status of a RaftCluster. Decisions that cannot be observed again (clusterID,
+ * nextNodeID, image, compaction, the operation in progress) are kept, and everything else is
+ * recomputed.
  */
 export function computeStatus(
   verdicts: Verdicts,
   context: {
-    /** The refused step to report. */
+    /** The refused step that the conditions should report, if any. */
     readonly failure: StepFailure | null;
     readonly image: string | undefined;
-    /** The operator that writes it; null if there can be only one. */
+    /**
+     * The name of the operator that writes the status, or null if there can be only one operator.
+     */
     readonly operator: string | null;
-    /** Absent: the conditions report what is seen at this moment. */
+    /**
+     * The filter for short-lived states. Without it, the conditions report what is observed at this
+     * moment.
+     */
     readonly transients?: Transients | undefined;
-    /** Why the next pod of a roll has to wait, as a part of a sentence. */
+    /** Why a rolling update cannot restart its next pod yet, as a clause for a message. */
     readonly rollWaits?: string | undefined;
   },
 ): RaftClusterStatus {
@@ -94,7 +100,10 @@ export function computeStatus(
   };
 }
 
-/** The operation in progress with its current phase; null if there is none, or none any more. */
+/**
+ * Returns the operation in progress with its current phase, or null if there is none or it has just
+ * completed.
+ */
 function operationOf({ observation, assessment, membership }: Verdicts): OperationStatus | null {
   const { operation } = observation.cluster.status ?? {};
   if (operation === undefined) {
@@ -131,8 +140,8 @@ function phaseOf(
 }
 
 /**
- * True if `next` contains anything new for its readers. Writing an unchanged status would trigger
- * the next reconcile, without end.
+ * True if the status `next` differs from `before` in a way that is worth a write. Writing an
+ * unchanged status would trigger the next reconcile, in an endless loop.
  */
 export function differsMaterially(
   before: RaftClusterStatus | undefined,
@@ -142,8 +151,9 @@ export function differsMaterially(
 }
 
 /**
- * Without undefined fields and transition times, which follow from the rest, without the sign
- * of life, which is written when it is due, and without the times of scrubs, which can wait for it.
+ * Returns the status without the parts that do not justify a write: undefined fields, the
+ * transition times, which follow from the rest, the operator's heartbeat, which has its own
+ * schedule, and the times of scrubs, which can wait for the next heartbeat.
  */
 function comparable(status: RaftClusterStatus): unknown {
   const { conditions = [], operator: _seen, ...rest } = status;
@@ -153,7 +163,10 @@ function comparable(status: RaftClusterStatus): unknown {
   return plain;
 }
 
-/** Without the volumes that a person has deleted; undefined if nothing was ever abandoned. */
+/**
+ * Returns `status.abandoned` without the volumes that have been deleted since, or undefined if no
+ * cluster was ever abandoned.
+ */
 function stillAbandoned({
   cluster,
   volumes,

@@ -22,7 +22,10 @@ function suspensionSentence({ cluster, pods }: ClusterObservation, nowMs: number
   return `every pod is stopped; the data is kept, and the cluster continues once ${resume}`;
 }
 
-/** What a suspended cluster reports where others report on their members. */
+/**
+ * Returns the verdicts of a suspended cluster for the conditions that normally describe its
+ * members.
+ */
 export function suspendedVerdicts(
   observation: ClusterObservation,
   nowMs: number,

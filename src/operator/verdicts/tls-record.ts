@@ -6,13 +6,13 @@ import { assignedPods } from "../members/identity.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import { type MemberTls, type NextPolicy, nextPolicy } from "./next-policy.ts";
 
-/** The reason of Encrypted once every member has taken over what it was current. */
+/** The reason of the condition Encrypted once every member enforces the wanted TLS policy. */
 export const IN_FORCE = "InForce";
 
 /**
- * The record that gives the cluster's nodes certificates; null if they have them, or need none.
- * Once nodes have certificates, they keep them: without them, a node that requires TLS could reach
- * nobody.
+ * Returns the initial `status.tls`, whose presence gives the cluster's nodes certificates. Returns
+ * null if the status already has it, or if the nodes need no certificates. Once nodes have
+ * certificates they keep them, because a node that requires TLS could reach nobody without them.
  */
 export function firstRecord({
   cluster: { spec, status },
@@ -27,12 +27,16 @@ export function firstRecord({
   if (isNew && (encryptsByDefault || spec.tls !== undefined)) {
     return { peersByDefault: encryptsByDefault || spec.tls?.peers?.enabled === true };
   }
-  // The status may have been lost, but what runs tells.
+  // The status may have been lost, so the workload shows whether the nodes already have
+  // certificates.
   const isUsed = workload?.hasCertificates ?? false;
   return spec.tls !== undefined || isUsed ? {} : null;
 }
 
-/** What members shall be told from now on. Null if that is not known yet, or there is no TLS. */
+/**
+ * Returns the TLS policy to send to the members from now on. Returns null if that is not known yet,
+ * or if the cluster has no certificates.
+ */
 export function planPolicy(observation: ClusterObservation): NextPolicy | null {
   const { cluster } = observation;
   const record = cluster.status?.tls;
@@ -51,8 +55,9 @@ export function planPolicy(observation: ClusterObservation): NextPolicy | null {
 }
 
 /**
- * Without pods that restart, which have stored their mode, and new ones, which have no data before
- * they are current.
+ * Returns the observation without the pods that do not matter to a TLS policy that is already in
+ * force. Restarting nodes have stored their mode, and new nodes get no data before they have been
+ * sent the policy.
  */
 function settledPart(observation: ClusterObservation): ClusterObservation {
   const pods = observation.pods.filter(
@@ -71,8 +76,8 @@ export function nextRecord(observation: ClusterObservation): TlsRecord | undefin
 }
 
 /**
- * What the spec asks for. Where it says nothing of peers and no default is recorded, they stay as
- * they are.
+ * Returns the TLS policy that the spec asks for. If the spec does not say whether members use TLS
+ * with each other, and the status records no default, that setting stays as it is.
  */
 function wantedPolicy({ spec: { tls }, status }: RaftCluster, current: TlsPolicy): TlsPolicy {
   const isByDefault = status?.tls?.peersByDefault ?? current.peers !== "Off";
@@ -83,7 +88,10 @@ function wantedPolicy({ spec: { tls }, status }: RaftCluster, current: TlsPolicy
   };
 }
 
-/** The policy before any was recorded; null while nodes that would tell have not answered. */
+/**
+ * Returns the TLS policy to start from when the status has none, or null until the nodes that
+ * determine it have responded.
+ */
 function policyToBeginWith(
   observation: ClusterObservation,
   members: readonly MemberTls[],
@@ -96,14 +104,18 @@ function policyToBeginWith(
   if (members.length === 0 || members.some(({ kind }) => kind === "silent")) {
     return null;
   }
-  // Nobody has to be led from plaintext to TLS, so no member ever sends anything in plaintext.
+  // A new cluster needs no gradual change from plaintext to TLS. It starts with the wanted mode, so
+  // no member ever sends anything in plaintext.
   const areAllAble = members.every((one) => one.kind === "supported" && one.problem === null);
   return areAllAble
     ? { ...INITIAL_POLICY, peers: wantedPolicy(cluster, INITIAL_POLICY).peers }
     : INITIAL_POLICY;
 }
 
-/** The strictest policy in force, where no status says what was current. */
+/**
+ * Returns the strictest TLS policy that any member enforces, for a cluster whose status records
+ * none. Returns null if no member responds.
+ */
 function found(members: readonly MemberTls[]): TlsPolicy | null {
   const policies = members.flatMap((one) => (one.kind === "supported" ? [one.policy] : []));
   const isAnswered = members.some(({ kind }) => kind !== "silent");

@@ -18,7 +18,10 @@ const GOOD: Readonly<Record<FilteredType, Verdict["status"]>> = {
   Stalled: "False",
 };
 
-/** They are about the spec, so a verdict on an older spec does not count. */
+/**
+ * The conditions that describe whether the spec is met. After a change of the spec, their new
+ * verdict is reported at once.
+ */
 const ABOUT_SPEC: ReadonlySet<FilteredType> = new Set(["Ready", "ScaleBlocked"]);
 
 /**
@@ -41,43 +44,57 @@ const AT_ONCE: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * A reconcile whose step fails sees nothing wrong before that step. So a state that is seen for
- * less than this time does not end the one before it.
+ * A good state that is seen for less than this time does not restart the timer of a bad state, and
+ * vice versa. This is needed because a reconcile whose step keeps failing sees nothing wrong before
+ * that step.
  */
 const GLIMPSE_MS = 1000;
 
-/** A state that differs from the one that the condition reports. */
+/** An observed state, good or bad, that differs from what the condition currently reports. */
 interface Change {
   readonly isGood: boolean;
   readonly sinceMs: number;
-  /** When it was last replaced by the reported state; null while it is seen. */
+  /**
+   * When this state was last replaced by the state that the condition reports, or null while it is
+   * still observed.
+   */
   readonly goneMs: number | null;
 }
 
 /**
  * Filters short-lived states, such as an election or a refused call, out of a cluster's conditions.
- * A bad state is reported once it has lasted, and a good one after it once that has lasted as long.
- * This memory is lost with the operator: the next one waits again before it reports a problem.
+ * A bad state is only reported once it has lasted for a set time, and the good state after it once
+ * that has lasted as long. The timers are only kept in memory, so a new operator waits again before
+ * it reports a problem.
  */
 export class Transients {
   readonly #changes = new Map<FilteredType, Change>();
-  /** Conditions that report a bad state which nobody has asked for. */
+  /**
+   * The conditions that report a bad state which is not part of a requested change. They only
+   * become good again after the delay.
+   */
   readonly #bad = new Set<FilteredType>();
   readonly #lastMs: number;
 
-  /** `lastMs`: how long a state has to last. */
+  /** `lastMs` is how long a state has to last before a condition reports it. */
   constructor(lastMs: number) {
     this.#lastMs = lastMs;
   }
 
-  /** Returns what the condition has to report: the new verdict, or the one from before. */
+  /**
+   * Returns what the condition should report: the new verdict if it has lasted long enough or is
+   * urgent, and otherwise the previous one.
+   */
   filter(
     type: FilteredType,
     facts: {
       readonly before: Condition | undefined;
       readonly next: Verdict;
       readonly generation: number;
-      /** The cluster is reported as Ready again, so no other condition may still be bad. */
+      /**
+       * True if the cluster has just become Ready again, so that no other condition may still
+       * report a bad state.
+       */
       readonly isReadyAgain: boolean;
       readonly nowMs: number;
     },
@@ -119,7 +136,10 @@ export class Transients {
     return next;
   }
 
-  /** When the first state will have lasted; Infinity if there is none to wait for. */
+  /**
+   * Returns the time until the next pending state has lasted long enough to be reported, or
+   * Infinity if none is pending.
+   */
   dueInMs(nowMs: number): number {
     const waits = [...this.#changes.values()]
       .filter(({ goneMs }) => goneMs === null)

@@ -6,7 +6,7 @@ import type {
   ClusterEvent,
 } from "../crd/api-types.ts";
 
-/** Conditions whose changes are shown in `kubectl describe`. */
+/** The conditions whose changes are recorded as events, which `kubectl describe` shows. */
 const REPORTED: ReadonlySet<ConditionType> = new Set([
   "Ready",
   "Initialized",
@@ -26,7 +26,10 @@ const REPORTED: ReadonlySet<ConditionType> = new Set([
  */
 const BAD_WHEN_TRUE: ReadonlySet<ConditionType> = new Set(["Degraded", "ScaleBlocked", "EvenSize"]);
 
-/** Reasons for not being Ready that follow from a user's request. */
+/**
+ * The reasons for not being Ready that follow from a user's request, and therefore cause no
+ * warning.
+ */
 const ASKED_FOR: ReadonlySet<string> = new Set([
   "Deleting",
   "RollingUpdate",
@@ -41,13 +44,16 @@ const ASKED_FOR: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Reasons of Encrypted, Authenticated, UsersDeclared and BackupsScheduled that need human action,
- * also of new conditions.
+ * Matches the reasons of Encrypted, Authenticated, UsersDeclared and BackupsScheduled that need
+ * human action. They cause a warning event even if the condition is new.
  */
 const NEEDS_ACTION =
   /^Certificate|^AuthModeRefused$|^AnonymousClients$|^UsersWithoutRaftUser$|^InvalidSchedule$|^BackupsNotSupported$/;
 
-/** The events that tell of the differences between the resource's status and the next one. */
+/**
+ * Returns the events that report the differences between the resource's current status and the next
+ * one.
+ */
 export function statusEvents(
   cluster: RaftCluster,
   next: RaftClusterStatus,
@@ -55,7 +61,10 @@ export function statusEvents(
   return [...transitionEvents(cluster, next.conditions ?? []), ...repairEvents(cluster, next)];
 }
 
-/** Most repairs end between two reconciles, so only the members' counters show them. */
+/**
+ * Returns an event for each member that has repaired damaged values since the last status. Most
+ * repairs begin and end between two reconciles, so only the members' counters show them.
+ */
 function repairEvents(
   { status }: RaftCluster,
   { members = [] }: RaftClusterStatus,
@@ -70,7 +79,10 @@ function repairEvents(
   });
 }
 
-/** A cluster whose data has always been intact gets no event. */
+/**
+ * Returns an event if the reason of the condition DataIntact has changed. A cluster whose data has
+ * always been intact gets none.
+ */
 function damageEvents(before: Condition | undefined, now: Condition): readonly ClusterEvent[] {
   const type = now.status === "True" ? "Normal" : "Warning";
   const message = `DataIntact is ${now.status}: ${now.message}`;
@@ -87,8 +99,8 @@ function restoreEvents(before: Condition | undefined, now: Condition): readonly 
 }
 
 /**
- * One event for each reported condition whose status has changed, or that is True for a new reason.
- * None for a new condition that is not True, unless somebody has to act.
+ * Returns an event for each reported condition whose status has changed, or that is True for a new
+ * reason. A new condition that is not True gets no event, unless somebody has to act.
  */
 export function transitionEvents(
   cluster: RaftCluster,

@@ -6,15 +6,15 @@ import type { MembershipDecision } from "../members/decision.ts";
 import type { Condition, ConditionType, RaftCluster } from "../crd/api-types.ts";
 import type { Verdict } from "./transients.ts";
 
-/** What the conditions are judged from. */
+/** The facts from which a cluster's conditions are judged. */
 export interface ConditionFacts {
   readonly observation: ClusterObservation;
   readonly assessment: Assessment;
   readonly membership: MembershipDecision;
-  /** The move to another Kubernetes node that the operator continues next. */
+  /** The next step of moving a member to another Kubernetes node, or null if there is none. */
   readonly move: Move | null;
   readonly nowMs: number;
-  /** The refused step to report. */
+  /** The refused step that the conditions should report, if any. */
   readonly failure: StepFailure | null;
 }
 
@@ -34,7 +34,7 @@ export const unknown = (reason: string, message: string): Verdict => ({
   message,
 });
 
-/** The condition as the status has it now. */
+/** Returns the condition of this type from the resource's current status. */
 export function conditionOf({ status }: RaftCluster, type: ConditionType): Condition | undefined {
   return status?.conditions?.find((condition) => condition.type === type);
 }

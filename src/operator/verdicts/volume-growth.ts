@@ -3,14 +3,21 @@ import { isSuspended } from "../crd/api-types.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 
 export interface VolumeGrowth {
-  /** A sentence: which volumes are still smaller than their claims, and why if that is known. */
+  /**
+   * A sentence that says which volumes are still smaller than their claims request, and why if that
+   * is known.
+   */
   readonly message: string;
-  /** The driver of at least one of them refuses to grow it. */
+  /** True if the storage driver refuses to grow at least one of the volumes. */
   readonly isRefused: boolean;
   readonly needsPerson: boolean;
 }
 
-/** Null if no volume has to grow, or only its file system, which waits for the next pod. */
+/**
+ * Describes the members' volumes that still have to grow, or returns null if there are none. In a
+ * suspended cluster, a volume does not count if only its file system has to grow, which happens
+ * with the next pod.
+ */
 export function volumeGrowth(observation: ClusterObservation): VolumeGrowth | null {
   const { spec } = observation.cluster;
   const growing = volumesOfMembers(observation).filter(
@@ -39,8 +46,8 @@ export function volumeGrowth(observation: ClusterObservation): VolumeGrowth | nu
 }
 
 /**
- * Only volumes of pods that exist: the others may belong to members that were removed. A suspended
- * cluster has no pods, but its status has the members.
+ * Returns the volumes of the pods that exist, since other volumes may belong to members that were
+ * removed. A suspended cluster has no pods, so the members in its status are used instead.
  */
 export function volumesOfMembers({
   cluster: { spec, status },
