@@ -93,8 +93,8 @@ spec:
               message: "metadata.name must have at most 40 characters: names of pods and labels are made from it"
             - rule: self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
               message: "metadata.name must start with a letter and hold only lower-case letters, digits and inner dashes (RFC 1035): names of Services are made from it"
-            # This rule is at the root because it reads the status: until the cluster exists, a mistyped class can be
-            # corrected.
+            # This rule is at the root because it reads the status: until the cluster exists, a
+            # mistyped class can be corrected.
             - rule: >-
                 !has(oldSelf.status) || !has(oldSelf.status.clusterID) || !has(self.spec.storage) || !has(oldSelf.spec.storage) || (has(self.spec.storage.storageClassName) ? self.spec.storage.storageClassName : '') == (has(oldSelf.spec.storage.storageClassName) ? oldSelf.spec.storage.storageClassName : '')
               message: "spec.storage.storageClassName cannot be changed, added or removed: volumes that exist keep their class"
@@ -154,8 +154,8 @@ spec:
                 storage:
                   description: The volume of each member.
                   type: object
-                  # The default is written out, because the rules below are checked on it before the nested defaults are
-                  # filled in.
+                  # The default is written out, because the rules below are checked on it before
+                  # the nested defaults are filled in.
                   default:
                     size: 10Gi
                     retentionPolicy: {whenDeleted: Retain, whenScaled: Delete}

@@ -27,7 +27,7 @@ export interface RaftBackupSpec {
       /** The ID, ARN or alias of the KMS key with which the server encrypts new objects. If unset, the server chooses the key. */
       readonly kmsKeyId?: string;
     };
-    /** A volume of the same namespace. */
+    /** Stores the backups on a volume in the same namespace. */
     readonly volume?: {
       /** The PersistentVolumeClaim, which must exist. */
       readonly claimName: string;

@@ -138,7 +138,7 @@ spec:
                           minLength: 1
                           maxLength: 2048
                     volume:
-                      description: A volume of the same namespace.
+                      description: Stores the backups on a volume in the same namespace.
                       type: object
                       required: [claimName]
                       properties:
