@@ -19,7 +19,10 @@ export async function readHash(
   const key = `${snapshotKey}${HASH_SUFFIX}`;
   const content = (await joinPieces(destination.read(key))).toString();
   if (!/^\d{1,10}\n$/.test(content)) {
-    throw new BackupError("DAMAGED", `${destination.locationOf(key)} is damaged: it is no number`);
+    throw new BackupError(
+      "DAMAGED",
+      `${destination.locationOf(key)} is damaged: it does not contain a number`,
+    );
   }
   return Number(content);
 }

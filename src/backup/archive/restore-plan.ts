@@ -104,7 +104,7 @@ export async function planRestore(
     } else if (file.clusterId === base.clusterId) {
       walk.take(entry, file);
     } else {
-      walk.skip(entry, `${location} is of cluster ${file.clusterId}, not ${base.clusterId}`);
+      walk.skip(entry, `${location} belongs to cluster ${file.clusterId}, not ${base.clusterId}`);
     }
     progress?.(entry.last);
   }

@@ -41,7 +41,7 @@ const locked = refused(
     `${location} is protected by the bucket's Object Lock until its retention period ends`,
 );
 const denied = refused(
-  ({ location }) => `access to ${location} is denied: give these credentials the right to it`,
+  ({ location }) => `access to ${location} is denied: grant these credentials permission for it`,
 );
 const kmsRefusal = refused(
   ({ location }) =>
