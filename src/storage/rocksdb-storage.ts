@@ -10,7 +10,7 @@ import type { StorageCrashPoint } from "./crash-points.ts";
 import type { EntryWindow } from "./log/entry-window.ts";
 import { COLUMN_NAMES, type ColumnName, rowKey, rowRange } from "./key-layout.ts";
 import type { HeldLogs } from "./rocksdb/held-logs.ts";
-import { findReadFailure, limitEntries } from "./log/log-bounds.ts";
+import { whyNotReadable, limitEntries } from "./log/log-bounds.ts";
 import type { LogSizes } from "./log/log-sizes.ts";
 import {
   bytesOf,
@@ -192,14 +192,14 @@ export class RocksDbStorage implements Storage {
     if (index === log.firstIndex - 1) {
       return { kind: "term", term: log.previousTerm };
     }
-    const failure = findReadFailure(log, { low: index, high: index + 1 });
+    const failure = whyNotReadable(log, { low: index, high: index + 1 });
     return failure === null ? { kind: "term", term: this.#termOf(index) } : { kind: failure };
   }
 
   entries(low: LogIndex, high: LogIndex, maxBytes: number): EntriesResult {
     this.#checkOpen();
     const { log } = this.#state;
-    const failure = findReadFailure(log, { low, high });
+    const failure = whyNotReadable(log, { low, high });
     if (failure !== null) {
       return { kind: failure };
     }

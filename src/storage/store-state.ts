@@ -342,7 +342,7 @@ export function stateRecovered(state: StoreState, recovery: ClusterRecovery): St
 }
 
 /** Which invariant a stored state breaks, as the end of a sentence; null if it is valid. */
-export function findStateInconsistency(state: StoreState): string | null {
+export function whyNotConsistent(state: StoreState): string | null {
   const { hardState, log, applied } = state;
   if (log.firstIndex > log.lastIndex + 1) {
     return `its first log index ${log.firstIndex} is more than one above its last ${log.lastIndex}`;

@@ -70,7 +70,7 @@ export interface ArchiveState extends Timeline {
   readonly oldestKept: string | null;
 }
 
-type Task = "buffer" | "upload" | "follow" | "upkeep" | "list" | "delete";
+type Task = "buffer" | "upload" | "record" | "upkeep" | "list" | "delete";
 type Problem = Pick<ArchiveState, "reason" | "message">;
 
 /**
@@ -130,24 +130,24 @@ export class Archiver {
       new AbortController(),
       new AbortController(),
     ];
-    const followed = this.#follow({ stop: stop.signal, signal: reading.signal });
-    const loops = [followed, this.#upload(uploading.signal), this.#keepUp(stop.signal)];
+    const recording = this.#record({ stop: stop.signal, signal: reading.signal });
+    const loops = [recording, this.#upload(uploading.signal), this.#keepUp(stop.signal)];
     try {
       await Promise.race([...loops, aborted(signal)]);
     } finally {
       const read = async (): Promise<void> => {
         await this.#waitWhile(() => signal.aborted && this.#awaitsSnapshot(), STOP.snapshotMaxMs);
         stop.abort();
-        await Promise.allSettled([followed]);
+        await Promise.allSettled([recording]);
       };
       const stoppedMs = clock.steadyMs();
       // Calls to the destination cannot be cancelled, so nothing waits for them without a limit.
       await Promise.race([read(), clock.sleep(STOP.readMaxMs, reading.signal)]);
       reading.abort();
-      let isFollowing = true;
-      void Promise.allSettled([followed]).then(() => (isFollowing = false));
+      let isRecording = true;
+      void Promise.allSettled([recording]).then(() => (isRecording = false));
       await this.#waitWhile(
-        () => isFollowing || this.#dependencies.buffer.oldest !== null,
+        () => isRecording || this.#dependencies.buffer.oldest !== null,
         STOP.uploadMaxMs - (clock.steadyMs() - stoppedMs),
       );
       uploading.abort();
@@ -188,9 +188,9 @@ export class Archiver {
   }
 
   /** After `stop`, it makes at most one more attempt to connect. `signal` ends all attempts. */
-  async #follow({ stop, signal }: Readonly<Record<"stop" | "signal", AbortSignal>>): Promise<void> {
+  async #record({ stop, signal }: Readonly<Record<"stop" | "signal", AbortSignal>>): Promise<void> {
     const { source, clock } = this.#dependencies;
-    const recorder = await this.#retrying("follow", stop, () => this.#createRecorder(signal));
+    const recorder = await this.#retrying("record", stop, () => this.#createRecorder(signal));
     if (recorder === null) {
       return;
     }
@@ -198,14 +198,14 @@ export class Archiver {
       const isLastAttempt = stop.aborted;
       try {
         using connection = await source.connect(signal);
-        await recorder.follow(connection, stop);
+        await recorder.record(connection, stop);
         return;
       } catch (error) {
         if (!(error instanceof SourceError || signal.aborted)) {
           throw error;
         }
-        failures = this.#problems.has("follow") ? failures : 0;
-        this.#fail("follow", error, signal);
+        failures = this.#problems.has("record") ? failures : 0;
+        this.#fail("record", error, signal);
       }
       if (isLastAttempt) {
         return;
@@ -229,7 +229,7 @@ export class Archiver {
         store: (entry, bytes) => this.#store(entry, bytes, signal),
         observed: (revision) => {
           this.#clusterRevision = revision;
-          this.#succeed("follow");
+          this.#succeed("record");
         },
         beginTimeline: (why) => this.#beginTimeline(why),
       },
@@ -443,7 +443,7 @@ export class Archiver {
     if (full !== undefined && upload !== undefined) {
       return { ...full, message: `${full.message}; ${upload.message}` };
     }
-    const problem = full ?? upload ?? this.#problems.get("follow");
+    const problem = full ?? upload ?? this.#problems.get("record");
     if (problem !== undefined) {
       return problem;
     }
@@ -464,18 +464,18 @@ export class Archiver {
 const FAILURES: Readonly<Record<Task, string>> = {
   buffer: "new changes wait in the cluster's history, and are lost if it is compacted",
   upload: "changes wait in the buffer",
-  follow: "changes are not read",
-  upkeep: "no snapshot is saved",
-  list: "the snapshots of other programs are not found",
-  delete: "outdated files are not deleted",
+  record: "changes cannot be read from the cluster",
+  upkeep: "a snapshot cannot be saved",
+  list: "the folder cannot be checked for snapshots that other programs have saved",
+  delete: "outdated files cannot be deleted",
 };
 
 const RECOVERIES: Readonly<Record<Task, string>> = {
   buffer: "the buffer has space again",
   upload: "changes are uploaded again",
-  follow: "changes are read again",
+  record: "changes are read again",
   upkeep: "snapshots can be saved again",
-  list: "the snapshots of other programs are found again",
+  list: "the folder can be checked for the snapshots of other programs again",
   delete: "outdated files are deleted again",
 };
 

@@ -151,7 +151,7 @@ export class ChangeRecorder {
    *
    * @throws SourceError; BackupError REFUSED if the folder belongs to another cluster.
    */
-  async follow(connection: SourceConnection, stop: AbortSignal): Promise<void> {
+  async record(connection: SourceConnection, stop: AbortSignal): Promise<void> {
     const { revision, clusterId, uptimeMs } = await this.#observeOwnCluster(connection);
     let run = this.#run ?? this.#beginTimeline(revision, null);
     const found = await this.#compare(connection, run, { revision, uptimeMs });

@@ -8,7 +8,7 @@ import { StorageError } from "../types.ts";
 import { checkWriteAheadLog } from "../wal/wal-check.ts";
 
 /** RocksDB changes its files meanwhile, so a problem counts only if it is the same this often. */
-const LOOKS = 3;
+const ATTEMPTS = 3;
 const PAUSE_MS = 1000;
 
 /**
@@ -19,20 +19,20 @@ const PAUSE_MS = 1000;
  * @throws StorageError CORRUPTION.
  */
 export async function checkFilesForRestart(path: string): Promise<void> {
-  const problem = await findProblem(path);
+  const problem = await whyNotRestartable(path);
   if (problem === null) {
     return;
   }
-  for (let look = 1; look < LOOKS; look += 1) {
+  for (let attempt = 1; attempt < ATTEMPTS; attempt += 1) {
     await sleep(PAUSE_MS);
-    if ((await findProblem(path)) !== problem) {
+    if ((await whyNotRestartable(path)) !== problem) {
       return;
     }
   }
   throw new StorageError(problem, { code: "CORRUPTION", file: null, index: null });
 }
 
-async function findProblem(path: string): Promise<string | null> {
+async function whyNotRestartable(path: string): Promise<string | null> {
   try {
     const { missing, unreadable } = await new TableFiles(path).read();
     if (unreadable !== null) {

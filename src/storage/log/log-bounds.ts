@@ -11,7 +11,7 @@ export function entryPayloadBytes(entry: Entry): number {
 }
 
 /** Why the entries from `low` to `high` (exclusive) cannot be read; null if they can. */
-export function findReadFailure(
+export function whyNotReadable(
   bounds: LogBounds,
   { low, high }: { readonly low: LogIndex; readonly high: LogIndex },
 ): LogReadFailure | null {

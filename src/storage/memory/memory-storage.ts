@@ -11,7 +11,7 @@ import type {
   ScanRange,
 } from "../../model/key-value.ts";
 import type { StorageCrashPoint } from "../crash-points.ts";
-import { entryPayloadBytes, findReadFailure, limitEntries } from "../log/log-bounds.ts";
+import { entryPayloadBytes, whyNotReadable, limitEntries } from "../log/log-bounds.ts";
 import { LogSizes } from "../log/log-sizes.ts";
 import { MemoryDisk, type MemoryImage } from "./memory-disk.ts";
 import { OrderedRows } from "../../model/ordered-rows.ts";
@@ -118,14 +118,14 @@ export class MemoryStorage implements Storage {
     if (index === log.firstIndex - 1) {
       return { kind: "term", term: log.previousTerm };
     }
-    const failure = findReadFailure(log, { low: index, high: index + 1 });
+    const failure = whyNotReadable(log, { low: index, high: index + 1 });
     return failure === null ? { kind: "term", term: this.#entry(index).term } : { kind: failure };
   }
 
   entries(low: LogIndex, high: LogIndex, maxBytes: number): EntriesResult {
     this.#checkOpen();
     const { log } = this.#image.state;
-    const failure = findReadFailure(log, { low, high });
+    const failure = whyNotReadable(log, { low, high });
     if (failure !== null) {
       return { kind: failure };
     }

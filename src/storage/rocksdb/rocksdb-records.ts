@@ -18,7 +18,7 @@ import {
   encodeStoreFormat,
 } from "../record-codec.ts";
 import type { RocksDb, WriteOperation } from "./rocksdb-binding.ts";
-import { findStateInconsistency, type StoreState } from "../store-state.ts";
+import { whyNotConsistent, type StoreState } from "../store-state.ts";
 import { COLUMN_NAMES } from "../key-layout.ts";
 
 // Maps the records of a StoreState to keys of the database.
@@ -106,7 +106,7 @@ export function readStoreState(db: RocksDb): StoreState | null {
       memberBook: decodeMemberBook(state("memberBook")),
     },
   };
-  const inconsistency = findStateInconsistency(stored);
+  const inconsistency = whyNotConsistent(stored);
   if (inconsistency !== null) {
     throw createRecordCorruption("state", inconsistency);
   }

@@ -90,7 +90,7 @@ async function archive(
       beginTimeline: () => 1,
     },
   );
-  await recorder.follow(connection, stop.signal);
+  await recorder.record(connection, stop.signal);
   const marker = baseMarkerName(base, recorder.run ?? "");
   await destination.write(`${FOLDER}${marker}`, onePiece(Buffer.of()));
   return written;
