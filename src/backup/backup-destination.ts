@@ -1,40 +1,41 @@
 /**
- * Where backups are kept: objects under keys such as `clusters/demo/1.snapshot`, which are complete
- * or do not exist. All methods throw a BackupError.
+ * A store for backups, such as a folder or an S3 bucket. It holds objects under keys such as
+ * `clusters/demo/1.snapshot`. An object is either complete or does not exist. All methods report
+ * failures by throwing a BackupError.
  */
 export interface BackupDestination extends Partial<Disposable> {
-  /** The name of an object for people and for raftctl. */
+  /** Returns the path or URL of an object, for messages and for the arguments of raftctl. */
   locationOf(key: string): string;
   /**
-   * Writes a new object. If the pieces end with an error, or the writing fails, there is none.
+   * Writes a new object. If `pieces` throws, or the write fails, no object is created.
    *
-   * @throws BackupError EXISTS; an existing object stays as it is.
+   * @throws BackupError EXISTS if the key is taken. The existing object stays as it is.
    */
   write(key: string, pieces: AsyncIterable<Uint8Array>): Promise<void>;
-  /** @throws BackupError MISSING */
+  /** Streams the content of an object. @throws BackupError MISSING */
   read(key: string): AsyncIterable<Uint8Array>;
   /**
-   * The keys that begin with a folder's, which ends with a slash or is empty; sorted. `onCold`
+   * Returns the sorted keys that begin with `folder`, which ends with a slash or is empty. `onCold`
    * receives the keys that cannot be read now, because they are in a storage class such as Glacier.
    */
   list(folder: string, onCold?: (key: string) => void): Promise<readonly string[]>;
-  /** Does nothing if the object does not exist. */
+  /** Deletes an object. It does nothing if the object does not exist. */
   delete(key: string): Promise<void>;
   /**
-   * Checks, without writing, that the keys allow new backups here. Returns false if that cannot be
-   * told, because the earlier backups may not be read.
+   * Checks, without writing, that the configured encryption keys allow new backups here. Returns
+   * false if that cannot be decided, because permission to read the earlier backups is missing.
    *
    * @throws BackupError REFUSED if a key is missing or unusable.
    */
   checkEncryption?(): Promise<boolean>;
 }
 
-/** The content of a small object, for `write`. */
+/** Wraps the content of a small object as the stream that `write` takes. */
 export async function* onePiece(bytes: Uint8Array): AsyncGenerator<Uint8Array, void, void> {
   yield bytes;
 }
 
-/** The content of a small object, from `read`. */
+/** Collects the stream that `read` returns into one buffer. Use it only for small objects. */
 export async function joinPieces(pieces: AsyncIterable<Uint8Array>): Promise<Buffer> {
   const all: Uint8Array[] = [];
   for await (const piece of pieces) {

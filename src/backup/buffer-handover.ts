@@ -15,7 +15,10 @@ import { BackupError } from "./backup-error.ts";
 
 const SILENCE_MAX_MS = 5000;
 const CONNECTIONS_MAX = 16;
-/** TLS 1.3 would also accept a certificate in place of the key. These ciphers accept none. */
+/**
+ * The TLS settings that force authentication by the pre-shared key. TLS 1.3 would also accept a
+ * certificate in place of the key, but these TLS 1.2 ciphers do not.
+ */
 const TLS = {
   maxVersion: "TLSv1.2",
   ciphers: "ECDHE-PSK-CHACHA20-POLY1305:ECDHE-PSK-AES128-CBC-SHA256",
@@ -77,7 +80,11 @@ export async function askForOffer(buffer: SharedBuffer, address: HostPort): Prom
   return { address, names };
 }
 
-/** Copies the files that this buffer lacks, and returns their number. @throws BackupError */
+/**
+ * Copies the offered files that the local buffer lacks, and returns how many it has copied.
+ *
+ * @throws BackupError
+ */
 export async function copyOffer(buffer: SharedBuffer, { address, names }: Offer): Promise<number> {
   const own = new Set(await buffer.disk.list(""));
   let copied = 0;
@@ -92,7 +99,7 @@ export async function copyOffer(buffer: SharedBuffer, { address, names }: Offer)
   return copied;
 }
 
-/** Returns null if the other archiver has no such file. */
+/** Fetches a file from another archiver's buffer. Returns null if it has no such file. */
 async function download(
   buffer: SharedBuffer,
   address: HostPort,

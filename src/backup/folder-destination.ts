@@ -18,11 +18,11 @@ import { BackupError } from "./backup-error.ts";
 import type { BackupDestination } from "./backup-destination.ts";
 import { newPartPath, removeAbandonedParts } from "./part-files.ts";
 
-/** Ends the names of files that are being written. */
+/** The suffix of files that are still being written. */
 const PART = ".part";
 /** The folder with the change files of an archive. */
 const CHANGES = "changes";
-/** Codes of file systems without hard links, such as SMB. */
+/** The error codes by which file systems such as SMB report that they have no hard links. */
 const NO_LINKS: ReadonlySet<unknown> = new Set(["EPERM", "ENOTSUP", "EOPNOTSUPP", "ENOSYS"]);
 
 /** Backups as files in a folder, such as a mounted volume. */
@@ -91,8 +91,9 @@ export class FolderDestination implements BackupDestination {
   }
 
   /**
-   * A broken link counts as a file, so that a restore reports it and does not silently use an older
-   * backup. A link to a folder is only followed for the archive, since others may form a loop.
+   * Classifies a directory entry. A broken symbolic link counts as a file, so that a restore
+   * reports it and does not silently use an older backup. A link to a folder is only followed for
+   * the archive's `changes` folder, since other links may form a loop.
    */
   async #kindOf(key: string, entry: Dirent): Promise<"file" | "folder" | "other"> {
     if (!entry.isSymbolicLink()) {
@@ -108,7 +109,10 @@ export class FolderDestination implements BackupDestination {
     return target.status === "rejected" || target.value.isFile() ? "file" : "other";
   }
 
-  /** Unreadable folders, such as lost+found, are skipped, unless they belong to the archive. */
+  /**
+   * Decides whether a listing descends into a subfolder. Unreadable folders, such as lost+found,
+   * are skipped, unless they belong to the archive.
+   */
   async #mayEnter(key: string): Promise<boolean> {
     const [readable] = await Promise.allSettled([
       access(this.locationOf(key), constants.R_OK | constants.X_OK),
@@ -134,14 +138,17 @@ async function createFolder(path: string): Promise<void> {
   try {
     await mkdir(path, { recursive: true, mode: 0o700 });
   } catch (error) {
-    // EXISTS would tell the caller that the new file is there already.
+    // The code EXISTS is avoided, because it would tell the caller that the new file already
+    // exists.
     throw errorCode(error) === "EEXIST"
       ? new BackupError("REFUSED", `${path} is a file, not a folder`, { cause: error })
       : error;
   }
 }
 
-/** The file gets its name once it is complete. */
+/**
+ * Writes and syncs a file under a temporary name, and gives it its final name once it is complete.
+ */
 async function writeFile(path: string, pieces: AsyncIterable<Uint8Array>): Promise<void> {
   const part = newPartPath(path);
   try {
@@ -160,7 +167,10 @@ async function writeFile(path: string, pieces: AsyncIterable<Uint8Array>): Promi
   }
 }
 
-/** Unlike a rename, a link never replaces a file. */
+/**
+ * Gives a finished file its final name. It uses a hard link where possible, because unlike a
+ * rename, a link never replaces an existing file.
+ */
 async function nameFile(part: string, path: string): Promise<void> {
   try {
     await link(part, path);
@@ -192,7 +202,10 @@ function existsAlready(path: string, cause: unknown): BackupError {
   return new BackupError("EXISTS", `${path} already exists: give another name`, { cause });
 }
 
-/** Errors of the file system. Returns others, such as those of the pieces, unchanged. */
+/**
+ * Converts an error of the file system to a BackupError. Other errors, such as those of the stream
+ * that is being written, are returned unchanged.
+ */
 function asBackupError(error: unknown, path: string): unknown {
   if (isDiskFull(error)) {
     return new BackupError("FULL", `${path} cannot be written: its disk is full`, { cause: error });

@@ -3,7 +3,10 @@ import { readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 
 const PART_NAME = /^(.+)\.[0-9a-f-]{36}\.part$/s;
-/** A file that is still being written or checked has changed more recently than this. */
+/**
+ * An unfinished file that has not been modified for this long counts as abandoned. A file that is
+ * still being written or verified has changed more recently.
+ */
 const ABANDONED_AFTER_MS = 3_600_000;
 
 /** Returns a temporary name for writing a file. No two writers get the same name. */

@@ -10,7 +10,10 @@ const DAY_MS = 86_400_000;
 export interface PrunedFolder {
   /** The key of the oldest snapshot that is left. */
   readonly oldest: string;
-  /** Why an outdated snapshot is left, such as a bucket's Object Lock. Null if none is left. */
+  /**
+   * Why an outdated snapshot was not deleted, for example because of a bucket's Object Lock. It is
+   * null if all outdated snapshots were deleted.
+   */
   readonly refusal: string | null;
 }
 
@@ -58,7 +61,7 @@ export async function pruneFolder(
       continue;
     }
     try {
-      // A compressed copy still needs the files beside it.
+      // If the snapshot has a compressed copy, that copy still needs the hash and marker files.
       const names = compressed.has(old)
         ? [old]
         : [`${old}${HASH_SUFFIX}`, old, `${old}${REWOUND_SUFFIX}`];
@@ -96,7 +99,10 @@ function snapshotsOfArchive(names: readonly string[]): ReadonlySet<string> {
   ]);
 }
 
-/** A time in the future comes from a wrong clock, so such a snapshot is placed by its revision. */
+/**
+ * Sorts snapshots by time, the newest first. A time in the future comes from a wrong clock, so such
+ * a snapshot is placed by its revision.
+ */
 function newestFirst(snapshots: readonly NamedSnapshot[], nowMs: number): readonly NamedSnapshot[] {
   const timeOf = ({ timeMs, revision }: NamedSnapshot): number =>
     timeMs <= nowMs
@@ -109,8 +115,8 @@ function newestFirst(snapshots: readonly NamedSnapshot[], nowMs: number): readon
 }
 
 /**
- * The snapshot with the highest revision since the cluster was last known to have gone back. It is
- * not the newest in time if a later one was saved from a member that lagged behind.
+ * Returns the snapshot with the highest revision since the cluster was last known to have been
+ * rolled back. That is not the newest in time if a later one was saved from a lagging member.
  */
 function furthestOfHistory(
   snapshots: readonly NamedSnapshot[],

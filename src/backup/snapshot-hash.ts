@@ -2,7 +2,11 @@ import { type BackupDestination, joinPieces, onePiece } from "./backup-destinati
 import { BackupError } from "./backup-error.ts";
 import { HASH_SUFFIX } from "./snapshot-names.ts";
 
-/** Saves what `HashKV` has answered for a snapshot's revision. @throws BackupError */
+/**
+ * Saves the result of `HashKV` for a snapshot's revision in a file beside the snapshot.
+ *
+ * @throws BackupError
+ */
 export async function writeHash(
   destination: BackupDestination,
   snapshotKey: string,
@@ -11,7 +15,7 @@ export async function writeHash(
   await destination.write(`${snapshotKey}${HASH_SUFFIX}`, onePiece(Buffer.from(`${hash}\n`)));
 }
 
-/** @throws BackupError */
+/** Reads the `HashKV` result that is saved beside a snapshot. @throws BackupError */
 export async function readHash(
   destination: BackupDestination,
   snapshotKey: string,

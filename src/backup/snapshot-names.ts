@@ -1,24 +1,29 @@
 const NAME = /^(\d{8}T\d{6})Z-(\d+)\.snapshot$/;
 
-/** After a snapshot's name: the file with the hash that the cluster had at its revision. */
+/**
+ * Appended to a snapshot's name, this gives the file with the hash that the cluster had at the
+ * snapshot's revision.
+ */
 export const HASH_SUFFIX = ".hash";
 
 /**
- * After a snapshot's name: a marker which says that the folder already had a higher revision than
- * the cluster. The earlier backups are then from another history, however high their revisions are.
+ * Appended to a snapshot's name, this gives a marker file which says that the folder already had a
+ * higher revision than the cluster. The earlier backups are then from another history, however high
+ * their revisions are.
  */
 export const REWOUND_SUFFIX = ".rewound";
 
 const BASE_MARKER = /^changes\/([^/]+\.snapshot)\.([0-9A-Za-z]+)\.base$/;
 
 /**
- * The marker which says that a snapshot is a state of the history that an archiver's run follows.
+ * Returns the name of the marker file which says that a restore may apply the changes of an
+ * archiver's `run` on top of `snapshot`.
  */
 export function baseMarkerName(snapshot: string, run: string): string {
   return `changes/${snapshot}.${run}.base`;
 }
 
-/** Returns null for a file with another name. */
+/** Parses a name made by `baseMarkerName`. Returns null for any other name. */
 export function parseBaseMarkerName(
   name: string,
 ): { readonly snapshot: string; readonly run: string } | null {
@@ -26,7 +31,7 @@ export function parseBaseMarkerName(
   return snapshot === undefined || run === undefined ? null : { snapshot, run };
 }
 
-/** A file of a backup, with the suffixes that compression tools and `age` have added. */
+/** Matches the name of a backup file to which compression tools or `age` have added suffixes. */
 const PACKED_NAME =
   /^(.*\.(?:snapshot|hash|rewound|changes|base))(?:\.(?:gz|zip|age|zst|xz|bz2|lz4))+$/s;
 
@@ -48,12 +53,15 @@ export function storedNames(names: readonly string[]): ReadonlyMap<string, strin
   return stored;
 }
 
-/** A name in a folder of snapshots. Names sort by time. */
+/**
+ * Returns the file name for a snapshot, such as `20260310T030000Z-42.snapshot`. The names sort by
+ * time.
+ */
 export function snapshotName(unixMs: number, revision: number): string {
   return `${compactTime(unixMs)}Z-${revision}.snapshot`;
 }
 
-/** Null for a file with another name. */
+/** Returns the time and revision in a snapshot's file name, or null for any other name. */
 export function parseSnapshotName(
   name: string,
 ): { readonly timeMs: number; readonly revision: number } | null {
@@ -62,12 +70,12 @@ export function parseSnapshotName(
   return Number.isNaN(timeMs) ? null : { timeMs, revision: Number(revision) };
 }
 
-/** Such as `20260310T030000`, in UTC. */
+/** Formats a time in UTC for file names, such as `20260310T030000`. */
 export function compactTime(unixMs: number): string {
   return new Date(unixMs).toISOString().replaceAll(/[-:]|\.\d+Z/g, "");
 }
 
-/** NaN for another text. */
+/** Parses a result of `compactTime` to milliseconds since 1970. Returns NaN for any other text. */
 export function parseCompactTime(text: string): number {
   return Date.parse(text.replace(/^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)$/, "$1-$2-$3T$4:$5:$6Z"));
 }

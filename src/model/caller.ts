@@ -1,17 +1,23 @@
-/** The keys and leases of one tenant, among those of all. */
+/** Identifies one tenant's keys and leases within the store that all tenants share. */
 export interface Tenant {
-  /** Of all its keys, which it never sees. Printable ASCII that ends with a slash. */
+  /**
+   * The prefix under which all the tenant's keys are stored, and which the tenant never sees. It is
+   * printable ASCII and ends with a slash.
+   */
   readonly prefix: string;
-  /** Random. It marks the tenant's leases, and gives their ids a space of their own. */
+  /** A random number that marks the tenant's leases, and gives their ids a space of their own. */
   readonly secret: number;
-  /** The revision at its creation. Older history may be that of another tenant. */
+  /**
+   * The revision at which the tenant was created. Older history under its prefix may belong to
+   * another tenant.
+   */
   readonly since: number;
 }
 
-/** On whose behalf a request is made, or an entry of the log was proposed. */
+/** The identity on whose behalf a request is made, or a log entry was proposed. */
 export type Caller =
   | { readonly kind: "anonymous" }
-  /** It has shown a login that is not valid, or not any more. */
+  /** The caller has presented credentials that are not valid, or no longer valid. */
   | { readonly kind: "unproven"; readonly isRevoked?: true }
   /** One of the members, the operator, or whoever else has the cluster's token. */
   | { readonly kind: "cluster"; readonly tenant?: Tenant }
@@ -20,7 +26,10 @@ export type Caller =
       readonly name: string;
       /** The revision of the users and roles at which the user has proved its identity. */
       readonly revision: number;
-      /** Whose keys the request means: the user's own, or those that root has asked for. */
+      /**
+       * The tenant whose keys the request addresses: the user's own, or the one that root has asked
+       * for.
+       */
       readonly tenant?: Tenant;
     };
 
@@ -29,7 +38,10 @@ export const UNPROVEN: Caller = { kind: "unproven" };
 export const REVOKED: Caller = { kind: "unproven", isRevoked: true };
 export const CLUSTER: Caller = { kind: "cluster" };
 
-/** Null if the caller's requests mean the keys as they are stored. */
+/**
+ * Returns the tenant whose keys the caller's requests address, or null if they address the stored
+ * keys directly.
+ */
 export function tenantOfCaller(caller: Caller | null): Tenant | null {
   return caller?.kind === "user" || caller?.kind === "cluster" ? (caller.tenant ?? null) : null;
 }

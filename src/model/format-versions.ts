@@ -32,7 +32,7 @@ export const FORMAT_VERSION_USERS = 11;
 export const FORMAT_VERSION_VALUE_FILES = 12;
 export const FORMAT_VERSION_TENANTS = 13;
 
-/** The versions that this program supports, which it reports to its peers and in its status. */
+/** The format versions that this program supports, and reports to its peers and in its status. */
 export const FORMAT_VERSIONS: { readonly min: number; readonly max: number } = {
   min: FORMAT_VERSION_FIRST,
   max: FORMAT_VERSION_TENANTS,

@@ -1,15 +1,19 @@
 import { Buffer } from "node:buffer";
 
 /**
- * A store keeps data of this size or more in a file of its own, and refers to it. RocksDB writes
- * smaller data as fast, although it writes it several times.
+ * Data of this size or more is appended to shared value files, each of which holds many values, and
+ * the database stores only a reference. Smaller data stays in RocksDB, which writes it just as fast
+ * although it writes it several times.
  */
 export const LARGE_VALUE_BYTES = 3072;
 
-/** A value in two parts. */
+/**
+ * A large value, split into a head that is stored in the row and a tail that may stay in a value
+ * file.
+ */
 export interface SplitValue {
   readonly head: Uint8Array;
-  /** A view of the log entry that is applied. */
+  /** The end of the value. It is a view into the data of the log entry that is being applied. */
   readonly tail: Uint8Array;
 }
 
@@ -19,12 +23,15 @@ export type KeyValueWrite =
       readonly op: "put";
       readonly key: Uint8Array;
       readonly value: Uint8Array;
-      /** The value again. A store may refer to the tail in its log instead of copying it. */
+      /**
+       * The same value as head and tail. A store may then refer to the tail in its log instead of
+       * copying it.
+       */
       readonly split?: SplitValue;
     }
   | { readonly op: "delete"; readonly key: Uint8Array };
 
-/** A put of a large value. It is joined only for a store that needs it whole. */
+/** Returns a put of a large value. Head and tail are only concatenated if a store reads `value`. */
 export function splitPut(key: Uint8Array, split: SplitValue): KeyValueWrite {
   return {
     op: "put",
@@ -43,21 +50,24 @@ export interface KeyValue {
 
 /**
  * The result for one row when many are read: its value, null if there is no such row, or undefined
- * if it was not read because the others already reach `bytesMax`.
+ * if it was not read because the rows before it already reach `bytesMax`.
  */
 export type RowRead = Uint8Array | null | undefined;
 
 /** Rows to read together. */
 export interface RowsRequest {
   readonly keys: readonly Uint8Array[];
-  /** Limit for the values in total. The value that exceeds it is still read; later ones are not. */
+  /**
+   * The limit for the total size of the values. The value that exceeds it is still read, but later
+   * ones are not.
+   */
   readonly bytesMax: number;
 }
 
 export interface ScanRange {
   /** First key, inclusive. */
   readonly start: Uint8Array;
-  /** Exclusive; null: the end of the store. */
+  /** The key before which the scan ends, or null for the end of the store. */
   readonly end: Uint8Array | null;
   readonly reverse?: boolean;
   /** Maximum number of rows; at least 1. */
@@ -71,18 +81,21 @@ export interface ScanRange {
   /** The caller does not need the tails of split values, so the store may leave them out. */
   readonly areHeadsEnough?: boolean;
   /**
-   * Set this if the rows are dropped soon. They may then share their memory, which is cheaper to
-   * allocate and to collect, but each of them keeps all of it alive.
+   * Set this if the returned rows are dropped soon. They may then share one block of memory, which
+   * is cheaper to allocate and to collect, but any single row keeps the whole block alive.
    */
   readonly mayShareMemory?: boolean;
 }
 
-/** What was read while the tails of split values were postponed. */
+/**
+ * The result of a read whose large values still lack their tails, which are the parts stored in
+ * value files.
+ */
 export interface Postponed<Result> {
   readonly result: Result;
   /**
-   * Fills in the tails; null if they are there already. It must be called before the view is
-   * closed, or not at all if nobody needs them.
+   * Reads the missing tails into the result. It returns null instead of a promise if nothing has to
+   * be awaited. Call it before the view is closed, or not at all if the tails are not needed.
    */
   readonly readTails: () => Promise<void> | null;
 }
@@ -94,23 +107,25 @@ export interface Postponed<Result> {
 export interface KeyValueView {
   get(key: Uint8Array): Uint8Array | null;
   /**
-   * Reads rows that were written once and never changed, faster than by `get`. One that was deleted
-   * after the view was opened may be missing here. A view without this method has only `get`.
+   * Reads rows that were written once and never changed, faster than `get` does. A row that was
+   * deleted after the view was opened may be missing from the result. If a view lacks this method,
+   * use `get`.
    */
   readonly getWrittenOnce?: (request: RowsRequest) => readonly RowRead[];
   /**
-   * While `read` runs, split values have room for their tails, but arbitrary bytes in it: it must
-   * neither look at these nor copy them. Tails are often not in memory, and are then read without
-   * blocking the thread.
+   * Runs `read` without loading the tails of large values from their value files. Tails are often
+   * not in memory, and `readTails` can load them afterwards without blocking the thread. Until then
+   * the values have their full length but end in arbitrary bytes, which `read` must neither inspect
+   * nor copy.
    */
   readonly postponeTails?: <Result>(read: () => Result) => Postponed<Result>;
-  /** Rows in key order. */
+  /** Returns the rows of a range in key order. */
   scan(range: ScanRange): readonly KeyValue[];
   /** Releases what the view holds open. Idempotent. The view must not be read afterwards. */
   close(): void;
 }
 
-/** As `KeyValueView.postponeTails`, for any view. */
+/** Calls `view.postponeTails`, or simply runs `read` if the view lacks that method. */
 export function postponeTails<Result>(view: KeyValueView, read: () => Result): Postponed<Result> {
   return view.postponeTails?.(read) ?? { result: read(), readTails: () => null };
 }

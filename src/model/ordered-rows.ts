@@ -6,7 +6,7 @@ type Chunk = readonly KeyValue[];
 /** Maximum rows in a chunk; a fuller one is split in two. */
 const CHUNK_ROWS_MAX = 64;
 
-/** The first position below `length` for which `isBelow` is false. */
+/** Finds by binary search the first position for which `isBelow` is false, or else `length`. */
 function partition(length: number, isBelow: (position: number) => boolean): number {
   let low = 0;
   let high = length;
@@ -49,7 +49,10 @@ export class OrderedRows {
     return row !== undefined && Buffer.compare(row.key, key) === 0 ? row.value : null;
   }
 
-  /** Applies the writes in order; for a key that occurs twice the last one counts. */
+  /**
+   * Returns new rows with the writes applied in order. If a key occurs twice, the last write
+   * counts.
+   */
   written(writes: readonly KeyValueWrite[]): OrderedRows {
     const chunks = [...this.#chunks];
     for (const write of writes) {
@@ -75,7 +78,7 @@ export class OrderedRows {
     return rows;
   }
 
-  /** The chunk with `key` or the next key above it. */
+  /** Returns the index of the chunk that contains `key`, or else the next higher key. */
   #chunkOf(key: Uint8Array): number {
     return findChunk(this.#chunks, key);
   }
@@ -115,7 +118,7 @@ function findChunk(chunks: readonly Chunk[], key: Uint8Array): number {
   });
 }
 
-/** The replacement of `chunk`: nothing, one chunk or two halves. */
+/** Applies a write to a chunk and returns what replaces it: no chunk, one chunk or two halves. */
 function rewrite(chunk: Chunk, write: KeyValueWrite): readonly Chunk[] {
   const at = partition(chunk.length, (position) => isKeyBelow(chunk, position, write.key));
   const row = chunk[at];

@@ -27,7 +27,7 @@ export type RaftRecordName =
 
 export type StateRecordName = "applied" | "confState" | "memberBook";
 
-/** In the default column: see sync-mark.ts. */
+/** The key of the sync mark in the default column. wal/sync-mark.ts explains the mark. */
 export const SYNC_MARK_KEY: Uint8Array = asKey("syncedTo");
 
 const GENERATION_BYTES = 4;
@@ -38,8 +38,9 @@ const KIND_ROW = 1;
 const KIND_VALUE = 2;
 
 /**
- * Keys are Buffers: the memory of a short Uint8Array is part of the heap, and the binding would
- * have to move it out of there at each use, which takes longer than making the key.
+ * Encodes a name as a key. Keys are Buffers, because a short Uint8Array lives on the JavaScript
+ * heap. The binding would have to move it out of there at each use, which takes longer than making
+ * the key.
  */
 function asKey(name: string): Uint8Array {
   return Buffer.from(name);
@@ -64,16 +65,16 @@ export function raftKey(name: RaftRecordName): Uint8Array {
 }
 
 /**
- * The key of a row that is deleted in the batch that writes it. No generation is 0 and no record
- * has this name.
+ * Returns the key of a padding row, which is written and deleted in one batch to force a flush. It
+ * cannot collide with real data, because no generation is 0 and no record is named "padding".
  */
 export function paddingKey(column: ColumnName): Uint8Array {
   return column === "default" ? asKey("padding") : generationKey(0);
 }
 
 /**
- * The first key of a generation, in the log and in the state. That of the next generation is the
- * end of this one.
+ * Returns the first key of a generation, in both the log and the state column. A generation's keys
+ * end before the first key of the next generation.
  */
 export function generationKey(generation: number): Uint8Array {
   const key = Buffer.allocUnsafe(GENERATION_BYTES);
@@ -105,7 +106,10 @@ export function rowsEnd(generation: number): Uint8Array {
   return prefixed(generation, KIND_ROW + 1, new Uint8Array(0));
 }
 
-/** Says that the row with this key refers to a place. Without a key, the first one of the place. */
+/**
+ * Returns the key of an index entry which says that the row `key` refers to this offset of a value
+ * file. Without `key`, it returns the lowest possible index key for that offset.
+ */
 export function valueKey(
   generation: number,
   { file, offset }: { readonly file: number; readonly offset: number },
@@ -132,7 +136,10 @@ export function fromValueKey(stored: Uint8Array): {
   };
 }
 
-/** All rows of a generation, without its records. */
+/**
+ * Returns the key range of a generation's state machine rows and their index entries for value
+ * files. It excludes records such as the applied index.
+ */
 export function rowRange(generation: number): {
   readonly start: Uint8Array;
   readonly end: Uint8Array;
@@ -140,7 +147,10 @@ export function rowRange(generation: number): {
   return { start: rowKey(generation, new Uint8Array(0)), end: generationKey(generation + 1) };
 }
 
-/** The state machine's own key of a stored row, as a view. */
+/**
+ * Strips the generation prefix from a stored key, which leaves the state machine's own key. The
+ * result shares its memory with `stored`.
+ */
 export function fromRowKey(stored: Uint8Array): Uint8Array {
   return stored.subarray(ROW_PREFIX_BYTES);
 }

@@ -11,16 +11,16 @@ import { type MemberBook, StorageError, type StoreIdentity } from "./types.ts";
  */
 export const RECORD_VERSION = 1;
 /**
- * Version of a member book that contains the format version in use. A program that does not know it
- * must not open the volume.
+ * The record version of a member book that also stores the cluster's format version. It keeps older
+ * programs, which do not know that field, from opening the volume.
  */
 const MEMBER_BOOK_VERSION = 2;
 /**
- * Version of an applied index whose rows were given up. A program that does not know it would serve
- * what is left.
+ * The record version of the applied index once the rows were deleted to make space for a snapshot.
+ * It keeps older programs from opening the volume, since they would serve the remaining rows.
  */
 const MISSING_STATE_VERSION = 2;
-/** Of the records that have a version above the first. */
+/** The newest supported version of each kind of record that has more than one version. */
 const NEWEST_VERSIONS: Readonly<Partial<Record<RecordKind, number>>> = {
   memberBook: MEMBER_BOOK_VERSION,
   applied: MISSING_STATE_VERSION,
@@ -179,7 +179,10 @@ export function decodeHardState(bytes: Uint8Array): HardState {
   });
 }
 
-/** Data of log entries before this place was durable when the record was written. */
+/**
+ * A position in the value files. The `valuesSynced` record stores one, to say that all data of log
+ * entries before it was durable when the record was written.
+ */
 export interface LogPlace {
   readonly file: number;
   readonly offset: number;
@@ -262,8 +265,8 @@ export function decodeConfState(bytes: Uint8Array): ConfState {
 }
 
 /**
- * Uses the lowest version that can hold the contents, so that older programs can open the volume
- * while nothing newer is in use.
+ * Encodes the member book in the lowest record version that can hold its contents, so that older
+ * programs can open the volume while nothing newer is in use.
  */
 export function encodeMemberBook(book: MemberBook): Uint8Array {
   const { formatVersion = FORMAT_VERSIONS.min } = book;
@@ -286,8 +289,10 @@ export function encodeMemberBook(book: MemberBook): Uint8Array {
 }
 
 /**
- * @throws StorageError NEWER_FORMAT also if the cluster uses a format version that this program
- * does not know.
+ * Decodes the stored member book.
+ *
+ * @throws StorageError CORRUPTION or NEWER_FORMAT. The latter is also thrown if the cluster uses a
+ * format version that this program does not know.
  */
 export function decodeMemberBook(bytes: Uint8Array): MemberBook {
   const book = readRecord("memberBook", bytes, (reader, version) => ({

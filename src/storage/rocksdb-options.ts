@@ -9,22 +9,29 @@ export interface RocksDbStorageOptions {
   readonly path: string;
   readonly persistIn: PersistIn;
   /**
-   * What RocksDB's memtables and caches usually need at most; MEMORY_BUDGET_BYTES_MIN or more.
-   * While RocksDB cannot write files as fast as it gets data, it needs up to twice as much.
+   * The memory that RocksDB's memtables and caches usually stay within. It must be at least
+   * MEMORY_BUDGET_BYTES_MIN. While RocksDB cannot write files as fast as it gets data, it needs up
+   * to twice as much.
    */
   readonly memoryBudgetBytes: number;
-  /** Maximum memory for entries to be applied. With 0 they are read from the database. */
+  /**
+   * The most memory for caching log entries until they are applied. With 0, they are always read
+   * from the database.
+   */
   readonly windowBytesMax: number;
   /** The size that the folder may reach. Default, and at most, the whole file system. */
   readonly diskBytesMax?: number;
   /**
-   * Whether large entries, and what rows have of them, may go to files of their own. Only for a
-   * state machine none of whose rows begins with the byte 0xfe, such as the key-value one.
+   * Whether large log entries may be stored in value files outside RocksDB, to which the log and
+   * the rows then refer. Set it only for a state machine none of whose rows begins with the byte
+   * 0xfe, such as the key-value one.
    */
   readonly hasValueFiles?: boolean;
 }
 
-/** For a node with small rows that shares its process with others. */
+/**
+ * The default options, which suit a node with small rows that shares its process with other nodes.
+ */
 export const DEFAULT_ROCKSDB_STORAGE_OPTIONS: Omit<RocksDbStorageOptions, "path"> = {
   persistIn: PERSIST_IN_DEFAULT,
   memoryBudgetBytes: 32 * 1024 * 1024,
@@ -33,7 +40,10 @@ export const DEFAULT_ROCKSDB_STORAGE_OPTIONS: Omit<RocksDbStorageOptions, "path"
 
 /** Measurements that a store reports while it runs. */
 export interface StorageMetrics {
-  /** One write of `bytes`, timed from the call until it was written, and synced if requested. */
+  /**
+   * Reports one write of `bytes`, timed from the call until it was written, and synced if
+   * requested.
+   */
   observeWrite(write: {
     readonly kind: "persist" | "apply";
     readonly synced: boolean;

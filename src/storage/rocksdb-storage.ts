@@ -75,8 +75,9 @@ import { rowOperations, wholeRows } from "./values/split-row.ts";
 import { WriteLatch } from "./write-latch.ts";
 
 /**
- * How long a frozen state is kept for the next reader while nothing is written. Files that have
- * been merged since stay on disk with it, and a full volume would wait for their space.
+ * How long the frozen rows behind `stateView` are reused for new views while nothing is written.
+ * The time is limited because they keep table files on disk that have since been merged, and a full
+ * volume would wait for that space.
  */
 const FROZEN_KEPT_MS = 1000;
 
@@ -285,7 +286,8 @@ export class RocksDbStorage implements Storage {
       const { snapshot, entries } = operations;
       const before = this.#state;
       const next = statePersisted(before, operations);
-      // Data that a snapshot replaces is deleted together with its whole generation.
+      // With a snapshot nothing is truncated, because the old log is deleted with its whole
+      // generation.
       const truncated = snapshot === null ? truncatedFrom(before.log, entries) : null;
       const marks = snapshot === null ? [] : await this.#prepareInstall(snapshot);
       const appended = this.#usesValueFiles(before.applied.memberBook)
@@ -321,7 +323,8 @@ export class RocksDbStorage implements Storage {
       if (snapshot !== null) {
         this.#generationHighest = Math.max(this.#generationHighest, snapshot.generation);
         this.#values.readers.rowsReplaced();
-        // Open views still look up some old rows, so these go before the files that they refer to.
+        // The old rows are deleted before the value files that they refer to, because open views
+        // still look some of them up.
         await this.#deleteRanges(
           generationRanges(before.log.generation, before.log.generation + 1),
         );
@@ -344,8 +347,8 @@ export class RocksDbStorage implements Storage {
       await this.#measured("apply", writes, { sync: operations.confState !== null });
       this.#crashPoint("after-apply");
       this.#become(next);
-      // Only a peer that is behind needs them again. If they were kept, each would live long enough
-      // for the garbage collector to move it twice.
+      // Applied entries leave the cache, since only a lagging peer needs them again. If they were
+      // kept, each would live long enough for the garbage collector to move it twice.
       this.#window.compact(next.applied.index + 1);
       if (operations.stateWrites.some(({ op }) => op === "delete")) {
         this.#hasDeleted = true;
@@ -540,7 +543,9 @@ export class RocksDbStorage implements Storage {
     }
   }
 
-  /** The write is complete: from now on reads see it. */
+  /**
+   * Makes `next` the state that reads see. It is called once the write of that state is complete.
+   */
   #become(next: StoreState): void {
     if (next.applied !== this.#state.applied) {
       this.#thaw();
@@ -580,7 +585,10 @@ export class RocksDbStorage implements Storage {
     return this.#latch.run(() => this.#values.prepareInstall(staged.generation));
   }
 
-  /** The data of large entries is written and synced at the same time as the rest. */
+  /**
+   * Writes a batch while the data of its large entries is written to a value file and synced, and
+   * waits for both.
+   */
   async #persistWithValues(
     operations: readonly WriteOperation[],
     { sync, appended }: { readonly sync: boolean; readonly appended: AppendedValues },
@@ -599,7 +607,7 @@ export class RocksDbStorage implements Storage {
       await this.#write(operations, { sync: false });
       if (unused !== null) {
         await this.#deleteRanges([unused.range]);
-        // The rows must refer to the copies, also after a power failure, before the file goes.
+        // The rows' references to the copies must be durable before the old file is deleted.
         await this.#write([], { sync: true });
         this.#values.remove(unused.file);
         this.#values.readers.renewCurrent();
@@ -648,8 +656,8 @@ export class RocksDbStorage implements Storage {
   }
 
   /**
-   * The write-ahead log becomes short only if no column keeps it. Each batch writes to the default
-   * column, so that column comes last.
+   * Flushes all columns, since the write-ahead log shrinks only once no column needs it. Each batch
+   * writes to the default column, so that column comes last.
    */
   async #flushAll(): Promise<void> {
     for (const column of COLUMN_NAMES.toReversed()) {
@@ -663,7 +671,7 @@ export class RocksDbStorage implements Storage {
     }
   }
 
-  /** A failure is kept and reported by the next write. */
+  /** Flushes all columns without waiting. If that fails, the next write reports the error. */
   #flushInBackground(): void {
     void this.#flushAll().catch((error: unknown) => {
       this.#logger.error("cannot free the space of the state that a snapshot replaced", { error });
@@ -671,8 +679,8 @@ export class RocksDbStorage implements Storage {
   }
 
   /**
-   * Frees the space soon afterwards. Without it, deletions that are only in memory would free space
-   * only after many other writes, if ever.
+   * Deletes a generation's log and rows, and flushes so that the space is freed soon. Without the
+   * flush, the deletions would stay in memory and free space only after many other writes, if ever.
    */
   async #deleteGeneration(generation: number): Promise<void> {
     await this.#deleteRanges(generationRanges(generation, generation + 1));

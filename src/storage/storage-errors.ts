@@ -1,8 +1,8 @@
 import { type IdentityAssignment, StorageError, type StoreIdentity } from "./types.ts";
 
 /**
- * The advice in errors about damage that cannot be repaired. The process replaces exactly these
- * words for the only voter of a cluster, whose volume must not be deleted.
+ * The advice in errors about damage that cannot be repaired. If the node is the only voter of its
+ * cluster, the process replaces exactly these words, because that volume must not be deleted.
  */
 export const REPLACE_ADVICE = "replace this member by a new one on an empty volume";
 export const REPLACE_OR_RESTORE_ADVICE: string = `${REPLACE_ADVICE}, or restore the volume`;

@@ -37,7 +37,7 @@ export type RepairOutcome =
  */
 export type CheckSteps = AsyncGenerator<number, void, void>;
 
-/** How a store's damage is found and repaired. All methods may be called at any time. */
+/** Finds and repairs damage in a store. All methods may be called at any time. */
 export interface StoreChecks {
   /** Sets the function that is called whenever a read meets a damaged value. */
   observe(listener: () => void): void;
@@ -48,7 +48,7 @@ export interface StoreChecks {
   takeReports(count: number): readonly DamagedValue[] | null;
   /** The value files that rows refer to, but that were missing or too short at the start. */
   incompleteFiles(): readonly number[];
-  /** False if the value is intact again, or nothing refers to it any more. */
+  /** Returns false if the value is intact again, or nothing refers to it any more. */
   isStillDamaged(value: DamagedValue): boolean;
   /**
    * Checks `copy` against the stored checksum, and writes it over the damaged bytes. The value is
@@ -57,7 +57,7 @@ export interface StoreChecks {
    * @throws StorageError CORRUPTION if the disk does not keep the copy.
    */
   repair(value: DamagedValue, copy: Uint8Array): Promise<RepairOutcome>;
-  /** Checks the values of one file that rows refer to. */
+  /** Verifies those values in one value file that rows still refer to. */
   checkFile(file: number): CheckSteps;
   /** Checks all data that the store has when the first step begins. */
   scrub(): CheckSteps;

@@ -28,8 +28,8 @@ export interface StoreState {
 }
 
 /**
- * The current generation of keys and the bounds of its log. The last index is stored, never found
- * by scanning.
+ * The bounds of the log, and the generation (a key prefix that changes with each installed
+ * snapshot) under which it is stored. The last index is stored, never found by scanning.
  */
 export interface LogBounds {
   readonly generation: number;
@@ -43,7 +43,10 @@ export interface LogBounds {
 export interface AppliedState extends EntryId {
   readonly confState: ConfState;
   readonly memberBook: MemberBook;
-  /** The rows were given up. The other fields are still those of the last applied entry. */
+  /**
+   * Set if the rows were deleted to make space for a snapshot. The other fields still describe the
+   * last applied entry.
+   */
   readonly isMissing?: true;
 }
 
@@ -156,7 +159,10 @@ export function statePersisted(state: StoreState, operations: PersistOperations)
   return { ...state, log, applied, hardState: withCommit(state.hardState, next, commit) };
 }
 
-/** Returns the same object if nothing changed, because only changed objects are written. */
+/**
+ * Returns `next` with the given commit index. If that equals `stored`, it returns `stored` itself,
+ * because only changed objects are written to disk.
+ */
 function withCommit(stored: HardState, next: HardState, commit: LogIndex): HardState {
   return stored.term === next.term && stored.vote === next.vote && stored.commit === commit
     ? stored
@@ -221,8 +227,8 @@ export function stateTorn(state: StoreState, torn: LogIndex): StoreState {
 }
 
 /**
- * The state after the rows are given up. Log, term and vote stay, because other members rely on
- * them.
+ * Returns the state after the rows are deleted to make space for a snapshot. Log, term and vote
+ * stay, because other members rely on them.
  */
 export function stateGivenUp(state: StoreState): StoreState {
   return { ...state, applied: { ...state.applied, isMissing: true } };
@@ -235,8 +241,9 @@ export interface Filling {
 }
 
 /**
- * The state of an unassigned volume that begins with staged rows. Its log stays empty: only a new
- * cluster begins with these rows, while an existing cluster sends its own state instead.
+ * Returns the state of an unassigned volume after it is filled with the rows of a restored
+ * snapshot. Its log stays empty: only a new cluster begins with these rows, while an existing
+ * cluster sends its own state instead.
  */
 export function stateFilled(state: StoreState, filling: Filling): StoreState {
   assert(
@@ -255,7 +262,10 @@ export function stateFilled(state: StoreState, filling: Filling): StoreState {
   };
 }
 
-/** True for an unassigned volume that begins with rows. */
+/**
+ * Returns true for a volume that has the rows of a restored snapshot, but belongs to no cluster
+ * yet.
+ */
 export function isFilled({ identity, log }: StoreState): boolean {
   return identity.kind === "unassigned" && log.generation > FIRST_GENERATION;
 }
@@ -286,8 +296,8 @@ export function stateAssigned(state: StoreState, assignment: IdentityAssignment)
     return { ...state, identity };
   }
   const { metadata } = assignment.initial;
-  // The rows of its first volume may need a newer format version, which the cluster then uses from
-  // its start.
+  // If the volume was filled from a snapshot, its rows may need a newer format version. The cluster
+  // then uses that version from its start.
   const { formatVersion } = state.applied.memberBook;
   const memberBook = {
     ...assignment.initial.memberBook,
@@ -312,8 +322,8 @@ export function stateAssigned(state: StoreState, assignment: IdentityAssignment)
 }
 
 /**
- * The state after an assigned volume has begun a new cluster. All entries are committed: the old
- * cluster may have acknowledged any of them.
+ * Returns the state after a volume of a cluster that lost its quorum has begun a new cluster. All
+ * entries count as committed, because the old cluster may have acknowledged any of them.
  */
 export function stateRecovered(state: StoreState, recovery: ClusterRecovery): StoreState {
   const { identity, hardState, log, applied } = state;

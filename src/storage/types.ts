@@ -78,13 +78,13 @@ export interface ClusterRecovery {
   readonly term: Term;
   readonly confState: ConfState;
   readonly memberBook: MemberBook;
-  /** Entries that replace those at their indexes; they have the same terms. */
+  /** Entries that replace the stored entries with the same indexes. Their terms stay the same. */
   readonly replaced: readonly Entry[];
 }
 
 /**
- * A snapshot whose state is written under `generation` and verified. It becomes the current state
- * by the batch that includes it.
+ * A received snapshot whose rows are already written under `generation` and verified. It becomes
+ * the current state when a batch that includes it is persisted.
  */
 export interface StagedSnapshot {
   readonly metadata: SnapshotMetadata;
@@ -92,30 +92,38 @@ export interface StagedSnapshot {
   readonly generation: number;
 }
 
-/** What is written in one atomic batch. */
+/** The Raft state and log entries that `writeBatch` persists in one atomic batch. */
 export interface PersistOperations {
-  /** Without gaps. The same batch removes everything stored from the first one's index on. */
+  /**
+   * The entries to append, without gaps. The same batch removes all stored entries from the index
+   * of the first one on.
+   */
   readonly entries: readonly Entry[];
   readonly hardState: HardState | null;
   readonly snapshot: StagedSnapshot | null;
-  /** A commit index without a HardState; it never lowers the stored one. */
+  /** A new commit index for a batch that has no HardState. It never lowers the stored one. */
   readonly commitIndex: LogIndex | null;
-  /** True: durable (fsync) when the promise resolves. False: durable with the next synced batch. */
+  /**
+   * If true, the batch is durable (fsync) when the promise resolves. Otherwise it becomes durable
+   * with the next synced batch.
+   */
   readonly mustSync: boolean;
 }
 
 /**
- * Step 5, as one atomic batch. It raises the stored commit index to at least `appliedIndex`. It
- * need not be synced, because the log that it follows from is, and the write-ahead log keeps the
- * order. With a configuration change it is synced: once a member's removal is reported, its volume
- * may be destroyed, and a node that then forgot the removal would wait for that member's vote for
- * ever.
+ * The result of applying committed entries, which is written as one atomic batch. It raises the
+ * stored commit index to at least `appliedIndex`.
+ *
+ * The batch need not be synced, because the entries that it follows from are, and the write-ahead
+ * log keeps the order. With a configuration change it is synced: once a member's removal is
+ * reported, its volume may be destroyed, and a node that then forgot the removal would wait for
+ * that member's vote for ever.
  */
 export interface ApplyOperations {
   readonly appliedIndex: LogIndex;
   readonly appliedTerm: number;
   readonly stateWrites: readonly KeyValueWrite[];
-  /** Null if the batch contains no configuration change. */
+  /** The new configuration, or null if the batch contains no configuration change. */
   readonly confState: ConfState | null;
   readonly memberBook: MemberBook | null;
 }
@@ -129,22 +137,22 @@ export interface ApplyOperations {
 export interface StagedState {
   readonly generation: number;
   /**
-   * Not synced; the batch that installs it is.
+   * Writes rows of the snapshot, without a sync. The batch that installs the snapshot syncs them.
    *
-   * @throws InvariantError after `discard` or after it was installed.
+   * @throws InvariantError after `discard` or after the snapshot was installed.
    */
   write(writes: readonly KeyValueWrite[]): Promise<void>;
   /**
-   * Deletes everything written. Idempotent.
+   * Deletes all rows that were written for this snapshot. Calling it again does nothing.
    *
-   * @throws InvariantError after it was installed.
+   * @throws InvariantError after the snapshot was installed.
    */
   discard(): Promise<void>;
 }
 
 /**
- * Payload plus a constant for each entry. Results for an index are estimates, wrong by at most a
- * few hundred entries or 64 KiB.
+ * Reports the size of the log, counting each entry as its payload plus a constant. Results for an
+ * index are estimates, wrong by at most a few hundred entries or 64 KiB.
  */
 export interface LogSizesView {
   /** Size of the whole log. */
@@ -152,8 +160,8 @@ export interface LogSizesView {
   /** Size from the first entry to `index`, inclusive. */
   bytesThrough(index: LogIndex): number;
   /**
-   * The highest index that is followed by entries of at least `bytes`; null if the whole log is
-   * smaller.
+   * Returns the highest index after which the log still has at least `bytes` of entries, or null if
+   * the whole log is smaller.
    */
   indexBefore(bytes: number): LogIndex | null;
 }
@@ -164,11 +172,14 @@ export interface StorageSpace {
   readonly volumeBytes: number;
   readonly usedBytes: number;
   /**
-   * What it can still use. If other programs fill the same disk, this is less than the limit minus
-   * the store's size.
+   * The space that the store can still use. If other programs fill the same disk, this is less than
+   * `volumeBytes` minus `usedBytes`.
    */
   readonly freeBytes: number;
-  /** Kept free of new data, for compactions and for requests that free space. */
+  /**
+   * The safety margin: space that is kept free of new data, for compactions and for requests that
+   * free space.
+   */
   readonly marginBytes: number;
   /** True once free space has fallen to the margin, until enough has been freed. */
   readonly isShort: boolean;
@@ -192,20 +203,21 @@ export interface StorageUsage {
 export interface Storage extends RaftStorage {
   identity(): StoreIdentity;
   /**
-   * Durable when it resolves.
-   * @throws StorageError IDENTITY_CONFLICT if the volume has another identity. If it already has
-   * this one, the call resolves at once.
+   * Gives the volume its cluster id and node id, which are durable when this resolves. If the
+   * volume already has this identity, the call resolves at once.
+   *
+   * @throws StorageError IDENTITY_CONFLICT if the volume has another identity.
    */
   assign(assignment: IdentityAssignment): Promise<void>;
   /**
-   * True for an unassigned volume that begins with the rows of a restored snapshot. A store without
-   * this method never does.
+   * Returns true if the volume has the rows of a restored snapshot, but belongs to no cluster yet.
+   * A store without this method never has such rows.
    */
   isFilled?(): boolean;
   /**
-   * Gives an assigned volume the identity of a new cluster, in one batch: after a crash it belongs
-   * to the old cluster or to the new one. Durable when it resolves. Only while no node runs on it;
-   * one that is started later begins from what was written.
+   * Gives an assigned volume the identity of a new cluster, durably and in one batch: after a crash
+   * it belongs either to the old cluster or to the new one. Call it only while no node runs on the
+   * store. A node that is started later begins from what was written.
    */
   recover?(recovery: ClusterRecovery): Promise<void>;
   memberBook(): MemberBook;
@@ -213,9 +225,9 @@ export interface Storage extends RaftStorage {
   writeBatch(operations: PersistOperations): Promise<void>;
   apply(operations: ApplyOperations): Promise<void>;
   /**
-   * May be called at any time and more than once; each stage has its own generation.
-   * `formatVersion` is the version that the snapshot's cluster uses. If that version has value
-   * files, the tails of split writes go to them.
+   * Begins to receive a snapshot into a new generation of keys. It may be called at any time and
+   * more than once. `formatVersion` is the version that the snapshot's cluster uses. If that
+   * version has value files, the tails of large values are written to them.
    */
   stage(options?: { readonly formatVersion?: number }): Promise<StagedState>;
   /**
@@ -225,15 +237,17 @@ export interface Storage extends RaftStorage {
    * this method always keeps its rows.
    */
   giveUpState?(): Promise<void>;
-  /** True from `giveUpState` on until a snapshot is installed, also after a restart. */
+  /**
+   * Returns true from a call of `giveUpState` until a snapshot is installed, even across restarts.
+   */
   isStateMissing?(): boolean;
   /** Removes entries up to and including `index`, which must be applied. Not synced. */
   compact(index: LogIndex): Promise<void>;
   /**
    * On a nearly full volume, frees the disk space of deleted data, which would otherwise happen
-   * only after many other writes. The single writer calls it all the time; it does nothing if there
-   * is nothing to free. With `isAsked` also on a volume with enough space, but at a limited rate,
-   * and not if the whole store is small.
+   * only after many other writes. The single writer calls it all the time, and it does nothing if
+   * there is nothing to free. With `isAsked`, it also frees space on a volume that has enough, but
+   * at a limited rate, and not if the whole store is small.
    */
   reclaim?(options?: { readonly isAsked: boolean }): Promise<void>;
   /** The current size of the log, without reading it. */
@@ -245,18 +259,21 @@ export interface Storage extends RaftStorage {
    */
   stateView(): KeyValueView & { readonly appliedIndex: LogIndex };
   /**
-   * Reads the given keys in order, from the same rows as `stateView`. Only for the caller that
-   * applies entries, for whom nothing can change between two reads. It is faster than a view for
-   * many rows.
+   * Reads the given keys in order, from the same rows as `stateView`, but faster for many rows.
+   * Only the code that applies entries may call it, because for that code nothing can change
+   * between two reads.
    */
   readRows(request: RowsRequest): readonly RowRead[];
   /** Bytes on disk and in memory, for metrics. */
   usage(): StorageUsage;
-  /** Never waits for the disk. A store without this method has unlimited space. */
+  /**
+   * Returns the latest figures on disk space, without waiting for the disk. A store without this
+   * method has unlimited space.
+   */
   space?(): StorageSpace;
   /**
-   * Sets the size of the claim that the volume was created for. It limits the store if the file
-   * system is larger, and is remembered. It may change at any time.
+   * Sets the size of the volume's PersistentVolumeClaim, which limits the store if the file system
+   * is larger. The size is remembered across restarts, and may change at any time.
    */
   claimVolume?(bytes: number): void;
   /** Finds and repairs damage. A store without this property has no data that can be damaged. */
@@ -272,7 +289,7 @@ export type StorageErrorDetail =
    * reports the value under `valueId`, and a good copy from a peer can repair it.
    */
   | { readonly code: "VALUE_DAMAGED"; readonly valueId: string }
-  /** Written by a newer version of this software. */
+  /** The volume was written by a newer version of this software. */
   | { readonly code: "NEWER_FORMAT"; readonly found: number; readonly supported: number }
   | { readonly code: "IDENTITY_CONFLICT"; readonly found: StoreIdentity }
   | { readonly code: "DISK_FULL" }
@@ -290,8 +307,8 @@ export type StorageErrorDetail =
 export type StorageErrorCode = StorageErrorDetail["code"];
 
 /**
- * All of them are fatal to the node, except CLOSED, READER_ENDED, VALUE_DAMAGED and a refused
- * `assign`.
+ * An error of the store. All codes are fatal to the node, except CLOSED, READER_ENDED,
+ * VALUE_DAMAGED and the IDENTITY_CONFLICT of a refused `assign`.
  */
 export class StorageError extends Error {
   override readonly name = "StorageError";

@@ -21,7 +21,7 @@ export class WriteLatch {
   }
 
   /**
-   * Runs `work` exclusively; it must write by `run`.
+   * Runs `work` as the store's only writer. `work` must perform its writes through `run`.
    *
    * @throws InvariantError if other work is running.
    * @throws StorageError of the first failed write, for every later call.

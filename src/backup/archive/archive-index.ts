@@ -8,18 +8,18 @@ import {
   REWOUND_SUFFIX,
 } from "../snapshot-names.ts";
 
-/** The place of one cluster's snapshots and changes. */
+/** The folder, on a disk or in a bucket, that holds one cluster's snapshots and change files. */
 export interface ArchiveFolder {
   readonly destination: BackupDestination;
-  /** Ends with a slash, or is empty. */
+  /** The folder's key prefix in the destination. It ends with a slash, or is empty. */
   readonly key: string;
 }
 
 export interface SnapshotEntry {
-  /** Within the folder. */
+  /** The snapshot's file name, relative to the archive's folder. */
   readonly name: string;
   readonly revision: number;
-  /** The end of the second in which it was begun: its state is no newer than that. */
+  /** The end of the second in which the snapshot was begun. Its state is no newer than that. */
   readonly timeMs: number;
   readonly hasHash: boolean;
   /** True if the folder had a higher revision than the cluster when the snapshot was saved. */
@@ -33,16 +33,16 @@ export interface SnapshotEntry {
  */
 export interface Place {
   readonly timeline: number;
-  /** Consists of letters and digits, and is never used twice. */
+  /** The name of the run. It consists of letters and digits, and is never used twice. */
   readonly run: string;
-  /** Counts the files of the run from 0. */
+  /** The position of the file within its run, counted from 0. */
   readonly number: number;
   /** The file that the run continues. It is null if the run has begun its timeline. */
   readonly parent: Pick<Place, "run" | "number"> | null;
 }
 
 export interface ChangeFileEntry {
-  /** Within the folder. */
+  /** The change file's name, relative to the archive's folder. */
   readonly name: string;
   readonly first: number;
   readonly last: number;
@@ -53,35 +53,50 @@ export interface ChangeFileEntry {
   readonly place: Place;
 }
 
-/** A file of release 0.3.0, whose name tells neither its history nor when it was observed. */
+/**
+ * A change file written by release 0.3.0. Its name tells neither which history it continues nor
+ * when the cluster was observed.
+ */
 interface UnplacedFileEntry extends Omit<ChangeFileEntry, "sinceMs" | "place"> {
   readonly writer: string;
 }
 
-/** Says that a snapshot is a state of the history that a run follows. */
+/** A marker file which says that a restore may apply the changes of `run` on top of `snapshot`. */
 export interface BaseMarker {
   readonly name: string;
   readonly snapshot: string;
   readonly run: string;
 }
 
-/** What the names in a folder say. Snapshots and files are sorted by revision, then by time. */
+/**
+ * The contents of an archive's folder, as far as the file names tell. Snapshots and change files
+ * are sorted by revision, then by time.
+ */
 export interface ArchiveIndex {
   readonly snapshots: readonly SnapshotEntry[];
   readonly files: readonly ChangeFileEntry[];
   readonly markers: readonly BaseMarker[];
 }
 
-/** The files of release 0.3.0 form one run, which cannot have the name of another. */
+/**
+ * The name of the run to which all change files of release 0.3.0 are assigned. It contains dots, so
+ * no real run can have the same name.
+ */
 export const UNPLACED_RUN = "0.3.0";
 
 const CHANGE_FILE = /^changes\/(\d{16})-(\d{16})-(\d{8}T\d{6})\.(\d{3})Z-(\w+)\.changes$/;
 const PLACE = /^([^_]+)_(\d{1,9})_(\d{1,15})_(\d{1,15})(?:_([^_]+)_(\d{1,15}))?$/;
 const REVISION_DIGITS = 16;
-/** While release 0.3.0 could observe the cluster, it wrote a file at least once a minute. */
+/**
+ * The longest time between two change files of release 0.3.0 that does not indicate an outage.
+ * While that release could observe the cluster, it wrote a file at least once a minute.
+ */
 export const UNPLACED_APART_MAX_MS = 63_000;
 
-/** The last part of a file's name. Release 0.3.0 takes it for the name of a writer. */
+/**
+ * Returns the last part of a change file's name, which encodes its run, timeline and parent.
+ * Release 0.3.0 parses this part as the name of a writer.
+ */
 export function placeText({ place, sinceMs, untilMs }: Omit<ChangeFileEntry, "name">): string {
   const { run, timeline, number, parent } = place;
   const continued = parent === null ? [] : [parent.run, parent.number];
@@ -95,7 +110,11 @@ export function changeFileEntry(file: Omit<ChangeFileEntry, "name">): ChangeFile
   return { ...file, name: `changes/${revisions.join("-")}-${time}-${placeText(file)}.changes` };
 }
 
-/** Ignores files with other names. @throws BackupError */
+/**
+ * Lists an archive's folder and builds its index. Files with unknown names are ignored.
+ *
+ * @throws BackupError
+ */
 export async function listArchive({ destination, key }: ArchiveFolder): Promise<ArchiveIndex> {
   return archiveIndexOf((await destination.list(key)).map((listed) => listed.slice(key.length)));
 }
@@ -121,7 +140,7 @@ export function archiveIndexOf(names: readonly string[]): ArchiveIndex {
   };
 }
 
-/** The start of the second in which a snapshot was begun. */
+/** Returns the start of the second in which a snapshot was begun. */
 export function begunMs({ timeMs }: Pick<SnapshotEntry, "timeMs">): number {
   return timeMs - 1000;
 }
@@ -132,7 +151,10 @@ export function sortedFiles<File extends Pick<ChangeFileEntry, "first" | "untilM
   return files.toSorted((a, b) => a.first - b.first || a.untilMs - b.untilMs);
 }
 
-/** The file of one history that reaches furthest; null if there is none. */
+/**
+ * Returns the change file with the highest last revision, or null if there are no files. All files
+ * must belong to one history.
+ */
 export function newestFile(files: readonly ChangeFileEntry[]): ChangeFileEntry | null {
   return files.reduce<ChangeFileEntry | null>(
     (best, file) => (best === null || file.last >= best.last ? file : best),
@@ -157,8 +179,9 @@ function parseChangeFileName(name: string): readonly (ChangeFileEntry | Unplaced
 }
 
 /**
- * Gives the files of release 0.3.0 a place. They form timeline 0, unless their writer has continued
- * the file of a later release, as it does after a downgrade.
+ * Assigns a timeline and a run to the change files of release 0.3.0, whose names have neither. They
+ * form timeline 0, unless their writer has continued the file of a later release, as it does after
+ * a downgrade.
  */
 function withPlaces(
   files: readonly (ChangeFileEntry | UnplacedFileEntry)[],

@@ -46,7 +46,7 @@ export class ArchiveMetrics {
     }
   }
 
-  /** Called before each scrape. */
+  /** Updates the gauges from the archiver's state. It is called before each scrape. */
   set(
     { periods, gaps, bufferedBytes }: ArchiveState,
     { nowMs, startedMs }: { readonly nowMs: number; readonly startedMs: number },

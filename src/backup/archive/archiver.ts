@@ -14,22 +14,34 @@ import type { Timeline } from "./timeline.ts";
 const IDLE_MS = 200;
 const STOP_POLL_MS = 50;
 const RETRY = { baseMs: 250, maxMs: 5000 };
-/** A snapshot that fails near its end must not keep a member busy all the time. */
+/**
+ * The backoff after a failed snapshot. It is long, because a snapshot that keeps failing near its
+ * end must not keep a member busy all the time.
+ */
 const UPKEEP_RETRY = { baseMs: 1000, maxMs: 300_000 };
-/** A bucket lists 1,000 names in a request, so this costs about one request in 30 seconds. */
+/**
+ * How often the folder is listed. The interval grows with the number of files: a bucket lists 1,000
+ * names per request, so listing costs about one request every 30 seconds.
+ */
 const LIST_INTERVAL = { minMs: 30_000, perFileMs: 30, maxMs: 3_600_000 };
 const DELETIONS_AT_ONCE = 16;
 const DELETIONS_IN_A_TURN = 1024;
-/** An upload that takes longer is reported, long before the client of S3 gives up. */
+/**
+ * An upload that takes longer than this is reported as a problem, long before the S3 client times
+ * out.
+ */
 const UPLOAD_SLOW_MS = 15_000;
-/** The limits after a stop, all counted from it. Kubernetes kills a pod after 30 seconds. */
+/**
+ * The time limits for the steps of a shutdown, all counted from its start. They are short because
+ * Kubernetes kills a pod after 30 seconds.
+ */
 const STOP = { snapshotMaxMs: 6000, readMaxMs: 12_000, uploadMaxMs: 20_000 };
 
 export interface ArchiverOptions {
-  /** Differs between processes; letters and digits. */
+  /** An id of letters and digits that is unique to this process. Its runs are named after it. */
   readonly writer: string;
   readonly fileBytes: number;
-  /** Infinity: nothing is deleted. */
+  /** How far into the past restores must remain possible. With Infinity, nothing is deleted. */
   readonly keepMs: number;
   /** A snapshot is saved once the newest one is this old. */
   readonly snapshotAgeMaxMs: number;
@@ -50,7 +62,7 @@ export interface ArchiverDependencies {
   readonly failed: (of: "cluster" | "destination") => void;
 }
 
-/** Why the archive reaches no further; `Archiving` if all is well. */
+/** The reason why the archive is not up to date, or `Archiving` if all is well. */
 export type ArchiveReason =
   | "Archiving"
   | "Starting"
@@ -74,9 +86,10 @@ type Task = "buffer" | "upload" | "record" | "upkeep" | "list" | "delete";
 type Problem = Pick<ArchiveState, "reason" | "message">;
 
 /**
- * Keeps a folder up to date with a cluster, by three loops that do not wait for each other: one
- * follows the cluster into the buffer, one uploads, one saves snapshots and deletes old files.
- * Several archivers may share a folder: files are never replaced, and each has a run of its own.
+ * Archives a cluster continuously into a folder. It runs three loops that do not wait for each
+ * other: one records the cluster's changes into a local buffer, one uploads them, and one saves
+ * snapshots and deletes old files. Several archivers may share a folder, because files are never
+ * replaced and each archiver writes its own sequence of files (a run).
  */
 export class Archiver {
   readonly #options: ArchiverOptions;
@@ -141,7 +154,7 @@ export class Archiver {
         await Promise.allSettled([recording]);
       };
       const stoppedMs = clock.steadyMs();
-      // Calls to the destination cannot be cancelled, so nothing waits for them without a limit.
+      // Calls to the destination cannot be cancelled, so every wait for them has a timeout.
       await Promise.race([read(), clock.sleep(STOP.readMaxMs, reading.signal)]);
       reading.abort();
       let isRecording = true;
@@ -187,7 +200,10 @@ export class Archiver {
     return run === null ? null : this.#known.historyOf(run);
   }
 
-  /** After `stop`, it makes at most one more attempt to connect. `signal` ends all attempts. */
+  /**
+   * Records the cluster's changes, and reconnects after failures. Once `stop` aborts, it makes at
+   * most one more attempt to connect. `signal` ends all attempts at once.
+   */
   async #record({ stop, signal }: Readonly<Record<"stop" | "signal", AbortSignal>>): Promise<void> {
     const { source, clock } = this.#dependencies;
     const recorder = await this.#retrying("record", stop, () => this.#createRecorder(signal));
@@ -216,7 +232,8 @@ export class Archiver {
 
   async #createRecorder(signal: AbortSignal): Promise<ChangeRecorder> {
     const { buffer, clock } = this.#dependencies;
-    // A file that is uploaded during the listing may be missing from it.
+    // The buffered files are noted first, because a file that is uploaded during the listing may be
+    // missing from the listing.
     const buffered = buffer.entries;
     await this.#list();
     const index = this.#known.indexWith(buffered);
@@ -247,7 +264,10 @@ export class Archiver {
     return this.#lastTimeline;
   }
 
-  /** While the buffer is full the recorder waits, and the cluster's history keeps the changes. */
+  /**
+   * Adds a change file to the buffer. While the buffer is full, this waits and so pauses the
+   * recorder. New changes then remain only in the cluster's history.
+   */
   async #store(entry: ChangeFileEntry, bytes: Buffer, signal: AbortSignal): Promise<void> {
     const add = (): Promise<void> => this.#dependencies.buffer.add(entry, bytes);
     if ((await this.#retrying("buffer", signal, add)) === null) {
@@ -307,7 +327,10 @@ export class Archiver {
     }
   }
 
-  /** Finds the snapshots of other programs. After a failure, it waits for the next listing. */
+  /**
+   * Lists the folder periodically to find snapshots that other programs have saved. A failed
+   * listing is not retried before the next one is due.
+   */
   async #lookForSnapshots(bases: BaseSnapshots, signal: AbortSignal): Promise<void> {
     const nowMs = this.#dependencies.clock.now();
     const { minMs, perFileMs, maxMs } = LIST_INTERVAL;
@@ -334,7 +357,7 @@ export class Archiver {
 
   async #saveIfNeeded(bases: BaseSnapshots, signal: AbortSignal): Promise<void> {
     const { report } = this.#dependencies;
-    // Another program may have saved one.
+    // Another program may already have saved a snapshot that can be used.
     if (this.#needsSnapshot()) {
       await this.#listAndAdopt(bases);
     }
@@ -345,12 +368,18 @@ export class Archiver {
     }
   }
 
-  /** Returns null unless changes are being read and some are uploaded. */
+  /**
+   * Returns the history that this archiver is writing, or null unless it is connected to the
+   * cluster and has uploaded some changes.
+   */
   #connectedHistory(): OwnHistory | null {
     return (this.#recorder?.proved ?? null) === null ? null : this.#ownHistory();
   }
 
-  /** Only once changes are followed, so that they continue the snapshot however long it takes. */
+  /**
+   * Returns true if a new snapshot is due. That is never the case before changes are being
+   * recorded, so that the changes continue the snapshot however long it takes to save.
+   */
   #needsSnapshot(): boolean {
     const own = this.#connectedHistory();
     const newestMs = Math.max(0, ...(own?.snapshots ?? []).map(({ timeMs }) => timeMs));
@@ -364,7 +393,10 @@ export class Archiver {
     this.#outdated = outdatedNames(this.#known.index, sinceMs);
   }
 
-  /** After a refusal, such as by Object Lock, the rest waits for the next listing. */
+  /**
+   * Deletes the next batch of outdated files. If a deletion is refused, for example by S3 Object
+   * Lock, the remaining files are not tried again before the next listing.
+   */
   async #deleteSome(signal: AbortSignal): Promise<void> {
     const { destination, key } = this.#dependencies.folder;
     const names = this.#outdated.slice(0, DELETIONS_IN_A_TURN);
@@ -375,7 +407,8 @@ export class Archiver {
     let done = 0;
     try {
       while (done < names.length && !signal.aborted) {
-        // A snapshot that must stay keeps the changes after it.
+        // Snapshots are deleted one by one, so that the changes after a snapshot are kept if its
+        // deletion is refused.
         const count = names[done]?.startsWith("changes/") === true ? DELETIONS_AT_ONCE : 1;
         const some = names.slice(done, done + count);
         await Promise.all(some.map((name) => destination.delete(`${key}${name}`)));
@@ -390,7 +423,10 @@ export class Archiver {
     }
   }
 
-  /** Tries at least once. Null if the signal aborts before it succeeds. */
+  /**
+   * Runs `work` at least once, and retries it with backoff. Returns null if the signal aborts
+   * before it succeeds.
+   */
   async #retrying<T>(task: Task, signal: AbortSignal, work: () => Promise<T>): Promise<T | null> {
     for (let failures = 0; failures === 0 || !signal.aborted; failures += 1) {
       try {
@@ -406,7 +442,12 @@ export class Archiver {
     return null;
   }
 
-  /** @throws the error if it is a bug. */
+  /**
+   * Records and reports that a task has failed.
+   *
+   * @throws the error itself if it comes from neither the cluster nor the destination, since it is
+   * then a bug.
+   */
   #fail(task: Task, error: unknown, signal: AbortSignal): void {
     if (signal.aborted) {
       return;

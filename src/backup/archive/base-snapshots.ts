@@ -8,7 +8,7 @@ import type { ChangeRecorder, ProvedConnection } from "./change-recorder.ts";
 import type { History } from "./histories.ts";
 import type { KnownIndex, OwnHistory } from "./known-index.ts";
 
-/** The state of a snapshot is a little older than the time in its name. */
+/** How much older the state of a snapshot may be than the time in its name. */
 const NAMED_LATER_MS = 2000;
 
 interface Dependencies {
@@ -19,9 +19,9 @@ interface Dependencies {
 }
 
 /**
- * Decides which snapshots a restore may continue with an archiver's changes, and marks them. The
- * cluster id and the revision are not enough for that, since a snapshot may have been saved before
- * or after the volumes were set back.
+ * Decides on top of which snapshots a restore may apply an archiver's changes, and writes a marker
+ * for each. The cluster id and the revision are not enough to decide that, since a snapshot may
+ * have been saved before or after the members' volumes were rolled back.
  */
 export class BaseSnapshots {
   readonly #dependencies: Dependencies;
@@ -46,7 +46,11 @@ export class BaseSnapshots {
     });
   }
 
-  /** Marks the new snapshots that others have saved from this history. @throws as `save` */
+  /**
+   * Writes a marker for each new snapshot that another program has saved from this history.
+   *
+   * @throws SourceError, BackupError
+   */
   async adopt(history: OwnHistory): Promise<void> {
     const [first] = history.files;
     const newestMs = Math.max(
@@ -71,7 +75,9 @@ export class BaseSnapshots {
     }
   }
 
-  /** Returns null if that cannot be told now. */
+  /**
+   * Returns whether the snapshot is a state of this history, or null if that cannot be decided now.
+   */
   async #belongs(
     snapshot: SnapshotEntry,
     history: OwnHistory,
@@ -88,7 +94,7 @@ export class BaseSnapshots {
       if (!(error instanceof BackupError) || error.code === "UNAVAILABLE") {
         throw error;
       }
-      // An archiver that only has the public encryption key cannot read it.
+      // An archiver that only has the public encryption key cannot read the snapshot.
       return error.code === "REFUSED" ? wasObserved(snapshot, history) || null : false;
     }
     const hash = await this.#proved(proved.run).connection.hash(snapshot.revision);
@@ -104,7 +110,11 @@ export class BaseSnapshots {
     known.marked({ name, snapshot, run });
   }
 
-  /** @throws SourceError */
+  /**
+   * Returns the recorder's connection, whose member is known to have the archived history.
+   *
+   * @throws SourceError if there is no such connection, or the recorder has left `run`.
+   */
   #proved(run?: string): ProvedConnection {
     const { proved } = this.#dependencies.recorder;
     if (proved === null || (run !== undefined && proved.run !== run)) {

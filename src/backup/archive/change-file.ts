@@ -26,7 +26,7 @@ const DIGEST_BYTES = 32;
 export interface Change {
   readonly revision: number;
   readonly key: Uint8Array;
-  /** Null: the key was deleted. */
+  /** The key's new value and metadata, or null if the key was deleted. */
   readonly record: {
     readonly createRevision: number;
     readonly version: number;
@@ -35,14 +35,17 @@ export interface Change {
   } | null;
 }
 
-/** If marks are further apart, the time between them counts as not observed. */
+/**
+ * The longest time between two observations (marks) of the cluster that still counts as observed
+ * without a break.
+ */
 export const MARKS_APART_MAX_MS = 3000;
 
 /** The result of a linearizable read: at `timeMs` the cluster had reached this state. */
 export interface Mark {
   readonly timeMs: number;
   readonly revision: number;
-  /** The rows of users, roles and tenants. Marks with the same users share the array. */
+  /** The rows of users, roles and tenants. Marks whose rows are equal share the same array. */
   readonly users: readonly KeyValue[];
 }
 
@@ -58,7 +61,10 @@ export interface Fingerprint {
   readonly digest: Uint8Array;
 }
 
-/** What the archiver has read about leases at one mark. Watches do not report leases. */
+/**
+ * What the archiver has read about leases at one observation (mark) of the cluster. Leases must be
+ * polled, because watches do not report them.
+ */
 export interface LeaseReading {
   readonly timeMs: number;
   readonly revision: number;
@@ -66,33 +72,47 @@ export interface LeaseReading {
   readonly readRevision: number;
   /** True if `rows` has all leases of the cluster. */
   readonly isComplete: boolean;
-  /** The rows of new grants, and of the leases that changes since the previous reading name. */
+  /**
+   * The rows of newly granted leases, and of the leases attached to keys that have changed since
+   * the previous reading.
+   */
   readonly rows: readonly KeyValue[];
   readonly ended: readonly Int64[];
 }
 
 export interface HistoryFacts {
-  /** The file's place in its timeline, as in its name. */
+  /** The file's run, timeline and parent, encoded as in the last part of its name. */
   readonly place: string;
   /** True if the timeline is known to contradict an earlier one of the folder. */
   readonly hasDiverged: boolean;
-  /** Null if the cluster had not delivered a hash yet. */
+  /**
+   * Identifies the cluster's data at the end of the file. It is null if the cluster had not
+   * returned a hash yet.
+   */
   readonly fingerprint: Fingerprint | null;
   readonly leaseReadings: readonly LeaseReading[];
 }
 
 export interface ChangeFileHead {
   readonly clusterId: string;
-  /** What a program must know to read the state (model/format-versions.ts). */
+  /**
+   * The format version that a program must support to read the state (model/format-versions.ts).
+   */
   readonly formatVersion: number;
   readonly first: number;
-  /** `first - 1` if no key has changed. */
+  /** The last revision in the file, or `first - 1` if no key has changed. */
   readonly last: number;
-  /** In order. The last one has revision `last`, or a later one if the writer was catching up. */
+  /**
+   * The observations of the cluster, oldest first. The last one has revision `last`, or a later
+   * revision if the archiver was still catching up.
+   */
   readonly marks: readonly Mark[];
-  /** The rows of the leases that the changes name, unless they ended before they were read. */
+  /**
+   * The rows of the leases attached to the changed keys, except leases that ended before they could
+   * be read.
+   */
   readonly leases: readonly KeyValue[];
-  /** Null in a file of release 0.3.0. */
+  /** Says which history the file belongs to. It is null in a file of release 0.3.0. */
   readonly history: HistoryFacts | null;
 }
 
@@ -103,7 +123,7 @@ export interface ChangeFile extends ChangeFileHead {
 export function encodeChanges(changes: readonly Change[]): Uint8Array {
   const writer = new ByteWriter();
   for (const { revision, key, record } of changes) {
-    // No record has version 0.
+    // Version 0 stands for a deletion, since no record has that version.
     writer
       .varint(revision)
       .bytes(key)
@@ -115,7 +135,7 @@ export function encodeChanges(changes: readonly Change[]): Uint8Array {
   return writer.finish();
 }
 
-/** `changes`: results of `encodeChanges`. */
+/** Encodes a complete change file. Each element of `changes` is a result of `encodeChanges`. */
 export function encodeChangeFile(head: ChangeFileHead, changes: readonly Uint8Array[]): Buffer {
   const options = { level: constants.Z_BEST_SPEED };
   const parts = new ByteWriter()
@@ -153,7 +173,11 @@ function encodeHead(head: ChangeFileHead): Uint8Array {
   return writer.finish();
 }
 
-/** @throws BackupError DAMAGED; REFUSED for the file of a newer release. */
+/**
+ * Verifies and decodes a change file.
+ *
+ * @throws BackupError DAMAGED, or REFUSED for a file in the format of a newer release.
+ */
 export function decodeChangeFile(name: string, bytes: Buffer): ChangeFile {
   const fail = (reason: string): BackupError =>
     new BackupError("DAMAGED", `${name} is damaged: ${reason}`);

@@ -12,12 +12,21 @@ import { type Continuity, Fingerprints } from "./fingerprints.ts";
 import { LeaseReader } from "./lease-reader.ts";
 import { OpenFile } from "./open-file.ts";
 
-/** A restore to a time lands at most this much too early. */
+/**
+ * How often the cluster's revision is polled. A point-in-time restore yields a state that is at
+ * most this much older than the requested time.
+ */
 const OBSERVE_INTERVAL_MS = 200;
 const FILE_AGE_MAX_MS = 5000;
-/** Without any change, a file only proves that there was none. */
+/**
+ * How often a change file is written while nothing changes. Such a file only proves that there was
+ * no change, so it is needed less often.
+ */
 const QUIET_FILE_AGE_MAX_MS = 60_000;
-/** After a break, the next file follows soon, so that a whole second can be restored again. */
+/**
+ * After an interruption, the next change file is closed this soon, so that the archive quickly
+ * covers a whole second again and point-in-time restores become possible.
+ */
 const RESUMED_FILE_AGE_MAX_MS = 1000;
 /** A stopping archiver waits this long for the hash that lets its successor continue. */
 const LAST_HASH_MAX_MS = 3000;
@@ -26,16 +35,19 @@ const UPTIME_MARGIN_MS = 1000;
 /** The last file of the folder's newest history. */
 export interface LastFile {
   readonly entry: ChangeFileEntry;
-  /** Instead of the facts, a sentence says why the file cannot be continued. */
+  /**
+   * What the file says about its history, or a sentence that explains why the file cannot be
+   * continued.
+   */
   readonly history: HistoryFacts | string;
-  /** Null if the file cannot be read. */
+  /** The cluster that the file belongs to, or null if the file cannot be read. */
   readonly clusterId: string | null;
 }
 
 export interface ChangeRecorderOptions {
-  /** Differs between processes; letters and digits. */
+  /** An id of letters and digits that is unique to this process. Its runs are named after it. */
   readonly writer: string;
-  /** Null if the folder has no changes yet. */
+  /** The change file that the recorder tries to continue, or null if the folder has none yet. */
   readonly last: LastFile | null;
   /** The clusters whose changes the folder accepts. If it is empty, any cluster will do. */
   readonly clusterIds: readonly string[];
@@ -45,11 +57,14 @@ export interface ChangeRecorderOptions {
 
 export interface ChangeRecorderDependencies {
   readonly clock: WallClock;
-  /** Waits until the file is safe. */
+  /** Stores a finished change file, and resolves once it is durable. */
   readonly store: (entry: ChangeFileEntry, bytes: Buffer) => Promise<void>;
-  /** The cluster has answered. */
+  /** Called with the cluster's current revision after each successful poll. */
   readonly observed: (revision: number) => void;
-  /** Returns the number for a new timeline. `why` is null for the first one of a folder. */
+  /**
+   * Returns the number for a new timeline. `why` explains why the previous timeline cannot be
+   * continued, and is null for a folder's first timeline.
+   */
   readonly beginTimeline: (why: string | null) => number;
 }
 
@@ -60,12 +75,18 @@ export interface ProvedConnection {
   readonly connection: SourceConnection;
 }
 
-/** What this process writes into one timeline. */
+/**
+ * The state of a run, which is the sequence of change files that this process writes into one
+ * timeline.
+ */
 interface Run {
   file: OpenFile;
   readonly fingerprints: Fingerprints;
   readonly hasDiverged: boolean;
-  /** The highest revision of a snapshot that is marked as a base of this run, or about to be. */
+  /**
+   * The highest revision of any snapshot that is marked, or about to be marked, as a starting point
+   * for restoring this run's changes.
+   */
   baseRevision: number;
   /** Describes the last stored file, in order to decide when the next one is due. */
   closed: (Pick<Mark, "timeMs" | "users"> & { readonly isLate: boolean }) | null;
@@ -82,10 +103,10 @@ interface Session {
 type Break = Exclude<Continuity, { readonly kind: "same" }>;
 
 /**
- * Turns a cluster's changes into files. It asks for the current revision, takes the changes up to
- * it from a watch, and then notes the time. So a lagging watch never makes the archive look newer
- * than it is. On each new connection it first proves that the cluster still has the archived
- * history, and starts a new timeline if it cannot.
+ * Records a cluster's changes as change files. It polls the current revision, takes the changes up
+ * to that revision from a watch, and only then records the time. A lagging watch therefore never
+ * makes the archive look newer than it is. On each new connection it first proves that the cluster
+ * still has the archived history, and starts a new timeline if it cannot.
  */
 export class ChangeRecorder {
   readonly #options: ChangeRecorderOptions;
@@ -96,7 +117,10 @@ export class ChangeRecorder {
   #proved: ProvedConnection | null = null;
   #leases: LeaseReader | null = null;
   #latest: { readonly mark: Mark; readonly observation: Observation } | null = null;
-  /** When the last successful observation of the run's history was requested, by both clocks. */
+  /**
+   * When the last successful poll of the run's history was sent, by the wall clock and by the
+   * monotonic clock.
+   */
   #asked: { readonly nowMs: number; readonly steadyMs: number } | null = null;
   #storedRevision = 0;
 
@@ -119,7 +143,10 @@ export class ChangeRecorder {
     return this.#run?.file.place.run ?? null;
   }
 
-  /** Null while the recorder is not connected, or has not finished its comparison. */
+  /**
+   * The current connection, once its member is proved to have the archived history. It is null
+   * while the recorder is disconnected or still comparing.
+   */
   get proved(): ProvedConnection | null {
     return this.#proved;
   }
@@ -141,13 +168,14 @@ export class ChangeRecorder {
       throw new SourceError("the connection to the cluster was interrupted");
     }
     this.#run.baseRevision = Math.max(this.#run.baseRevision, revision);
-    // The snapshot may have a lease that began and ended between two readings.
+    // The snapshot may contain a lease that began and ended between two readings, so the next
+    // reading must list all leases.
     this.#leases?.reportAll();
   }
 
   /**
-   * Follows until `stop` aborts, and then reads the last changes. What it has received is stored
-   * before it ends, even by an error, since the cluster may be gone for good.
+   * Records changes until `stop` aborts, and then reads the last ones. Everything received is
+   * stored before this method ends, even with an error, since the cluster may be gone for good.
    *
    * @throws SourceError; BackupError REFUSED if the folder belongs to another cluster.
    */
@@ -200,11 +228,16 @@ export class ChangeRecorder {
     }
     const ranThroughout = uptimeMs > this.#sinceAskedMs() + UPTIME_MARGIN_MS;
     const found = await run.fingerprints.compare(connection, last);
-    // Setting volumes back stops all members, so one that has kept running has the same history.
+    // Rolling volumes back stops all members, so a member that has kept running has the same
+    // history.
     return found.kind === "unknown" && ranThroughout ? { kind: "same" } : found;
   }
 
-  /** A restored cluster may have the archived data, but a restore never joins two clusters. */
+  /**
+   * Returns a reason to start a new timeline if the last file was written for another cluster. A
+   * restored cluster may have exactly the archived data, but a restore never combines the files of
+   * two clusters.
+   */
   #otherCluster({ file }: Run, clusterId: string): Break | null {
     const { last } = this.#options;
     return last?.entry.place.timeline === file.place.timeline && last.clusterId !== clusterId
@@ -212,7 +245,11 @@ export class ChangeRecorder {
       : null;
   }
 
-  /** The steady clock may stand still while the machine is suspended, and the other may be set. */
+  /**
+   * Returns the time since the last successful poll. It takes the larger result of two clocks,
+   * because the monotonic clock may stop while the machine is suspended, and the wall clock may be
+   * set back.
+   */
   #sinceAskedMs(): number {
     const { clock } = this.#dependencies;
     return this.#asked === null
@@ -232,8 +269,10 @@ export class ChangeRecorder {
   }
 
   /**
-   * The comparison covers only the archived revisions, so a snapshot of a later revision may be
-   * from a history that was undone. A child run continues only the snapshots up to its start.
+   * Starts a child run, to which the snapshots marked for this run apply only up to its first
+   * revision. This is needed after a reconnect: the comparison with the cluster covers only the
+   * archived revisions, so a snapshot of a later revision may be from a history that was rolled
+   * back.
    */
   #leaveBases({ file, fingerprints, hasDiverged }: Run): Run {
     const facts = { fingerprint: fingerprints.current, hasDiverged };
@@ -254,7 +293,10 @@ export class ChangeRecorder {
     return `${this.#options.writer}r${this.#runCount}`;
   }
 
-  /** Returns why changes are lost, or null after the last changes. */
+  /**
+   * Records changes from a watch until `stop` aborts, and then returns null. If the watch can no
+   * longer deliver the next revision, it returns the reason.
+   */
   async #watch(connection: SourceConnection, run: Run, stop: AbortSignal): Promise<string | null> {
     const { clock } = this.#dependencies;
     using watch = connection.watch(run.file.last + 1);
@@ -306,7 +348,10 @@ export class ChangeRecorder {
     return mark;
   }
 
-  /** Returns why changes are lost, or null. */
+  /**
+   * Adds the changes up to the mark's revision to the open file, and closes files as they become
+   * due. Returns null on success, or the reason why some changes are lost.
+   */
   async #catchUp(mark: Mark, session: Session, isLast: boolean): Promise<string | null> {
     const { run, connection, watch, leases } = session;
     const isLate = run.file.isLate(mark);

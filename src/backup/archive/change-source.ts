@@ -2,7 +2,7 @@ import type { Int64 } from "../../utils/bytes.ts";
 import type { KeyValue } from "../../model/key-value.ts";
 import type { Change } from "./change-file.ts";
 
-/** The cluster cannot be asked now. Trying again may help. */
+/** A request to the archived cluster has failed. Trying again may help. */
 export class SourceError extends Error {
   override readonly name = "SourceError";
 }
@@ -13,9 +13,11 @@ export interface Observation {
   readonly revision: number;
   /** How long the member's process has been running. It is 0 for a member of release 0.3.0. */
   readonly uptimeMs: number;
-  /** The same array as long as they do not change. */
+  /**
+   * The rows of users, roles and tenants. The same array is returned as long as they do not change.
+   */
   readonly users: readonly KeyValue[];
-  /** The rows of those of the requested leases that exist. */
+  /** The rows of the requested leases. Leases that do not exist are left out. */
   readonly leases: readonly KeyValue[];
 }
 
@@ -37,7 +39,11 @@ export interface ChangeWatch extends Disposable {
  * calls fail once that process has ended, or the signal that it was opened with aborts.
  */
 export interface SourceConnection extends Disposable {
-  /** A linearizable read. @throws SourceError */
+  /**
+   * Reads the cluster's revision, its users and the given leases by a linearizable read.
+   *
+   * @throws SourceError
+   */
   observe(leases: readonly Int64[]): Promise<Observation>;
   /** Returns the ids of all leases. @throws SourceError */
   leaseIds(): Promise<readonly Int64[]>;
@@ -49,7 +55,7 @@ export interface SourceConnection extends Disposable {
 
 /** The cluster that is archived. */
 export interface ChangeSource {
-  /** @throws SourceError */
+  /** Connects to one member of the cluster. @throws SourceError */
   connect(signal: AbortSignal): Promise<SourceConnection>;
   /**
    * Saves a snapshot to the archive's folder and returns its location. `begun` is called with the
@@ -58,7 +64,12 @@ export interface ChangeSource {
    * @throws SourceError, BackupError
    */
   saveSnapshot(signal: AbortSignal, begun: (name: string) => Promise<void>): Promise<string>;
-  /** The cluster of a snapshot in that folder; null if it is damaged. @throws BackupError */
+  /**
+   * Returns the id of the cluster from which a snapshot in the archive's folder was saved, or null
+   * if the snapshot is damaged.
+   *
+   * @throws BackupError
+   */
   clusterOf(snapshotName: string): Promise<string | null>;
 }
 
@@ -66,8 +77,8 @@ export interface ChangeSource {
 export interface WallClock {
   /** Whole milliseconds since 1970. */
   now(): number;
-  /** Milliseconds since any start, which setting the clock does not change. */
+  /** Monotonic time in milliseconds, which setting the wall clock does not change. */
   steadyMs(): number;
-  /** Resolves early when the signal aborts. */
+  /** Waits for `delayMs`, or resolves early when the signal aborts. */
   sleep(delayMs: number, signal: AbortSignal): Promise<void>;
 }

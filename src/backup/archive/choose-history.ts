@@ -4,14 +4,17 @@ import { type History, lacksSnapshot, reachesOf } from "./histories.ts";
 import { type RestoreTarget, snapshotsBefore, targetText } from "./restore-plan.ts";
 import { timelineOf, timeText } from "./timeline.ts";
 
-/** The names of snapshots have whole seconds. Nobody can set volumes back in so short a time. */
+/**
+ * Two states this close in time count as simultaneous, because the names of snapshots have only
+ * whole seconds. Nobody can roll volumes back in so short a time.
+ */
 const SAME_MOMENT_MS = 1000;
 
 /**
- * The histories that have the target, the best first. If none has it, the result is the closest
- * one, so that the attempt to restore it explains what is missing.
+ * Returns the histories from which the target can be restored, the best first. If there is none, it
+ * returns the closest history, so that the attempt to restore it explains what is missing.
  *
- * @param histories The newest comes first.
+ * @param histories All histories of the folder, the newest first.
  * @throws BackupError MISSING if no snapshot is old enough.
  */
 export function historiesFor(
@@ -37,7 +40,11 @@ export function historiesFor(
   throw new BackupError("MISSING", `${targetText(target)} cannot be restored: ${why}`);
 }
 
-/** @throws BackupError MISSING, with the timelines that exist. */
+/**
+ * Returns the histories of the timeline with this name.
+ *
+ * @throws BackupError MISSING if there is none. The message lists the timelines that exist.
+ */
 export function historiesNamed(histories: readonly History[], name: string): readonly History[] {
   const named = histories.filter(({ timeline }) => timeline === name);
   if (named.length === 0) {
@@ -68,7 +75,10 @@ function matching(histories: readonly History[], target: RestoreTarget): readonl
   }
 }
 
-/** An older state is never passed off as the newest, even if the newest has no snapshot yet. */
+/**
+ * Returns the histories that end with the folder's newest state. It never falls back to an older
+ * state, even if the newest history has no snapshot yet.
+ */
 function newestHistories(histories: readonly History[]): readonly History[] {
   const [newest] = histories;
   if (newest === undefined) {
@@ -97,7 +107,10 @@ function newestHistories(histories: readonly History[]): readonly History[] {
   );
 }
 
-/** Prefers changes to a single snapshot, since they are closer to the time. */
+/**
+ * Returns the histories that cover a time. Those with change files come before single snapshots,
+ * since they get closer to the time.
+ */
 function historiesAt(histories: readonly History[], timeMs: number): readonly History[] {
   const covering = histories.filter((history) =>
     timelineOf([history]).periods.some(

@@ -7,7 +7,7 @@ import { decodeChangeFile } from "./change-file.ts";
 export class FileBuffer {
   readonly #disk: BackupDestination;
   readonly #bytesMax: number;
-  /** The oldest comes first. */
+  /** The size of each buffered file, the oldest file first. */
   readonly #sizes = new Map<ChangeFileEntry, number>();
   #bytes = 0;
 
@@ -16,7 +16,7 @@ export class FileBuffer {
     this.#bytesMax = bytesMax;
   }
 
-  /** @throws BackupError */
+  /** Opens the buffer, including the files that an earlier process has left. @throws BackupError */
   static async open(disk: BackupDestination, bytesMax: number): Promise<FileBuffer> {
     const opened = new FileBuffer(disk, bytesMax);
     for (const entry of (await listArchive({ destination: disk, key: "" })).files) {
@@ -41,7 +41,9 @@ export class FileBuffer {
     return this.#sizes.keys().next().value ?? null;
   }
 
-  /** @throws BackupError, FULL at the limit. */
+  /**
+   * Stores a change file. @throws BackupError, with the code FULL if the buffer is at its limit.
+   */
   async add(entry: ChangeFileEntry, bytes: Uint8Array): Promise<void> {
     if (this.#bytes >= this.#bytesMax) {
       throw new BackupError("FULL", `the buffer is full with ${this.#bytes} bytes`);
@@ -50,14 +52,18 @@ export class FileBuffer {
     this.#count(entry, bytes.length);
   }
 
-  /** @throws BackupError, DAMAGED or MISSING if the file is of no use. */
+  /**
+   * Reads and verifies a buffered file.
+   *
+   * @throws BackupError, with the code DAMAGED or MISSING if the file is unusable.
+   */
   async read({ name }: ChangeFileEntry): Promise<Buffer> {
     const bytes = await joinPieces(this.#disk.read(name));
     decodeChangeFile(this.#disk.locationOf(name), bytes);
     return bytes;
   }
 
-  /** @throws BackupError */
+  /** Deletes a file from the buffer. @throws BackupError */
   async remove(entry: ChangeFileEntry): Promise<void> {
     await this.#disk.delete(entry.name);
     this.#bytes -= this.#sizes.get(entry) ?? 0;
@@ -71,11 +77,11 @@ export class FileBuffer {
 }
 
 /**
- * Writes a file whose name nobody else uses. If the destination says that it exists, an earlier
- * attempt may have written it and only its response was lost. That is checked, because a bucket
- * also answers so while a write that later fails is in progress.
+ * Writes a file whose name nobody else uses. If the destination says that the file exists, an
+ * earlier attempt may have written it and only the response was lost. The stored content is then
+ * compared, because a bucket gives the same response while a write that later fails is in progress.
  *
- * @throws BackupError, UNAVAILABLE if the write must be repeated.
+ * @throws BackupError, with the code UNAVAILABLE if the write must be repeated.
  */
 export async function writeOnce(
   destination: BackupDestination,

@@ -3,7 +3,10 @@ import { encodeChanges, type Fingerprint } from "./change-file.ts";
 import { type SourceConnection, SourceError, type WallClock } from "./change-source.ts";
 
 const HASH_INTERVAL_MIN_MS = 4000;
-/** A hash reads all keys. This pause keeps it to 2% of one member's time. */
+/**
+ * After each `HashKV` call, the archiver pauses this many times as long as the call took. A hash
+ * reads all keys, and the pause limits that to 2% of one member's time.
+ */
 const PAUSE_PER_HASH_TIME = 50;
 const NO_CHANGES = new Uint8Array(0);
 
@@ -13,9 +16,10 @@ export type Continuity =
   | { readonly kind: "different" | "unknown"; readonly why: string };
 
 /**
- * Keeps the fingerprint of what has been archived. Raft's terms and indexes cannot identify a
- * history, because volumes that were set back count through the same numbers again. So it uses the
- * content: a recent hash of all keys, and a digest of the changes since.
+ * Maintains the fingerprint of the archived data. Raft's terms and indexes cannot identify a
+ * history, because volumes that were rolled back count through the same numbers again. The
+ * fingerprint therefore uses the content: a recent hash of all keys, and a digest of the changes
+ * since.
  */
 export class Fingerprints {
   readonly #clock: WallClock;
@@ -46,7 +50,10 @@ export class Fingerprints {
     }
   }
 
-  /** Moves the hash up to the last added revision, in the background, before it is compacted. */
+  /**
+   * If a new hash is due, requests one in the background for `revision`, the last one added. The
+   * hash must stay recent, because a compacted revision cannot be compared.
+   */
   renewIfDue(connection: SourceConnection, revision: number): void {
     if (this.#bug !== null) {
       throw this.#bug.error;
@@ -56,7 +63,7 @@ export class Fingerprints {
     }
   }
 
-  /** Moves the hash up to the last added revision, whether or not that is due. */
+  /** Requests a new hash for `revision`, the last one added, whether or not one is due. */
   async renewNow(connection: SourceConnection, revision: number): Promise<void> {
     await this.#renewal;
     await this.#renew(connection, revision);

@@ -6,8 +6,9 @@ import {
 } from "./archive-index.ts";
 
 /**
- * True if the files were written one after the other, so that their order holds even if the clock
- * was set back. Those of release 0.3.0 may come from several writers, and only times order them.
+ * Returns true if the change files were written one after the other, so that their order holds even
+ * if the clock was set back. Files of release 0.3.0 may come from several writers, and can only be
+ * ordered by their times.
  */
 export function isSequence(files: readonly ChangeFileEntry[]): boolean {
   return files[0]?.place.run !== UNPLACED_RUN;
@@ -28,8 +29,8 @@ export function filesAfter(
 }
 
 /**
- * Returns the files whose predecessor is missing, unless that was older than the snapshot. The
- * revisions do not show such a hole if the missing file had no changes of keys.
+ * Returns the change files whose predecessor is missing, unless the predecessor was older than the
+ * snapshot. The revisions alone do not show such a hole if no key changed in the missing file.
  */
 export function filesAfterHoles(
   files: readonly ChangeFileEntry[],

@@ -14,33 +14,36 @@ const NAMED_LATER_MAX_MS = 5000;
  * Snapshots and change files that are known to belong together. A restore uses only one history.
  */
 export interface History {
-  /** The name that users see. It is null for a single snapshot that no changes continue. */
+  /**
+   * The name of the timeline, as users see it. It is null for a single snapshot that no change
+   * files continue.
+   */
   readonly timeline: string | null;
-  /** Sorted by revision, then by time. */
+  /** The snapshots of this history, sorted by revision, then by time. */
   readonly snapshots: readonly SnapshotEntry[];
-  /** In the order of their revisions. */
+  /** The change files of this history, in the order of their revisions. */
   readonly files: readonly ChangeFileEntry[];
   /** How many of the first files also belong to a newer history. */
   readonly sharedCount: number;
-  /** The time and the revision of its last state. */
+  /** The time and the revision of the history's last state. */
   readonly untilMs: number;
   readonly revision: number;
 }
 
-/** Revisions that follow a snapshot without a hole. */
+/** A restorable part of a history: a snapshot, and the revisions that follow it without a hole. */
 export interface Reach {
   readonly base: SnapshotEntry;
   readonly untilRevision: number;
-  /** The base and the later snapshots among these revisions. */
+  /** The base snapshot, and all later snapshots up to `untilRevision`. */
   readonly snapshots: readonly SnapshotEntry[];
-  /** The position of the first of `files` among those of the history. */
+  /** The index of `files[0]` in the history's list of files. */
   readonly start: number;
   readonly files: readonly ChangeFileEntry[];
 }
 
 type Runs = ReadonlyMap<string, readonly ChangeFileEntry[]>;
 
-/** All histories of a folder. The newest in time comes first, whatever its revision is. */
+/** Returns all histories of a folder. The newest in time comes first, whatever its revision is. */
 export function historiesOf(index: ArchiveIndex): readonly History[] {
   const runs = runsOf(index.files);
   const archived: History[] = [];
@@ -67,13 +70,19 @@ export function historiesOf(index: ArchiveIndex): readonly History[] {
   );
 }
 
-/** The history that a run writes, including what it continues. Null until it has a file. */
+/**
+ * Returns the history that a run writes, including the earlier runs that it continues. Returns null
+ * if the run has no file yet.
+ */
 export function historyOfRun(index: ArchiveIndex, run: string): History | null {
   const runs = runsOf(index.files);
   return runs.has(run) ? pathTo(run, runs, index) : null;
 }
 
-/** The parts of a history that can be restored, as far as the names tell, the oldest first. */
+/**
+ * Returns the parts of a history that can be restored, the oldest first. It judges by the file
+ * names alone.
+ */
 export function reachesOf({ snapshots, files }: History): readonly Reach[] {
   const reaches: (Reach & { readonly snapshots: SnapshotEntry[] })[] = [];
   let next = 0;
@@ -103,7 +112,10 @@ export function reachesOf({ snapshots, files }: History): readonly Reach[] {
   return reaches;
 }
 
-/** True if the history ends with changes to which no snapshot leads. */
+/**
+ * Returns true if the history's last changes cannot be restored, because no snapshot precedes them
+ * without a hole.
+ */
 export function lacksSnapshot(history: History): boolean {
   return history.revision > (reachesOf(history).at(-1)?.untilRevision ?? 0);
 }
@@ -177,8 +189,9 @@ function pathTo(last: string, runs: Runs, index: ArchiveIndex): History {
 }
 
 /**
- * Release 0.3.0 wrote no markers. Its changes continue the snapshots that were saved before its
- * last file, except one whose revision is lower than what had already been archived at that time.
+ * Decides whether a snapshot belongs to the change files of release 0.3.0, which wrote no markers.
+ * It does if it was saved before the last of these files, unless its revision is lower than what
+ * had already been archived at that time.
  */
 function fitsUnplaced(snapshot: SnapshotEntry, files: readonly ChangeFileEntry[]): boolean {
   const timeMs = begunMs(snapshot);
@@ -192,9 +205,10 @@ function fitsUnplaced(snapshot: SnapshotEntry, files: readonly ChangeFileEntry[]
 }
 
 /**
- * The newest history of a timeline has its number as its name. So has one that was written at the
- * same time, such as by the pod that was being replaced. Any other may contradict it, so the name
- * of its run is added.
+ * Returns the name under which users see a history. The newest history of a timeline is named by
+ * the timeline's number. A history that was written at the same time as a newer one, for example by
+ * a pod that was being replaced, shares that one's name. Any other history may contradict the
+ * newest, so the name of its run is appended.
  */
 function timelineName(history: History, run: string, newer: readonly History[]): string {
   const relatives = newer.filter(({ files }) => {

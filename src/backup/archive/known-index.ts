@@ -12,18 +12,24 @@ import { type Timeline, timelineOf } from "./timeline.ts";
 /** The history that an archiver is writing, as far as it is uploaded. */
 export interface OwnHistory extends History {
   readonly run: string;
-  /** True if it ends with changes to which no snapshot leads. */
+  /** True if the history's last changes cannot be restored until a new snapshot is saved. */
   readonly lacksSnapshot: boolean;
   /** The last revision that can be restored; null if there is none. */
   readonly restorableRevision: number | null;
 }
 
-/** What a writer knows of its folder: the last listing, and what it has done since. */
+/**
+ * An archiver's cached index of its folder: the last listing, plus the archiver's own uploads and
+ * deletions since.
+ */
 export class KnownIndex {
   readonly #folder: ArchiveFolder;
   #listed: ArchiveIndex = { snapshots: [], files: [], markers: [] };
   #uploaded: ChangeFileEntry[] = [];
-  /** Emptied by each change, and filled when it is asked for. A week has over 100,000 files. */
+  /**
+   * Caches results that are computed from the index on demand. Each change of the index clears it.
+   * Computing them is expensive, since a week has over 100,000 files.
+   */
   #derived: {
     index?: ArchiveIndex;
     timeline?: Timeline;
@@ -51,7 +57,7 @@ export class KnownIndex {
     return { ...this.#listed, files: sortedFiles([...listed, ...added.values()]) };
   }
 
-  /** Returns null until the run has uploaded a file. */
+  /** Returns the history that the run writes, or null until the run has uploaded a file. */
   historyOf(run: string): OwnHistory | null {
     if (this.#derived.own?.run !== run) {
       const found = historyOfRun(this.index, run);
@@ -66,7 +72,7 @@ export class KnownIndex {
     return this.#derived.own.history;
   }
 
-  /** @throws BackupError */
+  /** Lists the folder again and replaces the cached index. @throws BackupError */
   async list(): Promise<void> {
     const before = new Set(this.#uploaded);
     this.#listed = await listArchive(this.#folder);

@@ -5,17 +5,20 @@ import type { SourceConnection, WallClock } from "./change-source.ts";
 
 const LEASES_IN_A_REQUEST = 10_000;
 const LIST_INTERVAL_MIN_MS = 1000;
-/** With very many leases, this pause keeps listing them to 5% of one member's time. */
+/**
+ * After listing all leases, the archiver pauses this many times as long as the listing took. With
+ * very many leases, that limits listing to 5% of one member's time.
+ */
 const PAUSE_PER_LIST_TIME = 20;
-/** After each listing, this many of the known leases are read again, in turns. */
+/** After each listing, this many of the known leases are read again, in rotation. */
 const CHECKED_AGAIN_MAX = 2000;
 const ID_BYTES = 8;
 
 type Reading = Omit<LeaseReading, "timeMs" | "revision">;
 
 /**
- * Reads the leases over one connection. Watches name the leases of keys, but report neither their
- * times to live and owners, nor leases without keys, nor the end of a lease.
+ * Polls the cluster's leases over one connection. A watch tells which lease a key has, but it
+ * reports neither the TTLs and owners of leases, nor leases without keys, nor the end of a lease.
  */
 export class LeaseReader {
   readonly #connection: SourceConnection;
@@ -31,7 +34,10 @@ export class LeaseReader {
     this.#clock = dependencies.clock;
   }
 
-  /** These leases are read even if they are known, since an id can be granted again. */
+  /**
+   * Notes the leases attached to changed keys. The next reading fetches them even if they are
+   * already known, since a lease id can be granted again.
+   */
   noteChanges(changes: readonly Change[]): void {
     for (const { record } of changes) {
       if (record !== null && record.lease !== 0) {
@@ -46,8 +52,9 @@ export class LeaseReader {
   }
 
   /**
-   * Reads only the leases that changes have named, for a file that ends before its mark. The next
-   * reading does not depend on this one. Returns null if there are none.
+   * Reads only the leases attached to recently changed keys, or returns null if there are none. It
+   * is used for a change file that fills up before the recorder has caught up. The next reading
+   * does not depend on this one.
    *
    * @throws SourceError
    */
@@ -57,7 +64,12 @@ export class LeaseReader {
     return ids.length === 0 ? null : { ...(await this.#rowsOf(ids)), isComplete: false, ended: [] };
   }
 
-  /** Returns null if there is nothing to record. @throws SourceError */
+  /**
+   * Reads which leases have begun, changed or ended since the previous reading. Returns null if
+   * there is nothing to record.
+   *
+   * @throws SourceError
+   */
   async read({ mustList }: { readonly mustList: boolean }): Promise<Reading | null> {
     const [known, named, isComplete] = [this.#known, this.#named, this.#mustReportAll];
     this.#mustReportAll = false;
@@ -106,7 +118,7 @@ export class LeaseReader {
     return [...again, ...[...listed].filter((id) => !this.#known.has(id))];
   }
 
-  /** `readRevision` is 0 if there are no ids. */
+  /** Fetches the rows of these leases in batches. `readRevision` is 0 if there are no ids. */
   async #rowsOf(ids: readonly Int64[]): Promise<Pick<Reading, "rows" | "readRevision">> {
     const rows: KeyValue[] = [];
     let readRevision = 0;
@@ -119,7 +131,7 @@ export class LeaseReader {
   }
 }
 
-/** The key of a lease's row ends with its id. */
+/** Returns the id of a lease, which is stored in the last bytes of its row's key. */
 function idOf({ key }: KeyValue): Int64 {
   return toInt64(Buffer.from(key.subarray(-ID_BYTES)).readBigInt64BE());
 }

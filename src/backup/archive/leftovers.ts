@@ -4,7 +4,10 @@ import { errorCode } from "../../utils/thrown.ts";
 
 /** The temporary names of the files that an archiver or a backup writes into a folder. */
 const PART = /\.(changes|base|snapshot|hash|rewound)\.[0-9a-f-]{36}\.part$/;
-/** A snapshot that is being written changes far more often than this. */
+/**
+ * An unfinished file that has not been modified for this long counts as abandoned. A snapshot that
+ * is still being written changes far more often.
+ */
 const ABANDONED_AFTER_MS = 600_000;
 
 /**

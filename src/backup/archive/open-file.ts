@@ -8,10 +8,12 @@ import {
   MARKS_APART_MAX_MS,
 } from "./change-file.ts";
 
-/** The archive has everything up to here. */
+/** A revision and a time up to which the archive has all changes. */
 export interface Position {
   readonly revision: number;
-  /** The time of the last mark whose changes are all there. It is 0 if there is no such mark. */
+  /**
+   * The time of the last observation (mark) whose changes are all archived, or 0 if there is none.
+   */
   readonly timeMs: number;
 }
 
@@ -61,7 +63,10 @@ export class OpenFile {
     this.#bytes += changes.length;
   }
 
-  /** The file keeps only the last mark of each second. A late mark must be its first mark. */
+  /**
+   * Adds an observation of the cluster. The file keeps only the last mark of each second. A mark
+   * for which `isLate` is true must be the file's first mark.
+   */
   addMark(mark: Mark): void {
     const before = this.#marks.at(-1);
     if (before !== undefined && secondOf(before) === secondOf(mark)) {
@@ -76,7 +81,10 @@ export class OpenFile {
     this.#leaseReadings.push(reading);
   }
 
-  /** `latest` is the mark up to which changes are being added. */
+  /**
+   * Returns the file's bytes and its index entry. `latest` is the observation up to which changes
+   * are being added.
+   */
   encode(
     latest: Mark,
     facts: Pick<ChangeFileHead, "clusterId" | "formatVersion"> &
@@ -95,13 +103,16 @@ export class OpenFile {
     return { entry, bytes: encodeChangeFile(head, this.#changes) };
   }
 
-  /** The empty file that follows this one in its run. */
+  /** Returns the empty file that follows this one in its run. */
   next(): OpenFile {
     const place = { ...this.place, number: this.place.number + 1 };
     return new OpenFile(place, { revision: this.last, timeMs: this.#untilMs });
   }
 
-  /** Replaces this empty file by the first file of a run that continues the stored ones. */
+  /**
+   * Returns a replacement for this empty file: the first file of the new run `run`, which continues
+   * the files stored so far.
+   */
   inChildRun(run: string): OpenFile {
     const { timeline, number } = this.place;
     const parent = number === 0 ? this.place.parent : { run: this.place.run, number: number - 1 };

@@ -4,9 +4,10 @@ import { filesAfter } from "./following-files.ts";
 import { historiesOf, type History } from "./histories.ts";
 
 /**
- * The names that no restore to `sinceMs` or later needs. A history is kept from its newest snapshot
- * that is at least that old, and not at all if it ended before such a snapshot of the folder.
- * Snapshots come first, so that none is left without the changes after it.
+ * Returns the names of the files that no restore to `sinceMs` or later needs. A history is kept
+ * from its newest snapshot that is at least that old. It is not kept at all if it ended before such
+ * a snapshot of the folder. Snapshots come first in the result, so that deleting in this order
+ * never leaves a snapshot without the changes after it.
  */
 export function outdatedNames(index: ArchiveIndex, sinceMs: number): readonly string[] {
   const old = index.snapshots.filter(({ timeMs }) => timeMs <= sinceMs);

@@ -14,7 +14,7 @@ export function plannedLeases(
 ): readonly PlannedReading[] {
   const { history, leases, last } = file;
   if (history === null) {
-    // Release 0.3.0 has only read the leases that changes name.
+    // Release 0.3.0 recorded only the leases attached to changed keys.
     const nothingElse = { isRestored: false, mayPrecedeSnapshot: false, isComplete: false };
     return [{ revision: last, readRevision: last, rows: leases, ended: [], ...nothingElse }];
   }

@@ -3,16 +3,25 @@ import { BackupError } from "../backup-error.ts";
 import type { ArchiveFolder, ChangeFileEntry } from "./archive-index.ts";
 import { type ChangeFile, decodeChangeFile } from "./change-file.ts";
 
-/** Files are small, so the time of a restore is that of its round trips. */
+/**
+ * How many change files are read ahead in parallel. The files are small, so the round trips
+ * determine how long a restore takes.
+ */
 const READ_AHEAD = 8;
 
 export interface ReadFile<Entry extends ChangeFileEntry> {
   readonly entry: Entry;
-  /** The error says that it is damaged, or gone since the folder was listed. */
+  /**
+   * The decoded file, or an error if it is damaged or has disappeared since the folder was listed.
+   */
   readonly file: ChangeFile | BackupError;
 }
 
-/** In the given order. @throws BackupError if the folder cannot be read. */
+/**
+ * Reads change files and yields them in the given order.
+ *
+ * @throws BackupError if the folder cannot be read.
+ */
 export async function* readChangeFiles<Entry extends ChangeFileEntry>(
   folder: ArchiveFolder,
   entries: readonly Entry[],
@@ -20,7 +29,8 @@ export async function* readChangeFiles<Entry extends ChangeFileEntry>(
   const reads: Promise<ReadFile<Entry>>[] = [];
   for (const entry of entries) {
     const read = readChangeFile(folder, entry);
-    // It is thrown in its turn, unless the caller stops before.
+    // This prevents an unhandled rejection. The error is thrown when the read is awaited below,
+    // unless the caller stops before that.
     read.catch(() => undefined);
     reads.push(read);
     for (const oldest of reads.splice(0, reads.length - READ_AHEAD)) {
@@ -32,7 +42,11 @@ export async function* readChangeFiles<Entry extends ChangeFileEntry>(
   }
 }
 
-/** @throws BackupError if the folder cannot be read. */
+/**
+ * Reads and verifies one change file. If it is damaged or missing, the result contains the error.
+ *
+ * @throws BackupError if the folder cannot be read.
+ */
 export async function readChangeFile<Entry extends ChangeFileEntry>(
   { destination, key }: ArchiveFolder,
   entry: Entry,

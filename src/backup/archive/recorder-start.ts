@@ -41,7 +41,10 @@ export async function findStart(
   return { last: { entry, history, clusterId }, clusterIds };
 }
 
-/** The buffer is tried first, since a file leaves it only once the folder has it. */
+/**
+ * Reads a change file from the buffer, or else from the folder. The buffer is tried first, since a
+ * file leaves it only after its upload.
+ */
 async function readFile(
   entry: ChangeFileEntry,
   { folder, buffer }: Places,
@@ -52,7 +55,10 @@ async function readFile(
     : buffered.file;
 }
 
-/** A missing encryption key must not stop new backups, which go to a new timeline instead. */
+/**
+ * Returns the error instead of throwing it if a file is permanently unreadable. A missing
+ * encryption key must not stop new backups, which go to a new timeline instead.
+ */
 async function unlessUnreadable<T>(reading: Promise<T>): Promise<T | BackupError> {
   try {
     return await reading;

@@ -14,9 +14,15 @@ import type { History } from "./histories.ts";
 import { readChangeFiles } from "./read-files.ts";
 import { timeText } from "./timeline.ts";
 
-/** With a mark that is further from the time, the files of other writers are read too. */
+/**
+ * The search for a restore point ends at an observation (mark) this close to the target time. If
+ * the closest one is further away, the files of other archivers are read too.
+ */
 const CLOSE_ENOUGH_MS = 500;
-/** A file keeps only the last mark of each second, so a short break looks a second longer. */
+/**
+ * The longest time between two stored observations (marks) that does not count as an outage. A file
+ * keeps only the last mark of each second, so a short break looks a second longer.
+ */
 const KEPT_MARKS_APART_MAX_MS = MARKS_APART_MAX_MS + 1000;
 
 export type RestoreTarget =
@@ -25,21 +31,24 @@ export type RestoreTarget =
   | { readonly kind: "time"; readonly timeMs: number };
 
 export interface PlannedFile extends ChangeFileEntry {
-  /** True if the target includes all times of this file, whatever the clock has shown. */
+  /**
+   * True if everything recorded in this file lies before the restore's target, whatever its
+   * timestamps say. They may be wrong if the clock was ahead.
+   */
   readonly isAnyTimeRestored: boolean;
 }
 
 /** How to get from a snapshot to the target. All its files were read and are intact. */
 export interface RestorePlan {
   readonly revision: number;
-  /** The cluster had reached the revision by then. */
+  /** A time at which the cluster had reached `revision`. */
   readonly timeMs: number;
-  /** Null: those of the snapshot. */
+  /** The rows of users, roles and tenants to restore, or null to keep those of the snapshot. */
   readonly users: readonly KeyValue[] | null;
   readonly formatVersion: number;
-  /** In order; they may overlap. */
+  /** The change files to replay, in order. Their revisions may overlap. */
   readonly files: readonly PlannedFile[];
-  /** Sentences for the user. */
+  /** Warnings about the restore, which are shown to the user. */
   readonly notes: readonly string[];
 }
 
@@ -59,14 +68,14 @@ interface PlanRequest {
   readonly base: SnapshotEntry & { readonly clusterId: string };
   readonly target: RestoreTarget;
   readonly signal: AbortSignal;
-  /** Called after each file. */
+  /** Called with the last revision of each change file once it has been read. */
   readonly progress?: (revision: number) => void;
 }
 
 /**
- * Reads the change files from the snapshot to the target.
+ * Plans a restore by reading and verifying the change files from the snapshot to the target.
  *
- * @throws BackupError DAMAGED, with the last good revision, if they do not lead there.
+ * @throws BackupError DAMAGED, with the last good revision, if the files do not reach the target.
  */
 export async function planRestore(
   folder: ArchiveFolder,
@@ -114,7 +123,10 @@ export async function planRestore(
 type Point = Pick<RestorePlan, "revision" | "timeMs" | "users">;
 type Extent = Pick<ChangeFileEntry, "last" | "untilMs">;
 
-/** Follows the files in the order of their first revisions, as long as none is missing. */
+/**
+ * Finds the state to restore. It goes through the change files in the order of their first
+ * revisions, as long as none is missing.
+ */
 class Walk {
   /** The files after the snapshot. */
   readonly entries: readonly ChangeFileEntry[];
@@ -122,12 +134,15 @@ class Walk {
   readonly #isSequence: boolean;
   /** The files before the one that covers the target's time. Their clock may have been ahead. */
   readonly #earlier: ReadonlySet<Extent>;
-  /** Infinite for a time. */
+  /** The target revision, or Infinity if the target is a time. */
   readonly #revision: number;
-  /** Infinite for a revision. */
+  /** The target time, or Infinity if the target is not a time. */
   readonly #timeMs: number;
   readonly #files: PlannedFile[] = [];
-  /** Files that cannot be used. Those of another writer may have the same changes. */
+  /**
+   * The files that cannot be used, with the reasons. The files of another archiver may have the
+   * same changes.
+   */
   readonly #skipped: { readonly entry: Extent; readonly why: string }[] = [];
   /** All changes up to this revision are intact. */
   #reach: number;
@@ -135,9 +150,9 @@ class Walk {
   #formatVersion = 0;
   /** True if the cluster was observed at the target's time, apart from a short break. */
   #isObserved = false;
-  /** The latest one that is not after the target. */
+  /** The latest recorded state found so far that is not after the target. */
   #before: Point;
-  /** The earliest one after the target. */
+  /** The earliest observation (mark) found so far that is after the target. */
   #after: Mark | null = null;
   /** The first revision of the file that follows a hole. */
   #afterHole: number | null = null;
@@ -162,7 +177,8 @@ class Walk {
     if (isClose || isPassed) {
       return false;
     }
-    // A file that begins right after the target may have later users for it.
+    // A file that begins right after the target revision is still needed, since it may record a
+    // later change of users at that revision.
     if (first > Math.min(this.#revision, this.#after?.revision ?? Infinity) + 1) {
       return false;
     }
@@ -211,7 +227,10 @@ class Walk {
     }
   }
 
-  /** Users have no revision, so the marks of one revision must be ordered in another way. */
+  /**
+   * Returns true if `mark` is a later state than the best one found so far. Changes of users do not
+   * raise the revision, so marks of the same revision are ordered by their position or time.
+   */
   #replacesBefore(mark: Mark): boolean {
     const before = this.#before;
     if (mark.revision !== before.revision) {
@@ -245,7 +264,10 @@ class Walk {
     return { ...point, formatVersion: this.#formatVersion, files, notes: [...notes, ...moreNotes] };
   }
 
-  /** Users have no revision. They are never older than the keys, so a revoked one stays away. */
+  /**
+   * Returns the state to restore for a target revision. Changes of users have no revision, so this
+   * picks users that are never older than the keys. A deleted user therefore does not come back.
+   */
   #pointAt(): Point {
     const revision = this.#revision;
     const point = this.#before.revision === revision ? this.#before : this.#after;
@@ -325,7 +347,10 @@ function covers({ sinceMs, untilMs }: ChangeFileEntry, timeMs: number): boolean 
   return sinceMs <= timeMs && timeMs <= untilMs;
 }
 
-/** The names of release 0.3.0 do not show short outages, so the marks are checked too. */
+/**
+ * Returns true if the file shows that the cluster was being observed at `timeMs`. The file names of
+ * release 0.3.0 do not show short outages, so the marks inside the file are checked too.
+ */
 function hasObserved(entry: ChangeFileEntry, { marks, last }: ChangeFile, timeMs: number): boolean {
   const before = marks.findLast((mark) => mark.timeMs <= timeMs && mark.revision <= last);
   if (before?.timeMs === timeMs) {

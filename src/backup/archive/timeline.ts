@@ -1,28 +1,37 @@
 import { type History, lacksSnapshot, type Reach, reachesOf } from "./histories.ts";
 
-/** Every second and every revision of it can be restored. The times are whole seconds. */
+/**
+ * A range of times and revisions in which every second and every revision can be restored. The
+ * times are whole seconds.
+ */
 export interface Period {
   readonly fromMs: number;
   readonly untilMs: number;
   readonly fromRevision: number;
   readonly untilRevision: number;
-  /** Null for a single snapshot that no changes continue. */
+  /** The name of the period's timeline, or null for a single snapshot that no changes continue. */
   readonly timeline: string | null;
 }
 
 export interface Gap {
   readonly fromMs: number;
-  /** Null: no snapshot has ended it yet. */
+  /** The end of the gap, or null if no snapshot has ended it yet. */
   readonly untilMs: number | null;
 }
 
 /** What can be restored from all timelines of a folder. Each list ends with its newest entry. */
 export interface Timeline {
-  /** A snapshot that no changes follow is a period of one moment. */
+  /**
+   * The periods that can be restored by time or by revision. A snapshot that no changes follow is a
+   * period of one moment.
+   */
   readonly periods: readonly Period[];
-  /** The archiver caught up with these revisions later, so it does not know their times. */
+  /**
+   * The periods that can only be restored by revision. The archiver caught up with these revisions
+   * later, so it does not know their times.
+   */
   readonly byRevisionOnly: readonly Period[];
-  /** Only since changes are archived. */
+  /** The times that cannot be restored. Times before changes were first archived are not listed. */
   readonly gaps: readonly Gap[];
 }
 
@@ -31,7 +40,10 @@ interface Stretch extends Period {
   readonly observed: readonly Period[];
 }
 
-/** What can be restored, as far as the names tell. The newest history must come first. */
+/**
+ * Computes what can be restored, judging by the file names alone. The newest history must come
+ * first.
+ */
 export function timelineOf(histories: readonly History[]): Timeline {
   const stretches = joinStretches(histories.flatMap(stretchesOf));
   const parts = stretches.map(splitStretch);
@@ -50,7 +62,10 @@ function stretchesOf(history: History): readonly Stretch[] {
   return reachesOf(history).flatMap((reach) => stretchOf(history, reach) ?? []);
 }
 
-/** Leaves out what the history shares with a newer one. Returns null if that is everything. */
+/**
+ * Converts a restorable part of a history to a stretch, without the files that it shares with a
+ * newer history. Returns null if it shares all of them.
+ */
 function stretchOf({ timeline, sharedCount }: History, reach: Reach): Stretch | null {
   const { base, untilRevision } = reach;
   const files = reach.files.slice(Math.max(0, sharedCount - reach.start));
@@ -125,7 +140,10 @@ function around(left: Period, right: Period): Period {
   };
 }
 
-/** Rounds the observed parts to whole seconds. All revisions outside them have no times. */
+/**
+ * Splits a stretch into its observed periods, rounded to whole seconds, and the revisions between
+ * them, which have no times and can only be restored by revision.
+ */
 function splitStretch(stretch: Stretch): Pick<Timeline, "periods" | "byRevisionOnly"> {
   const { timeline } = stretch;
   const periods = stretch.observed
@@ -148,7 +166,10 @@ function splitStretch(stretch: Stretch): Pick<Timeline, "periods" | "byRevisionO
   return { periods, byRevisionOnly };
 }
 
-/** `unfinished` is the newest history if it is still waiting for a snapshot. */
+/**
+ * Returns the times between the stretches, which cannot be restored. `unfinished` is the newest
+ * history if it is still waiting for a snapshot.
+ */
 function gapsBetween(stretches: readonly Stretch[], unfinished: History | null): readonly Gap[] {
   const gaps: Gap[] = [];
   let untilMs: number | null = null;
@@ -175,7 +196,7 @@ function nextSecond(unixMs: number): number {
   return Math.ceil(unixMs / 1000) * 1000;
 }
 
-/** Such as `2026-03-10T14:31:59Z`. */
+/** Formats a time in UTC with whole seconds, such as `2026-03-10T14:31:59Z`. */
 export function timeText(unixMs: number): string {
   return new Date(unixMs).toISOString().replace(/\.\d+Z$/, "Z");
 }
@@ -185,11 +206,16 @@ export interface PeriodText {
   readonly until: string;
   readonly fromRevision: number;
   readonly untilRevision: number;
-  /** Absent for a single snapshot, and in the status of an archiver of release 0.3.0. */
+  /**
+   * The name of the period's timeline. It is absent for a single snapshot, and in the status of an
+   * archiver of release 0.3.0.
+   */
   readonly timeline?: string;
 }
 
-/** As `/status`, `--json` and the status of a RaftCluster have it. */
+/**
+ * The JSON form of a `Timeline`, as used by `/status`, `--json` and the status of a RaftCluster.
+ */
 export interface TimelineText {
   readonly periods: readonly PeriodText[];
   readonly byRevisionOnly?: readonly PeriodText[];

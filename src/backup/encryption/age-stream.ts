@@ -3,7 +3,10 @@ import { peek } from "../../utils/peek.ts";
 import { errorText } from "../../utils/thrown.ts";
 import { BackupError } from "../backup-error.ts";
 
-/** Enough for 80 post-quantum recipients. The library would read a damaged header without end. */
+/**
+ * The largest age header that is accepted, which is enough for 80 post-quantum recipients. Without
+ * a limit, the library would read a damaged header without end.
+ */
 const HEADER_BYTES_MAX = 128 * 1024;
 
 /** age encrypts each file with a random file key, which the header holds for each recipient. */

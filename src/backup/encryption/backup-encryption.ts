@@ -4,12 +4,18 @@ import { AGE_START_BYTES, isArmored, isEncrypted } from "./age-format.ts";
 import { type DecryptionKey, decryptStream, encryptStream } from "./age-stream.ts";
 import { checkRecipient, type Keys, readKeys } from "./key-files.ts";
 
-/** This keeps the header of a file within the size that `decryptStream` accepts. */
+/**
+ * The most public keys that a file is encrypted to. This keeps its header within the size that
+ * `decryptStream` accepts.
+ */
 const RECIPIENTS_MAX = 64;
-/** A file is read back right after it is written, so only the latest file keys are needed. */
+/**
+ * How many keys of recently written files are remembered. A file is read back right after it is
+ * written, so only the latest ones are needed.
+ */
 const FILE_KEYS_MAX = 64;
 
-/** How the user gives a key, for messages. */
+/** Names the option for the encryption key in error messages. */
 export const KEY_OPTION = "--encryption-key (in Kubernetes, encryption.secretName)";
 
 export interface EncryptionSettings {
@@ -26,7 +32,10 @@ export interface EncryptionSettings {
  */
 export class BackupEncryption {
   readonly #settings: EncryptionSettings;
-  /** These let a writer check its own files, even without a private key or after a rotation. */
+  /**
+   * The keys of recently written files, by name. They let a writer verify its own files, even
+   * without a private key or after a key rotation.
+   */
   readonly #fileKeys = new Map<string, Uint8Array>();
   #keysFromPipe: Keys | null = null;
   #wasUsed = false;
@@ -82,7 +91,10 @@ export class BackupEncryption {
     return encryptStream(pieces, { recipients, onFileKey: (key) => this.#remember(name, key) });
   }
 
-  /** Must be called after a failed write, since the name may belong to another file. */
+  /**
+   * Forgets the key of a written file. It must be called after a failed write, since the name may
+   * then belong to another file.
+   */
   forget(name: string): void {
     this.#fileKeys.delete(name);
   }

@@ -4,7 +4,10 @@ import { BackupError } from "../backup-error.ts";
 import { AGE_START_BYTES, isEncrypted } from "./age-format.ts";
 import { type BackupEncryption, KEY_OPTION } from "./backup-encryption.ts";
 
-/** The names of a folder's snapshots, and of its change files. The group sorts by time. */
+/**
+ * The patterns for the names of snapshots and of change files. The capture group is a timestamp
+ * that sorts by time.
+ */
 const BACKUP_NAMES = [
   /^(\d{8}T\d{6})Z[^/]*\.snapshot$/,
   /^changes\/.*(\d{8}T\d{6}\.\d{3})Z[^/]*\.changes$/,
@@ -49,7 +52,9 @@ export class EncryptedDestination implements BackupDestination, Disposable {
       this.#encryption.forget(name);
       throw error;
     }
-    // Only now is it certain that the account may not read, and did not just have a wrong key.
+    // The folder needs no further check. This write has succeeded, so if the check could not read
+    // the earlier backups, the account lacks that permission and did not just have wrong
+    // credentials.
     this.#uncheckedFolder = null;
   }
 
@@ -69,7 +74,10 @@ export class EncryptedDestination implements BackupDestination, Disposable {
     this.#stored[Symbol.dispose]?.();
   }
 
-  /** Refuses plaintext in an encrypted folder. Returns false if the folder may not be read. */
+  /**
+   * Throws if plaintext is about to be added to a folder of encrypted backups. Returns false if
+   * permission to read the folder is missing, so that this cannot be decided.
+   */
   async #checkFolder(): Promise<boolean> {
     const folder = this.#uncheckedFolder;
     if (folder === null) {
@@ -108,7 +116,10 @@ function newestOf(names: readonly string[], pattern: RegExp): readonly string[] 
     .map(({ name }) => name);
 }
 
-/** Unencrypted backups must keep working for an account that may not read the earlier ones. */
+/**
+ * Returns null if the read is denied or the object is missing. Unencrypted backups must keep
+ * working for an account that may not read the earlier ones.
+ */
 async function ifReadable<T>(reading: Promise<T>): Promise<T | null> {
   try {
     return await reading;

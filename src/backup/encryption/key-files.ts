@@ -9,7 +9,7 @@ import { BackupError } from "../backup-error.ts";
 const KEY_ENTRY = "key";
 const RECIPIENTS_ENTRY = "recipients";
 const IDENTITY_PREFIX = "AGE-SECRET-KEY-";
-/** A Kubernetes Secret cannot be larger either. */
+/** The size limit for a key file, which is also the limit for a Kubernetes Secret. */
 const FILE_BYTES_MAX = 1024 * 1024;
 
 /** In age, an identity is a private key, and a recipient is a public key. */
@@ -26,7 +26,10 @@ export interface Keys {
 
 interface Line {
   readonly text: string;
-  /** Names the line in messages. They never quote it, since it may be a private key. */
+  /**
+   * Says where the line is, such as "line 3 of FILE". Messages never quote the line itself, since
+   * it may be a private key.
+   */
   readonly place: string;
 }
 
@@ -118,7 +121,10 @@ async function readIdentityFile(path: string): Promise<Pick<Keys, "identities" |
   };
 }
 
-/** An entry without identities, such as a note or a bucket's credentials, is ignored. */
+/**
+ * Reads the identities in one entry of a key folder. An entry without identities, such as a note or
+ * a bucket's credentials, is ignored.
+ */
 async function readOldIdentities(path: string): Promise<readonly string[]> {
   let lines: readonly Line[];
   try {
@@ -145,7 +151,7 @@ async function recipientOf({ text, place }: Line): Promise<string> {
   try {
     return await identityToRecipient(text);
   } catch {
-    // The library's message would quote the private key.
+    // The library's error is dropped, because its message would quote the private key.
     throw refused(
       `${place} is not a valid age identity: it must be ${IDENTITY_PREFIX}1... as age-keygen writes it; SSH keys, plugins and passphrases are not supported`,
     );
@@ -167,7 +173,10 @@ async function readLines(path: string): Promise<readonly Line[]> {
     .filter(({ text }) => text !== "");
 }
 
-/** Windows programs often write UTF-16. The byte order mark stays, and trimming removes it. */
+/**
+ * Decodes UTF-8, or the UTF-16 that Windows programs often write. A byte order mark stays in the
+ * result, and trimming removes it.
+ */
 function decodeText(bytes: Buffer): string {
   const mark = bytes.toString("hex", 0, 2);
   if (mark === "feff" && bytes.length % 2 === 0) {
@@ -176,17 +185,26 @@ function decodeText(bytes: Buffer): string {
   return bytes.toString(mark === "fffe" ? "utf16le" : "utf8");
 }
 
-/** A file may be named age-secret-key-2026.txt, so the prefix alone does not make a key. */
+/**
+ * Returns true if the text contains an age private key. The prefix alone is not enough, because a
+ * file may be named age-secret-key-2026.txt.
+ */
 function containsIdentity(text: string): boolean {
   return /AGE-SECRET-KEY-(PQ-)?1[A-Z\d]{20}/i.test(text);
 }
 
-/** kubectl prints the entries of a Secret in base64, and people forget to decode them. */
+/**
+ * Decodes base64, in order to recognize a common mistake: kubectl prints the entries of a Secret in
+ * base64, and people forget to decode them.
+ */
 function decodeBase64(text: string): string {
   return Buffer.from(text, "base64").toString("latin1");
 }
 
-/** age-keygen prints this line on standard error, which people sometimes save with the key. */
+/**
+ * Recognizes the line that age-keygen prints on standard error, which people sometimes save
+ * together with the key.
+ */
 function isKeygenMessage(text: string): boolean {
   return text.startsWith("Public key: ");
 }

@@ -7,7 +7,10 @@ import { statusOf } from "./s3-errors.ts";
 /** The name of the metadata entry that tells which write has created an object. */
 export const WRITE_ID = "raft-write-id";
 
-/** Servers send these statuses if the key is taken, but also while it is only being worked on. */
+/**
+ * The HTTP statuses that S3 servers send if a key is taken, but also while another write to the key
+ * is still in progress.
+ */
 const CONFLICTS: ReadonlySet<number | undefined> = new Set([409, 412]);
 const NOT_IMPLEMENTED = 501;
 const ATTEMPTS_MAX = 4;
@@ -66,7 +69,10 @@ export async function commitObject(client: S3Client, wanted: NewObject): Promise
   }
 }
 
-/** Whether an earlier attempt of the client may have succeeded, and only its response was lost. */
+/**
+ * Returns true if the object may have been stored despite this error, because an earlier attempt of
+ * the client may have succeeded and only its response was lost.
+ */
 function mayBeStored(error: unknown): boolean {
   const status = statusOf(error);
   return status === undefined || status === 404 || status >= 500 || CONFLICTS.has(status);
@@ -79,7 +85,7 @@ async function isStored(client: S3Client, wanted: NewObject, failure: unknown): 
     if (statusOf(error) === 404) {
       return null;
     }
-    // A conflict proves nothing, so the failed check is what the user has to correct.
+    // A conflict alone proves nothing, so the error of the HEAD request is reported instead.
     throw CONFLICTS.has(statusOf(failure)) ? error : failure;
   });
   if (found === null) {

@@ -3,7 +3,10 @@ import { errorText } from "../../utils/thrown.ts";
 import { BackupError } from "../backup-error.ts";
 import type { S3Client } from "./s3-client.ts";
 
-/** Where a pod gets credentials of its own. They may come some seconds after its start. */
+/**
+ * The environment variables that tell a pod where to get credentials of its own. The credentials
+ * may become available only some seconds after the pod has started.
+ */
 const SOURCES = [
   "AWS_WEB_IDENTITY_TOKEN_FILE",
   "AWS_CONTAINER_CREDENTIALS_FULL_URI",
@@ -12,8 +15,8 @@ const SOURCES = [
 const RETRY_MS = 1000;
 
 /**
- * Resolves once there are credentials. Without any source of them, it fails at once: then another
- * pod may be given one.
+ * Waits up to `maxMs` until the S3 client has credentials. If no source of credentials is
+ * configured, it fails at once, since waiting cannot help but a new pod may be given one.
  *
  * @throws BackupError
  */

@@ -19,33 +19,34 @@ const CREDENTIALS_MAX_MS = 60_000;
 /** Objects of these storage classes can only be read while S3 keeps a restored copy of them. */
 const COLD_CLASSES: ReadonlySet<unknown> = new Set(["GLACIER", "DEEP_ARCHIVE"]);
 
-/** What the client reads from the environment alone. */
+/** Defaults for settings that the AWS client reads only from environment variables. */
 const DEFAULT_ENVIRONMENT = {
-  // A program that lacks credentials must say so, not ask the machine that it runs on for its own.
+  // A program without credentials must report that, and not use those of the machine that it runs
+  // on.
   AWS_EC2_METADATA_DISABLED: "true",
-  // The release that is built into this program stays as it is.
+  // The SDK is bundled into this program, so its warning about future releases does not apply.
   AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED: "true",
 } as const;
 
 export interface S3Settings {
   readonly bucket: string;
-  /** Null for AWS. */
+  /** The URL of the S3 server, or null for AWS. */
   readonly endpoint: string | null;
-  /** Null for the region that AWS's own settings name. */
+  /** The bucket's region, or null to take it from AWS's own settings. */
   readonly region: string | null;
-  /** `ENDPOINT/BUCKET/KEY` instead of `BUCKET.ENDPOINT/KEY`. */
+  /** True to address objects as `ENDPOINT/BUCKET/KEY` instead of `BUCKET.ENDPOINT/KEY`. */
   readonly isPathStyle: boolean;
-  /** By default, the bucket's own setting applies. */
+  /** The server-side encryption of new objects. By default, the bucket's own setting applies. */
   readonly encryption?: ServerSideEncryption | null;
   /** A folder with credentials, which is read again for every request. */
   readonly credentialsFolder?: string | null;
-  /** Default: MD5, if this Node.js has it. */
+  /** The checksum that is sent with uploads. The default is MD5, or SHA-256 in FIPS mode. */
   readonly checksum?: PartChecksum;
   /** How long to wait for credentials that a pod gets after its start. Default: a minute. */
   readonly credentialsMaxMs?: number;
 }
 
-/** Backups as objects of a bucket. The credentials are found as by all programs that use AWS. */
+/** Stores backups as objects in an S3 bucket. Credentials are found in the AWS SDK's usual ways. */
 export class S3Destination implements BackupDestination, Disposable {
   readonly #settings: S3Settings;
   readonly #client: S3Client;

@@ -4,7 +4,7 @@ import { BackupError, type BackupErrorCode } from "../backup-error.ts";
 export interface S3Request {
   readonly bucket: string;
   readonly endpoint: string | null;
-  /** `s3://BUCKET/KEY` */
+  /** The object that the request is about, as `s3://BUCKET/KEY`. */
   readonly location: string;
 }
 
@@ -22,7 +22,10 @@ const full: Problem = {
   code: "FULL",
   text: ({ bucket }) => `bucket ${bucket} is full: free some space in it, or raise its quota`,
 };
-/** Only a HEAD request shows that an object exists, so a conflict alone never means that. */
+/**
+ * A conflict is reported as a temporary failure and never as EXISTS, because only a HEAD request
+ * shows that an object exists.
+ */
 const conflict = unavailable(
   (request) =>
     `${serverOf(request)} reports a conflict for ${request.location}, which was not stored: try again`,
@@ -51,7 +54,10 @@ const overloaded = unavailable(
   (request) => `${serverOf(request)} has too many requests now: try again later`,
 );
 
-/** By the error's name, which is S3's code or a class of the client. */
+/**
+ * The known problems by the name of the error, which is S3's error code or an error class of the
+ * client.
+ */
 const PROBLEMS: Readonly<Record<string, Problem>> = {
   NoSuchKey: missing,
   NotFound: missing,
@@ -80,7 +86,7 @@ const PROBLEMS: Readonly<Record<string, Problem>> = {
   TemporaryRedirect: elsewhere,
   AuthorizationHeaderMalformed: elsewhere,
   IllegalLocationConstraintException: elsewhere,
-  // There were some before.
+  // Credentials were available before the request, so this error means that they have expired.
   CredentialsProviderError: unavailable(
     ({ location }, error) =>
       `the credentials for ${location} have expired, and there are no new ones: ${error.message}`,
@@ -89,7 +95,7 @@ const PROBLEMS: Readonly<Record<string, Problem>> = {
   SlowDown: overloaded,
   ServiceUnavailable: overloaded,
   TooManyRequests: overloaded,
-  // Of Ceph, MinIO and others.
+  // Ceph, MinIO and other servers report a full bucket with these codes.
   QuotaExceeded: full,
   XMinioAdminBucketQuotaExceeded: full,
   XMinioStorageFull: full,
@@ -99,7 +105,10 @@ const PROBLEMS: Readonly<Record<string, Problem>> = {
 /** What servers say when they refuse to delete or replace an object that is to be kept. */
 const LOCKED = /object lock|\bWORM\b|retention/i;
 
-/** AWS names the caller, the action and the resource in about 400 characters. */
+/**
+ * The most characters of a server's error message that are quoted. AWS needs about 400 to name the
+ * caller, the action and the resource.
+ */
 const REASON_LENGTH_MAX = 800;
 
 const NETWORK_CODES: ReadonlySet<unknown> = new Set([
@@ -110,12 +119,18 @@ const NETWORK_CODES: ReadonlySet<unknown> = new Set([
   "EPIPE",
   "ETIMEDOUT",
 ]);
-/** Of OpenSSL and of Node.js's check of names. */
+/**
+ * Matches the error codes of a failed certificate check, both OpenSSL's and those of Node.js's host
+ * name check.
+ */
 const CERTIFICATE_CODE = /CERT|^UNABLE_TO_|^ERR_TLS_/;
-/** One side speaks TLS and the other does not. */
+/** Matches the error codes that occur when one side speaks TLS and the other does not. */
 const PROTOCOL_CODE = /^(?:EPROTO|ERR_SSL_|HPE_)/;
 
-/** Returns errors that do not come from S3, such as those of the pieces, unchanged. */
+/**
+ * Converts an S3 error to a BackupError with advice for the user. Other errors, such as those of
+ * the stream that is being written, are returned unchanged.
+ */
 export function asBackupError(error: unknown, request: S3Request): unknown {
   if (!(error instanceof Error) || error instanceof BackupError) {
     return error;
@@ -156,7 +171,7 @@ function isKmsRefusal({ name, message }: Error): boolean {
     : name.startsWith("KMS.") && !Object.hasOwn(PROBLEMS, name);
 }
 
-/** What prevents an answer. */
+/** Classifies an error that occurred before any response arrived, such as a DNS or TLS failure. */
 function problemBefore(error: Error): Problem | null {
   const code = errorCode(error);
   if (error.message === "Region is missing") {
@@ -185,7 +200,10 @@ function problemBefore(error: Error): Problem | null {
     : null;
 }
 
-/** Of answers whose code is unknown. Those to HEAD, and those of proxies, have none. */
+/**
+ * Classifies a response by its HTTP status if its S3 error code is unknown. Responses to HEAD
+ * requests, and responses from proxies, have no such code.
+ */
 function problemByStatus(error: Error, status: number): Problem {
   const what = `${error.name} (${status})`;
   switch (status) {
@@ -222,13 +240,13 @@ function problemByStatus(error: Error, status: number): Problem {
   }
 }
 
-/** The status of a server's answer; undefined for all other errors. */
+/** Returns the HTTP status of an error response, or undefined for all other errors. */
 export function statusOf(error: unknown): number | undefined {
   const status = fieldOf(fieldOf(error, "$metadata"), "httpStatusCode");
   return typeof status === "number" ? status : undefined;
 }
 
-/** Where a bucket is, if the server has said that. */
+/** Returns the bucket's region if the server's error response names it. */
 function regionIn(error: Error): string | null {
   const headers = fieldOf(fieldOf(error, "$response"), "headers");
   const region = fieldOf(error, "Region") ?? fieldOf(headers, "x-amz-bucket-region");

@@ -5,13 +5,13 @@ export const SERVER_SIDE_KINDS = ["AES256", "aws:kms", "aws:kms:dsse"] as const;
 /** How the S3 server is asked to encrypt new objects. */
 export interface ServerSideEncryption {
   readonly kind: (typeof SERVER_SIDE_KINDS)[number];
-  /** Null lets the server choose the key. */
+  /** The id of the KMS key to encrypt with, or null to let the server choose the key. */
   readonly kmsKeyId: string | null;
 }
 
 /**
- * A setting such as AWS_REGION, without the white space and line ends around it that files and
- * Secrets often have; null if nothing is left.
+ * Returns a setting such as AWS_REGION, without the surrounding white space and line ends that
+ * files and Secrets often have. Returns null if the setting is missing or empty.
  *
  * @throws BackupError REFUSED
  */
@@ -31,8 +31,8 @@ export function readSetting(
 }
 
 /**
- * Cleans the settings that AWS's client reads from the environment by itself: it would send them as
- * they are.
+ * Trims the `AWS_` environment variables in place. The AWS client reads them by itself, and would
+ * send any surrounding white space to the server.
  *
  * @throws BackupError REFUSED
  */

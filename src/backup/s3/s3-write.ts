@@ -11,13 +11,13 @@ import {
 import { commitObject, WRITE_ID } from "./s3-commit.ts";
 import type { ServerSideEncryption } from "./s3-settings.ts";
 
-/** One part at a time is held in memory. */
+/** The size of the parts of a multipart upload. One part at a time is held in memory. */
 const PART_BYTES = 16 * 1024 * 1024;
 const PARTS_MAX = 10_000;
 
 /**
- * What a part is checked with. Buckets with Object Lock refuse parts without a checksum, and some
- * servers know no other one than MD5, which Node.js does not have in FIPS mode.
+ * The checksum algorithm for uploaded parts. Buckets with Object Lock refuse parts without a
+ * checksum. Some servers support only MD5, which Node.js does not have in FIPS mode.
  */
 export type PartChecksum = "MD5" | "SHA256";
 
@@ -29,9 +29,10 @@ interface Target {
 }
 
 /**
- * Writes an object unless there is one. If it fails, no part is left.
+ * Uploads an object unless its key is taken. If a multipart upload fails, it is aborted so that no
+ * parts are left.
  *
- * @throws S3's own errors, and those of the pieces.
+ * @throws S3's own errors, and any error that `pieces` throws.
  */
 export async function writeObject(
   target: Target,
@@ -39,7 +40,7 @@ export async function writeObject(
 ): Promise<void> {
   const { client, object, checksum } = target;
   const writeId = randomUUID();
-  // A multipart upload names these only when it begins. S3 refuses them on its parts.
+  // Encryption and metadata are sent only when a multipart upload begins. S3 refuses them on parts.
   const labelled = { ...object, ...encryptionFields(target), Metadata: { [WRITE_ID]: writeId } };
   const parts: { PartNumber: number; ETag?: string; ChecksumSHA256?: string }[] = [];
   let bytes = 0;
@@ -95,7 +96,10 @@ function encryptionFields({ encryption }: Target): {
   return { ServerSideEncryption: kind, ...(kmsKeyId === null ? {} : { SSEKMSKeyId: kmsKeyId }) };
 }
 
-/** All but the last have the same size. Each is only valid until the next one is asked for. */
+/**
+ * Regroups a stream into upload parts, of which all but the last have the same size. They share one
+ * buffer, so each part is only valid until the next one is requested.
+ */
 async function* partsOf(
   pieces: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<{ readonly body: Uint8Array; readonly isLast: boolean }, void, void> {
@@ -153,7 +157,10 @@ async function beginUpload(
   return UploadId;
 }
 
-/** Its parts cost space. Why the write has failed matters more than why they are still there. */
+/**
+ * Aborts a failed multipart upload, whose parts would take space. If the abort fails too, its error
+ * is only attached to `reason`, because the original failure matters more.
+ */
 async function endUpload(
   client: S3Client,
   upload: Target["object"] & { readonly UploadId: string },

@@ -7,7 +7,10 @@ import { REPLACE_OR_RESTORE_ADVICE } from "../storage-errors.ts";
 import { StorageError } from "../types.ts";
 import { checkWriteAheadLog } from "../wal/wal-check.ts";
 
-/** RocksDB changes its files meanwhile, so a problem counts only if it is the same this often. */
+/**
+ * How many checks in a row must find the same problem before it counts. RocksDB changes its files
+ * while they are checked, so a single check can be wrong.
+ */
 const ATTEMPTS = 3;
 const PAUSE_MS = 1000;
 

@@ -24,20 +24,26 @@ import { nextNamedFile, rangeOfFile, rowsInUse } from "../values/referring-rows.
 import { headOfRow } from "../values/split-row.ts";
 import type { ValuePlace } from "../values/value-place.ts";
 
-/** The rows that one step reads, which takes about a millisecond. */
+/** The number of rows that one step of a scrub reads, which takes about a millisecond. */
 const ROWS_PER_STEP = 512;
-/** The values that are looked up together. */
+/** The number of references to large values that are looked up in one query. */
 const VALUES_PER_LOOKUP = 128;
-/** A step ends once it has read this many bytes of values. */
+/** A step of a scrub ends once it has read this many bytes of large values. */
 const VALUE_BYTES_PER_STEP: number = 1024 * 1024;
 /** This key is above all keys of every column. */
 const AFTER_ALL_KEYS = Buffer.alloc(8, 0xff);
-/** A repair that fails for lack of file descriptors or memory is repeated later. */
+/**
+ * The error codes for a lack of file descriptors or memory. A repair that fails with one of them is
+ * retried later.
+ */
 const SHORTAGE_CODES: ReadonlySet<unknown> = new Set(["EMFILE", "ENFILE", "ENOMEM"]);
 
 export interface RocksDbChecksDependencies extends LogStore {
   readonly incompleteFiles: readonly number[];
-  /** This function throws a StorageError with the code CLOSED once the store is closed. */
+  /**
+   * Returns the bounds of the log entries that may be read now. It throws a StorageError with the
+   * code CLOSED once the store is closed.
+   */
   readonly readableLog: () => LogBounds;
   readonly space: () => StorageSpace;
 }
@@ -144,8 +150,8 @@ export class RocksDbChecks implements StoreChecks {
     yield* this.#checkLogValues();
     const next = (first: number): number | null =>
       nextNamedFile(db, readableLog().generation, first);
-    // Later files are left out, or a scrub would never end under heavy writes. The collector checks
-    // each value that it moves there.
+    // Files created after this point are skipped, or a scrub would never end under heavy writes.
+    // The collector verifies each value that it moves to such a file.
     const isEarlier = files.existingNow();
     for (let file = next(0); file !== null; file = next(file + 1)) {
       if (isEarlier(file)) {
@@ -158,7 +164,10 @@ export class RocksDbChecks implements StoreChecks {
     return this.#tables.learn();
   }
 
-  /** RocksDB verifies the checksum of each block that it reads from a file. */
+  /**
+   * Reads all rows of a column. That finds damage, because RocksDB verifies the checksum of each
+   * block that it reads from a file.
+   */
   async *#checkRows(column: ColumnName): CheckSteps {
     const { db } = this.#dependencies;
     for (let start: Uint8Array = Buffer.of(0); ; ) {
@@ -197,8 +206,9 @@ export class RocksDbChecks implements StoreChecks {
   }
 
   /**
-   * A file may be collected while this reads it. The report of such a read is dropped later, since
-   * nothing refers to its place any more.
+   * Reads large values, and reports the damaged ones. The collector may delete a file meanwhile.
+   * The false report that results is dropped later, since nothing refers to the value's location
+   * any more.
    */
   async *#checkValues(values: readonly DamageReport[]): CheckSteps {
     const { files } = this.#dependencies;
@@ -222,7 +232,10 @@ export class RocksDbChecks implements StoreChecks {
     yield bytes;
   }
 
-  /** Returns null if nothing refers to the place any more. */
+  /**
+   * Finds the log entry or row that a damaged value belongs to. Returns null if nothing refers to
+   * the value any more.
+   */
   #ownerOf({ place, index }: DamageReport): ValueOwner | null {
     const { db, readableLog } = this.#dependencies;
     const { generation, firstIndex, lastIndex } = readableLog();

@@ -8,7 +8,10 @@ import type { CheckSteps } from "../store-checks.ts";
 import { StorageError } from "../types.ts";
 
 const TABLE_NAME = /^\d+\.sst$/;
-/** RocksDB writes these bytes last, and never changes the file afterwards. */
+/**
+ * The magic number at the end of a table file. RocksDB writes it last, and never changes the file
+ * afterwards.
+ */
 const TABLE_END = Buffer.from("f7cff485b741e288", "hex");
 const STEP_BYTES: number = 1024 * 1024;
 
@@ -72,7 +75,10 @@ export class TableSums {
     }
   }
 
-  /** Returns null if RocksDB has deleted the file. It is opened for each step, to keep no space. */
+  /**
+   * Computes the checksum of a table file, or returns null if RocksDB has deleted it. The file is
+   * opened anew for each step, because an open file would keep its disk space after a deletion.
+   */
   async *#sumOf(
     name: string,
   ): AsyncGenerator<number, { checksum: number; isComplete: boolean } | null, void> {

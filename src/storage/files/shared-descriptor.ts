@@ -1,8 +1,8 @@
 import { closeSync } from "node:fs";
 
 /**
- * An open file that other threads use. It stays open until they are done, because its number would
- * otherwise be given to another file.
+ * A file descriptor that calls in the thread pool use. It stays open until all of them are done,
+ * because its number could otherwise be reused for another file.
  */
 export class SharedDescriptor {
   readonly descriptor: number;
@@ -13,7 +13,10 @@ export class SharedDescriptor {
     this.descriptor = descriptor;
   }
 
-  /** Makes one call of `node:fs`, which must end with `done`. */
+  /**
+   * Keeps the file open during one asynchronous `node:fs` call, which must take `done` as its
+   * callback.
+   */
   async use<Result>(
     call: (done: (error: Error | null, result: Result) => void) => void,
   ): Promise<Result> {
@@ -28,7 +31,7 @@ export class SharedDescriptor {
     }
   }
 
-  /** Closes the file now, or after the last call. To be called once. */
+  /** Closes the file now, or once the last running call has finished. Call it only once. */
   leave(): void {
     this.#isLeft = true;
     this.#closeIfUnused();

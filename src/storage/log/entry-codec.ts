@@ -18,7 +18,10 @@ import { createNewerFormat, createRecordCorruption } from "../record-codec.ts";
  * and 2.6 times unsynced.
  */
 export const ENTRY_VERSION = 2;
-/** With the data itself; the next version has its place in a value file instead. */
+/**
+ * The version of an entry record that contains its data. A record of version 2 has a reference to a
+ * value file instead.
+ */
 const VERSION_WHOLE = 1;
 
 const TYPE_CODES: Readonly<Record<EntryType, number>> = {
@@ -94,8 +97,9 @@ function writeEntry(
 export type ReadData = (place: ValuePlace) => Uint8Array;
 
 /**
- * The records of a run that must begin at `firstIndex`, as views of `bytes`. They are decoded one
- * by one, because the value files of compacted entries at a run's start may be gone.
+ * Splits a stored run of entries, which must begin at `firstIndex`, into verified records that are
+ * views of `bytes`. The caller decodes only those that it needs, because the value files of
+ * compacted entries at the start of a run may be gone.
  *
  * @throws StorageError CORRUPTION naming the entry that fails its check; NEWER_FORMAT.
  */
@@ -140,7 +144,9 @@ function checkRecord(
   return at + length;
 }
 
-/** Where the data of a record is; null if the record has it. */
+/**
+ * Returns where an entry's data is in a value file, or null if the record itself contains the data.
+ */
 export function placeOfRecord(record: Uint8Array): ValuePlace | null {
   return record[OFFSET_VERSION] === VERSION_WHOLE
     ? null
@@ -148,7 +154,8 @@ export function placeOfRecord(record: Uint8Array): ValuePlace | null {
 }
 
 /**
- * The entry is a view of the record, or of memory that `read` returns.
+ * Decodes the record of one log entry. The result shares its memory with the record, or with what
+ * `read` returns.
  *
  * @throws StorageError CORRUPTION.
  */

@@ -6,7 +6,7 @@ import { entryPayloadBytes } from "./log-bounds.ts";
  * the limit.
  */
 const ENTRY_OVERHEAD_BYTES = 200;
-/** The list is compacted after this many removed slots at its front. */
+/** The array of entries is shortened once this many slots at its front are unused. */
 const DROPPED_MAX = 1024;
 
 /**
@@ -19,7 +19,9 @@ const DROPPED_MAX = 1024;
  */
 export class EntryWindow {
   readonly #bytesMax: number;
-  /** Undefined below `#head`, so that removed entries do not stay in memory. */
+  /**
+   * The cached entries. Slots below `#head` are undefined, so that removed entries can be freed.
+   */
   #entries: (Entry | undefined)[] = [];
   /** Position of the first entry in the window. */
   #head = 0;
@@ -33,7 +35,7 @@ export class EntryWindow {
     return this.#bytes;
   }
 
-  /** Null if it is empty. */
+  /** The index of the oldest cached entry, or null if the window is empty. */
   get firstIndex(): LogIndex | null {
     return this.#entries[this.#head]?.index ?? null;
   }

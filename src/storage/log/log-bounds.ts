@@ -4,7 +4,8 @@ import { assert } from "../../utils/assert.ts";
 import type { LogBounds } from "../store-state.ts";
 
 /**
- * The size that counts towards a read's `maxBytes`: the proposer's bytes, not those of an encoding.
+ * Returns the size of an entry that counts towards a read's `maxBytes`: its data and context,
+ * without the overhead of any encoding.
  */
 export function entryPayloadBytes(entry: Entry): number {
   return entry.data.byteLength + entry.context.byteLength;
@@ -22,7 +23,9 @@ export function whyNotReadable(
   return high > bounds.lastIndex + 1 ? "unavailable" : null;
 }
 
-/** As many of `entries` as fit into `maxBytes`, but at least one if there is any. */
+/**
+ * Returns the first entries that together fit into `maxBytes`, but at least one if there is any.
+ */
 export function limitEntries(
   entries: Iterable<Entry>,
   maxBytes: number,

@@ -9,7 +9,7 @@ export const ENTRY_SIZE_OVERHEAD_BYTES = 64;
 const SEGMENT_ENTRIES_MAX = 256;
 const SEGMENT_BYTES_MAX: number = 64 * 1024;
 
-/** Consecutive entries. */
+/** A group of consecutive log entries, of which only the total size is kept. */
 interface Segment {
   readonly firstIndex: LogIndex;
   count: number;
@@ -31,7 +31,7 @@ export class LogSizes implements LogSizesView {
     return this.#bytes;
   }
 
-  /** `entries` replace everything from the first one's index on. */
+  /** Counts new entries. They replace all entries from the index of the first one on. */
   append(entries: readonly Entry[]): void {
     const first = entries[0];
     if (first === undefined) {
@@ -55,7 +55,7 @@ export class LogSizes implements LogSizesView {
     }
   }
 
-  /** The log now begins at `firstIndex`. */
+  /** Stops counting the entries below `firstIndex`, where the log now begins. */
   compact(firstIndex: LogIndex): void {
     const kept = this.#segments.findIndex((segment) => endOf(segment) > firstIndex);
     const dropped = this.#segments.splice(0, kept === -1 ? this.#segments.length : kept);
@@ -75,7 +75,10 @@ export class LogSizes implements LogSizesView {
     this.#bytes = 0;
   }
 
-  /** Walks from the front, which is fast for an index near the start. */
+  /**
+   * Estimates the size of the log up to and including `index`. It walks from the front, which is
+   * fast for an index near the start.
+   */
   bytesThrough(index: LogIndex): number {
     let sum = 0;
     for (const segment of this.#segments) {
@@ -118,12 +121,12 @@ export class LogSizes implements LogSizesView {
   }
 }
 
-/** One above the segment's last index. */
+/** Returns the index after the segment's last entry. */
 function endOf(segment: Segment): LogIndex {
   return segment.firstIndex + segment.count;
 }
 
-/** The segment with only `count` of its entries. */
+/** Returns the segment reduced to `count` entries, with its size scaled in proportion. */
 function takeShare(segment: Segment, count: number): Segment {
   return { ...segment, count, bytes: Math.round((segment.bytes * count) / segment.count) };
 }

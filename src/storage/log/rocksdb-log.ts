@@ -16,23 +16,33 @@ import type { ValuePlace } from "../values/value-place.ts";
 import type { ValueFiles } from "../values/value-files.ts";
 import type { LogBounds, StoreState } from "../store-state.ts";
 
-// Splits, finds and reads the runs of entries in the log's column.
+// Reads and writes the Raft log in RocksDB's log column. Entries that were persisted together are
+// stored as one value, which is called a run.
 
-/** Where the log is: in the database, and the data of large entries in files. */
+/**
+ * The two places that hold the log: the database, and the value files with the data of large
+ * entries.
+ */
 export interface LogStore {
   readonly db: RocksDb;
   readonly files: ValueFiles;
 }
 
-/** From `low` to `high` (exclusive). */
+/** The log indexes from `low` to `high` (exclusive). */
 interface IndexRange {
   readonly low: LogIndex;
   readonly high: LogIndex;
 }
 
-/** The largest value, unless it is a single entry. All of it is read to find one entry. */
+/**
+ * The size limit for a run, which is a group of entries stored as one value. Only a single entry
+ * may be larger. The limit exists because the whole run is read to find one entry.
+ */
 const RUN_BYTES_MAX = 256 * 1024;
-/** Runs that are read ahead in one call. Reading more is cheap, but the caller may stop early. */
+/**
+ * How many runs of entries are read ahead in one call. Reading more is cheap, but the caller may
+ * stop early.
+ */
 const RUNS_PER_READ = 8;
 
 /** The operations that append `entries` at the end of the truncated log. */
@@ -116,8 +126,8 @@ export function replaceOperations(
 }
 
 /**
- * All keys of the generation before the run that contains `firstIndex`, or all keys if the log is
- * empty.
+ * Returns the range of log keys that can be deleted after a compaction: all keys of the generation
+ * before the run that contains `firstIndex`, or all of them if the log is empty.
  */
 export function compactedRange(db: RocksDb, bounds: LogBounds): KeyRange {
   const { generation, firstIndex, lastIndex } = bounds;
@@ -144,8 +154,8 @@ function findRun(
 }
 
 /**
- * The entries of the range, which must exist. They are read only as far as the caller iterates, and
- * end before the first one whose data is damaged.
+ * Yields the entries of the range, which must exist. They are read only as far as the caller
+ * iterates. The iteration stops before the first entry whose data in a value file is damaged.
  *
  * @throws StorageError CORRUPTION naming the first entry that is missing or fails its check.
  */
@@ -166,7 +176,7 @@ export interface StoredEntry {
   /** If the data is damaged, the entry has zeros instead, and only its other fields are valid. */
   readonly entry: Entry;
   readonly isDamaged: boolean;
-  /** Where the data is, or null if it is in the database. */
+  /** The location of the entry's data in a value file, or null if the data is in the database. */
   readonly place: ValuePlace | null;
 }
 
@@ -181,7 +191,7 @@ export function* readStoredEntries(
     const read: ReadData = (place) => {
       try {
         const data = files.read(place);
-        // The state machine's rows can then refer to the data.
+        // Remembering the location lets the state machine's rows refer to the data without a copy.
         files.remember(data, place);
         return data;
       } catch (error) {
@@ -198,7 +208,10 @@ export function* readStoredEntries(
   }
 }
 
-/** Where the data of the entries of a range is. Entries without a value file are left out. */
+/**
+ * Yields the location in a value file of each entry's data. Entries whose data is in the database
+ * are skipped.
+ */
 export function* readPlaces(
   db: RocksDb,
   generation: number,
@@ -249,9 +262,9 @@ function* readRecords(
 }
 
 /**
- * The first entry whose data a power failure has torn; null if none is. It can only be among those
- * that were written in the last batch, and nobody was told that they are stored: their data is at
- * or after `synced`, and they are not applied.
+ * Returns the index of the first entry whose data in a value file was torn by a power failure, or
+ * null if there is none. Only entries of the last batch, which were never acknowledged, can be
+ * torn: their data is at or after `synced`, and they are not applied.
  */
 export function findTornEntry(
   { db, files }: LogStore,

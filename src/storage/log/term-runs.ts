@@ -4,10 +4,16 @@ import type { Entry, LogIndex, Term } from "../../raft/types.ts";
  * The term of every entry in the log, stored as the first index of each term: only a few numbers.
  */
 export class TermRuns {
-  /** Both fields are ascending. The first run may start below the log's first index. */
+  /**
+   * The first index of each term, in ascending order. The first element may start below the log's
+   * first index.
+   */
   #runs: { readonly firstIndex: LogIndex; readonly term: Term }[] = [];
 
-  /** Null below the first appended entry. Above the last entry it is that entry's term. */
+  /**
+   * Returns the term of the entry at `index`, or null below the first appended entry. Above the
+   * last entry, it returns the last entry's term.
+   */
   at(index: LogIndex): Term | null {
     let low = 0;
     let high = this.#runs.length;
@@ -22,7 +28,9 @@ export class TermRuns {
     return this.#runs[low - 1]?.term ?? null;
   }
 
-  /** Removes everything from the first entry's index on, then appends. */
+  /**
+   * Records the terms of new entries. They replace all entries from the index of the first one on.
+   */
   append(entries: readonly Entry[]): void {
     const first = entries[0];
     if (first === undefined) {

@@ -10,19 +10,22 @@ import { type StoreState, stateTorn } from "../store-state.ts";
 export interface MemoryImage {
   readonly state: StoreState;
   /**
-   * Only the first `entryCount` belong to this image; later images may have appended to the same
-   * list.
+   * The log. Only the first `entryCount` entries belong to this image, because later images may
+   * have appended to the same array.
    */
   readonly entries: Entry[];
   readonly entryCount: number;
   readonly rows: OrderedRows;
-  /** By generation; nothing reads them before they are installed. */
+  /**
+   * The rows of snapshots that are being received, by generation. Nothing reads them before they
+   * are installed.
+   */
   readonly staged: ReadonlyMap<number, OrderedRows>;
 }
 
 /**
- * Limit of unsynced images. Beyond it, the oldest counts as written to disk, as would happen on a
- * real one.
+ * The most unsynced images that are kept. Beyond that, the oldest counts as written to disk, as
+ * would happen on a real disk.
  */
 const UNSYNCED_IMAGES_MAX = 1024;
 
@@ -55,7 +58,7 @@ export class MemoryDisk {
     return this.#inFlight;
   }
 
-  /** Writes that a crash may lose. */
+  /** The number of unsynced writes, which a crash may lose. */
   get unsyncedCount(): number {
     return this.#unsynced.length;
   }

@@ -46,9 +46,9 @@ import { WriteLatch } from "../write-latch.ts";
 export type BeforeMemoryWrite = (write: { readonly sync: boolean }) => Promise<void>;
 
 export interface MemoryStorageOptions {
-  /** The disk to open; default a new one. */
+  /** The simulated disk to open. By default, a new one is created. */
   readonly disk?: MemoryDisk;
-  /** The id of a new volume; default random. */
+  /** The store id that a new disk gets. By default, it is random. */
   readonly storeId?: string;
 }
 
@@ -306,7 +306,10 @@ export class MemoryStorage implements Storage {
     await this.#latch.exclusive(name, write);
   }
 
-  /** Reads see the new image only once it is written. Rows that were staged meanwhile are kept. */
+  /**
+   * Writes a new image to the simulated disk. Reads see it only once the write is complete.
+   * Snapshot rows that were staged meanwhile are kept.
+   */
   async #commit(image: MemoryImage, sync: boolean, appendedCount = 0): Promise<void> {
     this.#disk.begin({ ...image, staged: this.#image.staged }, appendedCount);
     await this.#latch.run(() => this.#beforeWrite({ sync }));
@@ -368,7 +371,7 @@ function imagePersisted(image: MemoryImage, operations: PersistOperations): Memo
   const first = operations.entries[0];
   if (first !== undefined) {
     kept = first.index - state.log.firstIndex;
-    // Older images share the list, so only an image that ends at its end may extend it.
+    // Older images share the array, so it is copied unless the new entries go at its very end.
     if (kept !== entries.length) {
       entries = entries.slice(0, kept);
     }

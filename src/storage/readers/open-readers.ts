@@ -1,26 +1,38 @@
 import type { LogIndex } from "../../raft/types.ts";
 import type { StorageError } from "../types.ts";
 
-/** Most reads end sooner than this, so the collector does not wait for younger readers. */
+/**
+ * A reader counts as long-running once it has been open this long. Most reads end sooner, so the
+ * collector of value files does not wait for younger readers.
+ */
 const LASTING_AFTER_MS = 100;
 
-/** A frozen state, as seen by the code that frees space. All views of one state are one reader. */
+/**
+ * An open snapshot of the rows (a frozen state), as seen by the code that frees disk space. All
+ * views of the same state count as one reader.
+ */
 export interface Reader {
   readonly appliedIndex: LogIndex;
   readonly openedAtMs: number;
-  /** The size of all rows that it has returned. */
+  /** The total size of the rows that this reader has returned. */
   readonly readBytes: number;
-  /** The value files that stay on disk for it although they were removed, with their sizes. */
+  /** The removed value files that stay on disk because of this reader, with their sizes. */
   readonly heldFiles: ReadonlyMap<number, number>;
-  /** False if it certainly reads nothing from this value file. */
+  /** Returns false if this reader will certainly read nothing from the value file. */
   mayNeed(file: number): boolean;
-  /** Whether one of its rows with these keys has its last bytes in the file. */
+  /**
+   * Returns true if one of these keys has a row, as this reader sees it, that refers to the value
+   * file.
+   */
   refersTo(file: number, keys: readonly Uint8Array[]): boolean;
-  /** Notes that none of its rows refers to the file. */
+  /** Notes that none of this reader's rows refers to the value file, so that it can be deleted. */
   doWithout(file: number): void;
-  /** Moves to the files that the store has now. No row may have changed since it was opened. */
+  /**
+   * Reopens the reader on the store's current files, which releases the old ones. No row may have
+   * changed since the reader was opened.
+   */
   renew(): void;
-  /** Frees all that it holds. Every later read throws `error`. */
+  /** Ends the reader and frees everything that it holds. Every later read throws `error`. */
   end(error: StorageError): void;
 }
 
@@ -43,7 +55,10 @@ export class OpenReaders {
     return this.#all.has(reader);
   }
 
-  /** Must be called before the methods below, at a time when no entries are being applied. */
+  /**
+   * Sets the store's applied index, which tells which readers see the current rows. Call it before
+   * `renewCurrent` and `lasting`, at a time when no entries are being applied.
+   */
   applied(index: LogIndex): void {
     this.#appliedIndex = index;
   }
@@ -70,7 +85,10 @@ export class OpenReaders {
     }
   }
 
-  /** The readers of earlier rows that have been open for some time, or already hold files. */
+  /**
+   * Returns the readers of outdated rows that have been open for some time, or already keep removed
+   * files on disk.
+   */
   lasting(): readonly Reader[] {
     const openedBeforeMs = performance.now() - LASTING_AFTER_MS;
     return [...this.#all].filter(

@@ -1,9 +1,15 @@
 import type { StorageSpace } from "../types.ts";
 import { resumeBytesOf } from "../space/space-watch.ts";
 
-/** Deletions are refused with less than this share of the margin free. */
+/**
+ * A volume is critically full, and even deletions are refused, once less than this share of its
+ * safety margin is free.
+ */
 const CRITICAL_SHARE = 9 / 16;
-/** While deletions are refused, readers are ended even to free only this share of the margin. */
+/**
+ * On a critically full volume, readers are ended even if that frees only this share of the safety
+ * margin.
+ */
 const CRITICAL_GAIN_SHARE = 1 / 16;
 
 /** Space that becomes free once all of its holders have finished. */
@@ -12,7 +18,9 @@ export interface HeldSpace<Holder> {
   readonly holders: readonly Holder[];
 }
 
-/** Whether the volume is so full that no reader is spared. */
+/**
+ * Returns true if the volume is so full that even readers that are about to finish may be ended.
+ */
 export function isCritical({
   freeBytes,
   marginBytes,
@@ -21,9 +29,9 @@ export function isCritical({
 }
 
 /**
- * Chooses the readers to end on a volume that is short of space, with the bytes that each holds.
- * It takes the one that holds back the most first, and only as many as writes need to resume. It
- * chooses none if that would not help.
+ * Chooses which readers to end on a volume that is short of space, and returns the bytes that each
+ * holds. It starts with the reader that holds the most, and takes only as many as are needed for
+ * writes to resume. It chooses none if ending readers would not help.
  */
 export function chooseReaders<Holder>(
   held: readonly HeldSpace<Holder>[],

@@ -6,15 +6,21 @@ import { chooseReaders, type HeldSpace, isCritical } from "./reader-choice.ts";
 import { TableFiles, type Tables } from "./table-files.ts";
 
 const LOOK_EVERY_MS = 1000;
-/** The collector has this long to free space by itself, also after readers were ended. */
+/**
+ * How long the collector of value files gets to free space by itself before readers are ended. The
+ * same pause applies again after readers were ended.
+ */
 const PATIENCE_MS = 2000;
-/** Writes wait this long for a reader that is about to finish, such as a backup. */
+/**
+ * The longest time that writes stay refused for the sake of a reader that is about to finish, such
+ * as a backup.
+ */
 const SPARED_MS_MAX = 120_000;
-/** The speed of a reader that began more recently than this says little about it. */
+/** A reader's speed is not judged until it has been open this long, since it says little before. */
 const JUDGED_AFTER_MS = 5000;
-/** A reader's speed is measured over this many looks. */
+/** The number of recent samples, one per second, over which a reader's speed is measured. */
 const SPEED_LOOKS = 10;
-/** Decisions use the most free space that this many looks have seen. */
+/** Decisions to end readers use the highest free space among this many recent samples. */
 const FREE_SPACE_LOOKS = 10;
 
 interface Progress {
@@ -25,15 +31,21 @@ interface Progress {
 interface Watched {
   /** The size of the store when the reader began, which is about the most that it has to read. */
   readonly storeBytes: number;
-  /** The most recent looks, oldest first. */
+  /** The most recent samples of how much the reader has read, oldest first. */
   readonly progress: Progress[];
-  /** The table files that its iterator may keep; null until they are known. */
+  /**
+   * The RocksDB table files that the reader's iterator may keep on disk, or null until they are
+   * known.
+   */
   tables: ReadonlySet<number> | null;
 }
 
 export interface ReaderWatchDependencies {
   readonly readers: OpenReaders;
-  /** The unused parts of value files that are not rewritten because readers need those files. */
+  /**
+   * Returns the unused space in value files that the collector cannot free yet, because readers
+   * still need those files.
+   */
   readonly postponed: () => readonly HeldSpace<Reader>[];
   readonly logger: Logger;
 }
@@ -47,10 +59,10 @@ export class ReaderWatch {
   #readingTables: Promise<void> | null = null;
   #hasWarned = false;
   #lookedAtMs = -Infinity;
-  /** Since when writes have been refused although ending readers would help. */
+  /** The time since which writes have been refused although ending readers would help. */
   #blockedSinceMs: number | null = null;
   #endedAtMs = -Infinity;
-  /** The free space at the most recent looks since the volume became short. */
+  /** The most recent samples of the free space since the volume became short of space. */
   #recentFreeBytes: readonly number[] = [];
 
   constructor({ path }: { readonly path: string }, dependencies: ReaderWatchDependencies) {
@@ -58,7 +70,10 @@ export class ReaderWatch {
     this.#tableFiles = new TableFiles(path);
   }
 
-  /** The single writer calls this between its writes. It never waits for the disk. */
+  /**
+   * Samples the free space and the readers' progress, and ends readers if necessary. The store's
+   * single writer calls this between its writes. It never waits for the disk.
+   */
   look(measured: StorageSpace): void {
     const now = performance.now();
     if (now - this.#lookedAtMs < LOOK_EVERY_MS) {
@@ -86,7 +101,10 @@ export class ReaderWatch {
     await this.#readingTables;
   }
 
-  /** Flushing memtables takes much of the margin for a moment, which must not end a reader. */
+  /**
+   * Replaces the free space by the highest recent sample. Flushing memtables takes much of the
+   * safety margin for a moment, which must not cause a reader to be ended.
+   */
   #withoutDips(space: StorageSpace): StorageSpace {
     const recent = [...this.#recentFreeBytes, space.freeBytes].slice(-FREE_SPACE_LOOKS);
     this.#recentFreeBytes = space.isShort ? recent : [];
@@ -117,7 +135,8 @@ export class ReaderWatch {
     try {
       const { live, obsolete } = await this.#tableFiles.read();
       const all = [...this.#watched.values()];
-      // A file that no older reader explains was merged before a new reader was first seen.
+      // An obsolete file that no older reader keeps is attributed to the new readers. It was merged
+      // before they were first sampled.
       const unexplained = [...obsolete.keys()].filter(
         (table) => !all.some(({ tables }) => tables?.has(table) === true),
       );
@@ -137,7 +156,10 @@ export class ReaderWatch {
     }
   }
 
-  /** Spares the readers that will probably finish within `waitMs`. */
+  /**
+   * Ends as many readers as needed to free space, but spares those that will probably finish within
+   * `waitMs`.
+   */
   #endReaders(
     held: readonly HeldSpace<Reader>[],
     facts: { readonly space: StorageSpace; readonly waitMs: number },

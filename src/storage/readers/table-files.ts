@@ -15,7 +15,7 @@ const TAGS_OF_NUMBERS: ReadonlySet<number> = new Set([2, 3, 4, 9, 10, 200, 203, 
 const TAGS_OF_BYTES: ReadonlySet<number> = new Set([1, 201]);
 /** Tags with this bit are followed by a length and bytes, so that older programs can skip them. */
 const TAG_IGNORABLE_BIT = 1 << 13;
-/** Ends the optional fields of a new file. */
+/** The tag that ends the optional fields of a new file's record in the manifest. */
 const FIELD_END = 1;
 
 /** RocksDB's table files at one moment, by number. */
@@ -45,11 +45,16 @@ export class TableFiles {
     this.#path = path;
   }
 
-  /** @throws the error of a failed read, or RangeError for an edit that is not understood. */
+  /**
+   * Reads the new part of the manifest, and returns the current state of the table files.
+   *
+   * @throws the error of a failed read, or RangeError for an edit that is not understood.
+   */
   async read(): Promise<Tables> {
     const manifest = (await readFile(join(this.#path, "CURRENT"), "utf8")).trim();
     if (manifest !== this.#manifest) {
-      // A new manifest begins with all live files, so any others among these are obsolete.
+      // A new manifest begins by listing all live files. The files known so far count as obsolete
+      // until it lists them again.
       for (const [number, bytes] of this.#live) {
         this.#obsolete.set(number, bytes);
       }
@@ -76,8 +81,9 @@ export class TableFiles {
   }
 
   /**
-   * The manifest has the same blocks and records as the write-ahead log. Returns the offset of the
-   * first record that fails its check, or null if there is none.
+   * Applies the manifest's new edits. The manifest has the same blocks and records as the
+   * write-ahead log. Returns the offset of the first record that fails its check, or null if there
+   * is none.
    */
   async #readEdits(facts: {
     readonly size: number;

@@ -1,15 +1,22 @@
 import { Buffer } from "node:buffer";
 import type { WriteJournal } from "./write-journal.ts";
 
-/** These limit the memory of the gaps, and the time that it takes to look through them. */
+/**
+ * Limits on the number of remembered gaps (long runs of tombstones) and on the length of their
+ * keys. They bound the memory for gaps and the time to search them.
+ */
 const GAPS_MAX = 64;
 const KEY_BYTES_MAX = 4096;
 /**
- * RocksDB drops tombstones when it merges files, so gaps are forgotten in the end. One that took
- * 100 ms to cross is kept for 500 s, which makes the cost of finding it again negligible.
+ * A gap (a long run of tombstones) is remembered for this many times as long as it took to cross.
+ * It must expire, because RocksDB drops tombstones when it merges files. For example, a gap that
+ * took 100 ms is kept for 500 s, which makes the cost of finding it again negligible.
  */
 const KEPT_PER_CROSSING = 5000;
-/** Scans take slower ways to stay clear of a gap only if it takes this long to cross. */
+/**
+ * Scans use slower methods to avoid running into a gap (a long run of tombstones) only if it takes
+ * at least this long to cross.
+ */
 const LONG_CROSSING_MS = 0.5;
 
 /**
@@ -18,13 +25,17 @@ const LONG_CROSSING_MS = 0.5;
  */
 const BOUNDED_SCAN_MS = 0.03;
 /**
- * One scan uses an iterator with bounds for every so many deletions. For example, a million
- * tombstones make the next 62,500 scans use bounds.
+ * For every so many deletions, one later scan uses an iterator with bounds, which cannot run into
+ * tombstones beyond its range. For example, a million tombstones make the next 62,500 scans use
+ * bounds.
  */
 const DELETIONS_PER_BOUNDED_SCAN = 16;
 const BOUNDED_SCANS_MAX = 100_000;
 
-/** A cold disk makes all reads slow, and reading each of them twice would make that worse. */
+/**
+ * After a slow read that was not caused by tombstones, this many further slow reads are not
+ * examined. A cold disk makes all reads slow, and reading each of them twice would make that worse.
+ */
 const READS_IGNORED_AFTER_FAILURE = 16;
 const IGNORED_READ_MS_MAX = 10;
 
@@ -35,33 +46,40 @@ export interface Span {
   readonly end: string;
 }
 
-/** A range that has no row, but so many tombstones that an iterator was slow to cross it. */
+/** A key range that has no row, but so many tombstones that an iterator was slow to cross it. */
 export interface Gap extends Span {
   readonly crossingMs: number;
   readonly foundAtMs: number;
   /**
-   * Only the first put into a gap divides it in two. Later ones leave one part, because a series of
-   * puts would otherwise displace all other gaps. This is the part to prefer if neither is wider.
+   * Which part of the gap is kept when a key inside it is put. Only the first put divides a gap
+   * into two ("both"). Later puts keep only the wider part, because a series of puts would
+   * otherwise displace all other gaps. "start" or "end" is the part to prefer if neither is wider.
    */
   readonly keeps: "both" | "start" | "end";
   /** True if an iterator without bounds has run into the gap from a range before it. */
   readonly wasOverrun: boolean;
-  /** The state of the journal when a row was last known to precede the gap directly, if ever. */
+  /**
+   * The state of the write journal when a row was last known to lie directly before the gap, or
+   * null if that was never known.
+   */
   readonly anchored: { readonly position: number; readonly deletions: number } | null;
 }
 
-/** The known gaps of one state of the rows. An object never changes. */
+/** An immutable set of the gaps (long runs of tombstones) known in one state of the rows. */
 export class Gaps {
   static readonly NONE: Gaps = new Gaps([]);
 
-  /** In key order, without overlaps. */
+  /** The gaps in key order. They do not overlap. */
   readonly all: readonly Gap[];
 
   private constructor(all: readonly Gap[]) {
     this.all = all;
   }
 
-  /** Adds a gap, and joins it with those that it touches. The cheapest gaps make room for it. */
+  /**
+   * Returns a set with `gap` added and merged with the gaps that it touches. If the set is full,
+   * the gaps that are fastest to cross are dropped.
+   */
   with(gap: Gap): Gaps {
     if (!isKeepable(gap)) {
       return this;
@@ -130,15 +148,15 @@ export class Gaps {
 }
 
 /**
- * The gaps of the latest state of a database. Each new view begins with them, so that a run of
- * tombstones is crossed once, and not once by every view.
+ * Tracks the gaps (long runs of tombstones) in the latest state of a database. Each new view starts
+ * with these gaps, so that a run of tombstones is crossed once, and not once by every view.
  */
 export class LatestGaps {
   readonly #journal: WriteJournal;
   #gaps = Gaps.NONE;
   /** The gaps take account of all puts up to this position of the journal. */
   #position = 0;
-  /** How many of the next scans are worth an iterator with bounds. */
+  /** How many of the next scans should use an iterator with bounds, to avoid unknown tombstones. */
   #boundedScans = 0;
   #deletions = 0;
   #readsToIgnore = 0;
@@ -205,7 +223,10 @@ export class LatestGaps {
     return anchored === null || this.#journal.mayHaveWritten(rowBefore, anchored.position);
   }
 
-  /** Reads the journal before it is overwritten, since all gaps would then have to be forgotten. */
+  /**
+   * Applies recent puts to the gaps before the write journal's ring buffer overwrites them.
+   * Otherwise all gaps would have to be forgotten.
+   */
   keepUp(): void {
     if (this.#gaps.all.length > 0 && this.#journal.isFarBehind(this.#position)) {
       this.current();
@@ -233,12 +254,15 @@ export class LatestGaps {
       this.#readsToIgnore -= 1;
       return false;
     }
-    // Finding a gap takes this back.
+    // This assumes that no gap will be found. If one is, `add` resets the counter.
     this.#readsToIgnore = READS_IGNORED_AFTER_FAILURE;
     return true;
   }
 
-  /** Adds what is left of a gap in a view that has all writes up to `position`. */
+  /**
+   * Adds a gap that was found in a view with all writes up to the journal's `position`. The parts
+   * of the gap into which keys have been put since are left out.
+   */
   add(gap: Gap, position: number): void {
     this.#readsToIgnore = 0;
     this.#boundedScans += gap.crossingMs / BOUNDED_SCAN_MS;

@@ -4,11 +4,15 @@ import { MIB } from "../../utils/byte-units.ts";
 
 /** RocksDB flushes at least this many memtables of a column together. */
 const MEMTABLES_PER_FLUSH = 2;
-/** A memtable fills up slightly above its size: by up to 0.6 of one of its eight blocks. */
+/**
+ * The size of a padding row relative to a memtable. A memtable counts as full slightly above its
+ * nominal size, by up to 0.6 of one of its eight blocks.
+ */
 const PADDING_FACTOR = 1.1;
 /**
- * Padding is written once after this many memtables of other writes. So it adds at most an eighth
- * to them. For the log it adds a fifth, because its large memtables would otherwise keep too much
+ * A column is flushed by force, with padding, once all columns together have written this many
+ * times its memtable size. The padding then adds at most an eighth to the writes. For the log it
+ * adds a fifth, because its large memtables would otherwise keep too much of the write-ahead log
  * while a snapshot arrives.
  */
 const HELD_MEMTABLES_MAX: Readonly<Record<ColumnName, number>> = {
@@ -16,14 +20,19 @@ const HELD_MEMTABLES_MAX: Readonly<Record<ColumnName, number>> = {
   log: 10,
   state: 16,
 };
-/** With a lower limit, a column with small memtables would write files all the time. */
+/**
+ * The least number of bytes written between two forced flushes of a column. With a lower limit, a
+ * column with small memtables would write files all the time.
+ */
 const HELD_BYTES_MIN = 16 * MIB;
 
 /**
- * RocksDB keeps its write-ahead log from the oldest batch that some column has not flushed. So a
- * column that is seldom written keeps log files that the others no longer need, up to four times
- * all memtables together. The binding can neither lower that limit nor flush a column. But a row
- * that is written and deleted in one batch fills a memtable and leaves no data behind.
+ * Keeps RocksDB's write-ahead log short by forcing columns to flush.
+ *
+ * RocksDB keeps the log from the oldest batch that some column has not flushed. So a column that is
+ * seldom written keeps log files that the others no longer need, up to four times all memtables
+ * together. The binding can neither lower that limit nor flush a column. But a padding row that is
+ * written and deleted in one batch fills a memtable and leaves no data behind.
  */
 export class HeldLogs {
   readonly #columns: Readonly<Record<ColumnName, ColumnMemory>>;
@@ -84,7 +93,8 @@ export class HeldLogs {
       written.all += this.flushBytes(column);
     }
     this.#written[column] = { own: 0, all: 0 };
-    // A full memtable is closed only by the next write, to whatever column.
+    // The empty batch is needed because RocksDB closes a full memtable only at the next write to
+    // any column.
     return [batch, batch, []];
   }
 

@@ -2,14 +2,14 @@ import type { ColumnName } from "../key-layout.ts";
 import { type ColumnMemory, MEMTABLES_PER_COLUMN } from "./rocksdb-binding.ts";
 import { KIB, MIB } from "../../utils/byte-units.ts";
 
-/** With less, RocksDB would flush tiny files all the time. */
+/** The smallest allowed memory budget. With less, RocksDB would flush tiny files all the time. */
 export const MEMORY_BUDGET_BYTES_MIN: number = 8 * MIB;
 
 /**
- * Shares of the budget for the six memtables that RocksDB may keep of a column. Together they
- * exceed it, because more than three are full only while RocksDB falls behind. With a quarter of
- * the log's memtables and half of the others, files are merged more often, and a put takes a third
- * more CPU.
+ * The shares of the memory budget for the six memtables that RocksDB may keep of the log column and
+ * of the state column. Together they exceed the budget, because more than three are full only while
+ * RocksDB falls behind. With a quarter of this size for the log and half for the others, files are
+ * merged more often, and a put takes a third more CPU.
  */
 const LOG_SHARE = 1.4;
 const ROWS_SHARE = 0.7;
@@ -18,13 +18,15 @@ const ROWS_SHARE = 0.7;
  */
 const ROWS_VOLUME_SHARE = 1 / 256;
 /**
- * Two of them, which are flushed together, hold as much as the retained log. More would save writes
- * to files, but the write-ahead log would be longer, and flushing the column would need more space.
+ * The largest share of the volume for one memtable of the log. Two memtables, which are flushed
+ * together, then hold as much as the retained log. Larger ones would save writes to files, but the
+ * write-ahead log would be longer, and flushing the column would need more space.
  */
 const LOG_VOLUME_SHARE = 1 / 128;
 /**
- * The Raft state is only a few records, but they are written with every batch. A small memtable is
- * soon full and flushed. Until then, the write-ahead log of all columns is kept for it.
+ * The share of the volume for one memtable of the Raft state. That state is only a few records, but
+ * they are written with every batch. The memtable is small so that it is soon full and flushed,
+ * because until then it keeps the write-ahead log of all columns on disk.
  */
 const RAFT_STATE_VOLUME_SHARE = 1 / 4096;
 const RAFT_STATE_MEMTABLE_BYTES_MIN = 64 * KIB;

@@ -2,9 +2,14 @@ import { availableParallelism } from "node:os";
 import type { ColumnName } from "../key-layout.ts";
 import { type ColumnMemory, MEMTABLES_PER_COLUMN } from "./rocksdb-binding.ts";
 
-/** RocksDB merges at most 25 files at a time, and the binding makes each half a memtable large. */
+/**
+ * The size of the largest merge (a RocksDB compaction), in memtables. RocksDB merges at most 25
+ * files at a time, and the binding makes each file half as large as a memtable.
+ */
 const MEMTABLES_PER_MERGE = 12.5;
-/** Share of the margin that merges may use together. */
+/**
+ * The share of the volume's safety margin that concurrent merges of table files may use together.
+ */
 const MERGES_SHARE = 1 / 2;
 
 /**

@@ -5,17 +5,19 @@ import process from "node:process";
 import { StorageError } from "../types.ts";
 
 /**
- * Names as in /proc/cpuinfo. The prebuilt binding uses all of these instructions. On a processor
- * without one, SIGILL would end the process without a message.
+ * The CPU features that the prebuilt RocksDB binding uses, named as in /proc/cpuinfo. On a
+ * processor that lacks one, SIGILL would end the process without a message.
  */
 const NEEDED_FLAGS = ["avx2", "bmi2", "fma"] as const;
 /**
- * Enough for the first processor: the file is generated while it is read, and long if there are
- * many.
+ * How much of /proc/cpuinfo is read, which is enough for the first processor. The file is generated
+ * while it is read, and is long if there are many processors.
  */
 const FIRST_PROCESSOR_BYTES = 16 * 1024;
 
-/** Empty if the system does not provide the file. */
+/**
+ * Returns the beginning of /proc/cpuinfo on Linux x64, or an empty string if it is not available.
+ */
 function readFirstProcessor(): string {
   if (process.platform !== "linux" || process.arch !== "x64") {
     return "";
@@ -35,7 +37,10 @@ function readFirstProcessor(): string {
   }
 }
 
-/** True if the binding was compiled on this machine, so that it may not need these instructions. */
+/**
+ * Returns true if the binding was compiled on this machine, in which case it may not need the CPU
+ * features of the prebuilt one.
+ */
 function isBuiltHere(bindingSpecifier: string): boolean {
   const folder = dirname(createRequire(import.meta.url).resolve(bindingSpecifier));
   const built = join(folder, "build", "Release");
@@ -43,7 +48,8 @@ function isBuiltHere(bindingSpecifier: string): boolean {
 }
 
 /**
- * Passes if the file does not list the processor's instructions.
+ * Checks that the processor has the instructions that the RocksDB binding needs. The check passes
+ * if `cpuInfo` does not list the processor's features.
  *
  * @throws StorageError UNSUPPORTED_PLATFORM naming the missing instructions.
  */

@@ -21,8 +21,9 @@ const NO_SPACE = /No space left on device|Disk quota exceeded/;
 const DATA_FILE = /\S*(?:\d+\.(?:sst|log)|MANIFEST-\d+|CURRENT)/;
 
 /**
- * Converts the binding's errors. The binding has no code for a full disk and does not name the
- * damaged file, so both are read from the message of the pinned RocksDB version; only here.
+ * Converts an error of the binding to a StorageError. The binding has no code for a full disk and
+ * does not name the damaged file, so both are parsed from the message of the pinned RocksDB
+ * version. No other code depends on those messages.
  */
 function translate(
   error: unknown,
@@ -69,11 +70,11 @@ function translate(
 export interface WriteOperation {
   readonly column: ColumnName;
   readonly key: Uint8Array;
-  /** Null deletes the key. */
+  /** The value to put, or null to delete the key. */
   readonly value: Uint8Array | null;
 }
 
-/** The keys and values together. */
+/** Returns the total size of the operations' keys and values. */
 export function bytesOf(operations: readonly WriteOperation[]): number {
   return operations.reduce(
     (bytes, { key, value }) => bytes + key.byteLength + (value?.byteLength ?? 0),
@@ -83,9 +84,9 @@ export function bytesOf(operations: readonly WriteOperation[]): number {
 
 export interface KeyRange {
   readonly column: ColumnName;
-  /** Inclusive. */
+  /** The first key of the range. */
   readonly start: Uint8Array;
-  /** Exclusive. */
+  /** The range ends before this key. */
   readonly end: Uint8Array;
 }
 
@@ -103,7 +104,9 @@ export interface ColumnMemory {
 export interface RocksDbOptions {
   readonly path: string;
   readonly columns: Readonly<Record<ColumnName, ColumnMemory>>;
-  /** Threads that flush and merge; by default half as many as processors. */
+  /**
+   * The number of threads that flush and merge files. The default is half the number of processors.
+   */
   readonly parallelism?: number;
 }
 
@@ -124,10 +127,13 @@ const INT32_MAX = 2 ** 31 - 1;
 /** About how many bytes one `next` of a cursor copies; the last row may exceed it. */
 const CURSOR_BYTES_MAX = 1024 * 1024;
 
-/** The memory that threads share has the synced sequence number, and after it the journal. */
+/**
+ * The offset of the write journal in the memory that the threads share. The last synced sequence
+ * number is stored before it.
+ */
 const JOURNAL_OFFSET: number = Float64Array.BYTES_PER_ELEMENT;
 
-/** The column of a write that names none. */
+/** The binding's options for a write to the default column, which needs none. */
 const DEFAULT_COLUMN = {};
 
 /**
@@ -142,7 +148,10 @@ export class RocksDb {
   readonly gaps: LatestGaps;
   readonly #binding: NativeBinding;
   readonly #db: Native;
-  /** Options for the binding. They are created once, because each written row needs one. */
+  /**
+   * For each column, the options that select it in a call of the binding. They are created once,
+   * because every written row needs them.
+   */
   readonly #columns: Readonly<Record<string, { readonly column: Native }>>;
   readonly #path: string;
   readonly #synced: SyncedSequence;
@@ -216,8 +225,9 @@ export class RocksDb {
         cacheSize: memory.cacheBytes,
         cacheIndexAndFilterBlocks: true,
         blockSize: BLOCK_BYTES,
-        // Files from the second level on are compressed anyway. This would only train a dictionary
-        // for each of them, which takes a third of the CPU that a put costs the database.
+        // Files from the second level on are compressed anyway. Turning this on would only train a
+        // dictionary for each of them, which takes a third of the CPU that a put costs the
+        // database.
         compression: false,
       },
     ]);
@@ -273,7 +283,7 @@ export class RocksDb {
     return new RocksDb(binding, { db, columns, path: options.path, synced });
   }
 
-  /** To be passed to `attach`. */
+  /** The handle that another thread passes to `attach` in order to use this database. */
   get handle(): bigint {
     this.#checkOpen();
     return this.#binding.db_get_handle(this.#db);
@@ -289,7 +299,7 @@ export class RocksDb {
     return this.#binding.db_get_latest_sequence(this.#db);
   }
 
-  /** Converts an error of other code that syncs the files. */
+  /** Converts an error to a StorageError, for code that syncs the database's files from outside. */
   writeError(error: unknown): StorageError {
     return translate(error, {
       attempt: "write to",
@@ -334,8 +344,8 @@ export class RocksDb {
   }
 
   /**
-   * The same batch each time, with the memory of the largest so far: Node.js does not know the size
-   * of a batch, and would free many of them late.
+   * Returns an empty native batch. One batch is reused and keeps the memory of the largest so far,
+   * because Node.js does not know the size of native batches and would free many of them late.
    */
   #emptyBatch(): Native {
     if (this.#batch === null) {
@@ -386,7 +396,10 @@ export class RocksDb {
     return value ?? null;
   }
 
-  /** Reads each key. Beyond `bytesMax` in total, values are not read. */
+  /**
+   * Reads the value of each key. Once the values reach `bytesMax` in total, the remaining keys are
+   * not read and yield undefined.
+   */
   getMany(
     column: ColumnName,
     { keys, bytesMax }: { readonly keys: readonly Uint8Array[]; readonly bytesMax: number },
@@ -401,7 +414,10 @@ export class RocksDb {
     return rows.map((row) => (row === undefined ? null : (row ?? undefined)));
   }
 
-  /** The first rows of the range, or the last ones in reverse. */
+  /**
+   * Returns the first `limit` rows of the range, or with `reverse` the last ones, in descending
+   * order.
+   */
   query(
     { column, start, end }: KeyRange,
     { limit, reverse = false }: { readonly limit: number; readonly reverse?: boolean },
@@ -412,8 +428,8 @@ export class RocksDb {
         gte: start,
         lt: end,
         limit,
-        // At its limit the binding steps to one more row, across any tombstones. It does not when
-        // it stops because of the bytes.
+        // When the binding reaches `limit`, it steps to one more row, across any tombstones. It
+        // does not do that when it stops at the byte limit, so a query for one row uses that limit.
         highWaterMarkBytes: limit === 1 ? 0 : INT32_MAX,
         reverse,
         keyEncoding: "buffer",
@@ -516,7 +532,10 @@ export class RocksDbCursor {
   readonly #iterator: Native;
   readonly #host: CursorHost;
   #isOpen = true;
-  /** The binding aborts the process if an iterator is moved past its end or after an error. */
+  /**
+   * Prevents further reads, because the binding aborts the process if an iterator is moved past its
+   * end or after an error.
+   */
   #isFinished = false;
 
   constructor(iterator: Native, host: CursorHost) {
@@ -552,7 +571,7 @@ export class RocksDbCursor {
     return toRows(rows);
   }
 
-  /** Idempotent. */
+  /** Closes the cursor. Calling it again does nothing. */
   close(): void {
     if (this.#isOpen && this.#host.isOpen()) {
       this.#host.binding.iterator_close(this.#iterator);

@@ -37,14 +37,19 @@ export type Native = object;
 export type NativeRow = Uint8Array | null | undefined;
 
 export interface NativeRows {
-  /** Keys and values alternate; undefined for those that were not requested. */
+  /**
+   * A flat list in which keys and values alternate. Those that were not requested are undefined.
+   */
   readonly rows: readonly NativeRow[];
   readonly finished: boolean;
 }
 
 export interface NativeBinding {
   db_init(pathOrHandle: string | bigint): Native;
-  /** Calls back when open. For a handle that is open already it returns the columns instead. */
+  /**
+   * Opens the database and then calls `callback`. For the handle of a database that is already
+   * open, it returns the columns instead.
+   */
   db_open(
     db: Native,
     options: object,
@@ -55,7 +60,7 @@ export interface NativeBinding {
   db_get_many_sync(db: Native, keys: readonly Uint8Array[], options: object): readonly NativeRow[];
   db_query(db: Native, options: object): NativeRows;
   db_clear(db: Native, options: object): void;
-  /** Empty for an unknown name. */
+  /** Returns a RocksDB property, or an empty string for an unknown name. */
   db_get_property(db: Native, name: string): string;
   db_get_latest_sequence(db: Native): number;
   iterator_init(db: Native, options: object): Native;
@@ -74,6 +79,8 @@ export interface NativeBinding {
 export type ImportBinding = () => Promise<unknown>;
 
 /**
+ * Imports the native module of the RocksDB binding.
+ *
  * @throws StorageError UNSUPPORTED_PLATFORM if the processor is known to lack instructions that the
  * binding uses.
  */

@@ -2,18 +2,24 @@ import { Buffer } from "node:buffer";
 import { readUint32 } from "../../utils/bytes.ts";
 import { generationKey, rowsEnd } from "../key-layout.ts";
 
-/** The ring has the keys of roughly the last 10,000 puts. Both sizes are powers of two. */
+/**
+ * The size of the ring buffer, which holds the keys of roughly the last 10,000 puts. This size and
+ * MARKS must be powers of two.
+ */
 const RING_BYTES: number = 512 * 1024;
 const MARKS: number = 64 * 1024;
-/** Keys that share this many bytes also share their marks, which limits the cost of long keys. */
+/**
+ * Only this many leading bytes of a key are hashed, which limits the cost of long keys. Keys that
+ * agree in these bytes count as the same key.
+ */
 const MARKED_BYTES_MAX = 128;
 const LENGTH_BYTES = 4;
 
-/** The ring may be overwritten up to this position. */
+/** The slot for the position up to which the writer may be overwriting the ring buffer. */
 const RESERVED = 0;
-/** The ring has the keys of all batches that have begun, up to this position. */
+/** The slot for the position up to which the ring buffer has the keys of all begun batches. */
 const RECORDED = 1;
-/** The batches up to this position are in the database. */
+/** The slot for the position up to which all batches are in the database. */
 const SETTLED = 2;
 const POSITIONS = 3;
 
@@ -43,7 +49,7 @@ export class WriteJournal {
   readonly #deletions: Float64Array;
   /** For the hash of each prefix of a key, the position of the last batch that wrote such a key. */
   readonly #marks: Float64Array;
-  /** The keys of the latest puts, each after its length. */
+  /** A ring buffer with the keys of the latest puts, each preceded by its length. */
   readonly #ring: Uint8Array;
 
   constructor(shared: SharedArrayBuffer, offset: number) {
@@ -91,7 +97,8 @@ export class WriteJournal {
   /** Records that a range is about to be deleted. Call `settle` afterwards. */
   recordDeletion({ start, end }: Bounds): void {
     this.record([]);
-    // The collector often deletes the keys that follow the rows, which no view reads.
+    // The collector often deletes ranges of the value files' index, which lie after the rows. No
+    // view reads those, so such a deletion does not count as a write.
     const generation = readUint32(start, 0);
     if (
       Buffer.compare(start, rowsEnd(generation)) < 0 ||
@@ -199,7 +206,10 @@ function slotOf(hash: number): number {
   return (hash ^ (hash >>> 16)) & (MARKS - 1);
 }
 
-/** The length of a prefix that all keys within the bounds have: 2 for the range from a/ to a0. */
+/**
+ * Returns the length of a prefix that all keys within the bounds share. For example, it is 2 for
+ * the range from a/ to a0.
+ */
 function sharedLength({ start, end }: Bounds): number {
   let length = 0;
   while (length < start.length && start[length] === end[length]) {

@@ -1,6 +1,6 @@
 import type { StorageSpace } from "../types.ts";
 
-// Everything that users read about a volume without enough space.
+// All messages that users see about a volume without enough space.
 
 type FreeSpace = Pick<StorageSpace, "freeBytes" | "volumeBytes">;
 
@@ -35,7 +35,7 @@ export const STATE_DELETED =
 
 export const DISK_FULL = "the disk is full; free space or enlarge the volume";
 
-/** Lines of the log. */
+/** The log messages about a full volume. */
 export const FULL_VOLUME_EVENTS = {
   writesRefused: "the volume is nearly full: writes are refused, except those that free space",
   writesAccepted: "the volume has space again: writes are accepted",

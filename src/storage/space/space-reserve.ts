@@ -2,7 +2,10 @@ import { randomBytes } from "node:crypto";
 import { open, rename, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 
-/** RocksDB ignores files with unknown names, and so does every version of this store. */
+/**
+ * The name of the file that reserves space in the database's folder. RocksDB ignores files with
+ * unknown names, and so does every version of this store.
+ */
 const FILE_NAME = "reserve";
 /** Suffix of the file until it is complete. */
 const PART_SUFFIX = ".part";
@@ -21,7 +24,10 @@ export class SpaceReserve {
     this.#isHeld = options.isHeld;
   }
 
-  /** Finds an existing reserve in the folder `path`. One of another size is deleted. */
+  /**
+   * Finds an existing reserve file in the folder `path`. If it has a size other than `bytes`, it is
+   * deleted.
+   */
   static async find(options: {
     readonly path: string;
     readonly bytes: number;
@@ -53,7 +59,7 @@ export class SpaceReserve {
       const part = `${this.#file}${PART_SUFFIX}`;
       const handle = await open(part, "w");
       try {
-        // Not zeros, because those take no space on a file system with compression.
+        // The bytes are random, because zeros take no space on a file system with compression.
         for (let left = this.bytes; left > 0; left -= PIECE_BYTES) {
           if (signal.aborted) {
             await this.release();

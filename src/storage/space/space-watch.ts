@@ -9,35 +9,49 @@ import { errorCode } from "../../utils/thrown.ts";
 import { MIB } from "../../utils/byte-units.ts";
 
 /**
- * Share of the volume that is kept free of new data. RocksDB merges files into new ones before it
- * deletes the old: up to 1/20 of the volume at a time for rows, about as much for the log, and
- * meanwhile two full memtables are flushed. If one of these writes fails, the node stops.
+ * The share of the volume that is kept free of new data, as a safety margin. RocksDB merges files
+ * into new ones before it deletes the old: up to 1/20 of the volume at a time for rows, about as
+ * much for the log, and meanwhile two full memtables are flushed. If one of these writes fails, the
+ * node stops.
  */
 const MARGIN_SHARE = 1 / 8;
 /**
- * RocksDB reserves 4 MiB for each new list of its files, and some space for each log, before it
- * writes to them. The last value that is accepted, with all its copies, takes up to 6 MiB.
+ * The smallest safety margin. RocksDB preallocates 4 MiB for each new manifest, and some space for
+ * each write-ahead log. The last value that is accepted takes up to 6 MiB with all its copies.
  */
 const MARGIN_BYTES_MIN = 16 * MIB;
-/** RocksDB merges at most 1.6 GiB at a time, however large the volume is. */
+/**
+ * The largest safety margin. RocksDB merges at most 1.6 GiB at a time, however large the volume is.
+ */
 const MARGIN_BYTES_MAX = 2048 * MIB;
-/** Limit for tiny volumes, which would otherwise have no usable space. */
+/**
+ * The safety margin never takes more than this share of a volume. Tiny volumes would otherwise have
+ * no usable space.
+ */
 const MARGIN_SHARE_MAX = 1 / 4;
-/** Share of the margin that a file reserves until little other space is left. */
+/**
+ * The share of the safety margin that a placeholder file reserves until little other space is left.
+ */
 const RESERVE_SHARE = 1 / 4;
-/** With less free space, a database cannot be opened. */
+/** The smallest useful reserve, because a database cannot be opened with less free space. */
 const RESERVE_BYTES_MIN = 10 * MIB;
 const RESERVE_BYTES_MAX = 64 * MIB;
-/** With more than this free, nothing is reserved, because no other program fills that at once. */
+/**
+ * No space is reserved while the disk has more than this free, because no other program fills that
+ * much at once.
+ */
 const RESERVE_BELOW_BYTES = 8192 * MIB;
 /**
- * Share of the margin that must be free beyond it before writes are accepted again. Otherwise
- * writes would be refused and accepted in quick succession.
+ * Writes are accepted again once the free space exceeds the safety margin by this share of it.
+ * Otherwise writes would be refused and accepted in quick succession.
  */
 const RESUME_SHARE = 1 / 4;
-/** Maximum age of a measurement when the space is asked for. */
+/** Asking for the free space starts a new measurement if the last one is older than this. */
 const MEASURE_AFTER_MS = 500;
-/** Every byte is written twice: first to the log, later to a file. */
+/**
+ * Every byte takes space twice: it is written first to the write-ahead log, and later to a table
+ * file.
+ */
 const WRITE_COPIES = 2;
 const WRITE_AHEAD_LOG_SUFFIX = ".log";
 const MANIFEST_PREFIX = "MANIFEST-";
@@ -49,9 +63,9 @@ const MANIFEST_SHARE_MAX = 1 / 2;
 
 interface Measurement {
   readonly usedBytes: number;
-  /** The part of these for the write-ahead log. */
+  /** The part of `usedBytes` that the write-ahead log takes. */
   readonly writeAheadLogBytes: number;
-  /** The part of these for RocksDB's manifest. */
+  /** The part of `usedBytes` that RocksDB's manifest takes. */
   readonly manifestBytes: number;
   readonly freeBytes: number;
   /** Free space of the file system, however much of it this folder may use. */
@@ -62,23 +76,23 @@ export interface SpaceWatchOptions {
   readonly path: string;
   /** The size that the folder may reach; Infinity if only the file system limits it. */
   readonly diskBytesMax: number;
-  /** The smaller of that limit and the size of the file system. */
+  /** The smaller of `diskBytesMax` and the size of the file system. */
   readonly volumeBytes: number;
-  /** The size of the volume's claim, if an earlier run has stored it. */
+  /** The size of the volume's PersistentVolumeClaim, if an earlier run has stored it. */
   readonly claimBytes: number | null;
 }
 
 /**
- * Knows how much space the folder has left, and keeps part of it for compactions and the next
- * start: on a completely full disk RocksDB can neither delete nor open. It never waits for the
- * disk; if that hangs, it returns the last figures.
+ * Tracks how much space the database's folder has left, and keeps part of it free for compactions
+ * and the next start: on a completely full disk RocksDB can neither delete nor open. It never waits
+ * for the disk. If the disk hangs, it returns the last figures.
  */
 export class SpaceWatch {
   readonly #options: SpaceWatchOptions;
   readonly #logger: Logger;
   readonly #reserve: SpaceReserve;
   #claimBytes: number | null;
-  /** A claim that is smaller than the existing contents of the volume. */
+  /** The size of a claim that is ignored, because the volume already contained too much for it. */
   #claimIgnored: number | null = null;
   #marginBytes: number;
   #measured: Measurement;
@@ -109,8 +123,8 @@ export class SpaceWatch {
   }
 
   /**
-   * Must be called before the database is opened: if no other space is left, it gives back the
-   * reserved space that opening needs.
+   * Takes the first measurement. It must be called before the database is opened, because on a full
+   * volume it releases the reserved space that opening needs.
    */
   static async start(
     options: SpaceWatchOptions,
@@ -132,8 +146,8 @@ export class SpaceWatch {
   }
 
   /**
-   * The latest figures, without waiting. Each call starts a new measurement if they are too old.
-   * Whether files are being merged is not known here.
+   * The latest figures, without waiting. If they are too old, a new measurement starts in the
+   * background. `isSettling` is always false, because this class does not know about merges.
    */
   get space(): StorageSpace {
     if (performance.now() - this.#measuredAtMs > MEASURE_AFTER_MS) {
@@ -161,9 +175,9 @@ export class SpaceWatch {
   }
 
   /**
-   * The size of the volume's claim. Its file system may be larger, and shared with others: then
-   * this is the limit. But if the volume already contains more when the claim is first known, the
-   * claim is ignored, because the node would suddenly refuse all writes.
+   * Sets the size of the volume's PersistentVolumeClaim. It limits the store if the file system is
+   * larger, for example because it is shared. But if the volume already contains more when the
+   * claim is first known, the claim is ignored, because the node would suddenly refuse all writes.
    */
   claim(claimBytes: number): void {
     if (claimBytes === this.#claimBytes || claimBytes === this.#claimIgnored) {
@@ -318,7 +332,7 @@ async function measure(
   return { usedBytes, writeAheadLogBytes, manifestBytes, freeBytes, diskFreeBytes };
 }
 
-/** The file may be gone, because RocksDB deletes files meanwhile. */
+/** Returns the size of a file, or 0 if RocksDB has deleted it since the folder was listed. */
 async function sizeOf(file: string): Promise<number> {
   try {
     return (await stat(file)).size;

@@ -19,9 +19,15 @@ import { ValueFiles } from "../values/value-files.ts";
 // The binding has no read-only mode. So on a full volume, the database is first opened in a scratch
 // folder of symbolic links. All files that RocksDB creates or deletes are then in that folder.
 
-/** A pod can write here even if its root file system is read-only. */
+/**
+ * The fallback location for the scratch folder. A pod can write here even if its root file system
+ * is read-only.
+ */
 const SHARED_MEMORY = "/dev/shm";
-/** RocksDB only reads these files. Linking the lock keeps other processes out of the volume. */
+/**
+ * The files that are linked into the scratch folder instead of copied, since RocksDB only reads
+ * them. Linking the lock file keeps other processes out of the volume.
+ */
 const LINKED = /^(?:\d+\.(?:sst|log)|MANIFEST-\d+|LOCK)$/;
 const COPIED = /^(?:CURRENT|IDENTITY)$/;
 const WRITE_AHEAD_LOG = /^\d+\.log$/;

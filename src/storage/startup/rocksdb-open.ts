@@ -20,7 +20,10 @@ import { findIncompleteFiles, rangeOfFile } from "../values/referring-rows.ts";
 import { readClaim } from "../space/volume-claim.ts";
 import { WorkerBatchWriter } from "../writer/worker-batch-writer.ts";
 
-/** The parts of a store whose files are checked and whose log is read. */
+/**
+ * The parts of a store after it has been opened, its files have been checked and its log has been
+ * read.
+ */
 export interface OpenStore {
   readonly db: RocksDb;
   readonly writer: BatchWriter;

@@ -27,9 +27,9 @@ export function createStore(db: RocksDb): StoreState {
 }
 
 /**
- * Cuts the log where a power failure has torn the data of its last entries, which were never
- * acknowledged. If only the process has ended, their data may be whole without being on disk, so it
- * is written and synced again before they can be acknowledged.
+ * Truncates the log where a power failure has torn the data of its last entries, which were never
+ * acknowledged. After a mere process crash, their data may be intact in the page cache without
+ * being on disk, so it is written and synced again before they can be acknowledged.
  */
 export async function cutTornEntries(
   store: LogStore,
@@ -99,7 +99,7 @@ export function readLog(
 
 /**
  * Deletes rows and entries of other generations, rows that were given up, and entries that an
- * interrupted compaction has left. Returns the columns that had many of them.
+ * interrupted compaction has left. Returns the columns that should be flushed to free the space.
  */
 export function deleteLeftovers(
   db: RocksDb,

@@ -9,7 +9,7 @@ import { REPLACE_OR_RESTORE_ADVICE } from "../storage-errors.ts";
 import { StorageError } from "../types.ts";
 import { checkWriteAheadLog, cutWriteAheadLog } from "../wal/wal-check.ts";
 
-/** Names the newest manifest. RocksDB treats a folder without this file as empty. */
+/** The RocksDB file that names the newest manifest. RocksDB treats a folder without it as empty. */
 const CURRENT_FILE = "CURRENT";
 
 /**
@@ -55,11 +55,12 @@ export async function prepareFolder(
 }
 
 /**
- * Earlier releases created the folder with the mode by which everybody on the machine can read it.
- * Only those lose access who cannot write there and so cannot run a node on it: a volume of
- * Kubernetes must open for any user of its group (fsGroup), also after `runAsUser` has changed, and
- * OpenShift chooses another uid for each namespace. New folders are for this user alone, because a
- * volume is never new to the node: it is mounted first.
+ * Removes world access from a data folder, which earlier releases created readable for everybody.
+ *
+ * Only users who cannot write to the folder, and so cannot run a node on it, lose access. A group
+ * that can write keeps it: a Kubernetes volume must open for any user of its group (fsGroup), also
+ * after `runAsUser` has changed, and OpenShift chooses another uid for each namespace. New folders
+ * can be private to this user, because a volume's folder is mounted and never created by the node.
  */
 async function closeToOthers(path: string): Promise<void> {
   const { mode, uid } = await stat(path);

@@ -22,14 +22,18 @@ const ROWS_PER_READ_FIRST = 16;
 const ROWS_PER_READ_MAX = 256;
 
 /**
- * RocksDB does not tell how many tombstones a read has crossed, so the time has to. A read counts
- * as slow if it takes about as long as crossing 1,000 of them, beyond the time for its rows. Time
- * decides only which gaps are worth remembering, never what a read returns.
+ * RocksDB does not report how many tombstones a read has crossed, so that is inferred from its
+ * duration. A read counts as slow if, beyond the time for its rows, it takes this long, which is
+ * about the time to cross 1,000 tombstones. Timing only decides which gaps are remembered, never
+ * what a read returns.
  */
 const SLOW_READ_MS = 0.25;
 const ROW_MS = 0.004;
 const BYTE_MS = 0.000_002;
-/** After a read that took this long, its gap is not crossed again only to confirm the time. */
+/**
+ * If a read takes this long, the run of tombstones that it crossed is remembered at once, without a
+ * second read to confirm the time.
+ */
 const VERY_SLOW_READ_MS = 100;
 
 /** Receives the rows of a scan. */
@@ -62,7 +66,10 @@ export class FrozenRows {
   readonly #generation: number;
   /** The frozen iterator has all writes up to this position of the journal, and perhaps more. */
   readonly #position: number;
-  /** This cursor goes forward. Opening a reverse one would cross all tombstones after the rows. */
+  /**
+   * The iterator that acts as the snapshot. It only goes forward, because opening a reverse one
+   * would cross all tombstones after the rows.
+   */
   readonly #frozen: RocksDbCursor;
   readonly #end: Uint8Array;
   #gaps: Gaps;
@@ -123,7 +130,10 @@ export class FrozenRows {
     });
   }
 
-  /** `valueOf` converts each stored row to the value that is returned and counted. */
+  /**
+   * Returns the rows of a range. `valueOf` converts each stored value to the one that is returned
+   * and counted towards `bytesMax`.
+   */
   scan(range: ScanRange, valueOf: (stored: Uint8Array) => Uint8Array): readonly KeyValue[] {
     this.#checkOpen();
     const { limit, bytesMax = Number.POSITIVE_INFINITY, reverse = false } = range;
@@ -211,7 +221,10 @@ export class FrozenRows {
     return cursor;
   }
 
-  /** `cursor` is either the frozen one, or a new one that was opened at `openedAtMs`. */
+  /**
+   * Passes the rows of `part` to `sink` in ascending order. `cursor` is either the frozen one, or a
+   * new one that was opened at `openedAtMs`.
+   */
   #readForward(
     cursor: RocksDbCursor,
     part: KeyRange,
@@ -287,8 +300,9 @@ export class FrozenRows {
   }
 
   /**
-   * Reads backwards with the frozen cursor, which only goes forward. The latest rows tell it where
-   * to begin for each page, so it reads only that page and the rows that were deleted since.
+   * Reads a range backwards, although the frozen cursor only goes forward. A reverse query of the
+   * latest rows shows where each page begins, so the cursor reads only that page and the rows that
+   * were deleted since.
    */
   #readFrozenInReverse(part: KeyRange, sink: RowSink): void {
     let { end } = part;
@@ -389,7 +403,10 @@ function isSlow(elapsedMs: number, rows: readonly StoredRow[]): boolean {
   return leftMs > 0 && leftMs > BYTE_MS * rows.reduce((sum, { value }) => sum + value.length, 0);
 }
 
-/** Repeats a step, in case the thread was only interrupted. The cursor ends at the same row. */
+/**
+ * Repeats a slow cursor step and returns true if it is slow again, since the thread may only have
+ * been interrupted. The cursor ends at the same row.
+ */
 function isSlowAgain(cursor: RocksDbCursor, start: Uint8Array): boolean {
   const startedAtMs = performance.now();
   cursor.seek(start);
@@ -401,7 +418,7 @@ function stateRange(start: Uint8Array, end: Uint8Array): KeyRange {
   return { column: "state", start, end };
 }
 
-/** True if no other key is possible between the two. */
+/** Returns true if `end` is the very next possible key after `key`. */
 function isLastBefore(key: Uint8Array, end: Uint8Array): boolean {
   return end.length === key.length + 1 && Buffer.compare(keyAfter(key), end) === 0;
 }

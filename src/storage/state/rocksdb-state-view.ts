@@ -33,12 +33,15 @@ export class FrozenState implements Reader {
   readonly #readers: OpenReaders;
   readonly #pin: FilePin;
   #rows: FrozenRows;
-  /** The rows cannot refer to a file that was created after they were frozen. */
+  /**
+   * Tells whether a value file existed when the rows were frozen. They cannot refer to a later one.
+   */
   #existed: (file: number) => boolean;
   #unneededFiles: Set<number> | null = null;
   /**
-   * The number of postponed tails in each file. Such a file may be newer than the frozen rows,
-   * because `getWrittenOnce` finds values where the collector has copied them.
+   * For each value file, the number of postponed reads of tails (the ends of large values) from it.
+   * Such a file may be newer than the frozen rows, because `getWrittenOnce` finds values where the
+   * collector has copied them.
    */
   readonly #tailCounts = new Map<number, number>();
   #readingCount = 0;
@@ -68,7 +71,7 @@ export class FrozenState implements Reader {
     return this.#pin.held;
   }
 
-  /** Adds a user, who must call `release`. */
+  /** Increments the reference count. The caller must call `release` later. */
   retain(): this {
     assert(this.#users > 0, "a released state must not be used");
     this.#users += 1;
@@ -116,14 +119,17 @@ export class FrozenState implements Reader {
     this.#free();
   }
 
-  /** Keeps the files of postponed tails until `readTails` has read them. */
+  /** Keeps the value files of these postponed tails on disk until `readTails` has read them. */
   expectTails(tails: readonly Tail[]): void {
     for (const { place } of tails) {
       this.#tailCounts.set(place.file, (this.#tailCounts.get(place.file) ?? 0) + 1);
     }
   }
 
-  /** The files stay until the tails are read, even if every view is closed meanwhile. */
+  /**
+   * Reads postponed tails (the ends of large values) from their value files, and returns null if
+   * that is done at once. The files stay until then, even if every view is closed meanwhile.
+   */
   readTails(tails: readonly Tail[]): Promise<void> | null {
     this.#open();
     const reading = this.#files.tails.read(tails);
@@ -143,7 +149,10 @@ export class FrozenState implements Reader {
     });
   }
 
-  /** `postponed`, here and below, is as in `TailSource`. */
+  /**
+   * Reads one row. If `postponed` is a list, the tail of a large value is added to it instead of
+   * being read. The same holds for `getWrittenOnce` and `scan`.
+   */
   get(key: Uint8Array, postponed: Tail[] | null): Uint8Array | null {
     const row = this.#open().get(key);
     const whole = row === null ? null : wholeRow(row, { files: this.#files, postponed });
@@ -191,7 +200,10 @@ export class FrozenState implements Reader {
     }
   }
 
-  /** Idempotent. The value files stay while other threads read them. */
+  /**
+   * Releases the rows, and the value files unless other threads are still reading them. It may be
+   * called more than once.
+   */
   #free(): void {
     this.#readers.delete(this);
     this.#rows.close();
@@ -208,13 +220,13 @@ export class FrozenState implements Reader {
   }
 }
 
-/** One reader's use of a frozen state. */
+/** A view of the rows for one caller. It holds a reference to a frozen state that views share. */
 export class RocksDbStateView implements KeyValueView {
   readonly appliedIndex: LogIndex;
   #state: FrozenState | null;
   #postponed: Tail[] | null = null;
 
-  /** Takes over one use of `state` and releases it. */
+  /** Takes over one reference to `state`, which `close` releases. */
   constructor(state: FrozenState) {
     this.#state = state;
     this.appliedIndex = state.appliedIndex;

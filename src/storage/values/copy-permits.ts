@@ -4,7 +4,10 @@ import { resumeBytesOf } from "../space/space-watch.ts";
 import type { StorageSpace } from "../types.ts";
 import { MIB } from "../../utils/byte-units.ts";
 
-/** A copy always leaves this share of the margin free for RocksDB, within the two limits below. */
+/**
+ * When the collector copies values, it always leaves this share of the safety margin free for
+ * RocksDB, clamped to FLOOR_BYTES_MIN and FLOOR_BYTES_MAX.
+ */
 const FLOOR_SHARE = 1 / 8;
 const FLOOR_BYTES_MIN = 4 * MIB;
 const FLOOR_BYTES_MAX = 32 * MIB;
@@ -32,7 +35,10 @@ export class CopyPermits {
     return this.#postponed.size > 0;
   }
 
-  /** If the answer is no, the file counts as postponed until `forget` is called. */
+  /**
+   * Returns whether the collector may copy the live values of a file now. If not, the file counts
+   * as postponed until `forget` is called.
+   */
   mayCopy(
     file: number,
     facts: {
@@ -45,8 +51,9 @@ export class CopyPermits {
     const leftBytes = space.freeBytes - copyBytes;
     const holders = this.#readers.lasting().filter((reader) => reader.mayNeed(file));
     const awaited = this.#postponed.get(file)?.awaited ?? holders.map((one) => new WeakRef(one));
-    // On a nearly full volume, a short loan from the margin is the only way to free space. With
-    // enough space, later readers are not awaited: if they overlap, there would be no end to it.
+    // If no reader needs the file, the copy may borrow from the margin, which is the only way to
+    // free space on a nearly full volume. Otherwise it needs enough space, and waits only for the
+    // readers that it met first, because overlapping readers could delay it for ever.
     const isAllowed =
       holders.length === 0
         ? leftBytes >= floorBytesOf(space)
@@ -62,7 +69,10 @@ export class CopyPermits {
     this.#postponed.delete(file);
   }
 
-  /** The space that the collector could free if these readers had finished. */
+  /**
+   * Returns, for each postponed file, the space that the collector could free and the readers that
+   * prevent it.
+   */
   heldSpace(): readonly HeldSpace<Reader>[] {
     const readers = this.#readers.lasting();
     return [...this.#postponed].map(([file, { unusedBytes }]) => ({

@@ -2,12 +2,15 @@ import type { LogIndex } from "../../raft/types.ts";
 import { StorageError } from "../types.ts";
 import type { ValuePlace } from "./value-place.ts";
 
-/** Further reports are dropped. Their values are reported again by the next read or check. */
+/**
+ * The most damage reports that are kept. Further ones are dropped, and their values are reported
+ * again by the next read or check.
+ */
 const REPORTS_MAX = 20_000;
 
 export interface DamageReport {
   readonly place: ValuePlace;
-  /** The log entry that has its data there, or null if the place is that of a row. */
+  /** The index of the log entry whose data is damaged, or null if the value belongs to a row. */
   readonly index: LogIndex | null;
 }
 
@@ -19,7 +22,10 @@ export function isValueDamaged(error: unknown): boolean {
   return error instanceof StorageError && error.code === "VALUE_DAMAGED";
 }
 
-/** The places at which reads have found damage, until the code that repairs them takes them. */
+/**
+ * Collects the locations in value files at which reads have found damage, until the repair code
+ * takes them.
+ */
 export class DamageReports {
   readonly #reports = new Map<string, DamageReport>();
   #listener: (() => void) | null = null;
@@ -28,7 +34,10 @@ export class DamageReports {
     this.#listener = listener;
   }
 
-  /** A report with an index replaces one without, because only the log knows its own places. */
+  /**
+   * Adds a report. One that names a log index replaces an earlier one without, because the entry
+   * that owns a value cannot be found from the value's location.
+   */
   add(report: DamageReport): void {
     const id = valueIdOf(report.place);
     if (this.#reports.has(id) ? report.index !== null : this.#reports.size < REPORTS_MAX) {

@@ -1,6 +1,6 @@
 /** Keeps value files on disk for a reader, although no row refers to them any more. */
 export interface FilePin extends Disposable {
-  /** The removed files that stay for this pin, with their sizes. */
+  /** The removed files that stay on disk because of this pin, with their sizes. */
   readonly held: ReadonlyMap<number, number>;
   /** Gives up a held file if the reader no longer needs it. */
   recheck(file: number): void;
@@ -22,7 +22,7 @@ export class FilePins {
     this.#deleteFile = dependencies.deleteFile;
   }
 
-  /** `needs` is asked whenever a file is removed. */
+  /** Creates a pin. Whenever a file is removed, `needs` is asked whether it must stay on disk. */
   add(needs: (file: number) => boolean): FilePin {
     const pin: Pin = { needs, held: new Map() };
     this.#pins.add(pin);

@@ -14,24 +14,36 @@ import { type Collected, ValueCollector } from "./value-collector.ts";
 import { ValueFiles } from "./value-files.ts";
 import { ValueStream } from "./value-stream.ts";
 
-/** On a small volume, two files of this size are a small part of the margin. */
+/**
+ * The lower limit for the size at which a value file is closed. Even on a small volume, two files
+ * of this size are a small part of the safety margin.
+ */
 const FILE_BYTES_MIN: number = 1024 * 1024;
 const FILE_BYTES_MAX: number = 32 * 1024 * 1024;
 
-/** How long deletions add up before all files are looked at. */
+/**
+ * The least time between two passes of the collector over all value files. Deletions accumulate
+ * meanwhile.
+ */
 const PAUSE_MS = 60_000;
-/** The same on a volume that is short of space. */
+/** The least time between two passes over all value files on a volume that is short of space. */
 const PAUSE_SHORT_MS = 3000;
 
-/** The collector takes a further step for so many values that a turn has appended. */
+/**
+ * Each call of `collect` runs one extra step of the collector for every so many values that were
+ * appended since the previous call.
+ */
 const VALUES_PER_STEP = 32;
-/** A turn after so long without any is idle, and has this many steps. */
+/**
+ * The store counts as idle if this long has passed since the previous call of `collect` without new
+ * values. The collector then runs STEPS_IDLE steps.
+ */
 const IDLE_MS = 20;
 const STEPS_IDLE = 16;
 
 const SETTLED = Promise.resolve();
 
-/** What a batch with large entries writes besides them. */
+/** The writes that accompany a batch whose large entries go to a value file. */
 export interface AppendedValues {
   readonly operations: readonly WriteOperation[];
   readonly bytes: number;
@@ -40,8 +52,8 @@ export interface AppendedValues {
 }
 
 /**
- * Writes the data of large entries once: to value files, to which the log and the state machine's
- * rows refer.
+ * Stores the data of large log entries in value files, to which both the log and the state
+ * machine's rows refer. The data is thus written only once.
  */
 export class LargeValues {
   readonly files: ValueFiles;
@@ -53,15 +65,21 @@ export class LargeValues {
   /** The snapshots that are being received, by their generation. */
   readonly #stages = new Map<number, StagedValues>();
   readonly #collector: ValueCollector;
-  /** The last entry of the log with data in each file. */
+  /** For each value file, the index of the last log entry that has its data there. */
   readonly #lastIndexes = new Map<number, LogIndex>();
-  /** Rows were deleted since all files were looked at; perhaps also by an earlier process. */
+  /**
+   * True if rows were deleted since the collector's last pass over all files. It starts as true,
+   * because an earlier process may have deleted rows.
+   */
   #isDue = true;
   #lookedAtMs = -Infinity;
   #collectedAtMs = -Infinity;
-  /** Values since the last turn of the collector. */
+  /** The number of values that were appended since the last call of `collect`. */
   #appendedCount = 0;
-  /** The end of the last values, until a later batch has recorded that they are synced. */
+  /**
+   * The position after the last appended values, until a later batch has recorded that they are
+   * synced.
+   */
   #unmarkedEnd: LogPlace | null = null;
 
   constructor(
@@ -85,7 +103,10 @@ export class LargeValues {
     );
   }
 
-  /** Null if the batch has nothing to write but its entries. */
+  /**
+   * Appends the data of the large entries to a value file. Returns what the batch must write and
+   * wait for besides its entries, or null if there is nothing.
+   */
   append(entries: readonly Entry[]): AppendedValues | null {
     const large = entries.filter(({ data }) => data.byteLength >= LARGE_VALUE_BYTES);
     if (large.length === 0) {
@@ -110,7 +131,10 @@ export class LargeValues {
     return { operations: [markOf(start)], bytes, durable };
   }
 
-  /** Begins the value files of a staged generation. They stay until `installed` or `discard`. */
+  /**
+   * Creates the writer for the large values of a snapshot that is being received. Its files are
+   * kept at least until `installed` or `discard` is called.
+   */
   stage(generation: number): StagedValues {
     const stage = new StagedValues({ generation, fileBytesMax: this.#fileBytesMax }, this);
     this.#stages.set(generation, stage);
@@ -118,9 +142,10 @@ export class LargeValues {
   }
 
   /**
-   * Makes the values of a staged generation durable, and returns the operations that belong at the
-   * start of the batch that installs it. A store must have a sync mark once it has split rows,
-   * because programs that open it without `hasValueFiles` recognize such rows by that mark.
+   * Makes the values of a received snapshot durable, and returns the operations that belong at the
+   * start of the batch that installs it. A store must have a `valuesSynced` record once rows refer
+   * to value files, because programs that open it without `hasValueFiles` recognize such rows by
+   * that record.
    */
   async prepareInstall(generation: number): Promise<readonly WriteOperation[]> {
     const stage = this.#stages.get(generation);
@@ -131,7 +156,10 @@ export class LargeValues {
     return readValuesSynced(this.#db) === null ? [markOf({ file: 0, offset: 0 })] : [];
   }
 
-  /** A staged generation has durably replaced all rows, so the files of the old rows can go. */
+  /**
+   * Removes the value files of the old rows. It is called once a snapshot has durably replaced all
+   * rows.
+   */
   async installed(log: Pick<LogBounds, "generation" | "firstIndex">): Promise<void> {
     await this.removeAll(log.firstIndex);
     this.#stages.delete(log.generation);
@@ -160,15 +188,18 @@ export class LargeValues {
     }
   }
 
-  /** Notes where the data of an entry is that was read from the log. */
+  /**
+   * Notes which value file has the data of an entry. It is called while the log is read at the
+   * start.
+   */
   found({ file }: LogPlace, index: LogIndex): void {
     this.files.expect(file);
     this.#lastIndexes.set(file, index);
   }
 
   /**
-   * What to write in this turn to free the space of values that no row refers to. Each must be
-   * written before the next one is asked for.
+   * Runs some steps of the collector, which frees the space of values that no row refers to, and
+   * yields the resulting writes. The caller must write each one before it asks for the next.
    */
   *collect(
     { generation, firstIndex }: { readonly generation: number; readonly firstIndex: LogIndex },
@@ -184,8 +215,8 @@ export class LargeValues {
       this.#collector.lookAtAll();
     }
     const isNeeded = (file: number): boolean => this.#isNeeded(file, firstIndex);
-    // More writes in a turn need more steps, or the collector would fall behind. A turn without any
-    // has time, and the next one may be a tick away.
+    // More writes need more steps, or the collector would fall behind. An idle store has time for
+    // many steps, and the next call may be a whole tick away.
     const count = this.#appendedCount;
     const isIdle = count === 0 && now - this.#collectedAtMs >= IDLE_MS;
     this.#appendedCount = 0;
@@ -199,19 +230,25 @@ export class LargeValues {
     }
   }
 
-  /** Rows have been deleted. */
+  /** Notes that rows have been deleted, so that the collector examines all files soon. */
   collectSoon(): void {
     this.#isDue = true;
   }
 
-  /** No row refers to the file any more, also after a power failure. */
+  /**
+   * Removes a value file. Call it only if no row refers to the file any more, even after a power
+   * failure.
+   */
   remove(file: number): void {
     this.#lastIndexes.delete(file);
     this.permits.forget(file);
     this.files.remove(file);
   }
 
-  /** No row refers to any file. Only those that the log or a staged snapshot needs stay. */
+  /**
+   * Removes all value files except those that the log or a staged snapshot needs. Call it only if
+   * no row refers to any file.
+   */
   async removeAll(firstIndex: LogIndex): Promise<void> {
     await this.#collector.stop();
     for (const file of this.files.sizes.keys()) {
@@ -241,18 +278,26 @@ export class LargeValues {
   }
 }
 
-/** Records that all values before this place are durable. */
+/**
+ * Returns the write of the `valuesSynced` record, which says that all values before `place` are
+ * durable.
+ */
 function markOf(place: LogPlace): WriteOperation {
   return { column: "default", key: raftKey("valuesSynced"), value: encodeValuesSynced(place) };
 }
 
-/** Null if the store has never had a value file. */
+/**
+ * Returns the position up to which the value files are known to be synced, or null if the store has
+ * never had a value file.
+ */
 export function readValuesSynced(db: RocksDb): LogPlace | null {
   const record = db.get("default", raftKey("valuesSynced"));
   return record === null ? null : decodeValuesSynced(record);
 }
 
-/** Waits for all of them, also if one fails, and rejects with the first error. */
+/**
+ * Waits for all writes to finish, even if one fails, and then rejects with the first error, if any.
+ */
 export async function allWritten(writes: readonly Promise<void>[]): Promise<void> {
   for (const result of await Promise.allSettled(writes)) {
     if (result.status === "rejected") {

@@ -7,14 +7,17 @@ import type { ValuePlace } from "./value-place.ts";
 /** File numbers are unsigned 32-bit integers. */
 const FILE_NUMBER_MAX = 0xffff_ffff;
 
-/** A row of the state machine, and where its last bytes are. */
+/** A row of the state machine, and the location of its tail in a value file. */
 export interface UsedRow {
   readonly key: Uint8Array;
   readonly row: Uint8Array;
   readonly place: ValuePlace;
 }
 
-/** The range of the `valueKey`s that name places in a file. */
+/**
+ * Returns the key range of the index entries (`valueKey`) that list the rows referring to a value
+ * file.
+ */
 export function rangeOfFile(file: number, generation: number): KeyRange {
   return {
     column: "state",
@@ -24,8 +27,8 @@ export function rangeOfFile(file: number, generation: number): KeyRange {
 }
 
 /**
- * The rows that still have the places that these `valueKey`s name. Such a key stays until its file
- * is collected, so the row may have been deleted or moved since.
+ * Returns the rows that still refer to the locations in these index entries (`valueKey`). An index
+ * entry stays until its file is collected, so its row may have been deleted or moved since.
  */
 export function rowsInUse(
   db: RocksDb,
@@ -45,7 +48,8 @@ export function rowsInUse(
 }
 
 /**
- * The lowest number from `first` on of a file that a `valueKey` names, or null if there is none.
+ * Returns the lowest number, from `first` on, of a value file that has index entries (`valueKey`),
+ * or null if there is none.
  */
 export function nextNamedFile(db: RocksDb, generation: number, first: number): number | null {
   const start = valueKey(generation, { file: first, offset: 0 });

@@ -7,9 +7,10 @@ import type { ValueFiles } from "./value-files.ts";
 import { PLACE_BYTES, readPlace, type ValuePlace, writePlace } from "./value-place.ts";
 
 /**
- * A row whose last bytes are in a value file: `mark u8 | place | head`. No row of the key-value
- * machine begins with the mark, because their first byte is a small version number. Rows of other
- * machines may: their stores have no split rows (`ValueFiles.hasRows`).
+ * The first byte of a split row, which is a row whose last bytes are in a value file. Its layout is
+ * `mark u8 | place | head`. No row of the key-value machine begins with this byte, because their
+ * first byte is a small version number. Rows of other state machines may, so their stores have no
+ * split rows (`ValueFiles.hasRows`).
  */
 const MARK = 0xfe;
 const HEAD_AT: number = 1 + PLACE_BYTES;
@@ -24,22 +25,33 @@ function encodeSplitRow(head: Uint8Array, place: ValuePlace): Uint8Array {
   return row;
 }
 
-/** Null if the row is whole. */
+/**
+ * Returns the location of a row's tail in a value file, or null if the database has the whole row.
+ */
 export function placeOfRow(row: Uint8Array): ValuePlace | null {
   return row[0] === MARK ? readPlace(row, 1) : null;
 }
 
-/** The bytes before those in the file, as a view. */
+/**
+ * Returns the head of a split row, which is the part not stored in a value file, without copying
+ * it.
+ */
 export function headOfRow(row: Uint8Array): Uint8Array {
   return row.subarray(HEAD_AT);
 }
 
-/** The first bytes of a row: all of them unless it is split. */
+/**
+ * Returns the part of a row's value that is in the database: its head if it is split, or else all
+ * of it.
+ */
 export function rowHead(row: Uint8Array, files: ValueFiles): Uint8Array {
   return files.hasRows && row[0] === MARK ? headOfRow(row) : row;
 }
 
-/** Writes a split row, and the key by which the collector finds it. */
+/**
+ * Returns the writes for a row whose tail is in a value file: the row itself, and the index entry
+ * by which the collector finds it.
+ */
 export function splitRowOperations(
   generation: number,
   { key, head }: { readonly key: Uint8Array; readonly head: Uint8Array },
@@ -51,7 +63,10 @@ export function splitRowOperations(
   ];
 }
 
-/** Writes rows. A row refers to its last bytes if `files` finds them in a value file. */
+/**
+ * Converts the state machine's writes to database operations. If `files` finds the tail of a value
+ * in a value file, the row stores a reference instead of those bytes.
+ */
 export function rowOperations(
   generation: number,
   writes: readonly KeyValueWrite[],
@@ -73,10 +88,10 @@ export function rowOperations(
   return operations;
 }
 
-/** Where the tails of rows come from. */
+/** Says how the tails of split rows, which are stored in value files, are read. */
 export interface TailSource {
   readonly files: ValueFiles;
-  /** If there is such a list, tails are added to it instead of being read. */
+  /** If this list is given, tails are added to it for a later read instead of being read now. */
   readonly postponed?: Tail[] | null;
   /** Returns the memory for a whole row. By default each row has its own. */
   readonly allocate?: (bytes: number) => Uint8Array;
@@ -93,7 +108,11 @@ export function sharedMemory(): (bytes: number) => Uint8Array {
   };
 }
 
-/** The whole row. @throws StorageError VALUE_DAMAGED or READ_FAILED. */
+/**
+ * Returns a row's complete value. If the row is split, its tail comes from a value file.
+ *
+ * @throws StorageError VALUE_DAMAGED or READ_FAILED.
+ */
 export function wholeRow(row: Uint8Array, source: TailSource): Uint8Array {
   const place = source.files.hasRows ? placeOfRow(row) : null;
   if (place === null) {
@@ -104,8 +123,8 @@ export function wholeRow(row: Uint8Array, source: TailSource): Uint8Array {
 }
 
 /**
- * The whole rows, up to `bytesMax` as in `RowsRequest`. The split ones share their memory, which
- * is cheaper to allocate and to collect.
+ * Returns the complete values of several rows, up to `bytesMax` as in `RowsRequest`. Values with a
+ * tail in a value file share one buffer, which is cheaper to allocate and to collect.
  */
 export function wholeRows(
   rows: readonly RowRead[],

@@ -1,23 +1,37 @@
 import { runsOf, type Tail, type TailRun } from "./tail-runs.ts";
 import type { ValuePlace } from "./value-place.ts";
 
-/** What it costs this thread to hand a read over to another one, on a virtual machine. */
+/**
+ * The time that the main thread spends on handing a read to the thread pool, as measured on a
+ * virtual machine.
+ */
 const HANDOVER_MS = 0.15;
-/** Copying and checking, which is no time spent waiting. */
+/**
+ * The speed of copying and checksumming a value. That time is subtracted from a read's duration to
+ * estimate how long it waited for the disk.
+ */
 const BYTES_PER_MS = 1_000_000;
-/** One read counts with no more than this, since the process may only have lost its CPU. */
+/**
+ * The most waiting time that is counted for one read, since the process may only have been
+ * descheduled.
+ */
 const WAIT_MS_MAX = 2;
-/** Reads are handed over once waiting has cost this much more than handing over would have. */
+/**
+ * Reads move to the thread pool once waiting for the disk has cost this much more than handing them
+ * over would have.
+ */
 const LOSS_MS_MAX = 5;
-/** After so many, this thread tries again. */
+/** After this many reads in the thread pool, the main thread tries reading by itself again. */
 const HANDED_OVER = 256;
 
 /** Node.js has this many threads for files, unless UV_THREADPOOL_SIZE sets another number. */
 const THREADS_DEFAULT = 4;
-/** For the two syncs that each write waits for. */
+/**
+ * The number of pool threads that reads leave free, for the two syncs that each write waits for.
+ */
 const THREADS_KEPT_FREE = 2;
 
-/** Both check the bytes, and fail with a StorageError. */
+/** Reads from value files. Both methods verify the checksum, and fail with a StorageError. */
 export interface TailFiles {
   readInto(target: Uint8Array, place: ValuePlace): void;
   readInBackground(run: TailRun): Promise<void>;
@@ -25,7 +39,7 @@ export interface TailFiles {
 
 interface Request {
   readonly runs: readonly TailRun[];
-  /** The first run that no thread has taken. */
+  /** The index of the first element of `runs` whose read has not started yet. */
   next: number;
   readingCount: number;
   failure: { readonly error: unknown } | null;
@@ -33,26 +47,30 @@ interface Request {
   readonly reject: (error: unknown) => void;
 }
 
-/** How many tails may be read at the same time. */
+/** Returns how many reads from value files may run in the thread pool at the same time. */
 export function readsMaxFor(environment: NodeJS.ProcessEnv): number {
   const threads = Number.parseInt(environment["UV_THREADPOOL_SIZE"] ?? "", 10) || THREADS_DEFAULT;
   return Math.max(1, threads - THREADS_KEPT_FREE);
 }
 
 /**
- * Reads tails in this thread while they come from the page cache or a fast disk, which is the
- * cheapest way, and in other threads while they come from a slow one. Node.js cannot ask what is
- * cached, so the time that reads take decides. Long runs of tails always go to other threads.
+ * Reads the tails of large values from value files. It reads in the main thread while they come
+ * from the page cache or a fast disk, which is cheapest, and in the thread pool while they come
+ * from a slow disk. Node.js cannot ask what is cached, so the duration of reads decides. Long runs
+ * of adjacent tails always go to the thread pool.
  */
 export class TailReader {
   readonly #readsMax: number;
   readonly #files: TailFiles;
   readonly #now: () => number;
-  /** They take turns, so that a single key does not wait for lists. */
+  /**
+   * The requests with reads that have not started. They are served round-robin, so that a get of a
+   * single key does not wait for long lists.
+   */
   readonly #waiting = new Set<Request>();
   #readingCount = 0;
   #lossMs = 0;
-  /** So many of the next tails go to other threads. */
+  /** How many of the next reads go to the thread pool. */
   #handedOver = 0;
 
   constructor(
@@ -65,7 +83,8 @@ export class TailReader {
   }
 
   /**
-   * Null if all are read already. Otherwise it settles once no thread works on them any more.
+   * Reads the tails into their targets. Returns null if all were read synchronously. Otherwise the
+   * promise settles once no thread works on them any more.
    *
    * @throws StorageError
    */
@@ -96,7 +115,7 @@ export class TailReader {
   }
 
   #startReads(): void {
-    // A request that is added again is visited again.
+    // Iterating over a Set also visits the requests that the loop adds again.
     for (const request of this.#waiting) {
       const run = request.runs[request.next];
       if (this.#readingCount >= this.#readsMax || run === undefined) {

@@ -1,23 +1,36 @@
 import type { ValuePlace } from "./value-place.ts";
 
-/** The last bytes of a row. */
+/** The last bytes of a row, which are to be read from a value file into `target`. */
 export interface Tail {
   readonly place: ValuePlace;
-  /** As long as the place. */
+  /** The buffer that receives the bytes. Its length is `place.length`. */
   readonly target: Uint8Array;
 }
 
 /** Tails that follow each other in one file, so that a single system call can read them. */
 export type TailRun = readonly [Tail, ...Tail[]];
 
-/** A value file has the rest of each log entry, such as its key, between two tails. */
+/**
+ * The largest distance between two tails that are still read by one system call. Tails are not
+ * directly adjacent, because a value file has the rest of each log entry, such as its key, between
+ * them.
+ */
 export const RUN_GAP_BYTES_MAX = 4096;
-/** From this size on, one read by another thread costs less than single reads by this one. */
+/**
+ * From this size on, reading adjacent tails by one call in the thread pool costs less than reading
+ * them one by one in the main thread.
+ */
 const RUN_BYTES_MIN: number = 256 * 1024;
-/** A system call takes at most 1,024 buffers, and each tail may need another one for its gap. */
+/**
+ * The most tails that are read by one system call. It takes at most 1,024 buffers, and each tail
+ * may need a second one for the bytes that are skipped before it.
+ */
 const RUN_TAILS_MAX = 512;
 
-/** Returns a run for each scattered tail, followed by the long runs of several tails. */
+/**
+ * Groups tails into reads. Scattered tails come first, each in a run of its own, followed by the
+ * long runs of adjacent tails.
+ */
 export function runsOf(tails: readonly Tail[]): readonly TailRun[] {
   const all: [Tail, ...Tail[]][] = [];
   for (const tail of tails) {

@@ -12,19 +12,28 @@ import type { ValueFiles } from "./value-files.ts";
 import type { ValuePlace } from "./value-place.ts";
 import { ValueStream } from "./value-stream.ts";
 
-/** Files that are looked at for each new one: old files have their turn often enough. */
+/**
+ * How many old value files the collector examines for each new one, so that every file is examined
+ * often enough.
+ */
 const LOOKED_AT_PER_FILE = 4;
-/** Places in a file that are looked at to estimate how much of it is in use. */
+/** The number of offsets in a value file that are sampled to estimate how much of it is in use. */
 const SAMPLES = 64;
-/** A file with less in use is rewritten, which frees more than it writes. */
+/**
+ * A value file is rewritten if less than this share of it is in use. Rewriting then frees more than
+ * it writes.
+ */
 const USED_SHARE_MIN = 0.5;
 /** On a volume that is short of space, a file is rewritten if less than this share is in use. */
 const USED_SHARE_MIN_SHORT = 0.9;
-/** Rows that one step looks at. */
+/** The most rows that one step of the collector examines. */
 const ROWS_PER_STEP = 256;
-/** The most readers whose rows are checked for a file. Any others keep it until they finish. */
+/**
+ * The most readers whose rows are checked for references to a value file. Any further readers keep
+ * the file on disk until they finish.
+ */
 const READERS_CHECKED_MAX = 8;
-/** The part of a file whose values are read and copied together. */
+/** The largest part of a value file whose values are read and copied at once. */
 const COPIED_BYTES_MAX: number = 4 * 1024 * 1024;
 
 type Copy =
@@ -40,7 +49,7 @@ type Copy =
 interface Rewriting {
   readonly file: number;
   readonly generation: number;
-  /** The `valueKey`s of the file that have not been looked at begin here. */
+  /** The first of the file's index entries (`valueKey`) that has not been examined yet. */
   next: Uint8Array;
   copy: Copy | null;
   /** An estimate of the bytes that rows refer to, and that have not been copied yet. */
@@ -49,12 +58,15 @@ interface Rewriting {
   unconcerned: readonly Reader[];
 }
 
-/** What the single writer has to write. */
+/** The result of a step of the collector, which the store's single writer must write. */
 export interface Collected {
   readonly operations: readonly WriteOperation[];
   /** The bytes that were written to value files for these operations. */
   readonly copiedBytes: number;
-  /** A file that may be deleted once everything written so far is durable, and what to delete. */
+  /**
+   * A value file that may be deleted once everything written so far is durable, and the range of
+   * its index entries, which are to be deleted too.
+   */
   readonly unused: { readonly file: number; readonly range: KeyRange } | null;
 }
 
@@ -66,9 +78,10 @@ export interface CollectorFacts {
 }
 
 /**
- * Frees the space of values that no row refers to any more. Looks at a few files for each new one,
- * and rewrites those that are mostly unused: copies their other values to a new file, lets the rows
- * refer to the copies, and then the old file may go.
+ * The garbage collector for value files, which frees the space of values that no row refers to. For
+ * each new file it examines a few old ones, and rewrites those that are mostly unused: it copies
+ * their live values to a new file and points the rows to the copies. The old file can then be
+ * deleted.
  */
 export class ValueCollector {
   readonly #db: RocksDb;
@@ -76,9 +89,9 @@ export class ValueCollector {
   readonly #readers: OpenReaders;
   readonly #permits: CopyPermits;
   readonly #copies: ValueStream;
-  /** How many files are still to be looked at. */
+  /** How many files are still to be examined. */
   #due = 0;
-  /** The files that have not had their turn in this round, with the next one last. */
+  /** The files that have not been examined in the current round, with the next one last. */
   #round: number[] = [];
   #rewriting: Rewriting | null = null;
 
@@ -98,18 +111,24 @@ export class ValueCollector {
     this.#copies = new ValueStream(options, dependencies);
   }
 
-  /** False while there is nothing to look at, or values are being copied. */
+  /**
+   * True if `step` has work to do. It is false while no file is due, or while values are being
+   * copied.
+   */
   get hasStep(): boolean {
     return this.#rewriting === null ? this.#due > 0 : this.#rewriting.copy?.kind !== "running";
   }
 
-  /** Looks at all files soon, because much may have been deleted. */
+  /** Schedules all files to be examined, because much may have been deleted. */
   lookAtAll(): void {
-    // The current round continues, so that every file has its turn however often this is called.
+    // The current round continues, so that every file is examined however often this is called.
     this.#due = this.#round.length + this.#files.sizes.size;
   }
 
-  /** The log has begun a new file. */
+  /**
+   * Schedules a few more files to be examined. It is called whenever the log begins a new value
+   * file.
+   */
   lookAtMore(): void {
     this.#due = Math.min(
       this.#due + LOOKED_AT_PER_FILE,
@@ -118,7 +137,8 @@ export class ValueCollector {
   }
 
   /**
-   * The next step, which takes about a millisecond; null if there is nothing to write.
+   * Runs the collector's next step, which takes about a millisecond. Returns what must be written,
+   * or null if there is nothing.
    *
    * @throws StorageError of a failed read or copy.
    */
@@ -130,7 +150,7 @@ export class ValueCollector {
     }
     const { copy } = rewriting;
     if (copy?.kind === "failed" && isValueDamaged(copy.error)) {
-      // The file stays as it is, and has its next turn after the repair.
+      // The file stays as it is, and is examined again in a later round, after the repair.
       this.#rewriting = null;
       return null;
     }
@@ -189,7 +209,8 @@ export class ValueCollector {
       this.#permits.forget(file);
       return null;
     }
-    // The keys of the file name all rows that have ever referred to it, unless rows were replaced.
+    // The file's index entries list all rows that have ever referred to it. That does not hold for
+    // a reader whose rows a snapshot has replaced, so such a reader cannot be checked.
     const unconcerned = this.#readers
       .lasting()
       .filter((reader) => reader.mayNeed(file) && !this.#readers.wereRowsReplaced(reader))
@@ -199,8 +220,8 @@ export class ValueCollector {
   }
 
   /**
-   * Estimates the bytes of a file that rows refer to, from a few places in it. Returns null as soon
-   * as they reach this share of the file.
+   * Estimates by sampling how many bytes of a value file rows still refer to. Returns null as soon
+   * as they reach `share` of the file.
    */
   #usedBytesBelow(file: number, generation: number, share: number): number | null {
     const needed = share * SAMPLES;
@@ -228,7 +249,10 @@ export class ValueCollector {
     return this.#db.getMany("state", { keys, bytesMax: Number.MAX_SAFE_INTEGER });
   }
 
-  /** Begins to copy the next values; if there are none, nothing refers to the file. */
+  /**
+   * Begins to copy the next live values of the file that is being rewritten. If none are left, it
+   * returns the file as unused.
+   */
   #copyNext(rewriting: Rewriting, space: StorageSpace): Collected | null {
     const { file, generation } = rewriting;
     const range = rangeOfFile(file, generation);
@@ -283,7 +307,10 @@ export class ValueCollector {
     }
   }
 
-  /** Rows that have changed since stay as they are. */
+  /**
+   * Returns the writes that point rows to the copies of their values. Rows that have changed during
+   * the copy are left alone.
+   */
   #referTo(
     { rows, places }: Extract<Copy, { kind: "done" }>,
     generation: number,

@@ -17,16 +17,31 @@ import { readsMaxFor, type TailFiles, TailReader } from "./tail-reader.ts";
 import { RUN_GAP_BYTES_MAX, type TailRun } from "./tail-runs.ts";
 import type { ValuePlace } from "./value-place.ts";
 
-/** RocksDB ignores files with unknown names. */
+/**
+ * Matches the names of value files. They can be in the database's folder, because RocksDB ignores
+ * files with unknown names.
+ */
 const NAME = /^(\d+)\.values$/;
-/** Keys have 32 bits for the number, and the next number ends the range of a file's keys. */
+/**
+ * The highest number of a value file. Index keys have 32 bits for it, and the next higher number
+ * must fit too, because it ends the range of the file's keys.
+ */
 const FILE_NUMBER_MAX = 0xffff_fffe;
-/** Enough for 32 GiB. Reads go to any file, and opening one takes as long as the read. */
+/**
+ * The most value files that are kept open, which is enough for 32 GiB. Keeping them open pays off,
+ * because reads go to any file and opening one takes as long as the read.
+ */
 const OPEN_FILES_MAX = 1024;
-/** Of the files that the process may have open; connections and RocksDB need the others. */
+/**
+ * The share of the process's file descriptor limit that value files may use. Connections and
+ * RocksDB need the rest.
+ */
 const OPEN_FILES_SHARE = 1 / 16;
 const PROCESS_FILES_USUAL = 1024;
-/** Receives bytes that nobody looks at, so all reads can share it. */
+/**
+ * A scratch buffer for the unneeded bytes between two values that are read together. Nobody looks
+ * at its content, so all reads can share it.
+ */
 const GAP = Buffer.allocUnsafeSlow(RUN_GAP_BYTES_MAX);
 
 interface KnownBytes {
@@ -40,7 +55,10 @@ interface KnownBytes {
  * Each is written once, from its start to its end, by a `ValueStream`.
  */
 export class ValueFiles implements TailFiles {
-  /** Whether rows may refer to these files. If not, each row is whole, whatever it begins with. */
+  /**
+   * Whether rows may refer to value files. If not, every row is stored whole in the database,
+   * whatever its first byte is.
+   */
   readonly hasRows: boolean;
   readonly tails: TailReader = new TailReader(
     { readsMax: readsMaxFor(process.env) },
@@ -49,20 +67,20 @@ export class ValueFiles implements TailFiles {
   readonly damage: DamageReports = new DamageReports();
   readonly #path: string;
   readonly #sizes: Map<number, number>;
-  /** Open for reading; the least recently used first. */
+  /** The files that are open for reading, the least recently used first. */
   readonly #open = new Map<number, SharedDescriptor>();
   readonly #openMax = Math.min(
     OPEN_FILES_MAX,
     (readOpenFilesMax() ?? PROCESS_FILES_USUAL) * OPEN_FILES_SHARE,
   );
-  /** Bytes in memory whose place is known, by the memory that they are in. */
+  /** For each buffer in memory, the parts of it that are also stored in a value file, and where. */
   readonly #known = new WeakMap<ArrayBufferLike, KnownBytes[]>();
   #isClosed = false;
   #highest: number;
   /** The number of the last new file, once the numbers have wrapped around. */
   #wrapped = 0;
   #createdCount = 0;
-  /** For each file that this process has created, how many it had created including that one. */
+  /** For each file that this process has created, its position in the order of creation, from 1. */
   readonly #ordinals = new Map<number, number>();
   readonly #pins = new FilePins({ deleteFile: (file) => this.#delete(file) });
 
@@ -76,7 +94,7 @@ export class ValueFiles implements TailFiles {
     this.#highest = files.at(-1) ?? 0;
   }
 
-  /** The size of every file that is not to be deleted, by its number. */
+  /** The size of every value file that has not been removed, by its number. */
   get sizes(): ReadonlyMap<number, number> {
     return this.#sizes;
   }
@@ -86,8 +104,8 @@ export class ValueFiles implements TailFiles {
   }
 
   /**
-   * The number of a new file, above all that the store has had since it was opened. After the
-   * highest possible number, the numbers of deleted files are used again.
+   * Allocates the number for a new value file, above all that the store has had since it was
+   * opened. After the highest possible number, the numbers of deleted files are used again.
    */
   create(): number {
     const file = this.#highest < FILE_NUMBER_MAX ? this.#nextNumber() : this.#nextFreeNumber();
@@ -119,7 +137,10 @@ export class ValueFiles implements TailFiles {
     this.#sizes.set(file, size);
   }
 
-  /** These bytes are, or are about to be, at `place`. */
+  /**
+   * Notes that these bytes in memory are, or are about to be, stored at `place`, so that `find` can
+   * return their location.
+   */
   remember(bytes: Uint8Array, place: ValuePlace): void {
     const start = bytes.byteOffset;
     const known = { start, end: start + bytes.byteLength, place };
@@ -131,7 +152,10 @@ export class ValueFiles implements TailFiles {
     }
   }
 
-  /** The place of bytes that are, or belong to, remembered ones; null if they don't. */
+  /**
+   * Returns the location in a value file of bytes that were passed to `remember`, or of a part of
+   * them. Returns null for any other bytes.
+   */
   find(bytes: Uint8Array): ValuePlace | null {
     const start = bytes.byteOffset;
     const end = start + bytes.byteLength;
@@ -152,14 +176,20 @@ export class ValueFiles implements TailFiles {
         };
   }
 
-  /** @throws StorageError VALUE_DAMAGED or READ_FAILED. */
+  /**
+   * Reads and verifies a value, synchronously. @throws StorageError VALUE_DAMAGED or READ_FAILED.
+   */
   read(place: ValuePlace): Uint8Array {
     const bytes = Buffer.allocUnsafeSlow(place.length);
     this.readInto(bytes, place);
     return bytes;
   }
 
-  /** @throws StorageError VALUE_DAMAGED or READ_FAILED. */
+  /**
+   * Reads a value into `target` and verifies it, synchronously.
+   *
+   * @throws StorageError VALUE_DAMAGED or READ_FAILED.
+   */
   readInto(target: Uint8Array, place: ValuePlace): void {
     const { file, offset, length } = place;
     let count: number;
@@ -171,7 +201,11 @@ export class ValueFiles implements TailFiles {
     this.#check(target, { count, place });
   }
 
-  /** @throws StorageError VALUE_DAMAGED, READ_FAILED or CLOSED. */
+  /**
+   * Reads adjacent values in the thread pool, and verifies them.
+   *
+   * @throws StorageError VALUE_DAMAGED, READ_FAILED or CLOSED.
+   */
   async readInBackground(run: TailRun): Promise<void> {
     if (this.#isClosed) {
       throw createClosedError();
@@ -324,14 +358,17 @@ export class ValueFiles implements TailFiles {
   }
 
   /**
-   * Until the pin is disposed of, no file is deleted that `needs` accepts. By default these are the
-   * files that exist now.
+   * Keeps the files for which `needs` returns true on disk until the pin is disposed of. By default
+   * these are the files that exist now.
    */
   pin(needs: (file: number) => boolean = this.existingNow()): FilePin {
     return this.#pins.add(needs);
   }
 
-  /** Nothing durable refers to the file any more; views that are open may. */
+  /**
+   * Deletes a file as soon as no open view needs it. Call it only once nothing durable refers to
+   * the file.
+   */
   remove(file: number): void {
     const bytes = this.#sizes.get(file) ?? 0;
     this.#sizes.delete(file);
@@ -353,8 +390,8 @@ export class ValueFiles implements TailFiles {
   }
 
   /**
-   * Freeing a file's blocks and cached pages takes many milliseconds. Unlinking it while it is open
-   * leaves that work to the thread that closes it.
+   * Deletes a file without blocking for long. Freeing a file's blocks and cached pages takes many
+   * milliseconds. Unlinking it while it is open leaves that work to the pool thread that closes it.
    */
   #delete(file: number): void {
     this.#ordinals.delete(file);

@@ -1,6 +1,6 @@
 import { readUint32, writeUint32 } from "../../utils/bytes.ts";
 
-/** Where bytes are in a value file. */
+/** The location of a value in a value file, with its checksum. */
 export interface ValuePlace {
   readonly file: number;
   readonly offset: number;
@@ -11,7 +11,7 @@ export interface ValuePlace {
 
 export const PLACE_BYTES = 16;
 
-/** Returns the offset after it. */
+/** Encodes `place` into `target` at the offset `at`, and returns the offset after it. */
 export function writePlace(target: Uint8Array, at: number, place: ValuePlace): number {
   let end = writeUint32(target, at, place.file);
   end = writeUint32(target, end, place.offset);

@@ -15,9 +15,10 @@ const closeFile = promisify(close);
 const syncValues = promisify(fdatasync);
 
 /**
- * On Linux a write is its own sync. A separate one could begin only when the busy main thread asks
- * for it, and would miss the journal commit of the log's sync: that costs a tenth of the puts. On
- * macOS the flag leaves the data in the drive's cache.
+ * On Linux, value files are opened with O_DSYNC, so that each write also syncs. A separate sync
+ * could begin only when the busy main thread asks for it, and would miss the journal commit of the
+ * log's sync, which costs a tenth of the put throughput. On macOS the flag leaves the data in the
+ * drive's cache, so it is not used.
  */
 const WRITES_ARE_SYNCED = process.platform === "linux";
 const CREATE_FLAGS = constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL;
@@ -25,14 +26,20 @@ const CREATE_FLAGS = constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL;
 interface StreamFile {
   readonly number: number;
   readonly path: string;
-  /** If each append is synced, this resolves once the file would survive a power failure. */
+  /**
+   * The descriptor of the new file. If each append is synced, it resolves only once the file's
+   * existence would survive a power failure.
+   */
   readonly descriptor: Promise<number>;
-  /** The descriptor again, once it is known. */
+  /** The resolved value of `descriptor`, or null until it is known. */
   opened: number | null;
   size: number;
 }
 
-/** Appends values to files of limited size. It has one writer, who waits for each call. */
+/**
+ * Appends values to a series of value files of limited size. It must have only one caller, who
+ * waits for each call before the next.
+ */
 export class ValueStream {
   readonly #files: ValueFiles;
   readonly #fileBytesMax: number;
@@ -54,14 +61,14 @@ export class ValueStream {
     this.#syncsEachAppend = options.syncs !== "each-file";
   }
 
-  /** The file that the next values go to; null if that is a new one. */
+  /** The number of the file that the next values go to, or null if they will begin a new file. */
   get current(): number | null {
     return this.#file?.number ?? null;
   }
 
   /**
-   * Gives the values their places at once. When `durable` resolves they are written, and synced if
-   * the stream syncs each append. It rejects with a StorageError.
+   * Appends values, and returns their locations at once. When `durable` resolves they are written,
+   * and synced if the stream syncs each append. It rejects with a StorageError.
    */
   append(values: readonly Uint8Array[]): {
     readonly start: Pick<ValuePlace, "file" | "offset">;
@@ -103,7 +110,7 @@ export class ValueStream {
     await this.#finishing;
     const file = this.#file;
     this.#file = null;
-    // If the file could not be created, its writer has the error.
+    // If the file could not be created, `append` has already reported the error.
     const [opened] = file === null ? [] : await Promise.allSettled([file.descriptor]);
     if (opened?.status === "fulfilled") {
       await closeFile(opened.value);
@@ -133,7 +140,10 @@ export class ValueStream {
     }
   }
 
-  /** Waits for the previous file's sync, so that at most two files are waiting for the disk. */
+  /**
+   * Starts to sync and close a file in the background. It waits for the previous file's sync, so
+   * that at most two files are waiting for the disk.
+   */
   async #finishInBackground(file: StreamFile): Promise<void> {
     const previous = this.#finishing;
     const synced = syncAndClose(file).then(
@@ -152,8 +162,9 @@ export class ValueStream {
   }
 
   /**
-   * Writes to a file that somebody has deleted would succeed, but a restart would lose them. The
-   * values that the file already had are repaired like those of any missing file.
+   * Switches to a new file if somebody has deleted the current one. Writes to a deleted file would
+   * succeed, but a restart would lose them. The values that the file already had are repaired like
+   * those of any missing file.
    */
   #leaveDeletedFile(): void {
     const opened = this.#file?.opened ?? null;
@@ -168,8 +179,8 @@ export class ValueStream {
     const path = this.#files.pathOf(number);
     const syncFlag = this.#syncsEachAppend && WRITES_ARE_SYNCED ? constants.O_DSYNC : 0;
     const descriptor = openFile(path, CREATE_FLAGS | syncFlag, 0o600).then(async (opened) => {
-      // Otherwise the folder is synced together with the file. Doing it now would make the first
-      // write wait until the previous file is on the disk.
+      // A stream that syncs each file syncs the folder later, together with the file. Doing it now
+      // would make the first write wait until the previous file is on the disk.
       if (this.#syncsEachAppend) {
         await syncFolder(dirname(path));
       }
@@ -200,7 +211,7 @@ async function writeAll(
   while (at < end) {
     const written = await writeSome(descriptor, rest, at);
     at += written;
-    // A full volume takes a part, and refuses the rest.
+    // On a full volume a write may be partial. Writing the rest then reports the error.
     rest = at < end ? [Buffer.concat(rest).subarray(written)] : [];
   }
 }

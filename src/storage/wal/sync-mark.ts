@@ -4,14 +4,15 @@ import { readUint64, writeUint64 } from "../../utils/bytes.ts";
 import { SYNC_MARK_KEY } from "../key-layout.ts";
 
 /**
- * The first operation of every batch: the RocksDB sequence number up to which everything was synced
- * when the batch was written. After a hole in the write-ahead log, it distinguishes damage from
- * unsynced writes that a power failure kept from the disk.
+ * The size of a sync mark's value. The sync mark is the first operation of every batch, and holds
+ * the RocksDB sequence number up to which everything was synced when the batch was written. After a
+ * hole in the write-ahead log, it distinguishes damage from unsynced writes that a power failure
+ * kept from the disk.
  */
 const VALUE_BYTES = 8;
 /**
- * A put into the default column as it is encoded in a batch: tag, key and value, each after its
- * length.
+ * The bytes that precede a sync mark's value in a RocksDB batch: the tag of a put into the default
+ * column, the key's length, the key, and the value's length.
  */
 const PREFIX = Uint8Array.of(1, SYNC_MARK_KEY.byteLength, ...SYNC_MARK_KEY, VALUE_BYTES);
 export const SYNC_MARK_BYTES: number = PREFIX.byteLength + VALUE_BYTES;
@@ -40,12 +41,17 @@ export class SyncedSequence {
     this.#value = new Float64Array(shared);
   }
 
-  /** Never lowers it: a sync may have overlapped with a later one. */
+  /**
+   * Records that all writes up to `sequence` are synced. It never lowers the number, because an
+   * earlier sync may finish after a later one.
+   */
   raise(sequence: number): void {
     this.#value[0] = Math.max(this.#value[0] ?? 0, sequence);
   }
 
-  /** The value of the mark for the next batch; valid until the next call. */
+  /**
+   * Returns the encoded sync mark for the next batch. The buffer is only valid until the next call.
+   */
   mark(): Uint8Array {
     const sequence = this.#value[0] ?? 0;
     if (sequence !== this.#marked) {

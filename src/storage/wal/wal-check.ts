@@ -7,20 +7,26 @@ import { errorCode, errorText } from "../../utils/thrown.ts";
 
 const ADVICE = `RocksDB would silently forget all that was written after it, votes and acknowledged entries included; ${REPLACE_OR_RESTORE_ADVICE}`;
 
-/** The place where writes are missing that were never synced, though later ones are there. */
+/**
+ * A place in the write-ahead log where unsynced writes are missing, although later writes are
+ * there.
+ */
 export interface WalHole {
   readonly file: string;
   readonly offset: number;
-  /** Where the batch begins that the hole is in. */
+  /** The offset of the batch that contains the hole. */
   readonly batchOffset: number;
-  /** They contain only writes from after the hole. */
+  /** The later files of the log, which contain only writes from after the hole. */
   readonly laterFiles: readonly string[];
 }
 
 export interface WalFindings {
   /** The files that end with a torn write, with its offset. */
   readonly torn: readonly TornFile[];
-  /** To be cut off before RocksDB opens the database. */
+  /**
+   * The hole at which the log must be cut off before RocksDB opens the database, or null if there
+   * is none.
+   */
   readonly hole: WalHole | null;
 }
 
@@ -37,8 +43,9 @@ function createWalCorruption(file: string, offset: number, what: string): Storag
 }
 
 /**
- * Tells damage in the write-ahead log of a closed database from writes that a crash cut short.
- * RocksDB does not: it recovers the log up to the first damage, or even past it, without an error.
+ * Checks the write-ahead log of a closed database, and distinguishes damage from writes that a
+ * crash cut short. RocksDB does not: it recovers the log up to the first damage, or even past it,
+ * without an error.
  *
  * @throws StorageError CORRUPTION naming file and offset; READ_FAILED.
  */
@@ -201,8 +208,8 @@ async function readLogFiles(path: string): Promise<readonly WalFile[]> {
 }
 
 /**
- * Null if the file has disappeared since it was listed: another process uses the database, and
- * opening it will report that.
+ * Reads one file of the write-ahead log. Returns null if the file has disappeared since it was
+ * listed. Another process then uses the database, and opening it will report that.
  */
 async function readLogFile(file: string): Promise<WalFile | null> {
   try {

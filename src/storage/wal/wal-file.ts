@@ -17,21 +17,24 @@ const BATCH_HEAD_BYTES = BATCH_HEADER_BYTES + SYNC_MARK_BYTES;
 /** The contents of one file of the write-ahead log. */
 export interface WalFile {
   readonly file: string;
-  /** Of the first complete batch before the tear; null if there is none. */
+  /** The sequence number of the first complete batch before any tear, or null if there is none. */
   readonly firstSequence: number | null;
-  /** The number that follows the last complete batch before the tear; null if there is none. */
+  /**
+   * The sequence number that follows the last complete batch before any tear, or null if there is
+   * none.
+   */
   readonly nextSequence: number | null;
   /** The highest sync mark in the whole file; null if no batch has one. */
   readonly syncedTo: number | null;
-  /** Offset after the last record before the tear. */
+  /** The offset after the last valid record before any tear. */
   readonly end: number;
-  /** Null if the file ends with a complete batch. */
+  /** The first place with an incomplete or invalid batch, or null if the file has none. */
   readonly tear: WalTear | null;
 }
 
-/** The first place of a file without a complete batch. */
+/** The first place in a write-ahead log file where a batch is incomplete or invalid. */
 export interface WalTear {
-  /** Of the first record that fails its check, or the end of the records. */
+  /** The offset of the first record that fails its check, or else of the end of the records. */
   readonly offset: number;
   /** Where the incomplete batch begins. */
   readonly batchOffset: number;
@@ -39,7 +42,7 @@ export interface WalTear {
   readonly isHole: boolean;
 }
 
-/** A part of a batch follows a record that it cannot follow. */
+/** The records of a write-ahead log file are out of order, because a part of a batch is missing. */
 export class WalOrderError extends Error {
   override readonly name = "WalOrderError";
   readonly offset: number;
@@ -50,7 +53,7 @@ export class WalOrderError extends Error {
   }
 }
 
-/** @throws WalOrderError */
+/** Reads and verifies all records of one write-ahead log file. @throws WalOrderError */
 export async function readWalFile(file: string): Promise<WalFile> {
   const handle = await open(file, "r");
   try {
@@ -69,7 +72,10 @@ export async function readWalFile(file: string): Promise<WalFile> {
   }
 }
 
-/** Shorter than a block at the end of the file. */
+/**
+ * Reads one block of the file into `buffer`. At the end of the file, the result is shorter than a
+ * block.
+ */
 async function readBlock(
   handle: FileHandle,
   buffer: Uint8Array,
@@ -101,7 +107,7 @@ class WalFileReader {
   /** Offset of the first record that fails its check. */
   #tornAt: number | null = null;
 
-  /** @throws WalOrderError */
+  /** Processes the next block of the file. @throws WalOrderError */
   addBlock(block: Uint8Array, blockOffset: number): void {
     const readTo = this.#tornAt === null ? this.#readToTear(block, blockOffset) : 0;
     if (this.#tornAt !== null) {
@@ -132,7 +138,10 @@ class WalFileReader {
     };
   }
 
-  /** Returns the position in the block up to which it has been read. */
+  /**
+   * Reads a block's records until one fails its check. Returns the position in the block at which
+   * it stopped.
+   */
   #readToTear(block: Uint8Array, blockOffset: number): number {
     let at = 0;
     while (at + HEADER_BYTES <= BLOCK_BYTES && at < block.byteLength) {
@@ -168,8 +177,8 @@ class WalFileReader {
 }
 
 /**
- * Joins records to batches, but only the beginning of each batch, which has its sequence number and
- * its sync mark.
+ * Reassembles batches from the records of a write-ahead log. It keeps only the beginning of each
+ * batch, which has its sequence number and its sync mark.
  */
 class BatchReader {
   firstSequence: number | null = null;
@@ -192,7 +201,7 @@ class BatchReader {
     return part === undefined || beginsBatch !== this.isOpen;
   }
 
-  /** Ignores a part of a batch whose beginning is missing. */
+  /** Adds the next record. A part of a batch whose beginning is missing is ignored. */
   add(block: Uint8Array, record: WalRecord): void {
     this.hasRecords = true;
     const part = PARTS[record.type];

@@ -22,12 +22,15 @@ export class WalSync {
     this.#path = path;
   }
 
-  /** False if `sync` would cover no write. */
+  /** True if the current file of the write-ahead log is open. Otherwise `sync` cannot be used. */
   get isKnown(): boolean {
     return this.#file !== null;
   }
 
-  /** Runs a write. Returns true if `sync` covers it: the file is known, and has grown. */
+  /**
+   * Runs a database write. Returns true if `sync` can make it durable, which is the case if it went
+   * to the open log file and made that file grow.
+   */
   runWrite(write: () => void): boolean {
     const descriptor = this.#file?.descriptor ?? null;
     const before = descriptor === null ? 0 : fstatSync(descriptor).size;
@@ -35,7 +38,7 @@ export class WalSync {
     return descriptor !== null && fstatSync(descriptor).size > before;
   }
 
-  /** Resolves when all contents of the file are durable. Must follow `runWrite` at once. */
+  /** Syncs the open log file. It must be called directly after `runWrite`. */
   async sync(): Promise<void> {
     const file = this.#file;
     assert(file !== null, "only a write to a known file is synced");
@@ -43,8 +46,9 @@ export class WalSync {
   }
 
   /**
-   * Finds the file that RocksDB writes to now. Must follow its own sync. If that file cannot be
-   * opened, no write is covered, which is slower and as safe.
+   * Opens the log file that RocksDB writes to now. It must be called directly after a write that
+   * RocksDB has synced itself. If the file cannot be opened, RocksDB keeps syncing all writes,
+   * which is slower but just as safe.
    */
   follow(): void {
     this.leave();

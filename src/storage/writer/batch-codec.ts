@@ -34,7 +34,7 @@ export function encodeBatch(operations: readonly WriteOperation[]): Uint8Array<A
   return bytes;
 }
 
-/** The operations are views of `bytes`. */
+/** Decodes a result of `encodeBatch`. The keys and values share their memory with `bytes`. */
 export function decodeBatch(bytes: Uint8Array): readonly WriteOperation[] {
   const view = viewOf(bytes);
   const operations: WriteOperation[] = [];

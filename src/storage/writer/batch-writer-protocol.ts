@@ -8,14 +8,17 @@ export interface WriterThreadData {
   readonly path: string;
 }
 
-/** Each request gets one response, in order. */
+/** A message to the writer thread. Each one except `stop` gets one response, in order. */
 export type WriterRequest =
   | { readonly kind: "write"; readonly batch: Uint8Array; readonly sync: boolean }
   | { readonly kind: "deleteRange"; readonly range: KeyRange }
-  /** Has no response; the thread ends. */
+  /** Ends the thread, without a response. */
   | { readonly kind: "stop" };
 
-/** Errors are sent as their fields, because a cloned error would lose its code. */
+/**
+ * A message from the writer thread. Errors are sent as plain fields, because a cloned error would
+ * lose its code.
+ */
 export type WriterResponse =
   | { readonly kind: "ready" }
   | { readonly kind: "done" }

@@ -14,8 +14,9 @@ const db: RocksDb = await RocksDb.attach(data);
 const respond = (response: WriterResponse): void => port.postMessage(response);
 
 /**
- * This thread makes few objects, so it collects seldom: a snapshot left 100 MiB of batches here.
- * Node.js 20 cannot do this, but collects after 64 MiB.
+ * Frees the memory of a written batch at once. This thread creates few objects, so garbage
+ * collection is rare: a snapshot left 100 MiB of batches here. Node.js 20 lacks `transfer`, but
+ * collects after 64 MiB.
  */
 function free(memory: ArrayBufferLike & { readonly transfer?: (bytes: number) => unknown }): void {
   memory.transfer?.(0);

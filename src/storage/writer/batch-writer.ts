@@ -4,7 +4,7 @@ import type { KeyRange, RocksDb, WriteOperation } from "../rocksdb/rocksdb-bindi
 export interface BatchWriter {
   /** Writes one atomic batch; with `sync` it is durable when this resolves. @throws StorageError */
   write(operations: readonly WriteOperation[], options: { readonly sync: boolean }): Promise<void>;
-  /** Not synced. @throws StorageError */
+  /** Deletes all keys of a range, without a sync. @throws StorageError */
   deleteRange(range: KeyRange): Promise<void>;
   /** Closes files that RocksDB may have deleted: these use space as long as they are open. */
   releaseFiles(): void;
@@ -12,7 +12,7 @@ export interface BatchWriter {
   close(): Promise<void>;
 }
 
-/** Writes in the calling thread, which is blocked meanwhile, also during fsync. */
+/** A batch writer that writes in the calling thread, and so blocks it, even during an fsync. */
 export class ThreadBatchWriter implements BatchWriter {
   readonly #db: RocksDb;
 

@@ -13,15 +13,15 @@ import { StorageError } from "../types.ts";
 import { WalSync } from "../wal/wal-sync.ts";
 
 interface PendingRequest {
-  /** The request was a write with RocksDB's own sync. */
+  /** True if the request is a write that RocksDB syncs itself. */
   readonly isSynced: boolean;
   resolve(): void;
   reject(error: Error): void;
 }
 
 /**
- * The thread's program, either compiled or as source with a loader. The path is valid both from
- * here and from the folder in which the build puts this module.
+ * Starts the writer thread, from its compiled program or from source with a loader. The relative
+ * path is valid both from here and from the folder in which the build puts this module.
  */
 function createWorker(workerData: WriterThreadData): Worker {
   const isSource = import.meta.url.endsWith(".ts");
@@ -32,15 +32,15 @@ function createWorker(workerData: WriterThreadData): Worker {
 }
 
 /**
- * Never blocks the calling thread while a batch is synced. If no write is in progress, that thread
- * writes small batches itself: these are only copies in memory. All others go to a thread that
- * shares the open database.
+ * A batch writer that never blocks the calling thread during a sync. If no write is in progress,
+ * the calling thread writes small batches itself, since that only copies memory. All other batches
+ * go to a worker thread that shares the open database.
  */
 export class WorkerBatchWriter implements BatchWriter {
   readonly #db: RocksDb;
   readonly #worker: Worker;
   readonly #wal: WalSync;
-  /** In the order of the requests. */
+  /** The requests that await a response from the worker thread, oldest first. */
   readonly #pending: PendingRequest[] = [];
   readonly #exited: Promise<void>;
   #failure: StorageError | null = null;
@@ -114,7 +114,10 @@ export class WorkerBatchWriter implements BatchWriter {
     this.#wal.leave();
   }
 
-  /** False if it has to be written again, with RocksDB's own sync. */
+  /**
+   * Writes a batch in this thread and syncs the write-ahead log in the thread pool. Returns false
+   * if that sync cannot cover the batch, which must then be written again with RocksDB's own sync.
+   */
   async #writeAndSync(operations: readonly WriteOperation[]): Promise<boolean> {
     try {
       if (!this.#wal.runWrite(() => this.#db.write(operations, { sync: false }))) {
@@ -163,7 +166,10 @@ export class WorkerBatchWriter implements BatchWriter {
     request.resolve();
   }
 
-  /** It is unknown whether the requests in progress were written, so they fail. */
+  /**
+   * Handles the death of the worker thread. The requests in progress fail, since it is unknown
+   * whether they were written.
+   */
   #fail(cause: unknown): void {
     this.#failure ??= new StorageError(
       "cannot write to the database: the batch writer's thread has ended; start the node again",
@@ -183,11 +189,15 @@ export class WorkerBatchWriter implements BatchWriter {
 }
 
 /**
- * A larger batch would hold up the calling thread for more than a few milliseconds. For a smaller
- * one, the other thread would take more time than it saves.
+ * The largest batch that the calling thread writes itself. A larger one would block it for more
+ * than a few milliseconds. For a smaller one, the handover to the worker thread would take more
+ * time than it saves.
  */
 const SMALL_BATCH_BYTES_MAX: number = 1024 * 1024;
-/** An operation takes as long as copying so many bytes. */
+/**
+ * Each operation counts as this many extra bytes of a batch, because it takes as long as copying
+ * them.
+ */
 const OPERATION_BYTES = 256;
 
 function isSmall(operations: readonly WriteOperation[]): boolean {
