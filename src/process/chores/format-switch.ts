@@ -2,9 +2,9 @@ import { RaftError } from "../../core/errors.ts";
 import type { RaftNode } from "../../node.ts";
 import type { Clock } from "../../utils/clock.ts";
 import type { Logger } from "../../utils/logger.ts";
+import { type ChoreProposal, LeaderChore } from "./leader-chore.ts";
 
-const LOOK_INTERVAL_MS = 1000;
-const SWITCH_TIMEOUT_MS = 10_000;
+const POLL_INTERVAL_MS = 1000;
 /** After a refusal, for example while a member is not connected. */
 const PAUSE_MS = 30_000;
 
@@ -24,11 +24,9 @@ export class FormatSwitch implements Disposable {
   readonly #version: number;
   readonly #delayMs: number;
   readonly #dependencies: FormatSwitchDependencies;
-  readonly #timer: Disposable;
+  readonly #chore: LeaderChore;
   /** When a member without the version was last seen, or this process was started. */
   #seenOlderAtMs: number;
-  #isSwitching = false;
-  #pausedUntilMs = -Infinity;
 
   constructor(
     options: { readonly version: number; readonly delayMs: number },
@@ -37,48 +35,42 @@ export class FormatSwitch implements Disposable {
     this.#version = options.version;
     this.#delayMs = options.delayMs;
     this.#dependencies = dependencies;
-    const { clock } = dependencies;
-    this.#seenOlderAtMs = clock.now();
-    this.#timer = clock.every(LOOK_INTERVAL_MS, () => this.#look());
+    this.#seenOlderAtMs = dependencies.clock.now();
+    this.#chore = new LeaderChore(
+      {
+        pollIntervalMs: POLL_INTERVAL_MS,
+        pauseMs: PAUSE_MS,
+        poll: (atMs) => this.#poll(atMs),
+        logFailure: (err) => this.#logRefusal(err),
+      },
+      dependencies,
+    );
   }
 
   [Symbol.dispose](): void {
-    this.#timer[Symbol.dispose]();
+    this.#chore[Symbol.dispose]();
   }
 
-  #look(): void {
-    const { node, clock } = this.#dependencies;
-    const { used, known } = node.status().formats;
-    const atMs = clock.now();
+  #poll(atMs: number): ChoreProposal | null {
+    const { used, known } = this.#dependencies.node.status().formats;
     // One that is not connected says nothing. It is asked again before the version is used.
     if ([...known.values()].some((version) => version !== null && version < this.#version)) {
       this.#seenOlderAtMs = atMs;
     }
-    if (
-      used < this.#version &&
-      atMs - this.#seenOlderAtMs >= this.#delayMs &&
-      atMs >= this.#pausedUntilMs &&
-      !this.#isSwitching &&
-      node.isLeader()
-    ) {
-      void this.#switch();
-    }
+    const isDue = used < this.#version && atMs - this.#seenOlderAtMs >= this.#delayMs;
+    return isDue ? (call) => this.#switch(call) : null;
   }
 
-  async #switch(): Promise<void> {
-    const { node, clock, logger } = this.#dependencies;
+  async #switch(call: { readonly deadlineMs: number }): Promise<void> {
+    const { node, logger } = this.#dependencies;
     const version = this.#version;
-    this.#isSwitching = true;
-    try {
-      await node.useFormat(version, { deadlineMs: clock.now() + SWITCH_TIMEOUT_MS });
-      logger.info("all members store data in a new format from now on", { version });
-    } catch (err) {
-      // A fatal error stops the node by itself.
-      this.#pausedUntilMs = clock.now() + PAUSE_MS;
-      const isUsual = err instanceof RaftError;
-      logger[isUsual ? "debug" : "error"]("the new format is not used yet", { version, err });
-    } finally {
-      this.#isSwitching = false;
-    }
+    await node.useFormat(version, call);
+    logger.info("all members store data in a new format from now on", { version });
+  }
+
+  #logRefusal(err: unknown): void {
+    const { logger } = this.#dependencies;
+    const level = err instanceof RaftError ? "debug" : "error";
+    logger[level]("the new format is not used yet", { version: this.#version, err });
   }
 }

@@ -7,9 +7,9 @@ import { FIRST_REVISION } from "../../state-machine/kv/rows/stored-state.ts";
 import { ANONYMOUS, CLUSTER } from "../../model/caller.ts";
 import type { Clock } from "../../utils/clock.ts";
 import type { Logger } from "../../utils/logger.ts";
+import { type ChoreProposal, LeaderChore } from "./leader-chore.ts";
 
-const LOOK_INTERVAL_MS = 1000;
-const COMPACT_TIMEOUT_MS = 10_000;
+const POLL_INTERVAL_MS = 1000;
 /** After a refusal, for example while a member runs an older release. */
 const PAUSE_MS = 30_000;
 /**
@@ -34,58 +34,46 @@ export interface KvCompactorDependencies {
 export class KvCompactor implements Disposable {
   readonly #dependencies: KvCompactorDependencies;
   readonly #window = new HistoryWindow();
-  readonly #timer: Disposable;
-  #isCompacting = false;
-  #pausedUntilMs = -Infinity;
+  readonly #chore: LeaderChore;
   /** The last refusal, so that each is logged once. */
   #loggedRefusal: string | null = null;
 
   constructor(dependencies: KvCompactorDependencies) {
     this.#dependencies = dependencies;
-    this.#timer = dependencies.clock.every(LOOK_INTERVAL_MS, () => this.#look());
+    this.#chore = new LeaderChore(
+      {
+        pollIntervalMs: POLL_INTERVAL_MS,
+        pauseMs: PAUSE_MS,
+        poll: (atMs) => this.#poll(atMs),
+        logFailure: (err) => this.#logRefusal(err),
+      },
+      dependencies,
+    );
   }
 
   [Symbol.dispose](): void {
-    this.#timer[Symbol.dispose]();
+    this.#chore[Symbol.dispose]();
   }
 
-  #look(): void {
-    const { node, machine, bounds, clock } = this.#dependencies;
-    const atMs = clock.now();
-    // Also while another node leads: it may be this one's turn at any time.
+  #poll(atMs: number): ChoreProposal | null {
+    const { machine, bounds } = this.#dependencies;
     const beyond = this.#window.look({ atMs, revision: machine.settledRevision() }, bounds());
     const { revision, isSwept } = machine.compaction();
     const compacted = Math.max(revision, FIRST_REVISION);
-    if (
-      beyond > compacted &&
-      isSwept &&
-      !this.#isCompacting &&
-      atMs >= this.#pausedUntilMs &&
-      node.isLeader()
-    ) {
-      void this.#compact(Math.min(beyond, compacted + STEP_REVISIONS_MAX));
-    }
+    return beyond > compacted && isSwept
+      ? (call) => this.#compact(Math.min(beyond, compacted + STEP_REVISIONS_MAX), call)
+      : null;
   }
 
-  async #compact(revision: number): Promise<void> {
-    const { node, machine, clock, logger } = this.#dependencies;
-    this.#isCompacting = true;
-    // Clients may propose the same, so it needs a caller where these must be users.
+  async #compact(revision: number, call: { readonly deadlineMs: number }): Promise<void> {
+    const { node, machine, logger } = this.#dependencies;
+    // With authentication on, Compact needs a caller, so it is proposed as the cluster.
     const caller = machine.auth.state.mode === "Off" ? ANONYMOUS : CLUSTER;
-    const command = encodeCalled(caller, encodeKvCommand({ type: "compact", revision }));
-    try {
-      await node.propose(command, { deadlineMs: clock.now() + COMPACT_TIMEOUT_MS });
-      logger.debug("old history is compacted", { revision });
-      this.#loggedRefusal = null;
-    } catch (err) {
-      this.#pausedUntilMs = clock.now() + PAUSE_MS;
-      this.#logRefusal(err);
-    } finally {
-      this.#isCompacting = false;
-    }
+    await node.propose(encodeCalled(caller, encodeKvCommand({ type: "compact", revision })), call);
+    logger.debug("old history is compacted", { revision });
+    this.#loggedRefusal = null;
   }
 
-  /** A fatal error stops the node by itself. */
   #logRefusal(err: unknown): void {
     const { logger } = this.#dependencies;
     const isUsual = err instanceof RaftError;

@@ -3,9 +3,9 @@ import type { NodeId } from "../../raft/index.ts";
 import type { RulesVersions } from "../../state-machine/types.ts";
 import type { Clock } from "../../utils/clock.ts";
 import type { Logger } from "../../utils/logger.ts";
+import { LeaderChore } from "./leader-chore.ts";
 
-const LOOK_INTERVAL_MS = 250;
-const SWITCH_TIMEOUT_MS = 10_000;
+const POLL_INTERVAL_MS = 250;
 
 export interface RulesSwitchDependencies {
   readonly node: Pick<RaftNode, "isLeader" | "propose" | "status">;
@@ -23,23 +23,24 @@ export interface RulesSwitchDependencies {
  */
 export class RulesSwitch implements Disposable {
   readonly #dependencies: RulesSwitchDependencies;
-  readonly #timer: Disposable;
-  #isSwitching = false;
+  readonly #chore: LeaderChore;
 
   constructor(dependencies: RulesSwitchDependencies) {
     this.#dependencies = dependencies;
-    this.#timer = dependencies.clock.every(LOOK_INTERVAL_MS, () => this.#look());
+    const { rules, logger } = dependencies;
+    this.#chore = new LeaderChore(
+      {
+        pollIntervalMs: POLL_INTERVAL_MS,
+        pauseMs: 0,
+        poll: () => (rules.known > 1 ? (call) => this.#switch(call) : null),
+        logFailure: (err) => logger.warn("the state machine's rules are not switched yet", { err }),
+      },
+      dependencies,
+    );
   }
 
   [Symbol.dispose](): void {
-    this.#timer[Symbol.dispose]();
-  }
-
-  #look(): void {
-    const { node, rules } = this.#dependencies;
-    if (!this.#isSwitching && rules.known > 1 && node.isLeader()) {
-      void this.#switch();
-    }
+    this.#chore[Symbol.dispose]();
   }
 
   #knownByAll(): number {
@@ -52,21 +53,12 @@ export class RulesSwitch implements Disposable {
     );
   }
 
-  async #switch(): Promise<void> {
-    const { node, rules, clock, logger } = this.#dependencies;
-    this.#isSwitching = true;
-    try {
-      const version = this.#knownByAll();
-      if (version > rules.used()) {
-        const deadlineMs = clock.now() + SWITCH_TIMEOUT_MS;
-        await node.propose(rules.switchTo(version), { deadlineMs });
-        logger.info("all members use a new version of the state machine's rules", { version });
-      }
-    } catch (err) {
-      // A fatal error stops the node by itself; after any other, the next look tries again.
-      logger.warn("the state machine's rules are not switched yet", { err });
-    } finally {
-      this.#isSwitching = false;
+  async #switch(call: { readonly deadlineMs: number }): Promise<void> {
+    const { node, rules, logger } = this.#dependencies;
+    const version = this.#knownByAll();
+    if (version > rules.used()) {
+      await node.propose(rules.switchTo(version), call);
+      logger.info("all members use a new version of the state machine's rules", { version });
     }
   }
 }
