@@ -9,27 +9,16 @@ import type { Introduction, PeerPlace } from "../transport/types.ts";
 import { NodeTls } from "../tls/node-tls.ts";
 import type { OutgoingSecurity } from "../tls/secure-socket.ts";
 import type { TlsPolicy } from "../tls/policy.ts";
-import type { Clock } from "../utils/clock.ts";
 import { parseHostPort } from "../utils/host-port.ts";
-import type { Logger } from "../utils/logger.ts";
 import { NodeMetrics } from "../core/node-metrics.ts";
-import type { AdminToken } from "../api/admin-token.ts";
 import { HistorySetting } from "./chores/history-setting.ts";
-import { reportedMeters } from "../api/tenants/user-metrics.ts";
 import { AnonymousCalls, authStatusOf } from "../api/auth/auth-status.ts";
-import { createEtcdRegistry } from "../api/gateway/etcd-metrics.ts";
-import { ReleaseOfAll } from "../api/etcd-version.ts";
-import { createGateway } from "../api/gateway/gateway.ts";
-import { createPortServices } from "../api/services/port-services.ts";
 import type {
   MemberDivergence,
   ProcessControl,
   ProcessStatus,
   RecoveryRequest,
 } from "../api/process-control.ts";
-import type { ServiceEnvironment } from "../api/service-environment.ts";
-import { CallMetrics } from "../grpc/call-metrics.ts";
-import type { AbandonedClusters } from "./identity/abandoned-clusters.ts";
 import { AssignedNode } from "./assigned-node.ts";
 import { checkVolume, type IdentityRequest, needsIdentity } from "../api/identity-request.ts";
 import { whyCopied } from "./identity/copied-volume.ts";
@@ -41,49 +30,36 @@ import {
   whyNotStartRestored,
 } from "./identity/identity-checks.ts";
 import { corruptionIn, endedRepairWait, forOnlyVoter } from "./integrity/damage-report.ts";
-import { IntegrityNotes } from "./integrity/integrity-notes.ts";
-import { Integrity } from "./integrity/integrity.ts";
-import { memberPeers } from "./integrity/member-peers.ts";
+import type { Integrity } from "./integrity/integrity.ts";
 import { memberHosts } from "./ports/member-hosts.ts";
-import { type MemoryPlan, shareRangeBytes, whyPlanAgain } from "./memory/memory-plan.ts";
+import { whyPlanAgain } from "./memory/memory-plan.ts";
 import { newClusterState } from "./identity/new-cluster.ts";
 import type { NodeProcessOptions } from "./options.ts";
-import { type ListeningAddresses, Ports } from "./ports/ports.ts";
-import { createRangeBudgets } from "./memory/range-budgets.ts";
-import { ownNames } from "./ports/own-names.ts";
+import type { ListeningAddresses, Ports } from "./ports/ports.ts";
 import { type ProcessOutcome, failedOutcome } from "./process-outcome.ts";
+import {
+  type Ending,
+  isEnding,
+  type ProcessState,
+  toEnding,
+  toWithdrawn,
+  type WithdrawalCause,
+  withdrawalOf,
+  withoutAbandonment,
+} from "./process-state.ts";
+import {
+  createIntegrity,
+  createPorts,
+  type NodeProcessDependencies,
+  type ProcessParts,
+} from "./process-wiring.ts";
 import { type NodeCondition, Readiness, runningCondition } from "./readiness.ts";
 import { ABANDONED, checkGivingUp, whyNotRecovered } from "./identity/recovery-refusal.ts";
 import { quotaBytesOf, spaceShortageOf, spareBytesOf } from "./space-status.ts";
 import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
-import { createProcessMetrics, createWatchHubs } from "./service-parts.ts";
 
 /** A node with more committed entries still to apply is not ready for clients. */
 const READY_APPLY_LAG_ENTRIES_MAX = 1000;
-/**
- * The share of the memory limit for requests that are not answered yet. Streams get as much again.
- * Both come from the 30% that the memory plan leaves free.
- */
-const REQUESTS_MEMORY_SHARE = 0.1;
-const REQUESTS_BYTES_MAX = 64 * 1024 * 1024;
-
-export interface NodeProcessDependencies {
-  /** An open store. The process owns it from now on and closes it. */
-  readonly storage: Storage;
-  /** If this is set, the database is too damaged to be opened, and `storage` has only its ids. */
-  readonly openError?: unknown;
-  /** By default, the notes are read from the data folder. */
-  readonly notes?: IntegrityNotes;
-  readonly adminToken: Pick<AdminToken, "accepts" | "authorization">;
-  readonly abandoned: AbandonedClusters;
-  readonly memory: MemoryPlan;
-  /** The current memory limit; `memory` has the one that this process was planned for. */
-  readonly memoryLimitBytes: () => number;
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly version: string;
-  readonly crashPoint: (name: string) => void;
-}
 
 /**
  * The life of one node, from its open store to its end. Signals and exit codes are handled
@@ -117,11 +93,7 @@ export class NodeProcess implements ProcessControl {
   readonly #outcome: Promise<ProcessOutcome>;
   #settle: (outcome: ProcessOutcome) => void = () => undefined;
   #assigned: AssignedNode | null = null;
-  /** Why this process no longer serves clients or peers; null unless it is withdrawn. */
-  #withdrawn: string | null = null;
-  #divergence: MemberDivergence | null = null;
-  /** A new cluster has taken the place of this member's. */
-  #isAbandoned = false;
+  #state: ProcessState = { kind: "active" };
   /** Null until it is open. */
   #clientPort: number | null = null;
   #areClientsAdmitted = false;
@@ -130,8 +102,6 @@ export class NodeProcess implements ProcessControl {
   readonly #anonymousCalls = new AnonymousCalls();
   #scaleCommand: string | null = null;
   readonly #history: HistorySetting;
-  #isStopping = false;
-  #isRestarting = false;
   /** Runs Bootstrap, Join, Recover and the start that follows one after another. */
   #identityChanges: Promise<void> = Promise.resolve();
 
@@ -161,8 +131,30 @@ export class NodeProcess implements ProcessControl {
     this.#nodeMetrics = new NodeMetrics({ registry });
     this.#transportMetrics = new TransportMetrics({ registry });
     this.#sessionMetrics = new SessionMetrics({ registry });
-    this.#integrity = this.#createIntegrity(registry);
-    this.#ports = this.#createPorts(registry);
+    const parts: ProcessParts = {
+      ...dependencies,
+      registry,
+      tls: this.#tls,
+      assigned: () => this.#assigned,
+      running: () => this.running(),
+    };
+    this.#integrity = createIntegrity(options, {
+      ...parts,
+      withdraw: (sentence) => {
+        this.#withdraw(sentence);
+        void this.#assigned?.node.close();
+      },
+      changed: () => this.#followIntegrity(),
+    });
+    this.#ports = createPorts(options, {
+      ...parts,
+      control: this,
+      integrity: this.#integrity,
+      anonymousCalls: this.#anonymousCalls,
+      readiness: this.#readiness,
+      withdrawnNode: () => this.#withdrawnNode(),
+      hasDiverged: () => this.#divergence() !== null,
+    });
     this.#readinessTimer = dependencies.clock.every(
       Math.max(50, Math.floor(electionTimeoutMs / 4)),
       () => {
@@ -212,7 +204,7 @@ export class NodeProcess implements ProcessControl {
   status(): ProcessStatus {
     const identity = this.#storage.identity();
     return {
-      state: this.#isStopping
+      state: isEnding(this.#state)
         ? "stopping"
         : identity.kind === "assigned"
           ? "running"
@@ -224,7 +216,7 @@ export class NodeProcess implements ProcessControl {
       spaceShortage: spaceShortageOf(this.#storage),
       quotaBytes: quotaBytesOf(this.#storage),
       spareBytes: spareBytesOf(this.#storage),
-      divergence: this.#divergence,
+      divergence: this.#divergence(),
       scaleCommand: this.#scaleCommand,
       historyBounds: this.#history.bounds,
       restartReason: this.#restartReason(),
@@ -238,7 +230,7 @@ export class NodeProcess implements ProcessControl {
 
   #restartReason(): string | null {
     const { memory, memoryLimitBytes } = this.#dependencies;
-    return this.#isStopping ? null : whyPlanAgain(memory.limitBytes, memoryLimitBytes());
+    return isEnding(this.#state) ? null : whyPlanAgain(memory.limitBytes, memoryLimitBytes());
   }
 
   claimVolume(bytes: number): void {
@@ -307,8 +299,7 @@ export class NodeProcess implements ProcessControl {
 
   #startAgain(reason: string): void {
     this.#dependencies.logger.info("restarting", { reason });
-    this.#isRestarting = true;
-    this.stop().catch((error: unknown) => this.#fail(error));
+    this.#shutDown("restarting").catch((error: unknown) => this.#fail(error));
   }
 
   async recover(request: RecoveryRequest): Promise<void> {
@@ -319,7 +310,7 @@ export class NodeProcess implements ProcessControl {
     await this.#inTurn(async () => {
       checkGivingUp(request, this.#storage.identity());
       // A recovery that has failed halfway may have reached the disk.
-      if (this.#isStopping) {
+      if (isEnding(this.#state)) {
         throw new RpcError(RPC_CODE.UNAVAILABLE, "this node is stopping");
       }
       await this.#dependencies.abandoned.giveUp(request.clusterId);
@@ -334,12 +325,12 @@ export class NodeProcess implements ProcessControl {
     if (identity.kind === "assigned" && identity.clusterId === clusterId) {
       return;
     }
-    if (this.#isStopping) {
+    if (isEnding(this.#state)) {
       throw new RpcError(RPC_CODE.UNAVAILABLE, "this node is stopping");
     }
     const refusal = whyNotRecovered(request, this.#storage, {
-      isAbandoned: this.#isAbandoned,
-      withdrawn: this.#withdrawn,
+      isAbandoned: this.#isAbandoned(),
+      withdrawn: withdrawalOf(this.#state)?.sentence ?? null,
       leaderlessMs: this.#readiness.leaderlessMs(),
       electionTimeoutMs: this.#options.electionTicks * this.#options.tickMs,
       givenUpClusterIds: this.#dependencies.abandoned.givenUp,
@@ -370,14 +361,14 @@ export class NodeProcess implements ProcessControl {
     const identity = this.#storage.identity();
     const isAbandoned =
       identity.kind === "assigned" && this.#dependencies.abandoned.has(identity.clusterId);
-    if (isAbandoned === this.#isAbandoned || this.#assigned === null || this.#isStopping) {
+    if (isAbandoned === this.#isAbandoned() || this.#assigned === null || isEnding(this.#state)) {
       return;
     }
-    this.#isAbandoned = isAbandoned;
     if (isAbandoned) {
-      this.#withdraw(ABANDONED);
+      this.#withdraw(ABANDONED, { isAbandoned });
       await this.#assigned.node.close();
     } else {
+      this.#state = withoutAbandonment(this.#state);
       this.#startAgain("the cluster of this member may serve again");
     }
   }
@@ -387,10 +378,15 @@ export class NodeProcess implements ProcessControl {
    * `outcome` tells when it is done.
    */
   async stop(): Promise<void> {
-    if (this.#isStopping) {
+    await this.#shutDown("stopping");
+  }
+
+  async #shutDown(ending: Ending): Promise<void> {
+    const hasBegun = isEnding(this.#state);
+    this.#state = toEnding(this.#state, ending);
+    if (hasBegun) {
       return;
     }
-    this.#isStopping = true;
     const { logger, clock } = this.#dependencies;
     logger.info("stopping", { graceMs: this.#options.shutdownGraceMs });
     this.#ports.publishReadiness();
@@ -412,7 +408,7 @@ export class NodeProcess implements ProcessControl {
       this.#fail(error);
       return;
     }
-    if (this.#isRestarting) {
+    if (this.#state.kind === "restarting") {
       this.#settle({ kind: "restarting" });
       return;
     }
@@ -427,35 +423,14 @@ export class NodeProcess implements ProcessControl {
     );
   }
 
-  #createIntegrity(registry: Registry): Integrity {
-    const { storage, adminToken, logger, notes } = this.#dependencies;
-    return new Integrity(this.#options.checks, {
-      ...this.#dependencies,
-      registry,
-      notes: notes ?? new IntegrityNotes(this.#options, { logger }),
-      peers: () =>
-        memberPeers({
-          storage,
-          reachedAddressOf: (nodeId) => this.#assigned?.transport.reachedAddressOf(nodeId) ?? null,
-          authorization: () => adminToken.authorization(),
-          security: () => this.#tls.outgoing(),
-        }),
-      running: () => this.running(),
-      withdraw: (sentence) => {
-        this.#withdraw(sentence);
-        void this.#assigned?.node.close();
-      },
-      changed: () => this.#followIntegrity(),
-    });
-  }
-
   #followIntegrity(): void {
     const index = this.#integrity.outvotedAt;
-    if (index !== null && this.#divergence === null && this.#assigned !== null) {
+    if (index !== null && this.#divergence() === null && this.#assigned !== null) {
       const { node } = this.#assigned;
-      this.#divergence = { index, committed: node.status().commit, stateDiffers: true };
+      const divergence = { index, committed: node.status().commit, stateDiffers: true } as const;
       this.#withdraw(
         `two comparisons found that this member's state at index ${index} differs from that of a majority of the voters, so it serves nobody: read its data with raftctl member read, then delete its volume to have it replaced`,
+        { divergence },
       );
       void node.close();
     }
@@ -463,80 +438,12 @@ export class NodeProcess implements ProcessControl {
     void this.#followMembership();
   }
 
-  #createPorts(registry: Registry): Ports {
-    const { clock, logger, version, adminToken, memory } = this.#dependencies;
-    const shares = shareRangeBytes({
-      rangeBytes: memory.rangeBytes,
-      requestBytesMax: this.#options.limits.requestBytesMax,
-    });
-    const watchHubs = createWatchHubs({ ...this.#options, ...shares, memory }, { clock });
-    const metrics = createProcessMetrics({
-      registry,
-      storage: this.#storage,
-      kv: () => this.#assigned?.kv ?? null,
-      hasDiverged: () => this.#divergence !== null,
-      tls: this.#tls,
-      watchHubs,
-      version,
-    });
-    const releases = new ReleaseOfAll(() => this.#assigned?.node.status().formats ?? null);
-    const host: ServiceEnvironment = {
-      running: () => this.running(),
-      transport: () => this.running().transport,
-      control: this,
-      integrity: this.#integrity,
-      clock,
-      adminToken,
-      version,
-      isKv: this.#options.stateMachine.kind === "kv",
-      advertisePeerAddress: this.#options.advertisePeerAddress,
-      requestTimeoutMs: this.#options.requestTimeoutMs,
-      requestBytesMax: this.#options.limits.requestBytesMax,
-      streamProposalsMax: this.#options.limits.streamProposalsMax,
-      ...createRangeBudgets(shares, { clock, metrics }),
-      watchHubs,
-      anonymousCalls: this.#anonymousCalls,
-      meters: reportedMeters({ registry, clock, machine: () => this.#assigned?.kv ?? null }),
-      etcdRelease: () => releases.current(),
-    };
-    // The Raft node of a withdrawn member is stopped, so calls that need more than its state fail
-    // by themselves.
-    const withdrawn: ServiceEnvironment = { ...host, running: () => this.#withdrawnNode() };
-    const calls = new CallMetrics({ registry });
-    const etcdRegistry = createEtcdRegistry(registry, calls);
-    return new Ports(this.#options, {
-      services: createPortServices(host, { withdrawn, token: adminToken }),
-      clientHttp: createGateway({
-        host,
-        registry: etcdRegistry,
-        isOwnName: ownNames(this.#options, {
-          hosts: () => memberHosts(this.#options, this.#storage),
-          tls: this.#tls,
-        }),
-      }),
-      readiness: () => this.#readiness.check(),
-      health: host,
-      version,
-      registry,
-      etcdRegistry,
-      metrics: calls,
-      tls: this.#tls,
-      clientRequestsBytesMax: Math.min(
-        REQUESTS_BYTES_MAX,
-        Math.floor(memory.limitBytes * REQUESTS_MEMORY_SHARE),
-      ),
-      memoryLimitBytes: memory.limitBytes,
-      clock,
-      logger,
-    });
-  }
-
   #condition(): NodeCondition {
-    if (this.#isStopping) {
+    if (isEnding(this.#state)) {
       return { kind: "stopping" };
     }
-    if (this.#withdrawn !== null) {
-      return { kind: "withdrawn", sentence: this.#withdrawn };
+    if (this.#state.kind === "withdrawn") {
+      return { kind: "withdrawn", sentence: this.#state.withdrawal.sentence };
     }
     if (this.#storage.identity().kind === "unassigned") {
       return { kind: "unassigned" };
@@ -554,7 +461,7 @@ export class NodeProcess implements ProcessControl {
    * @throws RpcError UNAVAILABLE with the reason why no node runs.
    */
   running(): AssignedNode {
-    if (this.#assigned === null || this.#withdrawn !== null) {
+    if (this.#assigned === null || withdrawalOf(this.#state) !== null) {
       const result = this.#readiness.check();
       throw new RpcError(
         RPC_CODE.UNAVAILABLE,
@@ -565,7 +472,7 @@ export class NodeProcess implements ProcessControl {
   }
 
   #withdrawnNode(): AssignedNode {
-    if (this.#assigned === null || this.#withdrawn === null) {
+    if (this.#assigned === null || withdrawalOf(this.#state) === null) {
       throw new RpcError(
         RPC_CODE.FAILED_PRECONDITION,
         "this member is running: read its data through the client port",
@@ -593,7 +500,7 @@ export class NodeProcess implements ProcessControl {
     step: { readonly name: IdentityStep; readonly initial: IdentityAssignment["initial"] },
   ): Promise<void> {
     const { crashPoint, logger } = this.#dependencies;
-    if (this.#isStopping) {
+    if (isEnding(this.#state)) {
       throw new RpcError(RPC_CODE.UNAVAILABLE, "this node is stopping");
     }
     if (needsIdentity(this.#storage.identity(), request)) {
@@ -660,9 +567,8 @@ export class NodeProcess implements ProcessControl {
       book: this.#storage.memberBook(),
       movesAllowed: this.#options.volumeMayMove,
     });
-    this.#isAbandoned = this.#dependencies.abandoned.has(clusterId);
-    if (this.#isAbandoned) {
-      this.#withdraw(ABANDONED);
+    if (this.#dependencies.abandoned.has(clusterId)) {
+      this.#withdraw(ABANDONED, { isAbandoned: true });
     } else if (this.#integrity.outvotedAt !== null) {
       this.#followIntegrity();
     } else if (copied === null) {
@@ -685,8 +591,7 @@ export class NodeProcess implements ProcessControl {
    */
   #nodeStopped(error: unknown): void {
     if (error instanceof DivergedError) {
-      this.#divergence = error.divergence;
-      this.#withdraw(error.message);
+      this.#withdraw(error.message, { divergence: error.divergence });
     } else if (!endedRepairWait(error) && !this.#stopIfDamaged(error)) {
       this.#fail(error);
     }
@@ -715,8 +620,16 @@ export class NodeProcess implements ProcessControl {
     }
   }
 
-  #withdraw(sentence: string): void {
-    this.#withdrawn = sentence;
+  #divergence(): MemberDivergence | null {
+    return withdrawalOf(this.#state)?.divergence ?? null;
+  }
+
+  #isAbandoned(): boolean {
+    return withdrawalOf(this.#state)?.isAbandoned === true;
+  }
+
+  #withdraw(sentence: string, cause: WithdrawalCause = {}): void {
+    this.#state = toWithdrawn(this.#state, sentence, cause);
     this.#dependencies.logger.error("this member is withdrawn from service", { sentence });
     this.#ports.publishReadiness();
     void this.#followMembership();
@@ -728,9 +641,9 @@ export class NodeProcess implements ProcessControl {
    */
   #followMembership(): Promise<void> {
     this.#integrity.noteMember();
-    const canServe = this.#withdrawn === null && !this.#integrity.isUnfit;
+    const canServe = withdrawalOf(this.#state) === null && !this.#integrity.isUnfit;
     const isMember = canServe && this.#assigned?.node.isMember() === true;
-    if (isMember !== this.#areClientsAdmitted && !this.#isStopping) {
+    if (isMember !== this.#areClientsAdmitted && !isEnding(this.#state)) {
       this.#areClientsAdmitted = isMember;
       this.#dependencies.logger.info(
         isMember
@@ -745,7 +658,7 @@ export class NodeProcess implements ProcessControl {
 
   /** The first fatal error is reported; later ones are its consequences. */
   #fail(error: unknown): void {
-    this.#isStopping = true;
+    this.#state = toEnding(this.#state, "stopping");
     this.#readinessTimer[Symbol.dispose]();
     this.#ports.cut();
     const outcome = failedOutcome(error);
@@ -758,7 +671,7 @@ export class NodeProcess implements ProcessControl {
   }
 
   async #close(): Promise<void> {
-    this.#isStopping = true;
+    this.#state = toEnding(this.#state, "stopping");
     this.#readinessTimer[Symbol.dispose]();
     this.#ports.cut();
     await this.#identityChanges;

@@ -1,0 +1,162 @@
+import type { Registry } from "prom-client";
+import type { Storage } from "../storage/types.ts";
+import type { NodeTls } from "../tls/node-tls.ts";
+import type { Clock } from "../utils/clock.ts";
+import type { Logger } from "../utils/logger.ts";
+import type { AdminToken } from "../api/admin-token.ts";
+import { reportedMeters } from "../api/tenants/user-metrics.ts";
+import type { AnonymousCalls } from "../api/auth/auth-status.ts";
+import { createEtcdRegistry } from "../api/gateway/etcd-metrics.ts";
+import { ReleaseOfAll } from "../api/etcd-version.ts";
+import { createGateway } from "../api/gateway/gateway.ts";
+import { createPortServices } from "../api/services/port-services.ts";
+import type { ProcessControl } from "../api/process-control.ts";
+import type { ServiceEnvironment } from "../api/service-environment.ts";
+import { CallMetrics } from "../grpc/call-metrics.ts";
+import type { AbandonedClusters } from "./identity/abandoned-clusters.ts";
+import type { AssignedNode } from "./assigned-node.ts";
+import { IntegrityNotes } from "./integrity/integrity-notes.ts";
+import { Integrity, type IntegrityDependencies } from "./integrity/integrity.ts";
+import { memberPeers } from "./integrity/member-peers.ts";
+import { memberHosts } from "./ports/member-hosts.ts";
+import { type MemoryPlan, shareRangeBytes } from "./memory/memory-plan.ts";
+import type { NodeProcessOptions } from "./options.ts";
+import { Ports } from "./ports/ports.ts";
+import { createRangeBudgets } from "./memory/range-budgets.ts";
+import { ownNames } from "./ports/own-names.ts";
+import type { Readiness } from "./readiness.ts";
+import { createProcessMetrics, createWatchHubs } from "./service-parts.ts";
+
+/**
+ * The share of the memory limit for requests that are not answered yet. Streams get as much again.
+ * Both come from the 30% that the memory plan leaves free.
+ */
+const REQUESTS_MEMORY_SHARE = 0.1;
+const REQUESTS_BYTES_MAX = 64 * 1024 * 1024;
+
+export interface NodeProcessDependencies {
+  /** An open store. The process owns it from now on and closes it. */
+  readonly storage: Storage;
+  /** If this is set, the database is too damaged to be opened, and `storage` has only its ids. */
+  readonly openError?: unknown;
+  /** By default, the notes are read from the data folder. */
+  readonly notes?: IntegrityNotes;
+  readonly adminToken: Pick<AdminToken, "accepts" | "authorization">;
+  readonly abandoned: AbandonedClusters;
+  readonly memory: MemoryPlan;
+  /** The current memory limit; `memory` has the one that this process was planned for. */
+  readonly memoryLimitBytes: () => number;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly version: string;
+  readonly crashPoint: (name: string) => void;
+}
+
+/** What a `NodeProcess` shares with the components that are created for it. */
+export interface ProcessParts extends NodeProcessDependencies {
+  readonly registry: Registry;
+  readonly tls: NodeTls;
+  /** Returns the node even if it is withdrawn, or null if it has not been created yet. */
+  readonly assigned: () => AssignedNode | null;
+  /** @throws RpcError UNAVAILABLE if the node is withdrawn or has not been created yet. */
+  readonly running: () => AssignedNode;
+}
+
+interface PortParts extends ProcessParts {
+  readonly control: ProcessControl;
+  readonly integrity: Integrity;
+  readonly anonymousCalls: AnonymousCalls;
+  readonly readiness: Pick<Readiness, "check">;
+  /** @throws RpcError FAILED_PRECONDITION unless the node exists and is withdrawn. */
+  readonly withdrawnNode: () => AssignedNode;
+  readonly hasDiverged: () => boolean;
+}
+
+/** Creates the component that finds and repairs damaged data, and connects it to the peers. */
+export function createIntegrity(
+  options: NodeProcessOptions,
+  parts: ProcessParts & Pick<IntegrityDependencies, "withdraw" | "changed">,
+): Integrity {
+  const { storage, adminToken, logger, notes, tls, assigned } = parts;
+  return new Integrity(options.checks, {
+    ...parts,
+    notes: notes ?? new IntegrityNotes(options, { logger }),
+    peers: () =>
+      memberPeers({
+        storage,
+        reachedAddressOf: (nodeId) => assigned()?.transport.reachedAddressOf(nodeId) ?? null,
+        authorization: () => adminToken.authorization(),
+        security: () => tls.outgoing(),
+      }),
+  });
+}
+
+/** Creates the ports of a process with all their services. The ports are not opened yet. */
+export function createPorts(options: NodeProcessOptions, parts: PortParts): Ports {
+  const { clock, logger, version, adminToken, memory, registry, storage, tls } = parts;
+  const { assigned, running, control, integrity, anonymousCalls, hasDiverged } = parts;
+  const shares = shareRangeBytes({
+    rangeBytes: memory.rangeBytes,
+    requestBytesMax: options.limits.requestBytesMax,
+  });
+  const watchHubs = createWatchHubs({ ...options, ...shares, memory }, { clock });
+  const metrics = createProcessMetrics({
+    registry,
+    storage,
+    kv: () => assigned()?.kv ?? null,
+    hasDiverged,
+    tls,
+    watchHubs,
+    version,
+  });
+  const releases = new ReleaseOfAll(() => assigned()?.node.status().formats ?? null);
+  const host: ServiceEnvironment = {
+    running,
+    transport: () => running().transport,
+    control,
+    integrity,
+    clock,
+    adminToken,
+    version,
+    isKv: options.stateMachine.kind === "kv",
+    advertisePeerAddress: options.advertisePeerAddress,
+    requestTimeoutMs: options.requestTimeoutMs,
+    requestBytesMax: options.limits.requestBytesMax,
+    streamProposalsMax: options.limits.streamProposalsMax,
+    ...createRangeBudgets(shares, { clock, metrics }),
+    watchHubs,
+    anonymousCalls,
+    meters: reportedMeters({ registry, clock, machine: () => assigned()?.kv ?? null }),
+    etcdRelease: () => releases.current(),
+  };
+  // The Raft node of a withdrawn member is stopped, so calls that need more than its state fail
+  // by themselves.
+  const withdrawn: ServiceEnvironment = { ...host, running: parts.withdrawnNode };
+  const calls = new CallMetrics({ registry });
+  const etcdRegistry = createEtcdRegistry(registry, calls);
+  return new Ports(options, {
+    services: createPortServices(host, { withdrawn, token: adminToken }),
+    clientHttp: createGateway({
+      host,
+      registry: etcdRegistry,
+      isOwnName: ownNames(options, {
+        hosts: () => memberHosts(options, storage),
+        tls,
+      }),
+    }),
+    readiness: () => parts.readiness.check(),
+    health: host,
+    version,
+    registry,
+    etcdRegistry,
+    metrics: calls,
+    tls,
+    clientRequestsBytesMax: Math.min(
+      REQUESTS_BYTES_MAX,
+      Math.floor(memory.limitBytes * REQUESTS_MEMORY_SHARE),
+    ),
+    memoryLimitBytes: memory.limitBytes,
+    clock,
+    logger,
+  });
+}
