@@ -85,7 +85,7 @@ export class OptionReader {
     const value = this.#value(name);
     const found = value === null ? Number.NaN : Number(value.text);
     if (value === null || !/^\d+$/.test(value.text) || found < min || found > max) {
-      this.#refuse(name, value, `an integer from ${min} to ${max}`);
+      this.#addProblem(name, value, `an integer from ${min} to ${max}`);
       return min;
     }
     return found;
@@ -97,7 +97,7 @@ export class OptionReader {
     const found = value === null ? Number.NaN : Number(value.text);
     const isAllowed = found === 0 || (found >= range.min && found <= range.max);
     if (value === null || !/^\d+$/.test(value.text) || !isAllowed) {
-      this.#refuse(name, value, `0 or an integer from ${range.min} to ${range.max}`);
+      this.#addProblem(name, value, `0 or an integer from ${range.min} to ${range.max}`);
       return 0;
     }
     return found;
@@ -107,7 +107,7 @@ export class OptionReader {
     const value = this.#value(name);
     const found = allowed.find((candidate) => candidate === value?.text);
     if (found === undefined) {
-      this.#refuse(name, value, `one of ${allowed.join(", ")}`);
+      this.#addProblem(name, value, `one of ${allowed.join(", ")}`);
     }
     return found ?? allowed[0];
   }
@@ -116,7 +116,7 @@ export class OptionReader {
     const value = this.#value(name);
     const found = value === null ? null : parseHostPort(value.text);
     if (found === null || found.port < portMin) {
-      this.#refuse(
+      this.#addProblem(
         name,
         value,
         `host:port or [IPv6 address]:port with a port from ${portMin} to 65535`,
@@ -143,7 +143,7 @@ export class OptionReader {
     );
   }
 
-  #refuse(name: string, value: GivenValue | null, allowed: string): void {
+  #addProblem(name: string, value: GivenValue | null, allowed: string): void {
     this.problems.push(
       value === null
         ? `--${name} is missing: ${allowed} is needed`

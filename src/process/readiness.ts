@@ -102,13 +102,13 @@ export class Readiness {
       case "withdrawn":
         return notReady(condition.sentence);
       case "running":
-        return this.#checkRunning(condition.facts);
+        return this.#resultWhileRunning(condition.facts);
       default:
         return assertNever(condition);
     }
   }
 
-  #checkRunning(facts: ReadinessFacts): ReadinessResult {
+  #resultWhileRunning(facts: ReadinessFacts): ReadinessResult {
     const now = this.#clock.now();
     if (facts.leader !== null) {
       this.#leaderSeenAtMs = now;

@@ -113,7 +113,7 @@ class LayerReader {
     }
     if (isZip(start)) {
       const content = await unzipped(await this.#fileOf(layer));
-      this.#requireWithinLimit(content.name, content.bytes);
+      this.#checkWithinLimit(content.name, content.bytes);
       return content;
     }
     const plaintext = this.#options.decrypted?.(layer, start) ?? null;
@@ -149,10 +149,10 @@ class LayerReader {
   }
 
   #limited(source: SnapshotSource): SnapshotSource {
-    return counted(source, (bytes) => this.#requireWithinLimit(source.name, bytes));
+    return counted(source, (bytes) => this.#checkWithinLimit(source.name, bytes));
   }
 
-  #requireWithinLimit(name: string, bytes: number): void {
+  #checkWithinLimit(name: string, bytes: number): void {
     if (bytes > this.#bytesMax) {
       throw new ConfigurationError(
         `${name} contains more than ${this.#bytesMax / GIB} GiB, which is the limit for compressed files and pipes: give the snapshot as an uncompressed file`,

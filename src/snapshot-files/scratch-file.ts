@@ -42,7 +42,7 @@ export async function copyToScratch(
     for await (const piece of pieces) {
       if (bytes + piece.length > checkedBytes) {
         const needed = Math.max(CHECK_INTERVAL_BYTES, piece.length);
-        await requireSpace(folder, { name, needed, written: bytes });
+        await checkSpace(folder, { name, needed, written: bytes });
         checkedBytes = bytes + needed;
       }
       await append(fd, piece);
@@ -78,7 +78,7 @@ function createUnlinked(name: string, folder: string): number {
   }
 }
 
-async function requireSpace(
+async function checkSpace(
   folder: string,
   request: { readonly name: string; readonly needed: number; readonly written: number },
 ): Promise<void> {

@@ -3,7 +3,7 @@ import { StorageError } from "../../storage/types.ts";
 import type { Clock } from "../../utils/clock.ts";
 
 /** How soon counting begins after the start or a snapshot. */
-const LOOK_INTERVAL_MS = 500;
+const POLL_INTERVAL_MS = 500;
 const RETRY_MS = 5000;
 const PAUSE_MS_MIN = 1;
 /**
@@ -31,7 +31,7 @@ export class KeyCounter implements Disposable {
 
   constructor(dependencies: KeyCounterDependencies) {
     this.#dependencies = dependencies;
-    this.#timer = this.#stepAfter(LOOK_INTERVAL_MS);
+    this.#timer = this.#stepAfter(POLL_INTERVAL_MS);
   }
 
   [Symbol.dispose](): void {
@@ -48,7 +48,7 @@ export class KeyCounter implements Disposable {
     try {
       const isCounting = !isStateMissing() && machine.countKeys();
       const pauseMs = Math.max(PAUSE_MS_MIN, PAUSES_PER_STEP * (clock.now() - startMs));
-      this.#timer = this.#stepAfter(isCounting ? pauseMs : LOOK_INTERVAL_MS);
+      this.#timer = this.#stepAfter(isCounting ? pauseMs : POLL_INTERVAL_MS);
     } catch (error) {
       if (error instanceof StorageError) {
         // The store has reported its error, and the process decides whether it can go on.

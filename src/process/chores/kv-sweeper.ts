@@ -7,7 +7,7 @@ import type { Clock } from "../../utils/clock.ts";
 import type { Logger } from "../../utils/logger.ts";
 
 /** How soon removal begins after a compaction or a change of leader. */
-const LOOK_INTERVAL_MS = 500;
+const POLL_INTERVAL_MS = 500;
 const SWEEP_TIMEOUT_MS = 10_000;
 /**
  * Sweeps without a pause took two fifths of the clients' throughput. So while clients write, each
@@ -44,9 +44,9 @@ export class KvSweeper implements Disposable {
   constructor(dependencies: KvSweeperDependencies) {
     this.#dependencies = dependencies;
     const { clock, machine } = dependencies;
-    this.#timer = clock.every(LOOK_INTERVAL_MS, () => this.#look());
+    this.#timer = clock.every(POLL_INTERVAL_MS, () => this.#poll());
     // Watches wait until all of them are written. So that begins at once.
-    this.#listening = machine.observeDeletions(() => this.#look());
+    this.#listening = machine.observeDeletions(() => this.#poll());
   }
 
   [Symbol.dispose](): void {
@@ -56,7 +56,7 @@ export class KvSweeper implements Disposable {
     this.#isDisposed = true;
   }
 
-  #look(): void {
+  #poll(): void {
     if (!this.#isSweeping && this.#pause === null && this.#isDue) {
       void this.#sweep();
     }
@@ -82,7 +82,7 @@ export class KvSweeper implements Disposable {
       if (this.#isUrgent || changes >= PAUSE_CHANGES || clock.now() >= untilMs) {
         this.#pause?.[Symbol.dispose]();
         this.#pause = null;
-        this.#look();
+        this.#poll();
       }
     });
   }

@@ -34,7 +34,7 @@ export async function recoverVolume(
   dataDir: string,
   decide: (found: SurvivingVolume) => Promise<string | null>,
 ): Promise<void> {
-  await requireDatabase(dataDir);
+  await checkIsDatabase(dataDir);
   await checkNoUnfinishedRestore(dataDir);
   const storage = await RocksDbStorage.open({ ...DEFAULT_ROCKSDB_STORAGE_OPTIONS, path: dataDir });
   try {
@@ -69,7 +69,7 @@ export async function recoverVolume(
 }
 
 /** Opening any other folder would create a new volume in it. */
-async function requireDatabase(dataDir: string): Promise<void> {
+async function checkIsDatabase(dataDir: string): Promise<void> {
   try {
     await stat(join(dataDir, DATABASE_FILE));
   } catch (error) {

@@ -30,7 +30,7 @@ import { type HashCall, StateHasher } from "./state-hasher.ts";
 import { readCopies } from "./value-copies.ts";
 import { ValueRepair } from "./value-repair.ts";
 
-const LOOK_INTERVAL_MS = 2000;
+const POLL_INTERVAL_MS = 2000;
 /** A member that has just started needs its disk to catch up, and may not know its schedule yet. */
 const FIRST_CHECK_AFTER_MS = 30_000;
 const HAND_OVER_MS = 1000;
@@ -92,7 +92,7 @@ export class Integrity implements IntegrityPort {
       ...dependencies,
       unixSeconds,
       bytesPerSecond: () => this.#schedule.bytesPerSecond,
-      failed: (error: unknown) => this.#checkFailed(error),
+      failed: (error: unknown) => this.#handleFailedCheck(error),
     };
     this.#hasher = new StateHasher(common);
     this.#comparer = new Comparer({
@@ -164,7 +164,7 @@ export class Integrity implements IntegrityPort {
   /** Begins the checks, once the volume has an identity and its node exists. */
   start(checked: CheckedNode): void {
     const { clock } = this.#dependencies;
-    const timer = clock.every(LOOK_INTERVAL_MS, () => this.#look());
+    const timer = clock.every(POLL_INTERVAL_MS, () => this.#poll());
     this.#started = { node: checked.node, kv: checked.kv, atMs: clock.now(), timer };
     this.#isRepairingAtStart = (this.#repair?.damagedFiles.length ?? 0) > 0;
     this.#repair?.start();
@@ -317,7 +317,7 @@ export class Integrity implements IntegrityPort {
     }
   }
 
-  #look(): void {
+  #poll(): void {
     const { clock } = this.#dependencies;
     const started = this.#started;
     if (started === null || this.#isStopped || this.outvotedAt !== null) {
@@ -416,7 +416,7 @@ export class Integrity implements IntegrityPort {
   }
 
   /** A check that fails for another reason than damage must not stop a member that can serve. */
-  #checkFailed(error: unknown): void {
+  #handleFailedCheck(error: unknown): void {
     const corruption = corruptionIn(error);
     if (corruption !== null) {
       this.noteDamage(corruption.message);

@@ -235,7 +235,7 @@ export class ValueRepair implements ValueRepairs {
     if (!hasMoreReports) {
       this.#tellObservers();
     }
-    return hadReports || hasMoreReports || batch.length > 0 || (await this.#checkSuspects());
+    return hadReports || hasMoreReports || batch.length > 0 || (await this.#scanSuspects());
   }
 
   #admitReports(): boolean {
@@ -449,7 +449,7 @@ export class ValueRepair implements ValueRepairs {
   }
 
   /** Takes one step in the check of the suspect files. Returns false if there is none. */
-  async #checkSuspects(): Promise<boolean> {
+  async #scanSuspects(): Promise<boolean> {
     const { checks, changed } = this.#dependencies;
     if (this.#pending.size < PENDING_MAX / 2) {
       for (const file of this.#postponed) {
