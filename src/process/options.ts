@@ -135,7 +135,7 @@ const SPECS = {
   "listen-peer": {
     placeholder: "HOST:PORT",
     default: "[::]:2380",
-    help: "for other members, with the token for the admin port",
+    help: "port for the other members, which authenticate with the admin token",
   },
   "listen-http": {
     placeholder: "HOST:PORT",
@@ -244,7 +244,7 @@ const SPECS = {
   "request-timeout-ms": {
     placeholder: "MS",
     default: "",
-    help: "longest time for a request, even if its own deadline is later; default: 5000 and two election timeouts",
+    help: "timeout of a request, even if its own deadline is later; default: 5000 plus two election timeouts",
   },
   "shutdown-grace-ms": {
     placeholder: "MS",
@@ -259,27 +259,27 @@ const SPECS = {
   "log-retain-bytes": {
     placeholder: "BYTES",
     default: String(NODE.logRetainBytes),
-    help: "maximum size of these entries; four times as much while a member is receiving them",
+    help: "maximum size of the entries that log-retain-entries keeps; four times as much while a member is receiving them",
   },
   "compaction-max-age-seconds": {
     placeholder: "SECONDS",
     default: "0",
-    help: "keys and values: history older than this is compacted automatically; 0: no limit",
+    help: "kv state machine only: history older than this is compacted automatically; 0: no limit",
   },
   "compaction-max-revisions": {
     placeholder: "N",
     default: "0",
-    help: "keys and values: history beyond this many revisions is compacted automatically; 0: no limit",
+    help: "kv state machine only: history beyond this many revisions is compacted automatically; 0: no limit",
   },
   "watch-progress-seconds": {
     placeholder: "SECONDS",
     default: "10",
-    help: "keys and values: how often an idle watch with progress_notify gets the revision",
+    help: "kv state machine only: how often an idle watch with progress_notify gets the revision",
   },
   "new-formats-after-seconds": {
     placeholder: "SECONDS",
     default: "86400",
-    help: "keys and values: how long all members must support a new storage format before it is used; until then the release before can be put back",
+    help: "kv state machine only: how long all members must support a new storage format before it is used; until then you can downgrade to the previous release",
   },
   "check-interval-seconds": {
     placeholder: "SECONDS",

@@ -35,12 +35,12 @@ export class ProcessMetrics {
     registerUsage(
       registers,
       "raft_server_range_bytes_in_flight",
-      "Bytes reserved for answers of reads that are being read or have not left",
+      "Bytes reserved for read responses that are being built or have not been sent yet",
       () => this.#rangeBytes,
     );
     this.#rangesRefused = new Counter({
       name: "raft_server_range_refusals_total",
-      help: "Reads refused because answers in flight took all their memory, by reason: queueFull, expired",
+      help: "Reads refused because the memory for responses was used up, by reason: queueFull, expired",
       labelNames: ["reason"],
       registers,
     });
@@ -67,7 +67,7 @@ export class ProcessMetrics {
       registerUsage(
         registers,
         "raft_storage_free_bytes",
-        "What the store can still take of its volume, or of what others left of the disk",
+        "Bytes that the store can still use on its volume; less if other programs fill the same disk",
         () => storageSpace()?.freeBytes,
       );
       registerUsage(
@@ -79,7 +79,7 @@ export class ProcessMetrics {
     }
     const quota: Gauge = new Gauge({
       name: "raft_storage_quota_bytes",
-      help: "The size of the database from which on writes are refused; missing without a limit",
+      help: "Database size at which writes are refused; missing if there is no limit",
       registers,
       collect: () => {
         const bytes = dependencies.quotaBytes();
@@ -92,7 +92,7 @@ export class ProcessMetrics {
     });
     const alarms: Gauge<"alarm"> = new Gauge({
       name: "raft_alarm",
-      help: "1 while this member raises the alarm, else 0: NOSPACE for a full volume, which ends the writes of all members, CORRUPT for other data than the majority has",
+      help: "1 while this member raises the alarm, else 0: NOSPACE for a full volume, which stops writes on all members; CORRUPT for data that differs from the majority's",
       labelNames: ["alarm"],
       registers,
       collect: () => {

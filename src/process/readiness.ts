@@ -157,7 +157,7 @@ function waitsForState({ nodeId, incomingSnapshot }: ReadinessFacts): string {
   const progress =
     incomingSnapshot === null
       ? "waits for its leader to send it"
-      : `${incomingSnapshot.bytesReceived} bytes of it have come`;
+      : `has received ${incomingSnapshot.bytesReceived} bytes of the new state`;
   return `node ${nodeId} has deleted its outdated state, because the volume has no space for the new one beside it, and ${progress}`;
 }
 

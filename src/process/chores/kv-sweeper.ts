@@ -104,7 +104,7 @@ export class KvSweeper implements Disposable {
     } catch (err) {
       // The next round tries again. A fatal error stops the node by itself.
       const isUsual = err instanceof RaftError;
-      logger[isUsual ? "debug" : "error"]("the removal of old rows pauses", { err });
+      logger[isUsual ? "debug" : "error"]("removing old rows failed and will be retried", { err });
     } finally {
       this.#isSweeping = false;
     }

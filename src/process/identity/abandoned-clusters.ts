@@ -119,7 +119,7 @@ export class AbandonedClusters {
   #note(notes: Notes): void {
     this.#notes = notes;
     this.#store().catch((error: unknown) => {
-      this.#logger.error("what is known of abandoned clusters cannot be stored", {
+      this.#logger.error("the ids of abandoned clusters cannot be written to the volume", {
         path: this.#notesPath,
         error: errorText(error),
       });
@@ -160,7 +160,7 @@ export class AbandonedClusters {
     const { told, heard, left, givenUp } = parseNotes(text);
     if (told === null || heard === null || left === null) {
       // The other members, the list and the operator still know it.
-      this.#logger.error("what was known of abandoned clusters is damaged", {
+      this.#logger.error("the file of abandoned clusters is damaged, so they are learned again", {
         path: this.#notesPath,
       });
     }

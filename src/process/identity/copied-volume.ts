@@ -34,7 +34,7 @@ export function whyCopied(facts: {
   const isAlone = book.members.length === 1;
   return isAlone || (movesAllowed && !isOtherCluster(own, advertised))
     ? null
-    : `this volume is that of node ${nodeId} at ${own.address}, and is started as ${advertised}: a copy under another name would speak to the original's members as one of them, so it is not started. Start it under the name that it was made with, or read its data with raftctl member read and write them to a new cluster`;
+    : `this volume belongs to node ${nodeId} at ${own.address}, and is started as ${advertised}: a copy under another name would connect to the members of the original cluster and be mistaken for that node, so it is not started. Start it under the name that it was made with, or read its data with raftctl member read and write them to a new cluster`;
 }
 
 function isOtherCluster(own: MemberAddress, advertised: string): boolean {

@@ -368,7 +368,7 @@ export class Integrity implements IntegrityPort {
     const nodeId = others[this.#handOverCount % others.length] ?? null;
     node
       .transferLeadership({ nodeId, deadlineMs: clock.now() + HAND_OVER_MS })
-      .catch((err: unknown) => logger.info("this damaged member still leads", { to: nodeId, err }));
+      .catch((err: unknown) => logger.info("this damaged member could not hand over its leadership yet", { to: nodeId, err }));
   }
 
   #scrubOverdueSeconds(): number {

@@ -55,7 +55,7 @@ function planExisting(
   if (clusterId !== self.clusterId) {
     return {
       kind: "refuse",
-      reason: `the peers of ${self.address} belong to cluster ${clusterId}, and this member is to be one of ${self.clusterId}`,
+      reason: `the peers of ${self.address} belong to cluster ${clusterId}, but this member is configured for cluster ${self.clusterId}`,
     };
   }
   const own = book.members.find(({ address }) => address === self.address);

@@ -88,7 +88,7 @@ export function checkMemberOptions(options: MemberOptions): CheckedMemberOptions
     }
   }
   if (parsed.kind !== "run" || problems.length > 0) {
-    throw new ConfigurationError(problems.join("; ") || "nodeOptions has no help or version");
+    throw new ConfigurationError(problems.join("; ") || "nodeOptions must not contain help or version");
   }
   const create =
     "createStateMachine" in stateMachine
