@@ -28,14 +28,20 @@ import { RulesSwitch, type RulesSwitchDependencies } from "./chores/rules-switch
 import { MIB } from "../utils/byte-units.ts";
 
 /**
- * Messages that may wait for one peer in each of its two lanes. A peer that falls further behind is
- * sent the entries again later.
+ * The most messages that may be queued for one peer, in each of its two lanes (send queues). If a
+ * peer falls further behind, the entries are sent to it again later.
  */
 const PEER_QUEUE_MESSAGES_MAX = 4096;
 const PEER_QUEUE_BYTES_MAX = 16 * MIB;
-/** The log's share of the volume. The log exists twice while a compaction drops its old part. */
+/**
+ * The share of the volume that applied entries may take in the Raft log. The log exists twice on
+ * disk while a compaction drops its old part.
+ */
 const LOG_VOLUME_SHARE = 1 / 64;
-/** Proposals wait in buffers outside the heap, in the 30 % that the memory plan leaves free. */
+/**
+ * The share of the memory limit for pending proposals. They wait in buffers outside the heap, in
+ * the 30 % that the memory plan leaves free.
+ */
 const PROPOSALS_MEMORY_SHARE = 0.1;
 
 export interface AssignedNodeDependencies {
@@ -46,13 +52,13 @@ export interface AssignedNodeDependencies {
   readonly metrics: NodeMetrics;
   readonly transportMetrics: TransportMetrics;
   readonly sessionMetrics: SessionMetrics;
-  /** How clients reach this member, which the other members report to them. */
+  /** Returns this member's name and client address, which the other members report to clients. */
   readonly introduction: () => Introduction;
   /** How much history of the key-value store is kept. */
   readonly historyBounds: () => HistoryBounds;
-  /** Whether a cluster was replaced by a new one. */
+  /** Returns true if the given cluster was replaced by a new one in a recovery. */
   readonly isAbandoned: (clusterId: string) => boolean;
-  /** Called when a member of another cluster says that this node's was replaced. */
+  /** Called when a member of another cluster reports that this node's cluster was replaced. */
   readonly abandoned: () => void;
   /** The `authorization` header for calls to peers. */
   readonly authorization: () => string;
@@ -61,7 +67,7 @@ export interface AssignedNodeDependencies {
   readonly crashPoint: (name: string) => void;
   /** Called when the configuration that this node has applied may have changed. */
   readonly peersChanged: () => void;
-  /** This is null if the store has no values that can be damaged. */
+  /** Repairs damaged values. It is null if the store has no values that can be damaged. */
   readonly repairs: ValueRepairs | null;
   /** Called when a read of the store has failed for a reason that no repair can remove. */
   readonly failed: (error: unknown) => void;
@@ -74,10 +80,10 @@ export interface AssignedNodeDependencies {
 export class AssignedNode {
   readonly node: RaftNode;
   readonly stateMachine: StateMachine;
-  /** Null if the state machine is not kv. */
+  /** The key-value state machine, or null if the node runs a custom state machine. */
   readonly kv: KvStateMachine | null;
   readonly transport: GrpcTransport;
-  /** Null if the state machine is not kv. */
+  /** The node's lease handling, or null if the node runs a custom state machine. */
   readonly leases: NodeLeases | null;
   /** The background tasks of this node. */
   readonly #housekeeping: readonly Disposable[];
@@ -99,10 +105,11 @@ export class AssignedNode {
   }
 
   /**
-   * Builds all three on a store that has an identity; nothing runs before `run`.
+   * Creates the state machine, the transport and the RaftNode on a store that has an identity. The
+   * Raft node does not run until `run` is called.
    *
-   * @throws ConfigurationError if a state machine's module cannot be used, and whatever the machine
-   * throws while it reads its rows or the log.
+   * @throws ConfigurationError if a state machine's module cannot be used, and whatever the state
+   * machine throws while it reads its rows or the log.
    */
   static async create(
     options: NodeProcessOptions & {
@@ -167,7 +174,8 @@ export class AssignedNode {
         logger: dependencies.logger,
         metrics: dependencies.metrics,
         crashPoint: dependencies.crashPoint,
-        // A custom state machine may have caught the error, and taken the row for missing.
+        // After a failed read, a custom state machine is not trusted: it may have caught the error
+        // and treated the row as missing.
         whyUntrusted: () => (kv === null ? readFailure : null),
       },
     );
@@ -203,7 +211,7 @@ export class AssignedNode {
     return new AssignedNode({ node, stateMachine, kv, transport, leases, housekeeping });
   }
 
-  /** Resolves when closed; rejects with the error that stopped it. */
+  /** Runs the Raft node. Resolves when it is closed, or rejects with the error that stopped it. */
   async run(): Promise<void> {
     await this.node.run();
   }
@@ -251,7 +259,8 @@ function createTransport(
       tickMs: options.tickMs,
       electionTimeoutMs: options.electionTicks * options.tickMs,
       queueMessagesMax: PEER_QUEUE_MESSAGES_MAX,
-      // Leaves space for one message of any size: its largest part is one client's request.
+      // The queue has extra space for one message of the maximum size, whose largest part is one
+      // client's request.
       queueBytesMax: PEER_QUEUE_BYTES_MAX + 2 * options.limits.requestBytesMax,
       epochStart: Date.now() * 1000,
     },

@@ -1,7 +1,10 @@
 import { NODE_CRASH_POINTS } from "../core/crash-points.ts";
 import { STORAGE_CRASH_POINTS } from "../storage/crash-points.ts";
 
-/** The process's own crash points, besides those of storage and core. */
+/**
+ * The named points at which tests can kill the process (`RAFT_CRASH_AT`). The storage and core
+ * modules define further points.
+ */
 export const SERVER_CRASH_POINTS = [
   "after-open",
   "after-listen",
@@ -16,7 +19,7 @@ export const SERVER_CRASH_POINTS = [
   "before-close",
 ] as const;
 
-/** All names, as `--list-crash-points` prints them. */
+/** The names of all crash points, as `--list-crash-points` prints them. */
 export const ALL_CRASH_POINTS: readonly string[] = [
   ...new Set<string>([...SERVER_CRASH_POINTS, ...NODE_CRASH_POINTS, ...STORAGE_CRASH_POINTS]),
 ].sort();

@@ -3,8 +3,9 @@ import type { Clock } from "../utils/clock.ts";
 import type { Logger } from "../utils/logger.ts";
 
 /**
- * A handover costs clients one round trip instead of an election. It is given up after the time
- * that an election would take.
+ * Transfers the leadership to another member before a shutdown, if this node is the leader. That
+ * costs clients one round trip instead of an election. The attempt ends after one election timeout,
+ * or after the shutdown grace period if that is shorter.
  */
 export async function handOverLeadership(
   node: Pick<RaftNode, "handOverLeadership"> | null,

@@ -58,12 +58,12 @@ import { ABANDONED, checkGivingUp, whyNotRecovered } from "./identity/recovery-r
 import { quotaBytesOf, spaceShortageOf, spareBytesOf } from "./space-status.ts";
 import { RPC_CODE, RpcError } from "../grpc/rpc-error.ts";
 
-/** A node with more committed entries still to apply is not ready for clients. */
+/** A node is not ready for clients while it has more than this many committed entries to apply. */
 const READY_APPLY_LAG_ENTRIES_MAX = 1000;
 
 /**
- * The life of one node, from its open store to its end. Signals and exit codes are handled
- * elsewhere.
+ * Manages the life cycle of one node, from its open store to its shutdown. `runNode` handles the
+ * signals, and process-state.ts defines how withdrawal and shutdown combine.
  *
  *     unassigned --Bootstrap, Join--> starting --> running --> stopping
  *     (assigned before: begins at starting; stopping is reached from everywhere)
@@ -73,10 +73,10 @@ const READY_APPLY_LAG_ENTRIES_MAX = 1000;
  *     running --its cluster was replaced by a new one--> withdrawn
  *     running, withdrawn --Recover--> stopping, to start again in a new cluster
  *
- * The client port is open only while the node is a member of a cluster: clients with several
- * endpoints then use the others. A withdrawn node serves only its admin port, so that its data can
- * be read out. A fatal error closes the gRPC ports before anything else, so that nothing is
- * acknowledged after it.
+ * The client port is open only while the node is a member of a cluster, so that clients with
+ * several endpoints use the others at any other time. A withdrawn node serves only its admin port,
+ * so that its data can be read out. A fatal error closes the gRPC ports before anything else, so
+ * that nothing is acknowledged after it.
  */
 export class NodeProcess implements ProcessControl {
   readonly #options: NodeProcessOptions;
@@ -94,15 +94,18 @@ export class NodeProcess implements ProcessControl {
   #settle: (outcome: ProcessOutcome) => void = () => undefined;
   #assigned: AssignedNode | null = null;
   #state: ProcessState = { kind: "active" };
-  /** Null until it is open. */
+  /** The number of the client port, or null until `start` has reserved it. */
   #clientPort: number | null = null;
   #areClientsAdmitted = false;
-  /** The last opening or closing of the client port. */
+  /** Settles when the most recent opening or closing of the client port is complete. */
   #admission: Promise<void> = Promise.resolve();
   readonly #anonymousCalls = new AnonymousCalls();
   #scaleCommand: string | null = null;
   readonly #history: HistorySetting;
-  /** Runs Bootstrap, Join, Recover and the start that follows one after another. */
+  /**
+   * The queue that runs Bootstrap, Join and Recover one at a time, each with the start that
+   * follows.
+   */
   #identityChanges: Promise<void> = Promise.resolve();
 
   constructor(options: NodeProcessOptions, dependencies: NodeProcessDependencies) {
@@ -280,8 +283,8 @@ export class NodeProcess implements ProcessControl {
   }
 
   /**
-   * Closes what a fatal error left open, for a program that goes on without this node. A store that
-   * failed may fail to close, too.
+   * Closes whatever a fatal error left open, for a program that continues without this node. Errors
+   * are only logged, because a store that has failed may also fail to close.
    */
   async release(): Promise<void> {
     const { logger } = this.#dependencies;
@@ -309,7 +312,8 @@ export class NodeProcess implements ProcessControl {
   async giveUpRecovery(request: RecoveryRequest): Promise<void> {
     await this.#inTurn(async () => {
       checkGivingUp(request, this.#storage.identity());
-      // A recovery that has failed halfway may have reached the disk.
+      // The process may be stopping because a recovery failed halfway. That recovery may have
+      // reached the disk, so it cannot be given up now.
       if (isEnding(this.#state)) {
         throw new RpcError(RPC_CODE.UNAVAILABLE, "this node is stopping");
       }
@@ -356,7 +360,10 @@ export class NodeProcess implements ProcessControl {
     this.#startAgain("a new cluster begins with this member");
   }
 
-  /** Members of an abandoned cluster stop at once, also if they are a majority. */
+  /**
+   * Withdraws this member as soon as its cluster is known to be abandoned, even if the old members
+   * still form a majority. If the abandonment is revoked, the process restarts to serve again.
+   */
   async #followAbandonment(): Promise<void> {
     const identity = this.#storage.identity();
     const isAbandoned =
@@ -374,8 +381,8 @@ export class NodeProcess implements ProcessControl {
   }
 
   /**
-   * Stops gracefully: first hands leadership over and answers the pending requests. Idempotent;
-   * `outcome` tells when it is done.
+   * Stops gracefully: hands over the leadership, answers the pending requests, and then closes
+   * everything. It may be called more than once. `outcome` resolves when the process has ended.
    */
   async stop(): Promise<void> {
     await this.#shutDown("stopping");
@@ -455,8 +462,8 @@ export class NodeProcess implements ProcessControl {
   }
 
   /**
-   * Also available while the process stops: clients continue to send requests until they are told
-   * to use another node.
+   * Returns the running node. It is also available during a graceful stop, because clients continue
+   * to send requests until they are told to use another node.
    *
    * @throws RpcError UNAVAILABLE with the reason why no node runs.
    */
@@ -586,8 +593,8 @@ export class NodeProcess implements ProcessControl {
   }
 
   /**
-   * A node that has diverged keeps running to report it: a restart would only find the same again,
-   * and the admin port must serve its data.
+   * Handles the error that ended the Raft node. After a divergence, the process keeps running to
+   * report it: a restart would only find the same again, and the admin port must serve the data.
    */
   #nodeStopped(error: unknown): void {
     if (error instanceof DivergedError) {
@@ -598,8 +605,9 @@ export class NodeProcess implements ProcessControl {
   }
 
   /**
-   * A member that is too damaged to go on keeps running to report it, so that it can be replaced.
-   * Returns false for any other error, and if no other member can take this one's place.
+   * Withdraws the member and returns true if `error` means that it is too damaged to continue. The
+   * process keeps running to report the damage, so that the member can be replaced. Returns false
+   * for any other error, and for the only voter, which cannot be replaced.
    */
   #stopIfDamaged(error: unknown): boolean {
     const corruption = corruptionIn(error);
@@ -610,7 +618,11 @@ export class NodeProcess implements ProcessControl {
     return true;
   }
 
-  /** Damaged rows fail only the reads that need them: every block that is returned is verified. */
+  /**
+   * Handles a failed read of the store. Corruption is only recorded, and fails just the reads that
+   * need the damaged rows, because every block that is returned is verified. Other errors are
+   * fatal.
+   */
   #readFailed(error: unknown): void {
     const corruption = corruptionIn(error);
     if (corruption === null) {
@@ -656,7 +668,10 @@ export class NodeProcess implements ProcessControl {
     return this.#admission;
   }
 
-  /** The first fatal error is reported; later ones are its consequences. */
+  /**
+   * Ends the process after a fatal error. Only the first error becomes the outcome, because later
+   * ones are its consequences.
+   */
   #fail(error: unknown): void {
     this.#state = toEnding(this.#state, "stopping");
     this.#readinessTimer[Symbol.dispose]();

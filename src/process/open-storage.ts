@@ -3,7 +3,10 @@ import type { Logger } from "../utils/logger.ts";
 import type { MemoryPlan } from "./memory/memory-plan.ts";
 import type { NodeProcessOptions } from "./options.ts";
 
-/** Loads RocksDB only now, because a process may have to start again before. */
+/**
+ * Opens the node's store. RocksDB is imported here and not at load time, because the process may
+ * first have to restart itself with another heap limit.
+ */
 export async function openStorage(
   options: NodeProcessOptions,
   dependencies: {

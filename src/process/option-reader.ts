@@ -65,7 +65,10 @@ export class OptionReader {
     return this.#flags.has(name);
   }
 
-  /** Null if an option without a default is missing; that is a problem only if it is `required`. */
+  /**
+   * Returns an option's value, or null if it is missing and has no default. A missing option is
+   * added to `problems` only if it is `required`.
+   */
   text(name: string, { required }: { readonly required: boolean }): string | null {
     const value = this.#value(name);
     if (value === null && required) {
@@ -91,7 +94,7 @@ export class OptionReader {
     return found;
   }
 
-  /** 0 has a meaning of its own, below `min`. */
+  /** Like `integer`, but also accepts 0, which has a special meaning such as "no limit". */
   integerOrZero(name: string, range: { readonly min: number; readonly max: number }): number {
     const value = this.#value(name);
     const found = value === null ? Number.NaN : Number(value.text);
@@ -125,7 +128,7 @@ export class OptionReader {
     return found ?? { host: "::", port: 0 };
   }
 
-  /** What RAFT_CRASH_AT names; null if it is not set. */
+  /** Returns the crash point that RAFT_CRASH_AT names, or null if the variable is not set. */
   crashPoint(names: readonly string[]): CrashPoint | null {
     const parsed = parseCrashPoint(this.#crashAt, names);
     if (parsed.kind === "invalid") {
@@ -156,8 +159,8 @@ export class OptionReader {
   }
 
   #readArguments(flags: readonly string[], args: readonly string[]): void {
-    // Not strict, because parseArgs would throw at the first wrong option and all of them should be
-    // reported.
+    // Parsing is not strict, because parseArgs would throw at the first wrong option, and all wrong
+    // options should be reported.
     const { tokens } = parseArgs({
       args: [...args],
       options: {

@@ -26,11 +26,14 @@ import type { HostPort } from "../utils/host-port.ts";
 import { OptionReader, type OptionSpec, environmentName } from "./option-reader.ts";
 import { MIB } from "../utils/byte-units.ts";
 
-/** As long as a host name may be. */
+/** A member's name may be as long as a host name. */
 const MEMBER_NAME_LENGTH_MAX = 253;
-/** A new cluster's files take a few mebibytes, and flushes and compactions need space besides. */
+/**
+ * The smallest allowed disk limit. A new cluster's files take a few mebibytes, and flushes and
+ * compactions need additional space.
+ */
 const DISK_LIMIT_MIB_MIN = 64;
-/** The library and the process share their defaults. */
+/** The options of `raft-node` have the same defaults as the `RaftNode` library class. */
 const NODE = DEFAULT_RAFT_NODE_OPTIONS;
 const RAFT = { ...DEFAULT_RAFT_CONFIG, ...NODE.raft };
 
@@ -43,28 +46,35 @@ export interface NodeProcessOptions {
     readonly http: HostPort;
     readonly admin: HostPort;
   };
-  /** Null if not set; then Bootstrap must provide it. */
+  /**
+   * The address at which other members reach this node. If it is null, Bootstrap must provide it.
+   */
   readonly advertisePeerAddress: string | null;
-  /** The address that clients get. Null: the host of the peer address, with the client port. */
+  /**
+   * The address that is reported to clients. If it is null, they get the host of the peer address
+   * with the client port.
+   */
   readonly advertiseClientAddress: string | null;
-  /** The name that clients see. Empty: the first label of the peer address. */
+  /** The name that clients see. If it is empty, the first label of the peer address is used. */
   readonly memberName: string;
   /**
-   * False: a volume that the member book knows under another address counts as a copy and is not
-   * started.
+   * If this is false, a volume that the cluster knows under another peer address is treated as a
+   * copy and is not started.
    */
   readonly volumeMayMove: boolean;
   readonly adminTokenFile: string;
-  /** Where the certificate is; null if this node has none. */
+  /** The folder with the node's TLS certificate, or null if it has none. */
   readonly tlsDir: string | null;
   readonly stateMachine: StateMachineChoice;
   readonly tickMs: number;
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
   readonly logLevel: LogLevel;
-  /** Null: the control group's limit, or else the machine's memory. */
+  /**
+   * The memory that the node may use. Null means the cgroup's limit, or else the machine's memory.
+   */
   readonly memoryLimitBytes: number | null;
-  /** Null: the whole file system. */
+  /** The maximum size of the data folder. Null means the size of its file system. */
   readonly diskLimitBytes: number | null;
   readonly persistMode: PersistIn;
   readonly limits: NodeProcessLimits;
@@ -72,9 +82,9 @@ export interface NodeProcessOptions {
   readonly shutdownGraceMs: number;
   readonly logRetainEntries: number;
   readonly logRetainBytes: number;
-  /** Of the key-value store. */
+  /** The limits beyond which the history of the key-value store is compacted automatically. */
   readonly history: HistoryBounds;
-  /** How often an idle watch gets the revision, if it asked for that. */
+  /** How often an idle watch that asked for progress notifications is sent the current revision. */
   readonly watchProgressMs: number;
   /** How long all members must support a new storage format before it is used. */
   readonly newFormatsAfterMs: number;
@@ -87,11 +97,11 @@ export type StateMachineChoice =
   | { readonly kind: "kv" }
   | {
       readonly kind: "module";
-      /** Absolute path. */
+      /** The absolute path of the state machine's module. */
       readonly path: string;
       readonly options: Readonly<Record<string, string>>;
     }
-  /** Of the program that this node is a part of. */
+  /** The state machine is created by a function of the program that embeds this node. */
   | { readonly kind: "function"; readonly create: CreateStateMachine<StateMachineCore> };
 
 export interface NodeProcessLimits {
@@ -101,13 +111,13 @@ export interface NodeProcessLimits {
   readonly readsPendingMax: number;
   readonly inboxMessagesMax: number;
   /**
-   * For each port. Null: as many clients as memory allows, and CONNECTIONS_MAX_DEFAULT for the
-   * other ports.
+   * The most connections on each port. If it is null, the client port accepts as many as memory
+   * allows, and the other ports accept CONNECTIONS_MAX_DEFAULT.
    */
   readonly connectionsMax: number | null;
-  /** Concurrent calls on one connection. */
+  /** The most concurrent calls on one connection. */
   readonly connectionStreamsMax: number;
-  /** Unanswered proposals on one ProposeStream. */
+  /** The most unanswered proposals on one ProposeStream. */
   readonly streamProposalsMax: number;
 }
 
@@ -303,7 +313,7 @@ const FLAGS = ["help", "version", "list-crash-points"] as const;
 export type ParsedNodeOptions =
   | { readonly kind: "run"; readonly options: NodeProcessOptions }
   | { readonly kind: "help" | "version" | "listCrashPoints" }
-  /** One sentence for each wrong option. */
+  /** The options are invalid. `problems` has one sentence for each wrong option. */
   | { readonly kind: "invalid"; readonly problems: readonly string[] };
 
 /** Validates a whole command line and environment. Reads no file and starts nothing. */

@@ -2,31 +2,33 @@ import { Counter, Gauge, type Registry, collectDefaultMetrics } from "prom-clien
 import type { StorageSpace } from "../storage/types.ts";
 import type { RangeRefusal } from "../api/limits/range-budget.ts";
 
-/** What is read from the parts of the process: storage, keys, certificates and Node.js itself. */
+/** The Prometheus metrics about the process's storage, keys, certificate and Node.js runtime. */
 export class ProcessMetrics {
   readonly #rangesRefused: Counter<"reason">;
   #rangeBytes = 0;
 
   constructor(dependencies: {
     readonly registry: Registry;
-    /** Null while the database is closed. */
+    /** Returns the database's use of disk and memory, or null while it is closed. */
     readonly storageUsage: () => {
       readonly diskBytes: number;
       readonly memoryBytes: number;
     } | null;
-    /** Undefined if the store has no size limit. */
+    /** Returns the state of the volume's space, or undefined if the store has no size limit. */
     readonly storageSpace?: () => StorageSpace | undefined;
-    /** Null if the store has no size limit. */
+    /** Returns the database size at which writes are refused, or null if there is no limit. */
     readonly quotaBytes: () => number | null;
     /** Whether this member raises each alarm, by its name in etcd. */
     readonly alarms: () => Readonly<Record<string, boolean>>;
-    /** Undefined without the default state machine. */
+    /** Returns the number of leases, or undefined if no key-value state machine runs. */
     readonly leaseCount?: () => number | undefined;
-    /** Undefined without the default state machine. */
+    /** Returns the store's revisions, or undefined if no key-value state machine runs. */
     readonly revisions?: () => { readonly latest: number; readonly compacted: number } | undefined;
-    /** Null before the first watch. */
+    /** Returns the number of all watches and of lagging ones, or null before the first watch. */
     readonly watchCounts?: () => { readonly all: number; readonly behind: number } | null;
-    /** In milliseconds since 1970; undefined without a certificate. */
+    /**
+     * Returns when the certificate expires, in milliseconds since 1970, or undefined without one.
+     */
     readonly certificateExpiresAtMs?: () => number | undefined;
     readonly version: string;
   }) {
@@ -140,7 +142,7 @@ export class ProcessMetrics {
     }).set({ version: dependencies.version }, 1);
   }
 
-  /** Negative when bytes are released. */
+  /** Adds to the memory that is reserved for read responses. `bytes` is negative for a release. */
   rangeBytesReserved(bytes: number): void {
     this.#rangeBytes += bytes;
   }

@@ -13,19 +13,19 @@ export class ConfigurationError extends Error {
 }
 
 export type FailureReason =
-  /** A bug. */
+  /** The failure is a bug in the program. */
   | "software"
   | "storage"
   | "configuration"
   /** Another process holds a resource that is needed, such as a port. */
   | "unavailable"
-  /** Stopped before all requests were answered. */
+  /** The process stopped before all requests were answered. */
   | "unanswered";
 
 /** How a node process ended. */
 export type ProcessOutcome =
   | { readonly kind: "stopped" }
-  /** Stopped in order to start again in the same place. */
+  /** The node has stopped in order to be started again on the same volume. */
   | { readonly kind: "restarting" }
   | { readonly kind: "failed"; readonly reason: FailureReason; readonly message: string };
 
@@ -61,7 +61,10 @@ export function failureReason(error: unknown): FailureReason {
   return "software";
 }
 
-/** A RaftError says where it happened; its cause says what to do. */
+/**
+ * Returns the message of an error. A RaftError only says where the failure happened, so the message
+ * of its cause, which says what to do, is appended.
+ */
 function sentenceOf(error: unknown): string {
   if (!(error instanceof Error)) {
     return String(error);

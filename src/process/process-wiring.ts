@@ -39,12 +39,12 @@ export interface NodeProcessDependencies {
   readonly storage: Storage;
   /** If this is set, the database is too damaged to be opened, and `storage` has only its ids. */
   readonly openError?: unknown;
-  /** By default, the notes are read from the data folder. */
+  /** The results of earlier integrity checks. By default, they are read from the data folder. */
   readonly notes?: IntegrityNotes;
   readonly adminToken: Pick<AdminToken, "accepts" | "authorization">;
   readonly abandoned: AbandonedClusters;
   readonly memory: MemoryPlan;
-  /** The current memory limit; `memory` has the one that this process was planned for. */
+  /** Returns the current memory limit, which may differ from the one that `memory` is based on. */
   readonly memoryLimitBytes: () => number;
   readonly clock: Clock;
   readonly logger: Logger;

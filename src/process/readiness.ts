@@ -17,7 +17,7 @@ export interface ReadinessFacts {
   /** Why a peer refuses this node; null if none does. */
   readonly refusal: string | null;
   readonly incomingSnapshot: IncomingSnapshot | null;
-  /** The applied state was deleted to free space for a snapshot. */
+  /** True if the applied state was deleted to free space for an incoming snapshot. */
   readonly isStateMissing: boolean;
   /** How long the current write to disk has taken so far. */
   readonly turnMs: number;
@@ -29,11 +29,11 @@ export type NodeCondition =
   | { readonly kind: "unassigned" }
   | { readonly kind: "starting" }
   | { readonly kind: "stopping" }
-  /** Withdrawn for good, with the reason. */
+  /** The member no longer serves in this process. `sentence` gives the reason. */
   | { readonly kind: "withdrawn"; readonly sentence: string }
   | { readonly kind: "running"; readonly facts: ReadinessFacts };
 
-/** The condition of a running node. */
+/** Extracts the facts that decide readiness from the status of a running node. */
 export function runningCondition(status: NodeStatus, damage: string | null = null): NodeCondition {
   const { nodeId, leader, commit, applied, confState, refusal, turnMs } = status;
   return {
@@ -54,11 +54,17 @@ export function runningCondition(status: NodeStatus, damage: string | null = nul
 }
 
 export interface ReadinessOptions {
-  /** Two election timeouts, so that an ordinary change of leader does not make a pod unready. */
+  /**
+   * How long a node stays ready without a leader. It is two election timeouts, so that an ordinary
+   * change of leader does not make a pod unready.
+   */
   readonly leaderlessMaxMs: number;
-  /** If writes take longer than this, the other members elect another leader. */
+  /**
+   * A node is unready while a disk write takes longer than this. By then, the other members would
+   * elect another leader.
+   */
   readonly turnMaxMs: number;
-  /** How many committed entries may still have to be applied. */
+  /** A node is unready while it has more than this many committed entries still to apply. */
   readonly applyLagEntriesMax: number;
 }
 
@@ -88,7 +94,8 @@ export class Readiness {
   }
 
   /**
-   * Must be called several times in each election timeout, to measure the time without a leader.
+   * Returns whether the node is ready, or why not. It must be called several times in each election
+   * timeout, because it also measures the time without a leader.
    */
   check(): ReadinessResult {
     const condition = this.#condition();

@@ -24,7 +24,10 @@ function readMemoryLimit(options: NodeProcessOptions): number {
   });
 }
 
-/** Does not return if the process has to restart with a smaller heap. */
+/**
+ * Plans the memory of this process. If the heap limit is too large for the plan, the process
+ * restarts itself with a smaller heap, and this function does not return.
+ */
 function readMemoryPlan(options: NodeProcessOptions, logger: Logger): MemoryPlan {
   const result = planMemory({
     limitBytes: readMemoryLimit(options),
@@ -69,7 +72,7 @@ export async function runNode(options: NodeProcessOptions): Promise<ProcessOutco
     };
     process.on("SIGTERM", receiveSignal);
     process.on("SIGINT", receiveSignal);
-    // This is a bug, and the state that it left behind cannot be trusted.
+    // An uncaught exception is a bug and leaves a state that cannot be trusted, so the node ends.
     process.on("uncaughtException", (error) => {
       logger.error("uncaught exception", { error });
       resolve(failedOutcome(error));
@@ -100,12 +103,14 @@ async function startNode(options: NodeProcessOptions, logger: Logger): Promise<N
   const clock = new SystemClock();
   const version = readVersion();
   const crashPoint = createCrashPointHook(options.crashPoint);
-  // First, because it may start the process again. Only then is the rest of the program loaded.
+  // The memory is planned first, because that may restart the process. The rest of the program is
+  // loaded only afterwards.
   const memory = readMemoryPlan(options, logger);
   limitGarbage(memory, { clock });
   const { NodeProcess } = await import("./node-process.ts");
   if (options.stateMachine.kind === "module") {
-    // The state machine is created once the volume has an identity, which may be much later.
+    // The module is imported now to reveal mistakes early. The state machine itself is created once
+    // the volume has an identity, which may be much later.
     const { importStateMachine } = await import("./hosting/state-machine-module.ts");
     await importStateMachine(options.stateMachine);
   }

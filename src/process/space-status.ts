@@ -7,7 +7,7 @@ export function spaceShortageOf(storage: Storage): string | null {
   return storage.isStateMissing?.() === true ? STATE_DELETED : describeShortage(storage.space?.());
 }
 
-/** The size of the database from which writes are refused; null if there is no limit. */
+/** Returns the database size at which writes are refused, or null if there is no limit. */
 export function quotaBytesOf(storage: Storage): number | null {
   const space = storage.space?.();
   return space === undefined || !Number.isFinite(space.volumeBytes)
@@ -15,10 +15,16 @@ export function quotaBytesOf(storage: Storage): number | null {
     : Math.floor(space.volumeBytes - space.marginBytes);
 }
 
-/** A bulk write leaves this many margins free, so that other clients can go on writing. */
+/**
+ * A bulk write leaves this multiple of the volume's safety margin free, so that other clients can
+ * continue to write.
+ */
 const MARGINS_LEFT = 1.25;
 
-/** What a bulk write may add without making the volume nearly full; null if it has no limit. */
+/**
+ * Returns how many bytes a bulk write may add without making the volume nearly full, or null if the
+ * volume has no limit.
+ */
 export function spareBytesOf(storage: Storage): number | null {
   const space = storage.space?.();
   return space === undefined || !Number.isFinite(space.freeBytes)

@@ -5,17 +5,20 @@ import { errorCode } from "../utils/thrown.ts";
 
 /** Kubernetes copies the content of this file to the pod's status. */
 const TERMINATION_FILE = "/dev/termination-log";
-/** Kubernetes reads no more. */
+/** Kubernetes reads at most this many bytes of a termination message. */
 const BYTES_MAX = 4096;
 
-/** Tells the container's host why this process ends. Does nothing where the file does not exist. */
+/**
+ * Writes why this process ends to the container's termination log, which Kubernetes shows in the
+ * pod's status. Does nothing if that file does not exist.
+ */
 export function writeTerminationMessage(
   message: string,
   options: { readonly logger: Logger; readonly path?: string },
 ): void {
   const { logger, path = TERMINATION_FILE } = options;
   const buffer = new Uint8Array(BYTES_MAX);
-  // Writes only whole characters.
+  // `encodeInto` truncates the message without splitting a character.
   const { written } = new TextEncoder().encodeInto(oneLine(message), buffer);
   try {
     const file = openSync(path, constants.O_WRONLY | constants.O_TRUNC);

@@ -8,10 +8,16 @@ import { readPieces, type SeekableFile } from "./seekable-file.ts";
 
 const ZIP_ENTRIES_MAX = 1000;
 const PIECE_BYTES = 256 * 1024;
-/** The folders and the metadata that archivers add beside the file, especially on macOS. */
+/**
+ * Matches the zip entries to ignore: folders, and the metadata that archivers add, especially on
+ * macOS.
+ */
 const NO_CONTENT = /\/$|^__MACOSX\/|(^|\/)\.DS_Store$/;
 
-/** Formats that people keep snapshots in, with the command that unpacks them into a pipe. */
+/**
+ * Archive formats that are recognized but not read, each with its magic bytes and the command that
+ * unpacks it into a pipe.
+ */
 const OTHER_FORMATS = [
   { format: "zstd", at: 0, hex: "28b52ffd", command: "zstd -dc" },
   { format: "xz", at: 0, hex: "fd377a585a00", command: "xz -dc" },
@@ -20,7 +26,9 @@ const OTHER_FORMATS = [
   { format: "tar", at: 257, hex: "7573746172", command: "tar -xOf" },
 ] as const;
 
-/** True for gzip, and for the zlib format that Gardener offers as an alternative. */
+/**
+ * Returns true if a file begins as gzip, or as zlib, which the Gardener project's backups may use.
+ */
 export function isDeflated(start: Buffer): boolean {
   return /^(1f8b|78(01|5e|9c|da))$/.test(start.toString("hex", 0, 2));
 }
@@ -56,7 +64,8 @@ export function inflated({ name, read }: SnapshotSource): SnapshotSource {
 }
 
 /**
- * The only file in a zip file, as k3s and RKE2 write it. Its name is never used as a path.
+ * Returns the content of the only file in a zip file, which is how k3s and RKE2 compress their
+ * snapshots. The name of the entry is never used as a path.
  *
  * @throws ConfigurationError
  */
@@ -80,7 +89,8 @@ export async function unzipped(
       } catch (error) {
         throw asZipError(name, error);
       }
-      // The library does not compare it, and a copy of etcd's database has no digest of its own.
+      // The zip library does not verify the CRC, and a copy of etcd's database has no digest of its
+      // own.
       if (checksum !== entry.crc32) {
         throw damaged(name, "wrong checksum");
       }
@@ -146,7 +156,10 @@ function notOneFile(name: string, found: string): ConfigurationError {
   );
 }
 
-/** The library reports a malformed file with plain errors. Errors of the disk stay unchanged. */
+/**
+ * Converts the plain errors with which the zip library reports a malformed file to a
+ * ConfigurationError. Errors of the disk are returned unchanged.
+ */
 function asZipError(name: string, error: unknown): unknown {
   const isOther =
     error instanceof ConfigurationError || (error instanceof Error && "syscall" in error);

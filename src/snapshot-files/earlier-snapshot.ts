@@ -6,7 +6,7 @@ import { ConfigurationError } from "../process/process-outcome.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /**
- * The same state as it was at an earlier revision, with its history until then.
+ * Returns a snapshot of the state as it was at an earlier revision, with the history until then.
  *
  * @throws ConfigurationError if the snapshot does not have that revision.
  */

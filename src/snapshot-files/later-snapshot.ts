@@ -2,7 +2,10 @@ import { LaterRevisionStage } from "../state-machine/kv/snapshots/later-revision
 import { FORMAT_VERSION_COMPACTION } from "../model/format-versions.ts";
 import type { Snapshot } from "./snapshot.ts";
 
-/** The same state at a revision that is higher by `later`, with all before it compacted. */
+/**
+ * Returns a snapshot of the same state with its revision raised by `later`, and all earlier history
+ * compacted.
+ */
 export function laterSnapshot(snapshot: Snapshot, { later }: { readonly later: number }): Snapshot {
   return {
     ...snapshot,

@@ -12,34 +12,40 @@ import type { Snapshot } from "./snapshot.ts";
 import { isOwnSnapshot } from "./snapshot-header.ts";
 import { GIB } from "../utils/byte-units.ts";
 
-/** The most that is read from a compressed file or a pipe. etcd recommends at most 8 GiB. */
+/**
+ * The most bytes that are read from a compressed file or a pipe. etcd recommends databases of at
+ * most 8 GiB.
+ */
 const UNPACKED_BYTES_MAX = 64 * GIB;
-/** How often a snapshot may be compressed or encrypted. A zip file can contain itself. */
+/**
+ * The most nested layers of compression or encryption around a snapshot. The limit is needed
+ * because a zip file can contain itself.
+ */
 const LAYERS_MAX = 4;
 
 export type SnapshotInput =
-  /** Messages call the file by its name, or else by its path. */
+  /** A local file. Messages refer to it by `name` if that is given, and otherwise by its path. */
   | { readonly kind: "file"; readonly path: string; readonly name?: string }
   /** An object in a bucket can be read several times, but only from its beginning. */
   | ({ readonly kind: "object" } & SnapshotSource)
   | { readonly kind: "pipe"; readonly name: string; readonly pieces: AsyncIterable<Uint8Array> };
 
 export interface OpenOptions {
-  /** The default is "required". */
+  /** Whether an etcd snapshot must end with a valid digest. The default is "required". */
   readonly digest?: DigestRule;
   /** The folder for temporary copies. The default is the system's temporary folder. */
   readonly scratchFolder?: string;
   readonly unpackedBytesMax?: number;
-  /** Returns the plaintext of a source that begins with these bytes, or null if it is none. */
+  /** Returns the decrypted source, or null if `start`, its first bytes, shows no encryption. */
   readonly decrypted?: (source: SnapshotSource, start: Buffer) => SnapshotSource | null;
   readonly signal?: AbortSignal;
-  /** Called often, with a sentence about the work so far. */
+  /** Called frequently with a progress message for the user. */
   readonly progress?: (sentence: string) => void;
 }
 
-/** One form of the snapshot, such as the zip file or its content. */
+/** One layer of a packed snapshot, such as a zip file or the content of that zip file. */
 interface Layer extends SnapshotSource {
-  /** Set if these very bytes are in a file on this machine. */
+  /** The local file that holds exactly this layer's bytes, if there is one. */
   readonly file?: SeekableFile;
 }
 
@@ -62,7 +68,10 @@ export async function openSnapshot(
   }
 }
 
-/** Removes one layer after another, and makes a temporary copy only where a format needs one. */
+/**
+ * Unpacks the layers of compression and encryption around a snapshot. It makes a temporary copy
+ * only for formats that need random access.
+ */
 class LayerReader {
   readonly #options: OpenOptions;
   readonly #bytesMax: number;
@@ -128,7 +137,10 @@ class LayerReader {
     throw new ConfigurationError(`${layer.name} is ${problem}`);
   }
 
-  /** A new copy replaces the one of an outer layer, which is no longer needed. */
+  /**
+   * Returns a layer as a local file, making a temporary copy if necessary. The copy of an outer
+   * layer is then released, since it is no longer needed.
+   */
   async #fileOf(layer: Layer): Promise<SeekableFile> {
     if (layer.file !== undefined) {
       return layer.file;
@@ -161,7 +173,7 @@ class LayerReader {
   }
 }
 
-/** Reports the number of bytes so far before each piece. */
+/** Wraps a source so that `report` gets the total bytes read, before each piece is yielded. */
 function counted({ name, read }: SnapshotSource, report: (bytes: number) => void): SnapshotSource {
   return {
     name,

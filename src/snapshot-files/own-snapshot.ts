@@ -4,9 +4,9 @@ import type { CheckedBytes } from "./snapshot-check.ts";
 import type { SnapshotHeader } from "./snapshot-header.ts";
 import { checkToEnd, chunksOf, readSnapshotStream } from "./snapshot-stream.ts";
 
-/** Where a snapshot is, on this machine or elsewhere. It is read from its begin, several times. */
+/** The bytes of a local or remote snapshot. Each call of `read` starts again from the beginning. */
 export interface SnapshotSource {
-  /** For messages. */
+  /** The name of the snapshot in messages. */
   readonly name: string;
   readonly read: () => AsyncIterable<Uint8Array>;
 }
@@ -16,9 +16,10 @@ export interface OwnSnapshot extends Snapshot {
 }
 
 /**
- * Reads the whole snapshot and checks it, before anybody uses a part of it.
+ * Opens a snapshot in this project's own format. The whole snapshot is read and verified before any
+ * part of it is used.
  *
- * @throws ConfigurationError that says what is wrong with it.
+ * @throws ConfigurationError that says what is wrong with the snapshot.
  */
 export async function openOwnSnapshot({ name, read }: SnapshotSource): Promise<OwnSnapshot> {
   const stream = await readSnapshotStream(name, read());

@@ -22,7 +22,10 @@ export function putStoredBytes(keyBytes: number, valueBytes: number): number {
   return keyBytes + valueBytes + STORED_OVERHEAD_BYTES;
 }
 
-/** Returns how many bytes of puts fit into a volume's spare space, which holds several copies. */
+/**
+ * Returns how many bytes of puts fit into a volume's spare space, given that each put is on disk in
+ * several copies for a while.
+ */
 export function putBytesThatFit(spareBytes: number): number {
   return spareBytes / COPIES;
 }

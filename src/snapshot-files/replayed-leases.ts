@@ -2,12 +2,18 @@ import type { LeaseId } from "../state-machine/kv/commands/operations.ts";
 import { decodeLease, decodeLeaseNumber, type Lease } from "../state-machine/kv/rows/lease-rows.ts";
 import type { KeyValue } from "../model/key-value.ts";
 
-/** For a lease that had ended before its time to live was read. Its keys must not stay for ever. */
+/**
+ * Stands in for a lease that had ended before the archiver could read its time to live. It is
+ * short, because the lease's keys must not stay forever.
+ */
 const UNKNOWN_LEASE: Lease = { number: 0, ttl: 60 };
 const UNUSED_LEASES_MAX = 100_000;
 const NAMED_IDS_MAX = 5;
 
-/** What an archiver has read about leases when the cluster had reached a revision. */
+/**
+ * One reading of the cluster's leases, which the archiver made after the cluster had reached
+ * `revision`.
+ */
 export interface ReadLeases {
   readonly revision: number;
   /**
@@ -17,7 +23,7 @@ export interface ReadLeases {
   readonly isRestored: boolean;
   /** The cluster's revision when the rows were read. By then an id may have been granted again. */
   readonly readRevision: number;
-  /** True if the snapshot may be newer than the reading. */
+  /** True if the snapshot that the restore starts from may be newer than this reading. */
   readonly mayPrecedeSnapshot: boolean;
   /** True if `rows` has all leases of the cluster. */
   readonly isComplete: boolean;
@@ -25,19 +31,30 @@ export interface ReadLeases {
   readonly ended: readonly LeaseId[];
 }
 
-/** Works out the leases of a restored state from those of a snapshot and from later readings. */
+/**
+ * Determines the leases for a point-in-time recovery, from the leases in a snapshot and those that
+ * the archiver read later.
+ */
 export class ReplayedLeases {
-  /** May include leases that have ended, in case restored keys still name them. */
+  /**
+   * The known leases by id. Ended leases may be included, in case restored keys still refer to
+   * them.
+   */
   readonly #rows = new Map<LeaseId, Lease>();
-  /** The leases that exist even if they have no keys. */
+  /** The leases that exist in the restored state, whether or not they have keys. */
   #alive = new Set<LeaseId>();
-  /** For each lease that was not read since a change named it, the revision of that change. */
+  /**
+   * The leases that the archiver has not read since a change attached a key to them, each with the
+   * revision of that change.
+   */
   readonly #unread = new Map<LeaseId, number>();
-  /** The leases whose row may be that of another grant of the same id. */
+  /** The leases whose recorded data may belong to another grant of the same lease id. */
   readonly #doubtful = new Set<LeaseId>();
-  /** For each lease, the first revision after the restored one at which it loses a key. */
+  /**
+   * For each lease, the first revision after the restore point at which a key is detached from it.
+   */
   readonly #loosenedAt = new Map<LeaseId, number>();
-  /** The number of the last grant before the snapshot. */
+  /** The sequence number of the last lease that was granted before the snapshot. */
   #savedNumber = 0;
 
   setSavedNumber({ value }: KeyValue): void {
@@ -59,22 +76,23 @@ export class ReplayedLeases {
     this.#unread.set(id, revision);
   }
 
-  /** Notes that a change after the restored state takes a restored key from the lease. */
+  /** Notes that a change after the restore point detaches a restored key from the lease. */
   loosen(id: LeaseId, revision: number): void {
     this.#loosenedAt.set(id, this.#loosenedAt.get(id) ?? revision);
   }
 
   /**
-   * Must be called after `name` and `loosen` were called for all changes up to `knownRevision`,
-   * which is at least the restored revision.
+   * Merges one of the archiver's readings into the known leases. `name` and `loosen` must have been
+   * called for all changes up to `knownRevision`, which is at least the restored revision.
    */
   take(reading: ReadLeases, knownRevision: number): void {
     const { revision, readRevision, isRestored, isComplete, rows, ended } = reading;
     const decoded = rows.map(decodeLease);
     const current = decoded.filter((row) => !(reading.mayPrecedeSnapshot && this.#isOutdated(row)));
     const found = new Map(current.map(({ id, lease }) => [id, lease]));
-    // An id can be granted again only after its keys are gone. Each grant has another number, so
-    // equal numbers before and after the restored revision settle it too.
+    // A lease that was read is certainly the restored grant in two cases. Either it had lost no key
+    // by then, since an id can be granted again only after its keys are gone. Or it has the grant
+    // number that is already known, since each grant has a different number.
     const isSure = (id: LeaseId, { number }: Lease): boolean =>
       (readRevision <= knownRevision && readRevision < (this.#loosenedAt.get(id) ?? Infinity)) ||
       (number === this.#rows.get(id)?.number && !this.#doubtful.has(id));
@@ -98,7 +116,10 @@ export class ReplayedLeases {
     unread.forEach((id) => this.#unread.delete(id));
   }
 
-  /** Limits the memory for leases that have ended. `used` returns those that keys name. */
+  /**
+   * Forgets ended leases once there are many, to limit the memory. `used` returns the leases that
+   * keys still refer to, which are kept.
+   */
   forgetUnused(usedCountMax: number, used: () => ReadonlySet<LeaseId>): void {
     if (
       this.#rows.size + this.#doubtful.size <=
@@ -115,7 +136,9 @@ export class ReplayedLeases {
     }
   }
 
-  /** Returns the leases to restore, and sentences about what is not known of them. */
+  /**
+   * Returns the leases to restore, and warnings about leases whose data is unknown or uncertain.
+   */
   finish(used: ReadonlySet<LeaseId>): {
     readonly leases: ReadonlyMap<LeaseId, Lease>;
     readonly notes: readonly string[];

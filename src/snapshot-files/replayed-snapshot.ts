@@ -43,18 +43,20 @@ import { type ReadLeases, ReplayedLeases } from "./replayed-leases.ts";
 import { rowsStage, writeInGroups } from "./row-stages.ts";
 import type { Snapshot } from "./snapshot.ts";
 
-/** Changed keys wait in memory, so that one that changes often is written rarely. */
+/**
+ * The size of the buffer for replayed changes. With it, a key that changes often is written rarely.
+ */
 const WAITING_BYTES_MAX = 32 * 1024 * 1024;
 const WAITING_ROW_BYTES = 250;
 
-/** Some whole revisions. They may begin before the end of those that came before. */
+/** The changes of several complete revisions. A group may overlap with the groups before it. */
 export interface ChangeGroup {
-  /** In the order in which they were read. */
+  /** The archiver's readings of the leases, in the order in which they were made. */
   readonly leases: readonly ReadLeases[];
   changes(): Iterable<{
     readonly revision: number;
     readonly key: Uint8Array;
-    /** Null: the key was deleted. */
+    /** The key's new record, or null if the key was deleted. */
     readonly record: Omit<StoredRecord, "modRevision"> | null;
   }>;
 }
@@ -62,17 +64,20 @@ export interface ChangeGroup {
 export interface Replay {
   readonly revision: number;
   readonly formatVersion: number;
-  /** The rows of users, roles and tenants; null: those of the snapshot. */
+  /** The rows of users, roles and tenants to restore, or null to keep those of the snapshot. */
   readonly users: readonly KeyValue[] | null;
-  /** At least all changes after the snapshot up to `revision`. May be called again. */
+  /**
+   * Yields at least all changes from the snapshot up to `revision`. It may be called repeatedly.
+   */
   readonly groups: () => AsyncIterable<ChangeGroup>;
-  /** Receives sentences about what is not known, each time that the state is written. */
+  /** Receives warnings about data that is uncertain, each time that the state is written. */
   readonly note: (sentence: string) => void;
 }
 
 /**
- * The state after later changes. It has no history: the cluster may have compacted that all the
- * time, so a day of it need not fit on a volume of the same size.
+ * Returns the snapshot with later changes replayed on it, for point-in-time recovery. The result
+ * has no history, because the cluster may have compacted continuously, and a day of history might
+ * not fit on a volume of the same size.
  */
 export function replayedSnapshot(snapshot: Snapshot, replay: Replay): Snapshot {
   const digest = createHash("sha256").update(snapshot.sha256);
@@ -98,11 +103,14 @@ export function replayedSnapshot(snapshot: Snapshot, replay: Replay): Snapshot {
   };
 }
 
-/** Keeps leases and their keys in memory, but no other keys. */
+/**
+ * Writes the rows of a snapshot and then the replayed changes to a stage. It keeps the leases and
+ * their keys in memory, but no other keys.
+ */
 class ReplayedRows {
   readonly #stage: StateStage;
   readonly #replay: Replay;
-  /** By key, as a byte string. */
+  /** The lease of each key that has one. The map's keys are byte strings. */
   readonly #leaseOfKey = new Map<string, LeaseId>();
   readonly #leases = new ReplayedLeases();
   #deletions = LargeDeletions.NONE;
@@ -115,7 +123,8 @@ class ReplayedRows {
   async stageBase(snapshot: Snapshot): Promise<readonly string[]> {
     const lost = await snapshot.stageTo(rowsStage(this.#stage, (row) => this.#baseRows(row)));
     if (!this.#deletions.isEmpty) {
-      // Their rows come after those of the keys.
+      // A second pass removes the keys of unfinished large deletions, because the rows that record
+      // those deletions come after the rows of the keys.
       await snapshot.stageTo(rowsStage(this.#stage, (row) => this.#deletedRows(row)));
     }
     for (const [key, id] of this.#leaseOfKey) {
@@ -213,7 +222,10 @@ class ReplayedRows {
     }
   }
 
-  /** A change after the restored state may show that a later reading is of another grant. */
+  /**
+   * Records that a change after the restore point detaches a key from its lease. From then on, a
+   * reading of that lease id may belong to another grant.
+   */
   #noteLater(change: {
     readonly revision: number;
     readonly key: Uint8Array;

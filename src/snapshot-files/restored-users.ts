@@ -23,7 +23,7 @@ export async function stageWithAuth(
   return { notes, auth: storedAuth(store.view()) };
 }
 
-/** The same snapshot, whose restore also names the managed users that it brings back. */
+/** Wraps a snapshot so that restoring it also warns about the managed users that it brings back. */
 export function namingManagedUsers(snapshot: Snapshot): Snapshot {
   return {
     ...snapshot,

@@ -13,15 +13,15 @@ import {
   markUnfinished,
 } from "../process/identity/unfinished-restore.ts";
 
-/** Names the snapshot with which a volume was filled. */
+/** This file in the data folder identifies the snapshot from which the volume was restored. */
 const ORIGIN_FILE = "restored-snapshot";
 
 /**
- * Writes a volume that holds the state of a snapshot and belongs to no cluster yet. The cluster
- * that is made on it, by Bootstrap, begins with that state. Does nothing if the volume holds this
- * snapshot already, because a Job whose pod is lost after its work runs it again.
+ * Writes a volume that holds the state of a snapshot and belongs to no cluster yet. A cluster that
+ * is bootstrapped on the volume begins with that state. Does nothing if the volume holds this
+ * snapshot already, because a Job whose pod is lost after its work runs again.
  *
- * @returns sentences about what that cluster will not have.
+ * @returns warnings about what the restored cluster will lack.
  * @throws ConfigurationError if the folder holds other data than an unfinished restore;
  * StorageError, LOCKED if that restore still runs; StateMachineError if the snapshot is invalid;
  * the reason of the signal's abort. What was written is deleted then.
@@ -64,7 +64,8 @@ async function fillVolume(
     const { generation } = staged;
     await storage.fillWith({ ...snapshot, generation });
     await writeDurably(join(path, ORIGIN_FILE), originOf(snapshot));
-    // While the database is locked, so that no other restore takes this one for a broken one.
+    // The marker is removed while the database is still locked, so that no other restore mistakes
+    // this one for an interrupted one.
     await markFinished(path);
     return lost;
   } finally {
@@ -72,7 +73,7 @@ async function fillVolume(
   }
 }
 
-/** Also requires that no cluster has begun with it. */
+/** Returns true if the volume was restored from this snapshot and no cluster has begun on it. */
 async function isFilledWith(path: string, snapshot: Snapshot): Promise<boolean> {
   let origin: string;
   try {
@@ -92,7 +93,10 @@ async function isFilledWith(path: string, snapshot: Snapshot): Promise<boolean> 
   }
 }
 
-/** The revision, because a part of a snapshot can be restored too. */
+/**
+ * Returns the text that identifies a restored snapshot. It includes the revision, because the same
+ * file can be restored to different revisions.
+ */
 function originOf({ sha256, revision }: Snapshot): string {
   return `${sha256} ${revision}\n`;
 }

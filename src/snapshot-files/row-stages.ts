@@ -3,7 +3,7 @@ import type { KeyValue, KeyValueWrite } from "../model/key-value.ts";
 
 const GROUP_ROWS = 1000;
 
-/** A stage that writes what `convert` makes of each row. */
+/** Wraps a stage so that each row that is put is replaced by the writes that `convert` returns. */
 export function rowsStage(
   stage: StateStage,
   convert: (row: KeyValue) => readonly KeyValueWrite[],

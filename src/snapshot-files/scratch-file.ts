@@ -10,7 +10,10 @@ import { MIB } from "../utils/byte-units.ts";
 
 /** The free space is checked again after this many bytes. */
 const CHECK_INTERVAL_BYTES = 4 * MIB;
-/** This much stays free for other programs, or a twentieth of a small disk. */
+/**
+ * A temporary copy leaves this much disk space free for other programs, or a twentieth of the disk
+ * if that is less.
+ */
 const RESERVE_BYTES = 256 * MIB;
 const ADVICE = "free some space, or set TMPDIR to a folder on a larger disk";
 
@@ -22,7 +25,7 @@ const append = promisify(writeFile);
  * name on the disk, and the space is returned when the process ends, even if it is killed.
  */
 export interface ScratchFile extends SeekableFile {
-  /** Returns the space at once. The file must not be read afterwards. */
+  /** Frees the file's disk space at once. The file must not be read afterwards. */
   release(): void;
 }
 

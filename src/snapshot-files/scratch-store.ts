@@ -7,7 +7,11 @@ import { ConfigurationError } from "../process/process-outcome.ts";
 import { restoreVolume } from "./restored-volume.ts";
 import type { ScratchRequest } from "./sorted-state.ts";
 
-/** Restores a snapshot as for a new cluster, only to read it. @throws as `restoreVolume` */
+/**
+ * Restores a snapshot to a temporary volume, passes its state to `read`, and deletes the volume.
+ *
+ * @throws the errors of `restoreVolume`.
+ */
 async function withScratchStore<T>(
   { snapshot, parent, signal }: ScratchRequest,
   read: (machine: KvStateMachine) => Promise<T>,
@@ -28,7 +32,7 @@ async function withScratchStore<T>(
   }
 }
 
-/** What `HashKV` would answer in a cluster that is restored from the snapshot. */
+/** Returns the hash that `HashKV` would report in a cluster that is restored from the snapshot. */
 export async function restoredHash(request: ScratchRequest): Promise<number> {
   return await withScratchStore(request, async (machine) => {
     const answer = await machine.hashInTurns(request.snapshot.revision, request);

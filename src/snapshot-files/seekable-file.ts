@@ -12,12 +12,15 @@ export interface OpenFile extends AsyncDisposable {
 
 /** A file on this machine, which may be a temporary copy of the file that the user named. */
 export interface SeekableFile {
-  /** What messages call the file. */
+  /** The name of the file in messages. */
   readonly name: string;
   open(): Promise<OpenFile>;
 }
 
-/** Each `open` fails if the file has changed since the first one, so no two versions are mixed. */
+/**
+ * Returns the local file at a path. Each `open` fails if the file has changed since the first one,
+ * so that two versions are never mixed.
+ */
 export function fileAt(path: string, name: string = path): SeekableFile {
   let firstVersion: string | null = null;
   return {
@@ -51,7 +54,7 @@ export function changedWhileRead(name: string): ConfigurationError {
   );
 }
 
-/** Returns fewer bytes only at the end of the file. */
+/** Reads `length` bytes at a position. It returns fewer only at the end of the file. */
 export async function readAt(
   file: OpenFile,
   { position, length }: { readonly position: number; readonly length: number },

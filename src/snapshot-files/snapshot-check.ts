@@ -3,15 +3,15 @@ import { SNAPSHOT_BLOCK_BYTES, SNAPSHOT_DIGEST_BYTES } from "../api/maintenance/
 import { ConfigurationError } from "../process/process-outcome.ts";
 
 export interface CheckedBytes {
-  /** With the digest at the end, if there is one. */
+  /** The size of the file, including the digest at its end if there is one. */
   readonly bytes: number;
-  /** Of the whole file, as sha256sum prints it. */
+  /** The SHA-256 of the whole file, as sha256sum prints it. */
   readonly sha256: string;
 }
 
 /**
- * Checks a snapshot that passes by in pieces, without keeping it. All snapshots that clients of
- * etcd save end with a digest of their content.
+ * Verifies the digest of a snapshot while it is streamed, without keeping its content. Every
+ * snapshot that an etcd client saves ends with a SHA-256 digest of that content.
  */
 export class SnapshotCheck {
   readonly #name: string;
@@ -61,7 +61,7 @@ export class SnapshotCheck {
     return this.unchecked();
   }
 
-  /** For a file that may have no digest. */
+  /** Returns the size and hash without verifying the digest, for a file that may have none. */
   unchecked(): CheckedBytes {
     return { bytes: this.#bytes, sha256: this.#digest.update(this.#end).digest("hex") };
   }

@@ -7,7 +7,7 @@ import { FORMAT_VERSIONS } from "../model/format-versions.ts";
 import { ConfigurationError } from "../process/process-outcome.ts";
 
 export interface SnapshotHeader extends SnapshotFileHeader {
-  /** If the file has the keys of one tenant. */
+  /** The name of the tenant, if the file holds the keys of only one tenant. */
   readonly tenant?: string;
 }
 

@@ -5,13 +5,15 @@ import { changedWhileRead } from "./seekable-file.ts";
 import { isOwnSnapshot, readHeader, type SnapshotHeader } from "./snapshot-header.ts";
 import { type CheckedBytes, SnapshotCheck } from "./snapshot-check.ts";
 
-/** Far more than a chunk has. A larger length can only be damage. */
+/**
+ * The size limit of a chunk. Real chunks are far smaller, so a larger length can only be damage.
+ */
 const CHUNK_BYTES_MAX = 64 * 1024 * 1024;
 
 /** A snapshot that is read from its beginning to its end, once. */
 export interface SnapshotStream<Header = SnapshotHeader> {
   readonly header: Header;
-  /** The whole file. Its last step fails if the file is damaged or cut off. */
+  /** Yields the whole file. The iteration throws at its end if the file is damaged or truncated. */
   readonly pieces: AsyncGenerator<Uint8Array, CheckedBytes, void>;
 }
 
@@ -111,7 +113,7 @@ export async function* chunksOf(
 ): AsyncGenerator<Uint8Array, void, void> {
   let waiting: Uint8Array[] = [];
   let waitingBytes = 0;
-  /** Where the next chunk begins in these bytes, with its length. */
+  /** The offset in the waiting bytes at which the next chunk's length prefix begins. */
   let start = SNAPSHOT_BLOCK_BYTES;
   let end = start + SNAPSHOT_LENGTH_BYTES;
   // This loop must not close the stream, because its rest is checked after the last chunk.

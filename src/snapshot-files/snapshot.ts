@@ -4,9 +4,11 @@ import type { CheckedBytes } from "./snapshot-check.ts";
 /** What is known of a snapshot once its whole file is checked. */
 export interface SnapshotFacts extends CheckedBytes {
   readonly revision: number;
-  /** What a program must know to read the state (model/format-versions.ts). */
+  /**
+   * The format version that a program must support to read the state (model/format-versions.ts).
+   */
   readonly formatVersion: number;
-  /** Whose state it is, for people. */
+  /** Describes for users where the state comes from, such as a cluster, a tenant or "an etcd". */
   readonly origin: string;
   /** The user name or prefix with which `tenant save` wrote the file. Other files have none. */
   readonly tenant?: string;
@@ -17,13 +19,16 @@ export interface SnapshotFacts extends CheckedBytes {
 /** A file from which a new cluster can be made. */
 export interface Snapshot extends SnapshotFacts {
   /**
-   * Writes the rows of the state. May be called again, for another stage.
+   * Writes the rows of the snapshot's state to a stage. It may be called again for another stage.
    *
-   * @returns sentences about what a new cluster will not have.
+   * @returns warnings about what a restored cluster will lack.
    * @throws ConfigurationError or StateMachineError if the file cannot be read.
    */
   stageTo(stage: StateStage): Promise<readonly string[]>;
 }
 
-/** A snapshot of an etcd that was only checked as a stream does not show its revision. */
+/**
+ * What is known about a snapshot that was just saved. The revision and format version are missing
+ * for an etcd snapshot that was only verified as a stream.
+ */
 export type SavedFacts = Omit<SnapshotFacts, "revision" | "formatVersion"> & Partial<SnapshotFacts>;

@@ -22,7 +22,7 @@ const BLOCKS_PER_TURN = 256;
 
 interface Row {
   readonly key: Buffer;
-  /** Null if the key was deleted. */
+  /** The row's value, or null if the key was deleted. */
   readonly value: Buffer | null;
 }
 
@@ -59,7 +59,7 @@ export class SortedRows implements StateStage, Disposable {
   async write(writes: readonly KeyValueWrite[]): Promise<void> {
     this.#options.signal.throwIfAborted();
     for (const write of writes) {
-      // The bytes belong to the writer, so they are copied.
+      // The caller may reuse its buffers, so the bytes are copied.
       const value = write.op === "put" ? Buffer.from(write.value) : null;
       this.#waiting.set(Buffer.from(write.key).toString("latin1"), value);
       this.#waitingBytes += ROW_OVERHEAD_BYTES + write.key.length + (value?.length ?? 0);
@@ -69,7 +69,7 @@ export class SortedRows implements StateStage, Disposable {
     }
   }
 
-  /** Ends the writing. The view can be read until this object is disposed of. */
+  /** Merges the written rows and returns a view of them, valid until this object is disposed of. */
   async finish(): Promise<KeyValueView> {
     const { parent, signal } = this.#options;
     await this.#writeRun();
@@ -163,7 +163,7 @@ function* encodeBlocks(
     const header = Buffer.allocUnsafe(ROW_HEADER_BYTES);
     header.writeInt32LE(key.length, 0);
     header.writeInt32LE(value?.length ?? -1, 4);
-    // The copy has memory of its own, because it would otherwise keep a whole block alive.
+    // The key is copied to memory of its own, because it would otherwise keep a whole block alive.
     firstKey ??= Buffer.from(new Uint8Array(key).buffer);
     parts.push(header, key, ...(value === null ? [] : [value]));
     length += ROW_HEADER_BYTES + key.length + (value?.length ?? 0);

@@ -28,12 +28,12 @@ const NAMES_SHOWN_MAX = 10;
 export interface TenantKey {
   readonly key: Uint8Array;
   readonly value: Uint8Array;
-  /** The time to live is in seconds. */
+  /** The key's lease, with its time to live in seconds, or null if the key has none. */
   readonly lease: { readonly id: LeaseId; readonly ttl: number } | null;
 }
 
 export interface TenantKeys {
-  /** The prefix of the tenant within the snapshot; null if all its keys are meant. */
+  /** The tenant's key prefix in the snapshot, or null if all keys of the snapshot are taken. */
   readonly prefix: string | null;
   readonly count: number;
   /** The time to live of each of the tenant's leases in seconds, including leases without keys. */
@@ -44,13 +44,13 @@ export interface TenantKeys {
 export interface TenantChoice {
   /** User names or key prefixes. The first one that exists in the snapshot is used. */
   readonly names: readonly string[];
-  /** If false, a snapshot without tenants is taken as a whole. */
+  /** If this is false and the snapshot has no tenants, all of its keys are taken. */
   readonly isRequired: boolean;
 }
 
 /**
- * The keys of one tenant of a snapshot. The whole snapshot is read before `use` is called, but only
- * these keys need space in the scratch folder.
+ * Passes the keys of one tenant of a snapshot to `use`. The whole snapshot is read first, but only
+ * the tenant's keys need space in the scratch folder.
  *
  * @throws ConfigurationError if the snapshot does not have the tenant.
  */
@@ -106,7 +106,8 @@ function isNeeded({ key }: KeyValue, prefix: Uint8Array): boolean {
   switch (key[0]) {
     case TABLE_LATEST: {
       const stored = keyOfLatest(key);
-      // Only root can have written the prefix itself. For the tenant, it would be an empty key.
+      // A key that equals the prefix is skipped, because it would be an empty key for the tenant.
+      // Only root can have written it.
       const isLonger = stored.length > prefix.length;
       return isLonger && compareBytes(stored.subarray(0, prefix.length), prefix) === 0;
     }
@@ -120,7 +121,10 @@ function isNeeded({ key }: KeyValue, prefix: Uint8Array): boolean {
   }
 }
 
-/** The keys of all tenants must never be given to one of them. */
+/**
+ * Returns the tenant to extract, or null to take all keys. Null is only returned for a snapshot
+ * without tenants, because one tenant must never be given the keys of the others.
+ */
 function chooseTenant(auth: AuthState, { names, isRequired }: TenantChoice): Tenant | null {
   const [found] = names.flatMap((name) => auth.tenantOf(name) ?? auth.tenants.get(name) ?? []);
   if (found !== undefined || (auth.tenants.size === 0 && !isRequired)) {

@@ -8,23 +8,23 @@ import { writeInGroups } from "./row-stages.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { type ScratchRequest, withSortedState } from "./sorted-state.ts";
 
-/** All that one tenant sees at a revision. */
+/** The keys and leases that one tenant sees at a revision. */
 export interface TenantState {
   readonly name: string;
   readonly revision: number;
-  /** Times to live in seconds. */
+  /** The time to live of each lease, in seconds. */
   readonly leases: ReadonlyMap<LeaseId, number>;
-  /** May be called again. */
+  /** Yields the tenant's keys with their records, in pages. It may be called repeatedly. */
   readonly pages: () => AsyncIterable<readonly (StoredRecord & { readonly key: Uint8Array })[]>;
 }
 
-/** The state of a cluster that has only this tenant's keys, without their prefix or history. */
+/** Returns a snapshot that has only this tenant's keys, without their prefix or history. */
 export function tenantSnapshot({ name, revision, leases, pages }: TenantState): Snapshot {
   return {
     revision,
     formatVersion: FORMAT_VERSION_LEASES,
     origin: `tenant ${name}`,
-    // It is in no file yet.
+    // The size and the hash are empty, because this snapshot is not in a file yet.
     bytes: 0,
     sha256: "",
     stageTo: async (stage) => {
@@ -42,7 +42,10 @@ export function tenantSnapshot({ name, revision, leases, pages }: TenantState): 
   };
 }
 
-/** Gives `save` the pieces of a snapshot file. Its rows are sorted in temporary files. */
+/**
+ * Encodes a tenant's snapshot as a file and passes its bytes to `save`. The rows are sorted in
+ * temporary files.
+ */
 export async function saveTenantFile<T>(
   request: ScratchRequest & { readonly tenant: string },
   save: (pieces: AsyncIterable<Uint8Array>) => Promise<T>,

@@ -5,7 +5,7 @@ import type { Logger } from "../../utils/logger.ts";
 import { type ChoreProposal, LeaderChore } from "./leader-chore.ts";
 
 const POLL_INTERVAL_MS = 1000;
-/** After a refusal, for example while a member is not connected. */
+/** How long to wait after the switch was refused, for example because a member is not connected. */
 const PAUSE_MS = 30_000;
 
 export interface FormatSwitchDependencies {
@@ -15,17 +15,18 @@ export interface FormatSwitchDependencies {
 }
 
 /**
- * Begins the use of a format version that no request asks for, once all members have supported it
- * for some time. Until then the release before can be put back. It only counts the time since this
- * process was started, so it may begin too late, never too early. Every member counts, because any
- * of them may have to lead.
+ * Switches the cluster to a storage format version that no client request would trigger, once all
+ * members have supported that version for `delayMs`. Until then, a downgrade to the previous
+ * release is possible. The delay is measured from the start of this process at the earliest, so the
+ * switch may come late, but never early. Every member measures the delay, because any member may
+ * become the leader.
  */
 export class FormatSwitch implements Disposable {
   readonly #version: number;
   readonly #delayMs: number;
   readonly #dependencies: FormatSwitchDependencies;
   readonly #chore: LeaderChore;
-  /** When a member without the version was last seen, or this process was started. */
+  /** When a member that lacks the new version was last seen, or else when this process started. */
   #seenOlderAtMs: number;
 
   constructor(
@@ -53,7 +54,8 @@ export class FormatSwitch implements Disposable {
 
   #poll(atMs: number): ChoreProposal | null {
     const { used, known } = this.#dependencies.node.status().formats;
-    // One that is not connected says nothing. It is asked again before the version is used.
+    // The version of a disconnected member is unknown (null) and does not restart the delay. That
+    // member is asked again before the new version is used.
     if ([...known.values()].some((version) => version !== null && version < this.#version)) {
       this.#seenOlderAtMs = atMs;
     }

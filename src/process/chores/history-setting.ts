@@ -2,7 +2,10 @@ import { isDeepStrictEqual } from "node:util";
 import { type HistoryBounds, isBounded } from "../../state-machine/kv/history-window.ts";
 import type { Logger } from "../../utils/logger.ts";
 
-/** As a kube-apiserver compacts its own etcd. */
+/**
+ * The default age limit of the history in a cluster with tenants. A kube-apiserver compacts its own
+ * etcd at the same age.
+ */
 const TENANTS_AGE_SECONDS = 300;
 
 export interface HistorySettingDependencies {
@@ -10,12 +13,18 @@ export interface HistorySettingDependencies {
   readonly logger: Logger;
 }
 
-/** How much history this node keeps while it leads: as its options say, or as it was told. */
+/**
+ * Holds the limits on the key history that this node enforces while it is the leader. They come
+ * from the command line options, unless the operator has sent other limits.
+ */
 export class HistorySetting {
   readonly #ofOptions: HistoryBounds;
   readonly #dependencies: HistorySettingDependencies;
   #bounds: HistoryBounds;
-  /** False after a start: until the node is told, somebody may have chosen a longer history. */
+  /**
+   * True if the operator has said that the limits are defaults and not a user's choice. It is false
+   * after a start, because a user may have chosen a longer history.
+   */
   #areDefault = false;
 
   constructor(ofOptions: HistoryBounds, dependencies: HistorySettingDependencies) {
@@ -24,7 +33,10 @@ export class HistorySetting {
     this.#dependencies = dependencies;
   }
 
-  /** The history of tenants counts against their limits, and they cannot compact it. */
+  /**
+   * Returns the limits in force. Default limits are shortened if there are tenants, because history
+   * counts against a tenant's storage limit and tenants cannot compact it.
+   */
   get bounds(): HistoryBounds {
     const { maxAgeSeconds, maxRevisions } = this.#bounds;
     return this.#areDefault && this.#dependencies.hasTenants()

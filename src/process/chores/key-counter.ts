@@ -2,28 +2,32 @@ import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts"
 import { StorageError } from "../../storage/types.ts";
 import type { Clock } from "../../utils/clock.ts";
 
-/** How soon counting begins after the start or a snapshot. */
+/** How often the counter polls for work, which arises at the start and after a snapshot. */
 const POLL_INTERVAL_MS = 500;
 const RETRY_MS = 5000;
 const PAUSE_MS_MIN = 1;
 /**
- * Clients keep most of the event loop and of the disk: a step over large values that are not in
- * memory can take many times as long as usual.
+ * The pause after a counting step is this many times as long as the step, so that clients keep most
+ * of the event loop and of the disk. A step over large values that are not in memory can take many
+ * times as long as usual.
  */
 const PAUSES_PER_STEP = 3;
 
 export interface KeyCounterDependencies {
   readonly machine: Pick<KvStateMachine, "countKeys">;
-  /** True while this member has given up its state and receives another: there is none to read. */
+  /**
+   * Returns true while this member has deleted its state and is receiving a new one, so that there
+   * are no keys to count.
+   */
   readonly isStateMissing: () => boolean;
   readonly clock: Clock;
-  /** Called with any error that is not the store's. */
+  /** Called with any error that is not a StorageError. */
   readonly failed: (error: unknown) => void;
 }
 
 /**
- * Lets the key-value machine count its keys, one small step after another. A million of them take
- * some seconds; until then large ranges are counted by reading them.
+ * Makes the key-value state machine count its keys in the background, in small steps. A million
+ * keys take a few seconds. Until the count is complete, large ranges are counted by reading them.
  */
 export class KeyCounter implements Disposable {
   readonly #dependencies: KeyCounterDependencies;

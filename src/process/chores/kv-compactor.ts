@@ -10,32 +10,36 @@ import type { Logger } from "../../utils/logger.ts";
 import { type ChoreProposal, LeaderChore } from "./leader-chore.ts";
 
 const POLL_INTERVAL_MS = 1000;
-/** After a refusal, for example while a member runs an older release. */
+/**
+ * How long to wait after a refused compaction, for example because a member runs an older release.
+ */
 const PAUSE_MS = 30_000;
 /**
- * The most revisions of one compaction. A long history goes in steps, each after the rows of the
- * last one are removed, so that clients hardly notice. More than a cluster writes in that time.
+ * The most revisions that one compaction covers. A long history is compacted in steps, each after
+ * the rows of the previous step are removed, so that clients hardly notice. A step covers more
+ * revisions than a cluster writes in that time.
  */
 const STEP_REVISIONS_MAX = 200_000;
 
 export interface KvCompactorDependencies {
   readonly node: Pick<RaftNode, "isLeader" | "propose">;
   readonly machine: Pick<KvStateMachine, "auth" | "compaction" | "settledRevision">;
-  /** Asked each time, because it can change while the node runs. */
+  /** Returns the limits on the history. It is a function because they can change at run time. */
   readonly bounds: () => HistoryBounds;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
 /**
- * Compacts the history that is out of bounds, on all members: while this node leads, it proposes
- * what a client's `Compact` does. `KvSweeper` then removes the rows.
+ * Compacts the key history automatically when it exceeds its limits. While this node is the leader,
+ * it proposes the same command as a client's `Compact`, so all members compact. `KvSweeper` then
+ * removes the rows.
  */
 export class KvCompactor implements Disposable {
   readonly #dependencies: KvCompactorDependencies;
   readonly #window = new HistoryWindow();
   readonly #chore: LeaderChore;
-  /** The last refusal, so that each is logged once. */
+  /** The message of the last refusal that was logged, so that a repeated refusal is logged once. */
   #loggedRefusal: string | null = null;
 
   constructor(dependencies: KvCompactorDependencies) {

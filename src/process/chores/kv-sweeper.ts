@@ -6,12 +6,13 @@ import { SWEEP_CHANGES_MAX } from "../../state-machine/kv/writing/sweep.ts";
 import type { Clock } from "../../utils/clock.ts";
 import type { Logger } from "../../utils/logger.ts";
 
-/** How soon removal begins after a compaction or a change of leader. */
+/** How often the sweeper polls for work, which arises after a compaction or a change of leader. */
 const POLL_INTERVAL_MS = 500;
 const SWEEP_TIMEOUT_MS = 10_000;
 /**
- * Sweeps without a pause took two fifths of the clients' throughput. So while clients write, each
- * sweep waits for half as many changes as it removes: the history still shrinks.
+ * While clients write, each sweep of old rows waits for this many changes by clients, because
+ * sweeps without a pause took two fifths of the clients' throughput. A sweep removes twice as many
+ * changes, so the history still shrinks.
  */
 const PAUSE_CHANGES: number = SWEEP_CHANGES_MAX / 2;
 const PAUSE_MAX_MS = 1000;
@@ -45,7 +46,7 @@ export class KvSweeper implements Disposable {
     this.#dependencies = dependencies;
     const { clock, machine } = dependencies;
     this.#timer = clock.every(POLL_INTERVAL_MS, () => this.#poll());
-    // Watches wait until all of them are written. So that begins at once.
+    // Watches wait until all deletions of a large delete are written, so the sweep begins at once.
     this.#listening = machine.observeDeletions(() => this.#poll());
   }
 
@@ -67,13 +68,18 @@ export class KvSweeper implements Disposable {
     return !this.#isDisposed && node.isLeader() && !machine.compaction().isSwept;
   }
 
-  /** Watches wait for the sweeps of a large deletion. */
+  /**
+   * True while a large deletion is unfinished. Watches wait for its sweeps, so they must not pause.
+   */
   get #isUrgent(): boolean {
     const { machine } = this.#dependencies;
     return machine.settledRevision() < machine.revision();
   }
 
-  /** `changeCount` is that from before the last sweep. */
+  /**
+   * Delays the next sweep until clients have made enough changes, or the longest pause is over.
+   * `changeCount` is the state machine's count from before the last sweep.
+   */
   #beginPause(changeCount: number): void {
     const { machine, clock } = this.#dependencies;
     const untilMs = clock.now() + PAUSE_MAX_MS;
@@ -102,7 +108,7 @@ export class KvSweeper implements Disposable {
         }
       }
     } catch (err) {
-      // The next round tries again. A fatal error stops the node by itself.
+      // The next poll tries again. A fatal error stops the node anyway.
       const isUsual = err instanceof RaftError;
       logger[isUsual ? "debug" : "error"]("removing old rows failed and will be retried", { err });
     } finally {

@@ -10,16 +10,16 @@ const POLL_INTERVAL_MS = 250;
 export interface RulesSwitchDependencies {
   readonly node: Pick<RaftNode, "isLeader" | "propose" | "status">;
   readonly rules: RulesVersions;
-  /** The newest version that a peer knows; null if it is not connected. */
+  /** Returns the newest rules version that a peer supports, or null if it is not connected. */
   readonly knownBy: (nodeId: NodeId) => number | null;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
 /**
- * Switches the state machine to the newest version of its rules that every member knows, including
- * learners: while this node leads, it proposes the command for it. A member that is not connected
- * may return with older code, so it is waited for.
+ * Switches a custom state machine to the newest version of its rules that all members support,
+ * including learners. The leader proposes the switch. It waits for disconnected members, because
+ * they may return with older code.
  */
 export class RulesSwitch implements Disposable {
   readonly #dependencies: RulesSwitchDependencies;

@@ -4,9 +4,9 @@ import { StorageError, type Storage, type StorageErrorCode } from "../../storage
 import { type KeyValueView, postponeTails } from "../../model/key-value.ts";
 
 /**
- * Three errors concern only the reader. `CLOSED` means that the store closed while the reader was
- * at work, and `READER_ENDED` that the store ended the reader to free space. The store itself
- * reports `VALUE_DAMAGED` for repair.
+ * The storage errors that affect only one read and are not reported to the process. `CLOSED` means
+ * that the store closed during the read, and `READER_ENDED` that the store ended the reader to free
+ * space. For `VALUE_DAMAGED`, the store itself requests a repair.
  */
 const HARMLESS: readonly StorageErrorCode[] = ["CLOSED", "READER_ENDED", "VALUE_DAMAGED"];
 
@@ -15,15 +15,16 @@ function isFatal(error: unknown): boolean {
 }
 
 /**
- * The node's store, for a state machine to read. An unreadable row does not only concern the client
- * that asked for it: the volume is damaged. So the process learns of each such error, even if the
- * state machine catches it.
+ * Wraps the node's store for a state machine, so that read errors are also reported to `failed`,
+ * even if the state machine catches them. An unreadable row means that the volume is damaged, which
+ * concerns more than the client that asked for the row.
  */
 export function guardStateStore(dependencies: {
   readonly storage: Pick<Storage, "stateView" | "readRows" | "isStateMissing">;
   readonly failed: (error: unknown) => void;
   /**
-   * False while the state machine is made. It then finds an empty store if the rows are missing.
+   * Returns false while the state machine is being created. If the state was deleted to make room
+   * for a snapshot, the state machine then sees an empty store instead of an error.
    */
   readonly isServing?: () => boolean;
 }): StateStore {

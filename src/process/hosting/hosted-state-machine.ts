@@ -76,7 +76,10 @@ export async function createHostedStateMachine(
   return { stateMachine, kv: null, rulesVersions };
 }
 
-/** Refuses a machine that keeps its own store undeclared: its applied index is not the store's. */
+/**
+ * Throws a ConfigurationError if the state machine's applied index differs from the store's. That
+ * means that it keeps a store of its own without declaring `keepsOwnStore`.
+ */
 function checkStoreKept(
   machine: StateMachine,
   { store, name }: { readonly store: StateStore; readonly name: string },

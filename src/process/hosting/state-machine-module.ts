@@ -17,10 +17,16 @@ const METHODS: readonly (keyof StateMachine)[] = [
   "createSnapshot",
   "applySnapshot",
 ];
-/** Also needed by a machine with a store of its own, whose index only it knows. */
+/**
+ * The additional methods that a state machine with its own store must have, because only the state
+ * machine knows its applied index.
+ */
 const INDEX_METHODS: readonly (keyof StateMachine)[] = ["applied", "appliedIndex", "installed"];
 
-/** What Node.js says about a module in TypeScript that it cannot run. */
+/**
+ * Advice for the user, by the code of the error that Node.js throws if it cannot run a TypeScript
+ * module.
+ */
 const TYPESCRIPT_CODES: Readonly<Record<string, string>> = {
   ERR_UNKNOWN_FILE_EXTENSION:
     "this release of Node.js does not run TypeScript: use 22.18 or newer, or compile the module with tsc",
@@ -54,8 +60,8 @@ export async function loadStateMachine(
 }
 
 /**
- * Imports the module without creating its state machine, so that most faults show before there is a
- * store.
+ * Imports a state machine's module and returns a function that creates the state machine. This
+ * reveals most mistakes in the module before a store is opened.
  *
  * @throws ConfigurationError naming what the module lacks.
  */
@@ -96,15 +102,15 @@ export async function importStateMachine({
 }
 
 /**
- * Creates a state machine and fills in the methods that it may lack.
+ * Creates a state machine and adds defaults for the optional methods that it lacks.
  *
- * @throws ConfigurationError if others are missing.
+ * @throws ConfigurationError if required methods are missing.
  */
 export async function createStateMachine(
   create: CreateStateMachine<StateMachineCore>,
   dependencies: StateMachineDependencies & {
     readonly options: Readonly<Record<string, string>>;
-    /** For messages. */
+    /** The name of the state machine in error messages. */
     readonly name: string;
   },
 ): Promise<StateMachine> {
@@ -151,7 +157,10 @@ function missingMethods(value: object): readonly string[] {
   return needed.filter((name) => typeof Reflect.get(value, name) !== "function");
 }
 
-/** The methods are added to the object itself, because the others may use its private fields. */
+/**
+ * Adds defaults for the optional methods that a state machine lacks. They are added to the object
+ * itself and not to a wrapper, because its own methods may use private fields.
+ */
 function complete(machine: object, store: StateStore): StateMachine {
   const view = store.view();
   let { appliedIndex } = view;

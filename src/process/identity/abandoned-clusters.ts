@@ -5,40 +5,60 @@ import { writeDurably } from "../../utils/durable-file.ts";
 import type { Logger } from "../../utils/logger.ts";
 import { errorCode, errorText } from "../../utils/thrown.ts";
 
-/** Beside the admin token: in Kubernetes both are keys of the Secret that every pod mounts. */
+/**
+ * The file that lists the ids of abandoned clusters. It is in the folder of the admin token,
+ * because in Kubernetes both files are keys of the Secret that every pod mounts.
+ */
 const LISTED_FILE = "abandoned-clusters";
-/** On the volume. RocksDB ignores files with unknown names, and so does every release. */
+/**
+ * The file in the data folder in which the node remembers abandoned clusters. RocksDB ignores files
+ * with unknown names, and so does every release of this program.
+ */
 const NOTED_FILE = "abandoned-clusters.json";
-/** How long a changed list may go unnoticed. */
+/** The list of abandoned clusters is read again when the last read is this old. */
 const RECHECK_MS = 1000;
-/** A late request is one of the last few: each recovery needs a person. */
+/**
+ * How many cancelled recoveries are remembered. A delayed Recover request can only belong to one of
+ * the last few, because each recovery is started by a person.
+ */
 const GIVEN_UP_MAX = 16;
 
-/** Ids by how this node learned of them. The volume stores them under these names. */
+/**
+ * The cluster ids that this node remembers, grouped by how it learned of them. The field names are
+ * also those of the file on the volume.
+ */
 interface Notes {
-  /** By the operator, which takes it back if a recovery is given up. */
+  /**
+   * Abandoned clusters that the operator has reported. It takes an id back if the recovery is given
+   * up.
+   */
   readonly told: readonly string[];
-  /** By a member of the new cluster. That is final. */
+  /** Abandoned clusters that a member of the new cluster has reported. Such a report is final. */
   readonly heard: readonly string[];
-  /** The node has left these clusters for a new one. */
+  /** The clusters that this node has left for a new one in a recovery. */
   readonly left: readonly string[];
-  /** New clusters that the node must not begin, because the old one has gone on. */
+  /**
+   * The ids of new clusters that this node must not begin, because their recovery was given up and
+   * the old cluster has continued.
+   */
   readonly givenUp: readonly string[];
 }
 
 const NOTHING: Notes = { told: [], heard: [], left: [], givenUp: [] };
 
 export interface AbandonedClustersOptions {
-  /** Null if no list of abandoned clusters is kept. */
+  /** The list of abandoned clusters is in this file's folder. Null means that there is no list. */
   readonly adminTokenFile: string | null;
   readonly dataDir: string;
 }
 
 /**
- * Ids of clusters that lost their quorum for good and were replaced by a new one. Members that
- * return, even as a majority, must not serve: their clients would write to a cluster that nobody
- * keeps. They learn it from the list, which has one id on each line and does not exist before the
- * first recovery, from the operator, or from a member of the new cluster.
+ * Tracks the ids of clusters that lost their quorum permanently and were replaced by a new cluster.
+ * Their members must not serve when they return, even as a majority, because clients would write to
+ * a cluster that nobody keeps.
+ *
+ * A node learns such an id from the operator, from a member of the new cluster, or from a list
+ * file. That file has one id on each line and does not exist before the first recovery.
  */
 export class AbandonedClusters {
   readonly #listPath: string | null;
@@ -62,18 +82,21 @@ export class AbandonedClusters {
     this.#notes = this.#readNotes();
   }
 
-  /** Whether a member of this cluster must not serve. */
+  /** Returns true if the given cluster is abandoned, so that its members must not serve. */
   has(clusterId: string): boolean {
     const { told, heard } = this.#notes;
     return this.#isListed(clusterId) || told.includes(clusterId) || heard.includes(clusterId);
   }
 
-  /** Whether a caller of another cluster than this node's can be told that its own is replaced. */
+  /**
+   * Returns true if a peer from the given cluster may be told that its cluster was replaced. Unlike
+   * `has`, this includes clusters that this node has left in a recovery.
+   */
   isReplaced(clusterId: string): boolean {
     return this.has(clusterId) || this.#notes.left.includes(clusterId);
   }
 
-  /** Replaces the operator's list. */
+  /** Replaces the ids of abandoned clusters that the operator has reported. */
   set(clusterIds: readonly string[]): void {
     const { told } = this.#notes;
     const isKnown =
@@ -84,14 +107,17 @@ export class AbandonedClusters {
     }
   }
 
-  /** A member of the new cluster has reported it. */
+  /** Records that a member of the new cluster has reported the given cluster as abandoned. */
   add(clusterId: string): void {
     if (!this.#notes.heard.includes(clusterId)) {
       this.#note({ ...this.#notes, heard: [...this.#notes.heard, clusterId] });
     }
   }
 
-  /** This node is about to leave the cluster for a new one. Rejects if that cannot be stored. */
+  /**
+   * Records that this node is about to leave the given cluster for a new one. Rejects if the record
+   * cannot be stored.
+   */
   async leave(clusterId: string): Promise<void> {
     if (!this.#notes.left.includes(clusterId)) {
       this.#notes = { ...this.#notes, left: [...this.#notes.left, clusterId] };
@@ -103,19 +129,25 @@ export class AbandonedClusters {
     return this.#notes.givenUp;
   }
 
-  /** This node will never begin the new cluster. Rejects if that cannot be stored. */
+  /**
+   * Records that this node must never begin the given new cluster, because its recovery was given
+   * up. Rejects if the record cannot be stored.
+   */
   async giveUp(clusterId: string): Promise<void> {
     const others = this.#notes.givenUp.filter((other) => other !== clusterId);
     this.#notes = { ...this.#notes, givenUp: [...others, clusterId].slice(-GIVEN_UP_MAX) };
     await this.#store();
   }
 
-  /** Resolves once everything is stored, or could not be. */
+  /** Resolves once all pending writes to the volume have succeeded or failed. */
   async settled(): Promise<void> {
     await this.#writes;
   }
 
-  /** It counts at once. If it cannot be stored, the next start has to learn it again. */
+  /**
+   * Puts new notes into effect at once, and stores them in the background. If storing fails, the
+   * node has to learn the same facts again after its next start.
+   */
   #note(notes: Notes): void {
     this.#notes = notes;
     this.#store().catch((error: unknown) => {
@@ -146,7 +178,7 @@ export class AbandonedClusters {
     return this.#listed.has(clusterId);
   }
 
-  /** If the file cannot be read, what was known stays in force. */
+  /** Reads the listed cluster ids. If the file cannot be read, the previous list stays in force. */
   #readList(path: string): ReadonlySet<string> {
     const text = this.#readIfThere(path);
     return text === null ? this.#listed : new Set(text.split(/\s+/));
@@ -159,7 +191,7 @@ export class AbandonedClusters {
     }
     const { told, heard, left, givenUp } = parseNotes(text);
     if (told === null || heard === null || left === null) {
-      // The other members, the list and the operator still know it.
+      // The node can learn the ids again from the other members, the list file and the operator.
       this.#logger.error("the file of abandoned clusters is damaged, so they are learned again", {
         path: this.#notesPath,
       });
@@ -168,7 +200,7 @@ export class AbandonedClusters {
     return { told: told ?? [], heard: heard ?? [], left: left ?? [], givenUp: givenUp ?? [] };
   }
 
-  /** Empty if there is no such file; null if it cannot be read. */
+  /** Returns the text of a file, "" if it does not exist, or null if it cannot be read. */
   #readIfThere(path: string): string | null {
     try {
       return readFileSync(path, "utf8");

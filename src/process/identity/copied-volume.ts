@@ -7,12 +7,12 @@ import type { MemberAddress, MemberBook } from "../../storage/types.ts";
 const POD_HOST = /^(.+)-\d+\.\1-peers\.([^.:]+)\.svc(?:\.|:|$)/;
 
 /**
- * Returns the reason why this volume must not be started here, or null if it may be. The member
- * book on a copied volume holds the addresses of the original cluster. A copy that was started
- * under another name would connect to the original's members as one of them, and they could not
- * tell the two apart. So this is checked before any connection is opened: by the cluster's name in
- * the address or, for addresses without names, by `movesAllowed`, which is false where every volume
- * keeps its address.
+ * Returns why this volume must not be started under the advertised address, or null if it may.
+ *
+ * A copied volume holds the member addresses of the original cluster. Started under another name,
+ * it would connect to those members, which could not tell it from the original. So this is checked
+ * before any connection is opened. A changed address counts as a copy if it names another cluster,
+ * or if `movesAllowed` is false, as it is where every volume keeps its address.
  */
 export function whyCopied(facts: {
   readonly nodeId: number;
@@ -30,7 +30,7 @@ export function whyCopied(facts: {
   ) {
     return null;
   }
-  // A cluster of one connects to nobody.
+  // The only member of a cluster connects to nobody, so a copy of its volume is harmless.
   const isAlone = book.members.length === 1;
   return isAlone || (movesAllowed && !isOtherCluster(own, advertised))
     ? null

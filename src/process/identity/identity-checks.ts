@@ -4,7 +4,9 @@ import type { Storage } from "../../storage/types.ts";
 
 export type IdentityStep = "bootstrap" | "join";
 
-/** Null if a cluster may begin with the snapshot that was restored to this volume. */
+/**
+ * Returns why a volume with a restored snapshot cannot be used for this step, or null if it can.
+ */
 export function whyNotStartRestored(
   step: IdentityStep,
   { isKv }: { readonly isKv: boolean },
@@ -18,8 +20,9 @@ export function whyNotStartRestored(
 }
 
 /**
- * A volume that joined has no configuration until its leader sends one. Bootstrapping it would
- * create a second cluster with the same name.
+ * Throws an RpcError FAILED_PRECONDITION if Bootstrap is called for a volume that got its identity
+ * from Join. Such a volume has no configuration until its leader sends one, and bootstrapping it
+ * would create a second cluster with the same name.
  */
 export function checkSameOrigin(
   request: IdentityRequest,

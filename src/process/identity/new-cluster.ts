@@ -5,8 +5,8 @@ import type { IdentityRequest } from "../../api/identity-request.ts";
 import type { StateMachineChoice } from "../options.ts";
 
 /**
- * The initial state of a cluster with one member. No older release has run in it that could be put
- * back, so the key-value store begins with its newest layout.
+ * Returns the initial state of a new cluster with one member. A new cluster has no older release to
+ * downgrade to, so the key-value store begins with its newest storage format.
  */
 export function newClusterState(
   member: IdentityRequest & { readonly peerAddress: string },

@@ -10,22 +10,23 @@ import { AbandonedClusters } from "./abandoned-clusters.ts";
 import { ConfigurationError } from "../process-outcome.ts";
 import { checkNoUnfinishedRestore } from "./unfinished-restore.ts";
 
-/** Exists in every database of RocksDB. */
+/** Every RocksDB database has this file, so it shows that a folder holds a database. */
 const DATABASE_FILE = "CURRENT";
 
-/** What a volume holds, of a member whose node does not run. */
+/** Describes the volume of a stopped member, from which a cluster may be recovered. */
 export interface SurvivingVolume {
   readonly clusterId: string;
   readonly nodeId: number;
   readonly address: string;
   readonly lastIndex: number;
-  /** The other members of its last configuration. */
+  /** The other members in the volume's last configuration, each as "node ID at ADDRESS". */
   readonly others: readonly string[];
 }
 
 /**
- * Opens the volume of a node that does not run, and passes `decide` what it holds. If that resolves
- * to the id of a new cluster, the cluster begins here, durable when the result resolves.
+ * Recovers a cluster offline from the volume of a stopped node. It passes a description of the
+ * volume to `decide`. If that returns a cluster id, the volume becomes the only member of a new
+ * cluster with that id, which is durable when this function resolves.
  *
  * @throws ConfigurationError if no cluster can begin with this volume; StorageError, LOCKED if the
  * node runs.
@@ -68,7 +69,10 @@ export async function recoverVolume(
   }
 }
 
-/** Opening any other folder would create a new volume in it. */
+/**
+ * Throws a ConfigurationError unless the folder holds a database. Opening any other folder would
+ * create a new volume in it.
+ */
 async function checkIsDatabase(dataDir: string): Promise<void> {
   try {
     await stat(join(dataDir, DATABASE_FILE));

@@ -9,7 +9,7 @@ import { REPLACED_CLUSTER } from "../../transport/other-cluster.ts";
 export const ABANDONED: string = `the cluster of this member ${REPLACED_CLUSTER}, so it serves nobody. If no recovery was made, the operator corrects this by itself, so keep the volume. Otherwise you can read its data with raftctl member read, and delete the volume once status.abandoned.volumes lists it`;
 
 export interface RecoveryFacts {
-  /** The member's cluster was replaced, so it certainly does not go on. */
+  /** True if the member's cluster was replaced by a new one, so it certainly does not continue. */
   readonly isAbandoned: boolean;
   /** Why the member is withdrawn from service; null if it is not. */
   readonly withdrawn: string | null;
@@ -19,7 +19,7 @@ export interface RecoveryFacts {
   readonly givenUpClusterIds: readonly string[];
 }
 
-/** Why this member may not begin a new cluster, a sentence; null if it may. */
+/** Returns why this member may not begin a new cluster in a recovery, or null if it may. */
 export function whyNotRecovered(
   { clusterId, abandonedClusterId }: RecoveryRequest,
   storage: Storage,
@@ -48,7 +48,11 @@ export function whyNotRecovered(
   );
 }
 
-/** @throws RpcError FAILED_PRECONDITION if this member cannot promise to stay in its cluster. */
+/**
+ * Checks that a recovery can still be given up on this member.
+ *
+ * @throws RpcError FAILED_PRECONDITION if this member cannot promise to stay in its cluster.
+ */
 export function checkGivingUp(
   { clusterId, storeId }: RecoveryRequest,
   identity: StoreIdentity,

@@ -4,13 +4,14 @@ import { RocksDb } from "../../storage/rocksdb/rocksdb-binding.ts";
 import { syncFolder } from "../../utils/durable-file.ts";
 import { ConfigurationError } from "../process-outcome.ts";
 
-/** Is in the folder from the first write of a restore to its end. */
+/** This marker file is in the data folder from the first write of a restore until its end. */
 const MARK_FILE = "unfinished-restore";
 /** Files and folders that file systems create in an empty volume. */
 const NOT_DATA: ReadonlySet<string> = new Set(["lost+found"]);
 
 /**
- * A node that started on the remains of an interrupted restore would begin an empty cluster.
+ * Checks that the folder does not hold the remains of an interrupted restore, because a node that
+ * started on them would begin an empty cluster.
  *
  * @throws ConfigurationError
  */
@@ -22,7 +23,7 @@ export async function checkNoUnfinishedRestore(dataDir: string): Promise<void> {
   }
 }
 
-/** Before anything that it warns of, also on disk. */
+/** Durably marks the folder as holding an unfinished restore. Call it before the first write. */
 export async function markUnfinished(dataDir: string): Promise<void> {
   const mark = await open(join(dataDir, MARK_FILE), "w");
   try {
@@ -34,7 +35,10 @@ export async function markUnfinished(dataDir: string): Promise<void> {
   await syncFolder(dataDir);
 }
 
-/** On disk when it resolves: a mark that came back would keep a member with data from starting. */
+/**
+ * Durably removes the marker of an unfinished restore. A marker that came back after a crash would
+ * keep a member with data from starting.
+ */
 export async function markFinished(dataDir: string): Promise<void> {
   await rm(join(dataDir, MARK_FILE));
   await syncFolder(dataDir);
@@ -43,14 +47,15 @@ export async function markFinished(dataDir: string): Promise<void> {
 /**
  * Deletes the remains of an interrupted restore, if there are any.
  *
- * @throws StorageError LOCKED if that restore still runs, as one does whose terminal has gone.
+ * @throws StorageError LOCKED if that restore is still running, for example after its terminal was
+ * closed.
  */
 export async function deleteUnfinishedRestore(dataDir: string): Promise<void> {
   if (!(await isRestoreUnfinished(dataDir))) {
     return;
   }
   await RocksDb.checkUnlocked(dataDir);
-  // The mark goes last, so that this can be interrupted too.
+  // The marker is deleted last, so that this cleanup can safely be interrupted too.
   const names = (await dataIn(dataDir)).filter((name) => name !== MARK_FILE);
   for (const name of [...names, MARK_FILE]) {
     await rm(join(dataDir, name), { recursive: true, force: true });
@@ -62,7 +67,7 @@ export async function dataIn(dataDir: string): Promise<readonly string[]> {
   return (await readdir(dataDir)).filter((name) => !NOT_DATA.has(name));
 }
 
-/** Also true while a restore runs. */
+/** Returns true if a restore to this folder was interrupted or is still running. */
 export async function isRestoreUnfinished(dataDir: string): Promise<boolean> {
   try {
     await lstat(join(dataDir, MARK_FILE));

@@ -18,12 +18,18 @@ import { RequestedRuns } from "./requested-runs.ts";
 import type { HashCall } from "./state-hasher.ts";
 import { outcomeOf, outvotedInBoth, type Round } from "./verdict.ts";
 
-/** The attempts to find an index that no member has passed, and that the log reaches. */
+/**
+ * The most attempts to choose a log index for a comparison. No member may have applied that index
+ * yet, and the log must reach it.
+ */
 const INDEX_ATTEMPTS_MAX = 12;
-/** If the log does not reach the chosen index in this time, the writes have stopped. */
+/**
+ * If the log does not reach the index chosen for a comparison in this time, the writes have
+ * stopped, and the current last index is chosen instead.
+ */
 const INDEX_WAIT_MS = 2000;
 const LEAD_ENTRIES_MIN = 8;
-/** The attempts to get a hash from every member, and to tell every member the result. */
+/** The most attempts to get a hash from every member, and to send a member the result. */
 const ATTEMPTS_MAX = 3;
 const RETRY_MS = 2000;
 
@@ -31,7 +37,7 @@ export interface ComparerDependencies {
   readonly status: () => Pick<NodeStatus, "nodeId" | "lastIndex" | "confState">;
   readonly peers: () => ReadonlyMap<NodeId, Pick<MemberChecks, "hashAt" | "report">>;
   readonly hashAt: (index: LogIndex, call: HashCall) => Promise<HashAnswer>;
-  /** Takes the result for this member, after the others have been told. */
+  /** Delivers the result to this member. It is called after the other members were told. */
   readonly report: (report: ComparisonReport) => Promise<void>;
   /**
    * A comparison waits for the running scrub, whose repairs may be needed to read the state. It
@@ -73,7 +79,7 @@ export class Comparer {
     return ids === null ? null : { ids, ...this.#progress };
   }
 
-  /** `id` is null for a regular comparison. */
+  /** Starts a comparison. `id` identifies the request, and is null for a scheduled comparison. */
   start(id: string | null): void {
     this.#runs.start(id);
   }
@@ -180,7 +186,10 @@ export class Comparer {
     }
   }
 
-  /** A member that does not get the result is judged again by the next comparison. */
+  /**
+   * Sends the result of a comparison to a peer. If that fails, the peer is judged again by the next
+   * comparison.
+   */
   async #tell(nodeId: NodeId, report: ComparisonReport, signal: AbortSignal): Promise<void> {
     const { peers, clock, logger } = this.#dependencies;
     const attemptsMax = report.outvotedNodeIds.includes(nodeId) ? ATTEMPTS_MAX : 1;

@@ -5,7 +5,10 @@ import type { Notes } from "./integrity-notes.ts";
 import type { PendingValue } from "./value-repair.ts";
 
 const KEYS_MAX = 100;
-/** The store always advises a replacement, because it does not know the other members. */
+/**
+ * Matches the advice to replace the member in the store's error messages. The store always gives
+ * that advice, because it does not know whether there are other members.
+ */
 const REPLACEMENT_ADVICE = new RegExp(`${REPLACE_OR_RESTORE_ADVICE}|${REPLACE_ADVICE}`);
 const ADVICE_FOR_ONLY_VOTER =
   "this is the only voting member, so do not delete its volume: restore the newest backup into a new cluster, or restore the volume";
@@ -13,15 +16,18 @@ const ADVICE_FOR_ONLY_VOTER =
 export interface DamageFacts {
   readonly permanent: Notes["permanent"];
   readonly pending: readonly Readonly<PendingValue>[];
-  /** The value that keeps the member from applying its log. */
+  /** The damaged value that keeps the member from applying its log, or null if there is none. */
   readonly blocking: Readonly<PendingValue> | null;
   readonly isOnlyVoter: boolean;
   readonly stopped: boolean;
-  /** Converts a time of the clock to seconds since 1970. */
+  /** Converts a time of the monotonic clock to seconds since 1970. */
   readonly unixSecondsOf: (atMs: number) => number;
 }
 
-/** The damage that cannot be repaired in `error` or its causes, or null if there is none. */
+/**
+ * Returns the CORRUPTION error (damage that cannot be repaired) that is `error` or one of its
+ * causes, or null if there is none.
+ */
 export function corruptionIn(error: unknown): StorageError | null {
   if (error instanceof StorageError) {
     return error.code === "CORRUPTION" ? error : null;
@@ -29,13 +35,19 @@ export function corruptionIn(error: unknown): StorageError | null {
   return error instanceof Error ? corruptionIn(error.cause) : null;
 }
 
-/** True if the run loop has stopped only because it was waiting for a repair when repairs ended. */
+/**
+ * Returns true if `error` only means that the Raft run loop was waiting for a damaged value when
+ * the repairs were shut down.
+ */
 export function endedRepairWait(error: unknown): boolean {
   const cause = error instanceof Error ? error.cause : null;
   return cause instanceof StorageError && cause.code === "CLOSED";
 }
 
-/** Corrects the advice in a message about damage, for a member that nobody can replace. */
+/**
+ * Replaces the advice to replace the member, in a message about damage, with the advice to restore
+ * a backup. The only voter of a cluster cannot be replaced.
+ */
 export function forOnlyVoter(sentence: string): string {
   return sentence.replace(REPLACEMENT_ADVICE, ADVICE_FOR_ONLY_VOTER);
 }

@@ -8,7 +8,10 @@ import { integerAt, isRecord, listAt, textAt, valueAt } from "../../utils/json.t
 import type { Logger } from "../../utils/logger.ts";
 import { errorCode, errorText } from "../../utils/thrown.ts";
 
-/** RocksDB ignores files with unknown names, and so does every release. */
+/**
+ * The file in the data folder that holds the results of integrity checks. RocksDB ignores files
+ * with unknown names, and so does every release of this program.
+ */
 const FILE_NAME = "integrity.json";
 const FILE_MODE = 0o660;
 
@@ -23,7 +26,7 @@ export interface NotedMember {
 /** What a member remembers about the integrity of its data. Times are in seconds since 1970. */
 export interface Notes {
   readonly member: NotedMember | null;
-  /** Checks are due one interval after this time, as long as there has been none. */
+  /** Until a first scrub or comparison has run, it is due one check interval after this time. */
   readonly scheduledFrom: number | null;
   readonly permanent: { readonly sentence: string; readonly foundAt: number } | null;
   /** The value files in which damage was found and is not repaired. */
@@ -32,14 +35,18 @@ export interface Notes {
   readonly lastScrub: Scrub | null;
   readonly lastComparison: Comparison | null;
   /**
-   * The index at which a majority of the voters had another state, or null if that never was so.
+   * The log index at which this member's state differed from that of a majority of the voters, or
+   * null if it never did.
    */
   readonly outvotedAt: LogIndex | null;
 }
 
 export const NO_NOTES: Notes = notesFrom(null);
 
-/** Keeps the notes in a file beside the database, because the database may be what is damaged. */
+/**
+ * Stores the results of integrity checks in a file beside the database, and not in it, because the
+ * database may be what is damaged.
+ */
 export class IntegrityNotes {
   readonly #path: string;
   readonly #logger: Logger;
@@ -60,8 +67,8 @@ export class IntegrityNotes {
   }
 
   /**
-   * The change counts at once, and is stored soon. If that fails, for example on a full volume, the
-   * next call tries again, even if it changes nothing.
+   * Changes the notes at once in memory, and stores them in the background. If storing fails, for
+   * example on a full volume, the next call tries again, even if it changes nothing.
    */
   update(change: Partial<Notes>): void {
     this.#notes = { ...this.#notes, ...change };
@@ -88,7 +95,7 @@ export class IntegrityNotes {
     }
   }
 
-  /** Resolves once all changes are stored, or could not be. */
+  /** Resolves once all pending writes of the notes have succeeded or failed. */
   async settled(): Promise<void> {
     await this.#writing;
   }
@@ -121,7 +128,7 @@ export class IntegrityNotes {
     });
   }
 
-  /** Notes that cannot be read are dropped: the next checks find the same damage again. */
+  /** Reads the notes. Unreadable notes are dropped, since the next checks find the same damage. */
   #read(): Notes {
     try {
       return notesFrom(JSON.parse(readFileSync(this.#path, "utf8")));

@@ -31,14 +31,17 @@ import { readCopies } from "./value-copies.ts";
 import { ValueRepair } from "./value-repair.ts";
 
 const POLL_INTERVAL_MS = 2000;
-/** A member that has just started needs its disk to catch up, and may not know its schedule yet. */
+/**
+ * No scheduled check runs this soon after the start. A member that has just started needs its disk
+ * to catch up, and may not know its schedule yet.
+ */
 const FIRST_CHECK_AFTER_MS = 30_000;
 const HAND_OVER_MS = 1000;
 
 /** The parts of a started node that the checks use. */
 export interface CheckedNode {
   readonly node: RaftNode;
-  /** This is null for a custom state machine. */
+  /** The key-value state machine, or null if the node runs a custom state machine. */
   readonly kv: KvStateMachine | null;
 }
 
@@ -132,7 +135,7 @@ export class Integrity implements IntegrityPort {
     return this.#repair;
   }
 
-  /** The index at which a majority of the voters had another state than this member. */
+  /** The log index at which this member's state differed from the majority's, or null. */
   get outvotedAt(): LogIndex | null {
     return this.#notes.current.outvotedAt;
   }
@@ -171,7 +174,10 @@ export class Integrity implements IntegrityPort {
     this.noteMember();
   }
 
-  /** Stores the member's ids. It must be called again whenever the voters may have changed. */
+  /**
+   * Stores the member's ids, and whether it is the only voter, outside the database. It must be
+   * called again whenever the voters may have changed.
+   */
   noteMember(): void {
     const identity = this.#dependencies.storage.identity();
     const { member, scheduledFrom } = this.#notes.current;
@@ -206,7 +212,7 @@ export class Integrity implements IntegrityPort {
     }
   }
 
-  /** Like `noteDamage`, for damage with which the node cannot go on. */
+  /** Records damage with which the node cannot continue, and withdraws the member from service. */
   stopForDamage(sentence: string): void {
     if (!this.#isStopped) {
       this.#isStopped = true;
@@ -258,7 +264,8 @@ export class Integrity implements IntegrityPort {
   }
 
   async fetchValues(wanted: readonly WantedValue[]): Promise<readonly ValueCopy[]> {
-    // The caller must not wait for a database that cannot be opened.
+    // If this member's database cannot be opened, all values are reported as damaged, so that the
+    // caller does not wait for them.
     if (this.#started === null && this.#isStopped) {
       return wanted.map(() => ({ kind: "damaged" }));
     }
@@ -345,7 +352,11 @@ export class Integrity implements IntegrityPort {
     }
   }
 
-  /** A difference must not be reported for another day after the odd member has been removed. */
+  /**
+   * Returns true if the members' states should be compared now. That is also the case as soon as a
+   * member of a comparison that found a difference is removed, so that the difference is not
+   * reported for another day.
+   */
   #isComparisonDue(last: Comparison | null): boolean {
     const { members } = this.#dependencies.storage.memberBook();
     const isRemoved = ({ nodeId }: MemberHash): boolean =>
@@ -415,7 +426,10 @@ export class Integrity implements IntegrityPort {
     }
   }
 
-  /** A check that fails for another reason than damage must not stop a member that can serve. */
+  /**
+   * Handles the error of a scrub, comparison or repair. Damage is recorded. Other errors are only
+   * logged, because they must not stop a member that can serve.
+   */
   #handleFailedCheck(error: unknown): void {
     const corruption = corruptionIn(error);
     if (corruption !== null) {

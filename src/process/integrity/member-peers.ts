@@ -12,7 +12,7 @@ export interface MemberPeersDependencies {
   readonly security: () => OutgoingSecurity;
 }
 
-/** The other members in the member book. */
+/** Returns a client for the integrity calls of each other member, by node id. */
 export function memberPeers(dependencies: MemberPeersDependencies): Map<NodeId, MemberChecks> {
   const { storage, reachedAddressOf, authorization, security } = dependencies;
   const identity = storage.identity();

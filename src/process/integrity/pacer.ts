@@ -2,11 +2,14 @@ import { pause as pauseUntilAborted } from "../../utils/call-deadline.ts";
 import type { Clock } from "../../utils/clock.ts";
 
 /**
- * A pause is at least this many times as long as the step before it. Steps take longer on a busy
- * member or a slow disk, so a check then slows down by itself.
+ * The pause after a step of a scrub or comparison is at least this many times as long as the step.
+ * Steps take longer on a busy member or a slow disk, so a check then slows down by itself.
  */
 const PAUSES_PER_STEP = 3;
-/** A check must still end on a member that is overloaded all the time. */
+/**
+ * The upper limit for the pause that follows a slow step, so that a check still finishes on a
+ * member that is always overloaded.
+ */
 const BUSY_PAUSE_MS_MAX = 250;
 
 /** Resolves after the delay. Rejects with the signal's reason. */
@@ -15,7 +18,10 @@ export async function pause(clock: Clock, delayMs: number, signal: AbortSignal):
   signal.throwIfAborted();
 }
 
-/** Passes on the steps of a check, with pauses that limit its rate and its share of the time. */
+/**
+ * Yields the steps of a scrub or comparison, with pauses that limit its bytes per second and its
+ * share of the time.
+ */
 export async function* paced<Step>(
   steps: AsyncIterable<Step>,
   options: {

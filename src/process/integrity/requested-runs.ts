@@ -37,7 +37,10 @@ export class RequestedRuns {
     await this.#current?.ended;
   }
 
-  /** `id` is null for a regular check, which never interrupts another. */
+  /**
+   * Starts a run, or restarts the current one, for the request with this id. `id` is null for a
+   * scheduled check, which never interrupts another.
+   */
   start(id: string | null): void {
     const before = this.#current;
     if (this.#isClosed || (before !== null && (id === null || before.ids.includes(id)))) {

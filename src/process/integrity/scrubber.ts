@@ -15,7 +15,7 @@ export interface ScrubberDependencies {
   readonly repairedCount: () => number;
   readonly storedBytes: () => number;
   readonly bytesPerSecond: () => number;
-  /** Called with the bytes of each step. */
+  /** Called after each step of a scrub with the number of bytes that it has read. */
   readonly read: (bytes: number) => void;
   readonly finished: (scrub: Scrub) => void;
   /** Called with an error that has ended a scrub, before that scrub is reported as failed. */
@@ -46,7 +46,7 @@ export class Scrubber {
     return ids === null ? null : this.#describe(ids);
   }
 
-  /** `id` is null for a regular scrub. */
+  /** Starts a scrub. `id` identifies the request, and is null for a scheduled scrub. */
   start(id: string | null): void {
     if (this.#scrubs.ids === null) {
       this.#resetProgress();
@@ -54,7 +54,7 @@ export class Scrubber {
     this.#scrubs.start(id);
   }
 
-  /** Resolves when the running scrub has ended, or when a request has made it start over. */
+  /** Resolves when the running scrub has ended, or when a request has restarted it. */
   async whenScrubEnds(): Promise<void> {
     await this.#scrubs.whenRunEnds();
   }

@@ -9,9 +9,15 @@ import { onAbort } from "../../utils/on-abort.ts";
 import { errorText } from "../../utils/thrown.ts";
 import { paced } from "./pacer.ts";
 
-/** A member that lags further behind than this takes no part in a comparison. */
+/**
+ * How long a member waits to reach the log index of a comparison. A member that lags further behind
+ * takes no part in it.
+ */
 const INDEX_WAIT_MS = 30_000;
-/** Several members may be asked for a comparison at once, and each keeps a state open. */
+/**
+ * The most hashes that are computed at once. Several members may be asked to start a comparison at
+ * the same time, and each hash keeps a view of the state open.
+ */
 const HASHES_MAX = 4;
 
 export interface HashCall {
@@ -29,7 +35,11 @@ export class StateHasher {
     this.#dependencies = dependencies;
   }
 
-  /** @throws RpcError UNAVAILABLE if a later attempt may succeed. */
+  /**
+   * Waits until this member has applied `index`, and hashes its state at that index.
+   *
+   * @throws RpcError UNAVAILABLE if a later attempt may succeed.
+   */
   async hashAt(
     index: LogIndex,
     call: HashCall & { readonly node: Pick<RaftNode, "openStateAt"> },

@@ -3,7 +3,10 @@ import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts"
 import type { Storage } from "../../storage/types.ts";
 import { StorageError } from "../../storage/types.ts";
 
-/** A response ends with the value that reaches this size. The caller asks again for the others. */
+/**
+ * A response with copies of values ends with the value that reaches this size. The caller asks
+ * again for the remaining values.
+ */
 const RESPONSE_BYTES_MAX: number = 4 * 1024 * 1024;
 
 interface CopySources {

@@ -17,7 +17,10 @@ import { pause } from "./pacer.ts";
  * damage are checked again once half of these values are gone.
  */
 const PENDING_MAX = 20_000;
-/** Each repair costs a sync, and a value that an entry needs may have to wait for one batch. */
+/**
+ * The most values that are repaired in one batch. Each repair costs a sync, and a value that a log
+ * entry needs may have to wait for one whole batch.
+ */
 const BATCH_VALUES_MAX = 32;
 const BATCH_BYTES_MAX: number = 2 * 1024 * 1024;
 const RETRY_MS_MIN = 100;
@@ -31,21 +34,23 @@ const NEEDED_RETRY_MS_MAX = 1000;
 const LOST_AFTER_MS = 2000;
 /** After this time, a member gives up a needed value that all other members have removed. */
 const GIVE_UP_AFTER_MS = 10_000;
-/** An applied log entry is dropped instead of repaired after this many attempts. */
+/** A damaged log entry that is already applied is compacted away after this many failed repairs. */
 const ENTRY_ATTEMPTS_MAX = 3;
 
 export interface ValueRepairDependencies {
   readonly checks: StoreChecks;
-  /** The other members, including learners. */
+  /** Returns clients for all other members, including learners. */
   readonly peers: () => ReadonlyMap<NodeId, Pick<MemberChecks, "fetchValues">>;
   readonly appliedIndex: () => LogIndex;
   /** Removes all applied entries from the log. */
   readonly compactLog: () => Promise<unknown>;
-  /** Called after the set of damaged values has changed, with the number of repairs in it. */
+  /**
+   * Called after the set of damaged values has changed, with the number of values just repaired.
+   */
   readonly changed: (repairedCount: number) => void;
   /** Called with the reason if this member can never apply its next entry. */
   readonly stuck: (sentence: string) => void;
-  /** Called with an error of the store, or with a bug. The repair goes on a second later. */
+  /** Called with an error of the store or an unexpected error. Repairs continue a second later. */
   readonly failed: (error: unknown) => void;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -58,13 +63,13 @@ export interface PendingValue {
   readonly foundAtMs: number;
   attempts: number;
   dueAtMs: number;
-  /** Since when every peer has answered without a good copy, or null if some have not. */
+  /** Since when every peer has responded without a good copy, or null if some peer has not. */
   missingSinceMs: number | null;
   /** True once every peer has confirmed that it has no good copy. */
   isLost: boolean;
   /** A peer that has already removed this version of a key, and so has a newer state. */
   removedBy: NodeId | null;
-  /** Why the last attempt has failed. */
+  /** Why the last repair attempt failed. */
   problem: string;
 }
 
@@ -79,9 +84,12 @@ export class ValueRepair implements ValueRepairs {
   readonly #pending = new Map<string, PendingValue>();
   /** Reads that wait for values, by the values' ids. */
   readonly #observers = new Map<string, Set<(isRepaired: boolean) => void>>();
-  /** The value that the entries being applied wait for. */
+  /** The id of the damaged value that applying the log is waiting for, or null if there is none. */
   #neededId: string | null = null;
-  /** Files whose other values are still to be checked, because damage rarely comes alone. */
+  /**
+   * The value files that are still to be scanned for more damage, because damage rarely comes
+   * alone.
+   */
   readonly #suspects: Set<number>;
   readonly #rememberedFiles: ReadonlySet<number>;
   /** Files with damaged values that did not fit into `#pending`. */
@@ -139,7 +147,7 @@ export class ValueRepair implements ValueRepairs {
       : ([...this.#pending.values()].find((one) => this.#isNeeded(one)) ?? null);
   }
 
-  /** Makes the next attempt for every damaged value at once. */
+  /** Makes the next repair attempt of every damaged value due now. */
   retryAll(): void {
     const now = this.#dependencies.clock.now();
     for (const one of this.#pending.values()) {
@@ -175,7 +183,10 @@ export class ValueRepair implements ValueRepairs {
     return { [Symbol.dispose]: () => void observers.delete(settled) };
   }
 
-  /** Unlike a client's read, an entry also waits for a lost value. */
+  /**
+   * Waits until the value is repaired, so that a log entry can be applied. Unlike a client's read,
+   * this keeps waiting even if no member has a good copy.
+   */
   async #waitFor(id: string): Promise<void> {
     const { signal } = this.#closing;
     signal.throwIfAborted();
@@ -203,7 +214,7 @@ export class ValueRepair implements ValueRepairs {
       try {
         const startedMs = clock.now();
         if (await this.#step()) {
-          // Clients keep half of the time while many values are repaired.
+          // This pause leaves half of the time to clients while many values are repaired.
           await pause(clock, Math.min(clock.now() - startedMs, RETRY_MS_MIN), signal);
           continue;
         }
@@ -223,7 +234,7 @@ export class ValueRepair implements ValueRepairs {
     }
   }
 
-  /** Returns false if there was nothing to do. */
+  /** Does one round of repair work. Returns false if there was nothing to do. */
   async #step(): Promise<boolean> {
     const hadReports = this.#admitReports();
     const batch = this.#takeDue();
@@ -245,7 +256,8 @@ export class ValueRepair implements ValueRepairs {
     for (const value of reports ?? []) {
       const known = this.#pending.get(value.id);
       if (known !== undefined) {
-        // Somebody needs the value, so it is worth an earlier attempt.
+        // A repeated report means that a reader needs the value, so the next attempt is made
+        // earlier.
         known.dueAtMs = Math.min(known.dueAtMs, clock.now() + NEEDED_RETRY_MS_MAX);
       } else if (this.#pending.size >= PENDING_MAX && !this.#observers.has(value.id)) {
         this.#postponed.add(value.file);
@@ -282,7 +294,9 @@ export class ValueRepair implements ValueRepairs {
     return reports !== null;
   }
 
-  /** Values that somebody waits for come first. */
+  /**
+   * Returns the next batch of values whose repair is due. Values that a read waits for come first.
+   */
   #takeDue(): readonly PendingValue[] {
     const now = this.#dependencies.clock.now();
     const awaited = [...this.#observers.keys()].flatMap((id) => this.#pending.get(id) ?? []);
@@ -302,7 +316,10 @@ export class ValueRepair implements ValueRepairs {
     return [...batch];
   }
 
-  /** All peers are asked at once, so that a peer that is down delays no repair. */
+  /**
+   * Fetches copies of a batch of damaged values and repairs them. All peers are asked at once, so
+   * that a peer that is down delays no repair.
+   */
   async #repair(batch: readonly PendingValue[]): Promise<void> {
     const { checks, peers, clock, logger, changed } = this.#dependencies;
     const answers = new Map<PendingValue, Map<NodeId, Answer>>();
@@ -363,7 +380,10 @@ export class ValueRepair implements ValueRepairs {
     }
   }
 
-  /** Waiting reads are told at once, because a step that admits new reports does not tell them. */
+  /**
+   * Stops tracking a value that is no longer damaged. Waiting reads are notified here, because a
+   * step that admits new damage reports does not notify them.
+   */
   #finish({ value: { id } }: PendingValue): void {
     const observers = this.#observers.get(id) ?? [];
     this.#pending.delete(id);
@@ -404,7 +424,8 @@ export class ValueRepair implements ValueRepairs {
     const delayMsMax = isNeeded || (isMissing && !one.isLost) ? NEEDED_RETRY_MS_MAX : RETRY_MS_MAX;
     one.dueAtMs = now + Math.min(RETRY_MS_MIN * 2 ** one.attempts, delayMsMax);
     if (one.wanted.kind === "entry" && !isNeeded) {
-      // Only members that lag need an applied entry, and a snapshot serves them as well.
+      // Only lagging members need an applied entry, and a snapshot can replace it, so the damaged
+      // entry is compacted away.
       if (isMissing || one.attempts >= ENTRY_ATTEMPTS_MAX) {
         compactLog().catch((error: unknown) =>
           logger.warn("a damaged entry could not be removed from the log", { error }),
@@ -448,7 +469,9 @@ export class ValueRepair implements ValueRepairs {
     }
   }
 
-  /** Takes one step in the check of the suspect files. Returns false if there is none. */
+  /**
+   * Takes one step in scanning the files that may have more damage. Returns false if none is left.
+   */
   async #scanSuspects(): Promise<boolean> {
     const { checks, changed } = this.#dependencies;
     if (this.#pending.size < PENDING_MAX / 2) {

@@ -1,7 +1,7 @@
 import type { Comparison, MemberHash } from "../../api/integrity/integrity-port.ts";
 import type { LogIndex, NodeId } from "../../raft/types.ts";
 
-/** The hashes of all members at one index. */
+/** One round of a comparison: the state hashes of all members at one log index. */
 export interface Round {
   readonly index: LogIndex;
   readonly members: readonly MemberHash[];
@@ -19,14 +19,18 @@ export function outcomeOf({ members }: Round): Comparison["outcome"] {
 }
 
 /**
- * The members that must stop serving: in both rounds, a majority of all voters had another hash.
+ * Returns the members that must stop serving, because in both rounds of a comparison a majority of
+ * all voters agreed on a hash that differs from theirs.
  */
 export function outvotedInBoth(first: Round, second: Round): readonly NodeId[] {
   const before = outvotedIn(first);
   return outvotedIn(second).filter((nodeId) => before.includes(nodeId));
 }
 
-/** Voters that gave no hash count against the majority, and so do voters with a third hash. */
+/**
+ * Returns the members whose hash differs from the one that a majority of all voters has. Voters
+ * with no hash or with a third hash count against that majority.
+ */
 function outvotedIn({ members, voters }: Round): readonly NodeId[] {
   if (voters === null) {
     return [];

@@ -3,18 +3,18 @@ import { INITIAL_SNAPSHOT_INDEX } from "../../core/members/initial-cluster-state
 import type { MemberAddress } from "../../storage/types.ts";
 
 export type FoundingPlan =
-  /** All members are known: a cluster begins with them. */
+  /** This member begins a new cluster together with the given members. */
   | { readonly kind: "found"; readonly nodeId: number; readonly members: readonly MemberAddress[] }
-  /** The cluster exists, and its leader will send the state. */
+  /** The cluster exists already. This member joins it, and the leader will send the state. */
   | { readonly kind: "join"; readonly nodeId: number }
   | { readonly kind: "wait" }
   | { readonly kind: "refuse"; readonly reason: string };
 
 /**
- * Decides what a member on an empty volume does, by what its peers say about theirs. Members whose
- * peers all have an empty volume begin a cluster together. Their ids follow the order of their
- * addresses, so that every member gets the same result. Nothing can have been committed before, as
- * that takes a volume that belongs to the cluster.
+ * Decides how a member with an empty volume starts, from what its peers report about their volumes.
+ * If all volumes are empty, the members begin a cluster together. Their node ids follow the order
+ * of their addresses, so that every member gets the same result. This is safe because nothing can
+ * have been committed without a volume that belongs to the cluster.
  */
 export function planFounding(
   self: {

@@ -6,44 +6,56 @@ import type { Logger } from "../../utils/logger.ts";
 import { type NodeProcessOptions, parseNodeOptions } from "../options.ts";
 import { ConfigurationError } from "../process-outcome.ts";
 
-/** Not a name such as 127.example.com, which may lead anywhere. */
+/**
+ * Matches loopback hosts. It excludes names such as 127.example.com, which may resolve to anything.
+ */
 const LOOPBACK = /^(?:127(?:\.\d{1,3}){3}|localhost|::1)$/;
 const MEMORY_LIMIT_MIB_DEFAULT = "256";
 
 export interface MemberOptions {
-  /** All data of this member; created if it does not exist. */
+  /** The folder for all data of this member. It is created if it does not exist. */
   readonly folder: string;
-  /** `host:port` for the other members. It identifies this member, so it must stay the same. */
+  /**
+   * The `host:port` at which the other members reach this member. It identifies the member, so it
+   * must stay the same.
+   */
   readonly address: string;
-  /** The addresses of all members that the cluster begins with; this one's may be among them. */
+  /** The addresses of all members that the cluster begins with. This member's may be included. */
   readonly peers: readonly string[];
-  /** What is replicated, with the exports of a module for `raft-node --state-machine`. */
+  /**
+   * The application that is replicated. It has the same shape as the exports of a module for
+   * `raft-node --state-machine`.
+   */
   readonly stateMachine:
     | RowRules
     | { readonly createStateMachine: CreateStateMachine<StateMachineCore> };
-  /** Tells clusters apart; default `raftcluster`. */
+  /** The id that distinguishes this cluster from others. The default is `raftcluster`. */
   readonly clusterId?: string;
   /**
-   * Any option of `raft-node` by its name, such as `admin-token-file`, `tls-dir`, `listen-client`
-   * or `tick-ms`. Here the ports for clients, metrics and administration are free ones on
-   * 127.0.0.1 by default, and the memory limit is 256 MiB.
+   * Any options of `raft-node` by name, such as `admin-token-file`, `tls-dir`, `listen-client` or
+   * `tick-ms`. Unlike in `raft-node`, the ports for clients, metrics and administration default to
+   * free ports on 127.0.0.1, and the memory limit to 256 MiB.
    */
   readonly nodeOptions?: Readonly<Record<string, string>>;
-  /** Default: no log. */
+  /** Receives the member's log messages. By default, nothing is logged. */
   readonly logger?: Logger;
-  /** Ends the wait for peers at the first start. */
+  /** Aborting this signal ends the wait for the peers at the member's first start. */
   readonly signal?: AbortSignal;
 }
 
 export interface CheckedMemberOptions {
   readonly node: NodeProcessOptions;
-  /** Without those of this member and without duplicates. */
+  /** The addresses of the other initial members, without duplicates. */
   readonly peers: readonly string[];
-  /** False: members only use loopback, and no token. */
+  /** True if an admin token file is configured. Without one, members may only use loopback. */
   readonly hasToken: boolean;
 }
 
-/** @throws ConfigurationError that lists everything wrong. */
+/**
+ * Validates the options of `startMember` and converts them to those of a node process.
+ *
+ * @throws ConfigurationError that lists all problems.
+ */
 export function checkMemberOptions(options: MemberOptions): CheckedMemberOptions {
   const { folder, address, stateMachine, nodeOptions = {} } = options;
   const peers = [...new Set(options.peers)].filter((peer) => peer !== address);
@@ -65,7 +77,8 @@ export function checkMemberOptions(options: MemberOptions): CheckedMemberOptions
       "listen-admin": "127.0.0.1:0",
       "admin-token-file": "none",
       "memory-limit-mb": MEMORY_LIMIT_MIB_DEFAULT,
-      // Nobody but this member uses its address, so another folder address means a copy.
+      // A member's address never changes, so a folder that was created under another address is a
+      // copy of another member's.
       "moved-volume": "refuse",
       ...nodeOptions,
       "data-dir": folder,
@@ -79,7 +92,7 @@ export function checkMemberOptions(options: MemberOptions): CheckedMemberOptions
   if (parsed.kind === "run" && !hasToken) {
     const { listen } = parsed.options;
     for (const port of ["peer", "admin"] as const) {
-      // Everybody knows what members without a token file use instead.
+      // Members without a token file use a fixed, public token, so these ports must be on loopback.
       if (!LOOPBACK.test(listen[port].host) && formatHostPort(listen[port]) !== address) {
         problems.push(
           `nodeOptions["listen-${port}"] is ${formatHostPort(listen[port])}, which other machines may reach: set nodeOptions["admin-token-file"] on every member`,

@@ -21,19 +21,24 @@ import { checkMemberOptions, type MemberOptions } from "./member-options.ts";
 const CLUSTER_ID_DEFAULT = "raftcluster";
 const REQUEST_MS_MAX = 10_000;
 const ASK_AGAIN_MS = 100;
-/** What members on one machine use instead of a secret. */
+/**
+ * The fixed token of members that have no token file. It is no secret, so they only use loopback.
+ */
 const LOCAL_TOKEN = "Bearer members-on-one-machine";
 
-/** A member of a cluster in this process: what `raft-node` is in a process of its own. */
+/**
+ * A cluster member that is embedded in the calling program. It does what `raft-node` does as a
+ * separate process.
+ */
 export class Member {
   readonly #process: NodeProcess;
   readonly #storage: Storage;
   readonly #address: string;
-  /** Where clients, metrics (`/metrics`, `/readyz`) and `raftctl` connect. */
+  /** The addresses at which clients, metrics scrapers, probes and `raftctl` reach this member. */
   readonly addresses: ListeningAddresses;
   /**
-   * Resolves when the member is closed. Rejects if a fatal error ended it, for example of its disk;
-   * its folder may then be used again.
+   * Resolves when the member is closed. Rejects if a fatal error, such as a disk failure, has ended
+   * it. The member's folder may then be used again.
    */
   readonly ended: Promise<void>;
 
@@ -48,11 +53,12 @@ export class Member {
     this.#address = parts.address;
     this.addresses = parts.addresses;
     this.ended = this.#follow();
-    // Whoever does not wait for it learns of it from the next call.
+    // This avoids an unhandled rejection. A caller that does not await `ended` learns of the
+    // failure from its next call.
     this.ended.catch(() => undefined);
   }
 
-  /** For membership, status and state machines whose commands are bytes. */
+  /** The Raft node, for membership changes, status, and proposing commands as raw bytes. */
   get node(): RaftNode {
     return this.#process.running().node;
   }
@@ -61,7 +67,7 @@ export class Member {
     return this.#process.running().stateMachine;
   }
 
-  /** What `addLearner` on another member needs to add this one. */
+  /** This member's id and address, to be passed to `addLearner` on another member. */
   get self(): MemberAddress {
     const { nodeId } = this.node.position();
     return { nodeId, address: this.#address, storeId: this.#storage.identity().storeId };
@@ -138,7 +144,7 @@ export async function startMember(options: MemberOptions): Promise<Member> {
   const { address, clusterId = CLUSTER_ID_DEFAULT, logger = SILENT_LOGGER } = options;
   const clock = new SystemClock();
   const limitBytes = node.memoryLimitBytes ?? 0;
-  // The heap belongs to the program.
+  // The heap is not part of the member's memory plan, because it belongs to the host program.
   const plan = planMemory({ limitBytes, heapLimitBytes: 0 });
   if (plan.kind === "limitTooSmall") {
     throw new ConfigurationError(plan.problem);
@@ -183,7 +189,7 @@ export async function startMember(options: MemberOptions): Promise<Member> {
         `the folder ${options.folder} belongs to cluster ${identity.clusterId}, not to ${clusterId}`,
       );
     }
-    // Throws if the folder is a copy of another member's.
+    // This call throws if the folder is a copy of another member's.
     process.running();
     return member;
   } catch (error) {
@@ -192,7 +198,9 @@ export async function startMember(options: MemberOptions): Promise<Member> {
   }
 }
 
-/** Asks the peers until it is clear how this member begins. */
+/**
+ * Polls the peers until it is clear whether to found a cluster or to join one, and then does so.
+ */
 async function beginCluster(
   self: Parameters<typeof planFounding>[0],
   dependencies: {

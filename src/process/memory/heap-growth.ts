@@ -3,45 +3,54 @@ import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
 import type { Clock } from "../../utils/clock.ts";
 
 /**
- * By how much the old objects may grow before all objects are collected. V8's own choice is a
- * little more than nothing where they are few, as in a node, and it counts the memory of all new
- * Buffers as old. With values of 4 KiB, a node then collected everything twice a second, which took
- * a quarter of its CPU. The limits of the heap are not changed by this.
+ * The percentage by which V8's old space may grow before the next full garbage collection. With few
+ * old objects, as in a node, V8 allows almost no growth by default, and it counts the memory of all
+ * new Buffers as old. With values of 4 KiB, a node then ran two full collections a second, which
+ * took a quarter of its CPU. This setting does not change the heap limits.
  */
 const GROWTH_PERCENT = 200;
 /**
- * With this much, the Buffers of 16 kB values die young before they add up to the limit. That saves
- * a seventh of a follower's CPU, and takes memory that a small node does not have.
+ * The allowed growth of the old space for nodes with a large memory limit. With this much, the
+ * Buffers of 16 kB values are freed as young objects before they trigger a full garbage collection.
+ * That saves a seventh of a follower's CPU, but takes memory that a small node does not have.
  */
 const GROWTH_PERCENT_ROOMY = 320;
 const ROOMY_LIMIT_BYTES: number = 900 * 1024 * 1024;
 const GROWTH_PERCENT_MIN = 40;
 const GROWTH_PERCENT_STEP = 20;
-/** Thousands of connections have many old objects: twice as much garbage would not fit. */
+/**
+ * The share of the memory limit that uncollected garbage may take. Thousands of connections keep
+ * many old objects alive, and garbage of twice their size would not fit.
+ */
 const GARBAGE_SHARE = 0.1;
 const GARBAGE_BYTES_MIN: number = 96 * 1024 * 1024;
 const ADJUST_EVERY_MS = 1000;
 /**
- * A small Buffer keeps its whole pool in memory, and each idle stream its last message. Newer
- * versions of Node.js have pools of 64 KiB.
+ * The size of the pool from which Node.js allocates small Buffers. Newer versions default to 64
+ * KiB, which wastes memory: a small Buffer keeps its whole pool alive, and each idle stream keeps
+ * its last message.
  */
 const POOL_BYTES: number = 8 * 1024;
-/** The first major version of Node.js whose V8 has the flag below. */
+/** The first major version of Node.js with `--external-memory-accounted-in-global-limit`. */
 const COUNTS_BUFFERS_WITH_HEAP = 24;
 
-/** For this process, from now on. */
+/** Makes full garbage collections rarer and Buffer pools smaller, for the rest of this process. */
 export function collectOldObjectsLater(): void {
   Buffer.poolSize = POOL_BYTES;
   setGrowth(GROWTH_PERCENT);
 }
 
-/** From now on, this process collects later where it has room, sooner with many old objects. */
+/**
+ * Starts to adjust the garbage collector periodically. Full collections run less often if the
+ * memory limit has room for garbage, and more often if there are many old objects.
+ */
 export function limitGarbage(
   { limitBytes }: { readonly limitBytes: number },
   { clock }: { readonly clock: Pick<Clock, "every"> },
 ): void {
-  // Without it, V8 also collects everything after each 64 MiB of new Buffers: every 600 puts of
-  // 16 kB. With it, they count towards the heap's own limit, and a snapshot leaves 150 MiB of them.
+  // Without this flag, V8 also runs a full collection after each 64 MiB of new Buffers, which is
+  // every 600 puts of 16 kB. With the flag, Buffers count towards the heap's own limit, and a
+  // snapshot leaves 150 MiB of them uncollected, so only large nodes use it.
   if (
     limitBytes >= ROOMY_LIMIT_BYTES &&
     Number.parseInt(process.versions.node, 10) >= COUNTS_BUFFERS_WITH_HEAP

@@ -1,11 +1,15 @@
 import { SEMI_SPACE_MIB } from "./memory-plan.ts";
 
-/** Set in a restarted process, so that it does not restart again whatever its heap limit is. */
+/**
+ * This environment variable marks a process that has restarted itself with a heap limit, so that it
+ * never does so a second time.
+ */
 const RESTARTED_VARIABLE = "RAFT_HEAP_LIMITED";
 
 /**
- * The C library keeps up to eight pools of memory for each processor, and each holds on to what was
- * freed in it. With two, a loaded node is a tenth smaller and as fast. It reads this at its start.
+ * Limits the C library's malloc to two arenas (memory pools). By default it keeps up to eight for
+ * each processor, and each holds on to freed memory. With two, a loaded node uses a tenth less
+ * memory and is as fast. The variable is only read when a process starts.
  */
 const MEMORY_POOLS = { MALLOC_ARENA_MAX: "2" };
 
@@ -25,17 +29,18 @@ export interface RestartHost {
 export const YOUNG_SPACE_FLAG: string = `--max-semi-space-size=${SEMI_SPACE_MIB}`;
 
 /**
- * The heap limit is the old space plus three semi-spaces, whose default size differs between
- * versions of Node.js.
+ * Returns the Node.js flags that limit the heap. The limit is the old space plus three semi-spaces,
+ * so the semi-space size is set too: its default differs between versions of Node.js.
  */
 export function heapFlags(oldSpaceMib: number): readonly string[] {
   return [`--max-old-space-size=${oldSpaceMib}`, YOUNG_SPACE_FLAG];
 }
 
 /**
- * Replaces this process with itself, as it was first started, after its memory limit has changed.
+ * Replaces this process with a new run of its original command line, for example after its memory
+ * limit has changed.
  *
- * @returns only if Node.js is too old. The parent must then start it again.
+ * @returns only if Node.js is too old for `execve`. The parent must then start the process again.
  */
 export function startAgain(host: RestartHost): void {
   const wasRestarted = host.env[RESTARTED_VARIABLE] !== undefined;

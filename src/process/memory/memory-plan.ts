@@ -5,74 +5,80 @@ import { MIB } from "../../utils/byte-units.ts";
  * RocksDB binding's own structures and spikes.
  */
 const PLANNED_SHARE = 0.7;
-/** With less than this, RocksDB flushes tiny files all the time. */
+/**
+ * The least memory for memtables and caches. With less, RocksDB flushes tiny files all the time.
+ */
 const CACHES_BYTES_MIN = 24 * MIB;
-/** More brings no benefit for the amount of data that one node holds. */
+/** The most memory for memtables and caches. More is useless for the data that one node holds. */
 const CACHES_BYTES_MAX = 768 * MIB;
-/** The caches' share where a small limit must also fit the heap. */
+/** The share of the planned memory that is kept outside the heap when the heap must be shrunk. */
 const CACHES_SHARE = 0.3;
 /**
- * Share of the limit for answers of reads in flight: what the smallest allowed limit has left after
- * its heap and caches.
+ * The share of the memory limit for read responses in flight. It is what remains of the smallest
+ * allowed limit after the heap and the caches.
  */
 const RANGES_SHARE = 0.07;
 /**
- * More brings no benefit: reads are computed one after another, and clients receive answers at
- * about the same speed.
+ * The most memory for read responses in flight. More brings no benefit, because reads are computed
+ * one after another, and clients receive the responses at about the same speed.
  */
 const RANGES_BYTES_MAX = 256 * MIB;
 /**
- * The part of the answers' memory that is kept for single keys, so that these reads do not wait for
- * lists or slow clients.
+ * The share of the memory for read responses that is reserved for reads of single keys, so that
+ * these do not wait for lists or slow clients.
  */
 const KEYS_SHARE = 0.25;
-/** The part for ranges that are read while they are sent, at about 1 MiB each. */
+/**
+ * The share of the memory for read responses that is reserved for long ranges. These are read while
+ * they are sent, and take about 1 MiB each.
+ */
 const LONG_RANGES_SHARE = 0.2;
-/** The largest answer, however much memory there is. */
+/** The size limit of a response that is held in memory as a whole, however much memory there is. */
 const RANGE_ANSWER_BYTES_MAX = 16 * MIB;
-/** What an answer takes besides its largest value: the key and the header. */
+/** The space that a response needs besides its largest value, for the key and the header. */
 const ANSWER_OVERHEAD_BYTES = 64 * 1024;
 /**
- * Of a heap's spaces for young objects. In a container, Node.js chooses one of a few MiB. Requests
- * that wait for their commit do not fit into it, and collecting them costs a tenth of the CPU of a
- * leader with 1,000 clients.
+ * The size of each of V8's semi-spaces, which hold young objects. In a container, Node.js chooses
+ * only a few MiB. Requests that wait for their commit do not fit into that, and collecting them
+ * costs a tenth of the CPU of a leader with 1,000 clients.
  */
 export const SEMI_SPACE_MIB = 16;
 /** V8 adds three semi-spaces to --max-old-space-size. */
 const YOUNG_BYTES: number = 3 * SEMI_SPACE_MIB * MIB;
-/** With a smaller old space, a node under load collects garbage all the time. */
+/** The smallest size of V8's old space. With less, a loaded node collects garbage all the time. */
 const OLD_BYTES_MIN = 48 * MIB;
 
-/** Below this limit no plan can stay within its memory. */
+/** The smallest memory limit with which a node can run. */
 export const MEMORY_LIMIT_MIB_MIN = 192;
 
 export interface MemoryPlan {
   readonly limitBytes: number;
   readonly heapBytes: number;
-  /** RocksDB's memtables and block caches. */
+  /** The memory for RocksDB's memtables and block caches. */
   readonly databaseBytes: number;
-  /** Log entries that are to be applied. */
+  /** The memory for log entries that are waiting to be applied. */
   readonly entryWindowBytes: number;
-  /** The key-value state machine's cache of recent records. */
+  /** The memory for the key-value state machine's cache of recent records. */
   readonly recordCacheBytes: number;
-  /** Answers of reads, reserved before reading and released when sent. */
+  /** The memory for read responses. It is reserved before a read and released after sending. */
   readonly rangeBytes: number;
 }
 
-/** How `rangeBytes` is divided. */
+/** How the memory for read responses (`MemoryPlan.rangeBytes`) is divided among kinds of reads. */
 export interface RangeShares {
-  /** For all answers with the value of a single key together. */
+  /** The total memory for responses to reads of a single key. */
   readonly keysBytesMax: number;
-  /** For all answers together that are read while they are sent. */
+  /** The total memory for long range responses, which are read while they are sent. */
   readonly longRangesBytesMax: number;
-  /** For all other answers together. */
+  /** The total memory for range responses that are held in memory as a whole. */
   readonly rangesBytesMax: number;
-  /** For one answer with the value of a single key. */
+  /** The size limit of one response to a read of a single key. */
   readonly keyAnswerBytesMax: number;
-  /** For one other answer. */
+  /** The size limit of one range response that is held in memory as a whole. */
   readonly rangeAnswerBytesMax: number;
   /**
-   * For one other answer while it is read: as objects, small records take several times their size.
+   * The memory limit for one range response while it is being read. It is higher than the size
+   * limit, because small records take several times their size as objects.
    */
   readonly rangeReadBytesMax: number;
 }
@@ -85,12 +91,12 @@ export type MemoryPlanResult =
    * without a restart.
    */
   | { readonly kind: "heapTooLarge"; readonly oldSpaceMib: number; readonly plan: MemoryPlan }
-  /** A sentence for the user. */
+  /** No node can run with this memory limit. `problem` explains that to the user. */
   | { readonly kind: "limitTooSmall"; readonly problem: string };
 
 /**
- * Divides the memory so that heap, memtables, caches and answers together stay below 70 % of the
- * limit. Only memtables that RocksDB cannot write to files in time take some of the rest.
+ * Divides the memory so that heap, memtables, caches and read responses together stay below 70 % of
+ * the limit. Memtables take some of the rest if RocksDB cannot flush them in time.
  */
 export function planMemory(facts: {
   readonly limitBytes: number;
@@ -129,10 +135,10 @@ export function planMemory(facts: {
 }
 
 /**
- * Divides `rangeBytes`. One list that must be in memory as a whole may take a third of the lists'
- * memory, and two thirds while it is read. So a small node reads one such list at a time, which its
- * heap can hold. A value that one put could write can always be read: if `requestBytesMax` is
- * larger than a share, the share grows.
+ * Divides the memory for read responses among the kinds of reads. One list that must be in memory
+ * as a whole may take a third of the lists' memory, and two thirds while it is read. So a small
+ * node reads one such list at a time, which its heap can hold. A value that one put could write can
+ * always be read: if `requestBytesMax` is larger than a share, the share grows.
  */
 export function shareRangeBytes(facts: {
   readonly rangeBytes: number;
@@ -162,7 +168,7 @@ function shareCaches(
   rest: Pick<MemoryPlan, "limitBytes" | "heapBytes" | "rangeBytes">,
 ): MemoryPlan {
   const entryWindowBytes = Math.floor(cachesBytes * 0.15);
-  // Each put needs the record before it, and each list its records.
+  // The record cache serves puts, which need the key's previous record, and lists.
   const recordCacheBytes = Math.floor(cachesBytes * 0.2);
   return {
     ...rest,
@@ -177,8 +183,8 @@ function toMib(bytes: number): number {
 }
 
 /**
- * Why a process that was planned for one limit should start again with another, a sentence. Null
- * also if the new limit is too small for any node: it would not start with it.
+ * Returns why a process should restart because its memory limit has changed. Returns null if the
+ * limit is unchanged, or if the new limit is too small for a node to start.
  */
 export function whyPlanAgain(plannedBytes: number, limitBytes: number): string | null {
   return limitBytes === plannedBytes || limitBytes < MEMORY_LIMIT_MIB_MIN * MIB
@@ -189,7 +195,7 @@ export function whyPlanAgain(plannedBytes: number, limitBytes: number): string |
 /** The smallest of the configured limit, the control group's limit and the machine's memory. */
 export function memoryLimit(facts: {
   readonly optionBytes: number | null;
-  /** From process.constrainedMemory: 0 or a huge number if there is no limit. */
+  /** The result of `process.constrainedMemory()`, which is 0 or huge if there is no limit. */
   readonly constrainedBytes: number;
   readonly totalBytes: number;
 }): number {

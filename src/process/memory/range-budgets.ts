@@ -2,10 +2,10 @@ import { RangeBudget, type RangeBudgetDependencies } from "../../api/limits/rang
 import type { ServiceEnvironment } from "../../api/service-environment.ts";
 import type { RangeShares } from "./memory-plan.ts";
 
-/** Reads that may wait for memory for their answers; a waiting read holds only its request. */
+/** The most reads that may queue for response memory. A waiting read holds only its request. */
 const WAITERS_MAX = 1000;
 
-/** What services may use for the answers of reads. */
+/** Creates the memory budgets from which the services reserve space for read responses. */
 export function createRangeBudgets(
   shares: RangeShares,
   dependencies: RangeBudgetDependencies,

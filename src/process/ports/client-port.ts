@@ -11,7 +11,7 @@ export interface ClientPortOptions {
 }
 
 export interface ClientPortDependencies {
-  /** A server for one opening of the port. The signal ends its streams. */
+  /** Creates a new gRPC server each time the port opens. Aborting `stopping` ends its streams. */
   readonly createFront: (parts: {
     readonly address: HostPort;
     readonly stopping: AbortSignal;
@@ -34,7 +34,7 @@ export class ClientPort {
   readonly #dependencies: ClientPortDependencies;
   #address: HostPort;
   #open: OpenFront | null = null;
-  /** Fronts whose last calls are still open. */
+  /** The gRPC servers that no longer listen but still have open calls. */
   readonly #closing = new Set<GrpcFront>();
   #held: Disposable | null = null;
   #isOver = false;
@@ -46,9 +46,9 @@ export class ClientPort {
   }
 
   /**
-   * Chooses the port and keeps it, without listening.
+   * Chooses the port number and reserves it, without listening.
    *
-   * @throws ListenError if it is in use.
+   * @throws ListenError if the port is in use.
    */
   async reserve(): Promise<HostPort> {
     this.#address = await probePort({ purpose: "client gRPC", address: this.#options.address });
@@ -94,7 +94,7 @@ export class ClientPort {
     this.#closing.delete(front);
   }
 
-  /** Closes the port for good; resolves when all calls are answered. */
+  /** Closes the port permanently. Resolves when all open calls are answered. */
   async drain(): Promise<void> {
     this.#end();
     if (this.#open !== null) {
@@ -102,7 +102,7 @@ export class ClientPort {
     }
   }
 
-  /** Closes the port for good, and every connection at once. */
+  /** Closes the port permanently, and drops every connection at once. */
   cut(): void {
     this.#end();
     this.#open?.stopping.abort();

@@ -6,7 +6,8 @@ import type { Logger } from "../../utils/logger.ts";
 const LOOPBACK = "127.0.0.1";
 
 /**
- * Finds out whether a server could listen on an address. Port 0 becomes a free one.
+ * Checks that a server could listen on an address, and returns it. Port 0 is replaced by a free
+ * port.
  *
  * @throws ListenError
  */
@@ -23,10 +24,10 @@ export async function probePort(request: {
 }
 
 /**
- * Keeps the system from assigning a port to another program while no server listens there. Clients
- * are refused. A program that asks for this very port still gets it.
+ * Keeps the operating system from assigning a port to another program while no server listens on
+ * it. Clients are refused, and a program that asks for exactly this port still gets it.
  *
- * The port is connected to itself for that. A server can listen on it all the same.
+ * This works by connecting the port to itself, which does not keep a server from listening on it.
  */
 export function holdPort(port: number, { logger }: { readonly logger: Logger }): Disposable {
   const socket: Socket = connect({

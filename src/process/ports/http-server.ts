@@ -24,17 +24,17 @@ export interface HttpServerOptions {
 
 export interface HttpServerDependencies {
   readonly registry: Registry;
-  /** The same metrics and etcd's, as the client port serves them. */
+  /** The node's metrics plus those with etcd's names, as the client port serves them. */
   readonly etcdRegistry: Registry;
   readonly health: HealthAccess;
-  /** Behind `/livez` and `/readyz`. */
+  /** The health checks that `/livez` and `/readyz` run. */
   readonly checks: Checks;
   readonly version: () => Readonly<Record<string, unknown>>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
-/** `/metrics` and the pages that etcd has beside it: `/health`, `/livez`, `/readyz`; `/version`. */
+/** Serves `/metrics`, `/version`, and etcd's health endpoints `/health`, `/livez` and `/readyz`. */
 export class HttpServer {
   readonly #options: HttpServerOptions;
   readonly #dependencies: HttpServerDependencies;
@@ -68,12 +68,16 @@ export class HttpServer {
     limitConnections(this.#listener, { port: "http", connectionsMax }, dependencies);
   }
 
-  /** @throws ListenError */
+  /**
+   * Starts listening and returns the actual address.
+   *
+   * @throws ListenError
+   */
   async start(): Promise<HostPort> {
     return await listen(this.#listener, { purpose: "http", address: this.#options.address });
   }
 
-  /** Closes open connections, too. Idempotent. */
+  /** Stops listening and closes all open connections. It may be called more than once. */
   async close(): Promise<void> {
     await new Promise<void>((resolve) => {
       // The only possible error is that the server was closed before.
@@ -103,7 +107,8 @@ export class HttpServer {
           body: `${JSON.stringify(version())}\n`,
         };
       case "/metrics": {
-        // A parameter and not a path: a node that does not know it still answers a scraper.
+        // etcd's names are selected by a query parameter and not by a path, so that an older node
+        // that does not know the parameter still responds to the scraper.
         const isForEtcd = url.searchParams.get("names") === "etcd";
         const registry = isForEtcd ? etcdRegistry : this.#dependencies.registry;
         return {

@@ -1,7 +1,9 @@
 import type { Storage } from "../../storage/types.ts";
 import { parseHostPort } from "../../utils/host-port.ts";
 
-/** The names and addresses that the certificate of a member may have. */
+/**
+ * Returns the host names and IP addresses of all members, which a member's certificate may name.
+ */
 export function memberHosts(
   { advertisePeerAddress }: { readonly advertisePeerAddress: string | null },
   storage: Pick<Storage, "memberBook">,

@@ -4,17 +4,21 @@ import type { NodeTls } from "../../tls/node-tls.ts";
 import { parseHostPort } from "../../utils/host-port.ts";
 import type { NodeProcessOptions } from "../options.ts";
 
-/** Host names of pods, as the operator gives them. */
+/**
+ * Matches the host names that the operator gives to pods:
+ * `<cluster>-<ordinal>.<cluster>-peers.<namespace>.svc`.
+ */
 const POD_HOST = /^(.+)-\d+\.(\1)-peers\.([^.]+)\.svc(?:\.|$)/;
 
 /**
- * Whether clients reach a member of this cluster by a host name: that of a member, of a Service of
- * the operator, of the advertised client address, or one in the certificate.
+ * Returns a function that tells whether a host name belongs to this cluster. It accepts the names
+ * of members, of the operator's Services, of the advertised client address, and those in the
+ * certificate.
  */
 export function ownNames(
   { advertiseClientAddress }: Pick<NodeProcessOptions, "advertiseClientAddress">,
   cluster: {
-    /** Of all members. */
+    /** Returns the host names of all members. */
     readonly hosts: () => readonly string[];
     readonly tls: Pick<NodeTls, "status">;
   },
@@ -31,8 +35,9 @@ export function ownNames(
 }
 
 /**
- * Not `<service>.<namespace>`: with a namespace such as `dev`, anyone could register that name on
- * the internet.
+ * Returns the DNS names by which clients may reach a host. For a pod, these are its own names and
+ * those of the client Service. The form `<service>.<namespace>` is left out, because with a
+ * namespace such as `dev`, anyone could register that name on the internet.
  */
 function namesLike(host: string): readonly string[] {
   const [, , cluster, namespace] = POD_HOST.exec(host) ?? [];

@@ -27,20 +27,22 @@ import type { CallMetrics } from "../../grpc/call-metrics.ts";
 
 export interface PortsDependencies {
   readonly services: PortServices;
-  /** What the client port answers to requests that are not gRPC. */
+  /** Handles the requests on the client port that are not gRPC. */
   readonly clientHttp: HttpService;
-  /** For the pages beside the metrics. */
+  /** What the health endpoints need to inspect the node and to authenticate their callers. */
   readonly health: HealthAccess & TokenHolder;
   readonly readiness: () => ReadinessResult;
   readonly version: string;
   readonly registry: Registry;
-  /** The same metrics and etcd's. */
+  /** The node's metrics plus those with etcd's names. */
   readonly etcdRegistry: Registry;
   readonly metrics: CallMetrics;
   readonly tls: Pick<NodeTls, "entranceOf">;
-  /** Memory for the requests of clients, and as much for their streams. */
+  /** The memory for clients' unanswered requests. Their streams get the same amount again. */
   readonly clientRequestsBytesMax: number;
-  /** The default limits of client connections follow from it. */
+  /**
+   * The process's memory limit, from which the default limits on client connections are derived.
+   */
   readonly memoryLimitBytes: number;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -51,11 +53,15 @@ export interface PortsDependencies {
  * `--request-bytes-max` that any member may have.
  */
 const PEER_REQUEST_BYTES_MAX = 72 * 1024 * 1024;
-/** Peers have the token, and no member may wait for memory to follow its leader. */
+/**
+ * The memory for requests from peers. It is generous, because peers are authenticated, and a member
+ * must never wait for memory to follow its leader.
+ */
 const PEER_REQUESTS_BYTES_MAX: number = 4 * PEER_REQUEST_BYTES_MAX;
 /**
- * Peers have the token and use one stream for each connection. Over a long link, a stream carries
- * one window for each round trip.
+ * The HTTP/2 flow control windows of the peer port. They are large, because a peer uses one stream
+ * on each connection, and a stream carries only one window per round trip. That is safe because
+ * peers are authenticated.
  */
 export const PEER_WINDOWS: ReceiveWindows = {
   streamBytes: 4 * 1024 * 1024,
@@ -71,8 +77,8 @@ export interface ListeningAddresses {
 }
 
 /**
- * All listening ports: opened together, except the client port, which opens once clients are
- * served.
+ * Owns all listening ports of a node. They are opened together, except the client port, which opens
+ * only once the node can serve clients.
  */
 export class Ports {
   readonly #dependencies: PortsDependencies;
@@ -198,7 +204,9 @@ export class Ports {
     await this.#client.open();
   }
 
-  /** Resolves when all clients are gone. The port may be opened again. */
+  /**
+   * Closes the client port, which may be opened again later. Resolves when all clients are gone.
+   */
   async turnClientsAway(): Promise<void> {
     await this.#client.close();
   }
@@ -214,15 +222,16 @@ export class Ports {
   }
 
   /**
-   * Accepts no new calls; resolves when all accepted ones are answered. The peer port, metrics and
-   * probes stay open: without peers nothing could be answered.
+   * Stops accepting client and admin calls, and resolves when all accepted calls are answered.
+   * Metrics and probes stay available, and so does the peer port, which is needed to finish the
+   * calls.
    */
   async drain(): Promise<void> {
     this.#stopping.abort();
     await Promise.all([this.#client.drain(), this.#admin.drain()]);
   }
 
-  /** Closes the gRPC ports at once: not one more byte is sent. */
+  /** Closes the gRPC ports and their connections at once, so that nothing more is sent. */
   cut(): void {
     this.#stopping.abort();
     this.#client.cut();

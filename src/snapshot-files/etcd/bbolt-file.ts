@@ -14,24 +14,32 @@ import {
 } from "./bbolt-format.ts";
 import { type OpenFile, readAt, type SeekableFile } from "../seekable-file.ts";
 
-/** Within the file, of the first of two metas. */
+/** The file offset of bbolt's magic number, which is in the first of the two meta pages. */
 const MAGIC_OFFSET = PAGE_HEADER_BYTES;
 const PAGE_BYTES_MAX = 64 * 1024;
-/** One value with its page. etcd's largest requests are far smaller. */
+/**
+ * The size limit of a leaf page with its overflow pages, which hold one large value. etcd's largest
+ * requests are far smaller.
+ */
 const PAGE_GROUP_BYTES_MAX = 256 * 1024 * 1024;
-/** A branch has keys only, of at most 32 KiB, and all branches above a leaf are held together. */
+/**
+ * The size limit of a branch page. It is small because a branch holds only keys, of at most 32 KiB
+ * each, and all branches above a leaf are in memory at the same time.
+ */
 const BRANCH_BYTES_MAX = 1024 * 1024;
-/** A tree of this depth would have more leaves than any file. */
+/** A deeper B+ tree must be damaged, since it would have more leaves than any file can hold. */
 const DEPTH_MAX = 32;
 
 type BboltElement = BboltEntry & { readonly isBucket: boolean };
 
-/** A page, or the bytes of one that is stored within a bucket's value. */
+/**
+ * The root of a B+ tree: a page number, or the bytes of a page stored inline in a bucket's value.
+ */
 type Root = { readonly page: number } | { readonly inline: Buffer };
 
 /**
- * One pass over a tree. In a damaged file, pages can refer to each other without end. In a whole
- * one, each page is part of a tree at most once, and the keys are sorted.
+ * The state of one traversal of a B+ tree, used to detect damage. In an intact file, each page is
+ * visited at most once and the keys are sorted. In a damaged file, pages can form a cycle.
  */
 interface Walk {
   pagesLeft: number;
@@ -42,7 +50,7 @@ export function isBboltFile(start: Buffer): boolean {
   return start.length >= MAGIC_OFFSET + 4 && start.readUInt32LE(MAGIC_OFFSET) === BBOLT_MAGIC;
 }
 
-/** A closed bbolt database, read page by page. */
+/** Reads a file of bbolt, etcd's database, page by page. No program may be writing to the file. */
 export class BboltFile {
   readonly #path: string;
   readonly #file: OpenFile;
@@ -83,8 +91,8 @@ export class BboltFile {
   }
 
   /**
-   * The entries of a bucket, the last key first; none if it does not exist. Each is a view of its
-   * page's memory.
+   * Yields the entries of a bucket in descending key order, or nothing if the bucket does not
+   * exist. The entries are not copies: they share the memory of their page.
    *
    * @throws ConfigurationError if a page is damaged.
    */
@@ -200,7 +208,10 @@ export class BboltFile {
   }
 }
 
-/** The newer one of the two metas. bbolt writes them in turns, so one may be cut short. */
+/**
+ * Reads the newer valid one of the two meta pages. bbolt writes them alternately, so one of them
+ * may be incomplete.
+ */
 async function readMeta(
   path: string,
   file: OpenFile,
@@ -215,7 +226,7 @@ async function readMeta(
   if (newest === undefined || pageBytes < 1024 || pageBytes > PAGE_BYTES_MAX) {
     throw new ConfigurationError(`${path} cannot be read: it has no valid meta page`);
   }
-  // A file without a digest has only this to show that it is whole.
+  // For a file without a digest, this size check is the only evidence that it is complete.
   const usedBytes = Number(newest.readBigUInt64LE(40)) * pageBytes;
   if (file.bytes < usedBytes) {
     throw new ConfigurationError(

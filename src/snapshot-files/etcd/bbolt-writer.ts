@@ -16,20 +16,20 @@ import {
 } from "./bbolt-format.ts";
 
 const PAGE_BYTES = 4096;
-/** Two metas come first, then the list of free pages, which is empty. */
+/** The number of the page with the (empty) list of free pages. It follows the two meta pages. */
 const FREE_LIST = 2;
 const FIRST_PAGE = 3;
 
 interface Element {
   readonly key: Buffer;
-  /** Of a leaf. */
+  /** The value of a leaf element. It is empty in a branch element. */
   readonly value: Buffer;
-  /** Of a branch. */
+  /** The child page of a branch element. It is 0 in a leaf element. */
   readonly page: number;
   readonly isBucket: boolean;
 }
 
-/** Writes a bbolt database from the first page to the last. The metas are written at the end. */
+/** Writes a file of bbolt, etcd's database, sequentially. The meta pages are written last. */
 export class BboltWriter {
   readonly #file: FileHandle;
   #pages = FIRST_PAGE;
@@ -39,7 +39,10 @@ export class BboltWriter {
     this.#file = file;
   }
 
-  /** One bucket, whose entries come in the order of their keys. Returns its value in the root. */
+  /**
+   * Writes one bucket, whose entries must come in key order. Returns the value that refers to the
+   * bucket, to be passed to `finish`.
+   */
   async writeBucket(entries: AsyncIterable<BboltEntry>): Promise<Buffer> {
     const tree = new Tree((level, elements) => this.#write(level, elements));
     for await (const { key, value } of entries) {
@@ -48,7 +51,10 @@ export class BboltWriter {
     return bucketValue(await tree.finish());
   }
 
-  /** The root, with buckets in the order of their names; afterwards the file is complete. */
+  /**
+   * Completes the file by writing the root tree and the meta pages. The buckets must be sorted by
+   * name.
+   */
   async finish(buckets: readonly (readonly [string, Buffer])[]): Promise<void> {
     const tree = new Tree((level, elements) => this.#write(level, elements));
     for (const [name, value] of buckets) {
@@ -64,7 +70,7 @@ export class BboltWriter {
     }
   }
 
-  /** On a nearly full disk, a write can succeed with only a part of its bytes. */
+  /** Writes all bytes at a page. It loops because a write to a nearly full disk can be partial. */
   async #writeAt(page: number, bytes: Buffer): Promise<void> {
     for (let done = 0; done < bytes.length; ) {
       const position = page * PAGE_BYTES + done;
@@ -86,7 +92,9 @@ export function emptyBucket(): Buffer {
   return inlineBucket([]);
 }
 
-/** A small bucket within its value. */
+/**
+ * Returns the value of a small bucket whose entries are stored inline, without a page of their own.
+ */
 export function inlineBucket(entries: readonly BboltEntry[]): Buffer {
   const elements = entries.map((entry) => ({ ...entry, page: 0, isBucket: false }));
   const bytes = encodeElements(elements, { page: 0, flags: LEAF_PAGE });
@@ -111,7 +119,7 @@ class Tree {
   async add(level: number, element: Element): Promise<void> {
     const size = ELEMENT_BYTES + element.key.length + element.value.length;
     const open = (this.#levels[level] ??= { elements: [], bytes: PAGE_HEADER_BYTES });
-    // One element may be larger than a page, and a branch needs two.
+    // A leaf takes at least one element and a branch at least two, even if they overflow the page.
     const elementsMin = level === 0 ? 1 : 2;
     if (open.bytes + size > PAGE_BYTES && open.elements.length >= elementsMin) {
       await this.#close(level);
@@ -121,14 +129,14 @@ class Tree {
     open.bytes += size;
   }
 
-  /** The root page. */
+  /** Writes the remaining pages of the tree, and returns the number of its root page. */
   async finish(): Promise<number> {
     for (let level = 0; ; level += 1) {
       const isTop = level >= this.#levels.length - 1;
       const elements = this.#levels[level]?.elements ?? [];
       if (isTop) {
         const [only, another] = elements;
-        // A branch with one child is no better than that child.
+        // If the top branch has only one child, that child becomes the root.
         return level > 0 && only !== undefined && another === undefined
           ? only.page
           : await this.#write(level, elements);
@@ -170,7 +178,7 @@ function encodeElements(
   let end = head.length;
   for (const [number, { key, value, page: child, isBucket }] of elements.entries()) {
     const at = PAGE_HEADER_BYTES + number * ELEMENT_BYTES;
-    // Positions count from the element itself.
+    // The offset of a key is relative to the start of its element.
     if (flags === BRANCH_PAGE) {
       head.writeUInt32LE(end - at, at);
       head.writeUInt32LE(key.length, at + 4);
@@ -210,7 +218,7 @@ function metaPage(facts: {
   meta.writeBigUInt64LE(BigInt(facts.root), 16);
   meta.writeBigUInt64LE(BigInt(FREE_LIST), 32);
   meta.writeBigUInt64LE(BigInt(facts.pages), 40);
-  // The transaction: the higher one counts.
+  // This is the transaction id. bbolt uses the meta page with the higher one.
   meta.writeBigUInt64LE(BigInt(facts.page), 48);
   meta.writeBigUInt64LE(fnv64a(meta.subarray(0, 56)), 56);
   return bytes;

@@ -17,15 +17,15 @@ import { eventKey } from "./etcd-keys.ts";
 import { etcdUserBuckets, lostInEtcd } from "./etcd-users.ts";
 import { type ScratchRequest, type SortedState, withSortedState } from "../sorted-state.ts";
 
-/** What every etcd has, besides its keys and `meta`. */
+/** The buckets that every etcd database has, and that an export leaves empty. */
 const EMPTY_BUCKETS = ["alarm", "cluster", "members", "members_removed"];
 
 /**
- * Converts a snapshot to one of an etcd, for `etcdutl`, and gives it to `save`. This needs disk
- * space for two copies of the data in the folder `parent`. The temporary files have no names, so
- * even a killed process leaves no plaintext behind.
+ * Converts a snapshot to etcd's format, for `etcdutl`, and passes its bytes to `save`. This needs
+ * disk space for two copies of the data in the folder `parent`. The temporary files have no names,
+ * so even a killed process leaves no plaintext behind.
  *
- * @returns sentences about what the etcd will not have.
+ * @returns warnings about what is lost in the conversion.
  * @throws ConfigurationError; the reason of the signal's abort; the errors of `save`.
  */
 export async function exportToEtcd(
@@ -97,7 +97,7 @@ function metaBucket(compactedRevision: number): Buffer {
       entries.push({ key: Buffer.from(name), value });
     }
   }
-  // etcd 3.7 opens that, too.
+  // The file declares the storage version of etcd 3.6, which etcd 3.7 can also open.
   const version = { key: Buffer.from("storageVersion"), value: Buffer.from(ETCD_3_6.storage) };
   return inlineBucket([...entries, version]);
 }
@@ -116,7 +116,10 @@ async function* entriesOf(
   }
 }
 
-/** Sorted as bytes, as bbolt wants its keys. */
+/**
+ * Returns the entries of etcd's `lease` bucket, sorted by the bytes of their keys as bbolt
+ * requires.
+ */
 function leaseEntries(view: KeyValueView): readonly BboltEntry[] {
   const table = new LeaseTable();
   table.load(view);
@@ -128,7 +131,7 @@ function leaseEntries(view: KeyValueView): readonly BboltEntry[] {
   }).toSorted((left, right) => left.key.compare(right.key));
 }
 
-/** A protobuf message mvccpb.KeyValue. */
+/** Encodes an event as the protobuf message mvccpb.KeyValue. */
 function keyValueOf({ key, record }: PastEvent): Buffer {
   const writer = new ByteWriter().byte(0x0a).bytes(key);
   if (record !== null) {

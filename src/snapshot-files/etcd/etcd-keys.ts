@@ -1,9 +1,12 @@
-/** `revision u64 | "_" | number within it u64`, followed by "t" if the key was deleted. */
+/**
+ * The length of a key in etcd's `key` bucket: `revision u64 | "_" | sub-revision u64`. A deletion
+ * has an additional "t" at the end.
+ */
 const EVENT_KEY_BYTES = 17;
 const SEPARATOR = "_".charCodeAt(0);
 const DELETED_MARK = "t".charCodeAt(0);
 
-/** What etcd sorts its history by. */
+/** The position of a change in etcd's history: its revision, and its number (`sub`) within it. */
 export interface EventPosition {
   readonly revision: number;
   readonly sub: number;
@@ -18,7 +21,7 @@ export function eventKey({ revision, sub, isDeleted }: EventPosition): Buffer {
   return key;
 }
 
-/** Null for bytes of another form. */
+/** Parses a key of etcd's `key` bucket. Returns null if the key is malformed. */
 export function parseEventKey(key: Buffer): EventPosition | null {
   if (key.length < EVENT_KEY_BYTES) {
     return null;

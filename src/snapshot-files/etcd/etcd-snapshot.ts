@@ -24,33 +24,36 @@ import { readPieces, type SeekableFile } from "../seekable-file.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { SnapshotCheck } from "../snapshot-check.ts";
 
-/** Of keys, and of leases. Each takes some hundred bytes of memory. */
+/**
+ * The most keys, and the most leases, that an etcd snapshot may have to be restored. Each takes a
+ * few hundred bytes of memory.
+ */
 const KEYS_MAX = 8_000_000;
-/** Rows that are written together. */
+/** Imported rows are written in batches of about this many. */
 const GROUP_ROWS = 1000;
 const GROUP_BYTES = 1024 * 1024;
 
 /**
- * A snapshot ends with a digest, but a copy of etcd's `member/snap/db` does not. With "optional",
- * the digest is checked if the file has one.
+ * Whether the digest at the end of an etcd snapshot is verified. A snapshot has one, but a copy of
+ * etcd's `member/snap/db` does not. With "optional", the digest is verified if the file has one.
  */
 export type DigestRule = "required" | "optional" | "ignored";
 
-/** What stands in the file besides keys. */
+/** What an etcd snapshot contains besides its keys. */
 interface EtcdFacts {
-  /** -1 if there was no compaction. */
+  /** The revision up to which the history is compacted, or -1 if there was no compaction. */
   readonly compactedRevision: number;
   readonly revision: number;
-  /** Times to live in seconds. */
+  /** The time to live of each lease, in seconds. */
   readonly leases: ReadonlyMap<LeaseId, number>;
-  /** Also if only past records have leases, which have ended since. */
+  /** True if there are leases, or if records in the history refer to leases that have ended. */
   readonly hasLeases: boolean;
   readonly auth: AuthState;
 }
 
 /**
- * A snapshot of an etcd: a bbolt file, and its digest. The new cluster has the same keys at the
- * same revisions, with the same history, leases, users and roles.
+ * Opens an etcd snapshot, which is a bbolt file followed by its digest. A cluster restored from it
+ * has the same keys at the same revisions, with the same history, leases, users and roles.
  *
  * @throws ConfigurationError that says what is wrong with the file.
  */
@@ -107,7 +110,8 @@ function formatVersionOf({ hasLeases, compactedRevision, auth }: EtcdFacts): num
 
 async function readFacts(path: string, file: BboltFile): Promise<EtcdFacts> {
   let compactedRevision = -1;
-  // A compaction that was begun is carried out by the next start of an etcd.
+  // A compaction that was only scheduled counts too, because etcd would finish it at its next
+  // start.
   for (const name of ["scheduledCompactRev", "finishedCompactRev"]) {
     const stored = await file.get("meta", name);
     const { revision } = stored === null ? { revision: -1 } : positionOf(path, stored);
@@ -128,7 +132,7 @@ async function readFacts(path: string, file: BboltFile): Promise<EtcdFacts> {
   };
 }
 
-/** The values are protobuf messages leasepb.Lease. */
+/** Reads etcd's `lease` bucket, whose values are leasepb.Lease protobuf messages. */
 async function readLeases(path: string, file: BboltFile): Promise<EtcdFacts["leases"]> {
   const leases = new Map<LeaseId, number>();
   for await (const { value } of file.entriesReversed("lease")) {
@@ -174,7 +178,8 @@ async function stageEtcd(
   let groupBytes = 0;
   for await (const { key, value } of file.entriesReversed("key")) {
     if (value.length === 0) {
-      // Only raises the revision: etcdutl snapshot restore --bump-revision wrote it.
+      // `etcdutl snapshot restore --bump-revision` writes such an empty entry. It only raises the
+      // revision.
       continue;
     }
     group.push(...history.rowsOf(readEvent(path, { key, value })));
@@ -194,7 +199,7 @@ async function stageEtcd(
   await stage.write([...history.finish(facts), ...authWrites(AuthState.EMPTY, facts.auth)]);
 }
 
-/** The value is a protobuf message mvccpb.KeyValue: for each field its number, then its value. */
+/** Decodes an entry of etcd's `key` bucket, whose value is the protobuf message mvccpb.KeyValue. */
 function readEvent(
   path: string,
   entry: { readonly key: Buffer; readonly value: Buffer },

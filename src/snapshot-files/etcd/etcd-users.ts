@@ -9,9 +9,9 @@ const ENABLED = "authEnabled";
 const REVISION = "authRevision";
 
 /**
- * The users and roles of an etcd, with the hashes of their passwords.
+ * Reads the users and roles from an etcd database, including the password hashes.
  *
- * @throws what `fail` creates.
+ * @throws the error that `fail` creates, if an entry is malformed.
  */
 export async function readEtcdUsers(
   file: Pick<BboltFile, "get" | "entriesReversed">,
@@ -32,7 +32,8 @@ export async function readEtcdUsers(
     return AuthState.EMPTY;
   }
   const mode = isEnabled ? "Require" : "Off";
-  // Nobody is logged in to the new cluster yet.
+  // All `since` fields can be the current auth revision, because nobody has logged in to the new
+  // cluster yet.
   return new AuthState({
     settings: { mode, revision, since: revision, command: null },
     users,
@@ -40,7 +41,7 @@ export async function readEtcdUsers(
   });
 }
 
-/** The same as etcd stores it, by buckets. */
+/** Encodes the users, roles and authentication settings as the entries of etcd's buckets. */
 export function etcdUserBuckets(
   auth: AuthState,
 ): Readonly<Record<"auth" | "authUsers" | "authRoles", readonly BboltEntry[]>> {
@@ -57,12 +58,16 @@ export function etcdUserBuckets(
   };
 }
 
-/** "Allow" lets others in, which etcd cannot. Without root, nobody could manage the etcd. */
+/**
+ * Returns true if an exported etcd should have authentication enabled. The mode "Allow" admits
+ * anonymous clients, which etcd can only do with authentication off. Without a root user, nobody
+ * could manage the etcd.
+ */
 function isEnabledInEtcd({ mode, users }: AuthState): boolean {
   return mode === "Require" && users.get(ROOT)?.roles.includes(ROOT) === true;
 }
 
-/** Sentences about what an etcd with these users will not have. */
+/** Returns warnings about the authentication features that are lost in an export to etcd. */
 export function lostInEtcd(auth: AuthState): readonly string[] {
   const lost: string[] = [];
   if (auth.mode === "Require" && !isEnabledInEtcd(auth)) {
@@ -88,7 +93,7 @@ function entriesOf<Item>(
   })).toSorted((left, right) => left.key.compare(right.key));
 }
 
-/** A protobuf message authpb.User. */
+/** Decodes the protobuf message authpb.User. */
 function readUser(reader: ByteReader): Pick<User, "hash" | "roles"> {
   let hash: string | null = "";
   const roles: string[] = [];
@@ -117,7 +122,7 @@ function writeUser(name: string, { hash, roles }: User): ByteWriter {
   return writer.byte(0x22).bytes(hash === null ? Uint8Array.of(0x08, 1) : new Uint8Array(0));
 }
 
-/** A protobuf message authpb.Role. */
+/** Decodes the protobuf message authpb.Role. */
 function readRole(value: Uint8Array, fail: (reason: string) => Error): Role {
   const reader = new ByteReader(value, { fail });
   const permissions: Permission[] = [];
