@@ -95,7 +95,7 @@ export class Integrity implements IntegrityPort {
       ...dependencies,
       unixSeconds,
       bytesPerSecond: () => this.#schedule.bytesPerSecond,
-      failed: (error: unknown) => this.#handleFailedCheck(error),
+      failed: (error: unknown) => this.#noteCheckFailure(error),
     };
     this.#hasher = new StateHasher(common);
     this.#comparer = new Comparer({
@@ -379,7 +379,12 @@ export class Integrity implements IntegrityPort {
     const nodeId = others[this.#handOverCount % others.length] ?? null;
     node
       .transferLeadership({ nodeId, deadlineMs: clock.now() + HAND_OVER_MS })
-      .catch((err: unknown) => logger.info("this damaged member could not hand over its leadership yet", { to: nodeId, err }));
+      .catch((err: unknown) =>
+        logger.info("this damaged member could not hand over its leadership yet", {
+          to: nodeId,
+          err,
+        }),
+      );
   }
 
   #scrubOverdueSeconds(): number {
@@ -430,7 +435,7 @@ export class Integrity implements IntegrityPort {
    * Handles the error of a scrub, comparison or repair. Damage is recorded. Other errors are only
    * logged, because they must not stop a member that can serve.
    */
-  #handleFailedCheck(error: unknown): void {
+  #noteCheckFailure(error: unknown): void {
     const corruption = corruptionIn(error);
     if (corruption !== null) {
       this.noteDamage(corruption.message);

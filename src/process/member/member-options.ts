@@ -101,7 +101,9 @@ export function checkMemberOptions(options: MemberOptions): CheckedMemberOptions
     }
   }
   if (parsed.kind !== "run" || problems.length > 0) {
-    throw new ConfigurationError(problems.join("; ") || "nodeOptions must not contain help or version");
+    throw new ConfigurationError(
+      problems.join("; ") || "nodeOptions must not contain help or version",
+    );
   }
   const create =
     "createStateMachine" in stateMachine
