@@ -17,14 +17,20 @@ import { RPC_CODE, RpcError, toInternalError } from "./rpc-error.ts";
 import { StreamCall } from "./stream-call.ts";
 import { UnaryCall, type UnaryListener } from "./unary-call.ts";
 
-/** How long a client may take to receive an answer while its memory is needed by others. */
+/**
+ * How long a client may take to read a response while other requests need the memory that the
+ * response holds.
+ */
 const ANSWER_TIMEOUT_MS = 30_000;
 /**
  * The most bytes of unread responses that one connection may hold. Beyond this limit, new calls on
  * that connection are refused.
  */
 const CONNECTION_ANSWERS_BYTES_MAX = 64 * 1024 * 1024;
-/** The request memory always has room for at least this many messages of the maximum size. */
+/**
+ * The memory budget that all requests on a listening port share always has room for at least this
+ * many messages of the maximum size.
+ */
 const MESSAGES_MIN = 2;
 const NOT_GRPC = new HeaderBlock({
   fields: [
@@ -102,7 +108,9 @@ export interface IncomingRequest extends ConnectionLoad {
   readonly headers: RequestHeaders;
   /** Who the client's certificate says it is. Missing for plaintext and in-process calls. */
   readonly identity?: Identity;
-  /** Called once the service has admitted a call by its headers. */
+  /**
+   * Called once the service has checked a call's headers, such as its token, and accepted the call.
+   */
   readonly onAdmitted?: () => void;
 }
 
@@ -236,7 +244,8 @@ export class CallServer {
       );
     }
     const now = this.#dependencies.clock.now();
-    // A stream stays open as long as its client wants, so the limit applies to each request on it.
+    // A stream stays open as long as its client wants, so the server's request timeout applies to
+    // each request on it, not to the whole stream.
     const isUnary = route.kind === "unary";
     const ownMs = isUnary ? this.#options.requestTimeoutMs : Number.POSITIVE_INFINITY;
     const options: Http2CallOptions = {

@@ -21,8 +21,8 @@ import type { RpcService } from "./rpc.ts";
 import { UnprovenConnections } from "./unproven-connections.ts";
 
 /**
- * How much larger than the payload limit a request may be, so that one that is slightly too large
- * still reaches the service, which refuses it with etcd's error.
+ * How much larger than the configured request size limit a message may be, so that a request that
+ * is slightly too large still reaches the service, which refuses it with etcd's error.
  */
 const MESSAGE_OVERHEAD_BYTES = 512 * 1024;
 const REQUESTS_BYTES_MAX = 64 * 1024 * 1024;
@@ -40,7 +40,10 @@ const HANDSHAKE_TIMEOUT_MS = 10_000;
  * proposals and reads.
  */
 const UNFINISHED_PER_STREAM = 10;
-/** An HTTP/1.1 connection serves one request at a time, so earlier requests never load it. */
+/**
+ * The unread response bytes and cancelled calls of an HTTP/1.1 connection. Both are always zero,
+ * because it serves one request at a time.
+ */
 const UNLOADED: ConnectionLoad = { answersQueuedBytes: 0, unfinishedCount: 0 };
 /** How long the last answers may take to be sent when the process stops. */
 const FLUSH_TIMEOUT_MS = 500;
@@ -80,12 +83,17 @@ export interface GrpcFrontDependencies {
 
 interface Connection {
   readonly http2: Http2Connection;
-  /** First limits the time for the handshake, and afterwards drives the keepalive check. */
+  /**
+   * The connection's timer. It first enforces the handshake timeout, and afterwards schedules the
+   * keepalive checks.
+   */
   timer: Disposable;
 }
 
 interface Acceptance {
-  /** Called when the client has shown that it may use the port. */
+  /**
+   * Called when the client has authenticated, and so has shown that it may use this listening port.
+   */
   readonly onAdmitted: (() => void) | undefined;
   /** Who the client's TLS certificate says it is, or null for a plaintext connection. */
   readonly identity: Identity | null;
@@ -109,7 +117,10 @@ export class GrpcFront {
   readonly #calls: CallServer;
   readonly #connections = new Set<Connection>();
   readonly #unserved = new Map<Socket, UnservedConnection>();
-  /** Limits connections that have not shown the token yet. Null if some service needs no token. */
+  /**
+   * Limits the connections that have not presented a valid authentication token yet. Null if some
+   * service on this port needs no token.
+   */
   readonly #unproven: UnprovenConnections | null;
   readonly #http1: Http1Server | null;
   readonly #timers: DeadlineTimers;
@@ -238,8 +249,8 @@ export class GrpcFront {
   }
 
   /**
-   * Finds out a new connection's protocol, and passes it to the matching server. A connection with
-   * an identity has already been accepted and decrypted by the entrance.
+   * Finds out a new connection's protocol, and passes it to the matching server. A connection that
+   * has an `identity` (from its client certificate) has already completed its TLS handshake.
    */
   #accept(socket: Socket, acceptance: Acceptance): void {
     const { onAdmitted, identity } = acceptance;

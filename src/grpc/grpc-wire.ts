@@ -5,7 +5,10 @@ const PREFIX_BYTES = 5;
 const NOTHING = Buffer.alloc(0);
 /** Encodings accepted for requests. Answers are never compressed. */
 export const ACCEPTED_ENCODINGS: readonly string[] = ["identity", "deflate", "gzip"];
-/** How much unrelated memory a message may keep alive by sharing a buffer. */
+/**
+ * The most bytes of unrelated memory that a received message may keep from being garbage collected,
+ * by being a view of a larger buffer.
+ */
 const SHARED_BYTES_MAX = 16 * 1024;
 /** Units of `grpc-timeout`, in milliseconds. */
 const TIMEOUT_UNITS: ReadonlyMap<string, number> = new Map([
@@ -139,7 +142,7 @@ export class MessageReader {
       rest = this.#held.subarray(0, this.#heldBytes);
     }
     for (let end = this.#endIn(rest); end !== null; end = this.#endIn(rest)) {
-      // The messages own the buffered memory now.
+      // The yielded messages are views of the reader's buffer, so the reader must not reuse it.
       this.clear();
       this.#longestBytes = Math.max(this.#longestBytes, end);
       isRestHeld = false;

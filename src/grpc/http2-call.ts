@@ -42,15 +42,18 @@ export interface Http2CallDependencies {
   readonly timers: DeadlineTimers;
   readonly stopping: AbortSignal;
   readonly traffic: MessageTraffic;
-  /** The port's request memory. It is null for a call that is refused at once. */
+  /**
+   * The memory budget that all requests on this listening port share. It is null for a call that is
+   * refused at once.
+   */
   readonly memory: RequestMemory | null;
   readonly inflateQueue: InflateQueue;
   readonly identity: Identity | null;
 }
 
 /**
- * One gRPC call on an HTTP/2 stream. The signal, timers and trailers are created only on demand, as
- * most calls need none of them.
+ * One gRPC call on an HTTP/2 stream. Its AbortSignal, timers and trailers are created only on
+ * demand, as most calls need none of them.
  */
 export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
   readonly path: string;
@@ -64,7 +67,10 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
   protected readonly timers: DeadlineTimers;
   protected readonly traffic: MessageTraffic;
   readonly #inflateQueue: InflateQueue;
-  /** The port's request memory. It becomes null once this call has released its share. */
+  /**
+   * The memory budget that all requests on this listening port share. It becomes null once this
+   * call has released its share.
+   */
   #memory: RequestMemory | null;
   #heldBytes = 0;
   older: Arriving | null = null;
@@ -197,7 +203,7 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
     }
   }
 
-  /** Called when the method has finished with the call. */
+  /** Called when the gRPC method's handler has finished with the call. */
   close(): void {
     this.#signalTimer?.[Symbol.dispose]();
     this.#isAnswered = true;
@@ -231,7 +237,7 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
   closed(): void {
     this.#isClosed = true;
     this.#clientTimer?.[Symbol.dispose]();
-    // The method has nothing left to stop once the status is on its way.
+    // Once the final gRPC status is being sent, the method's handler has no work left to cancel.
     if (!this.#isAnswered && !this.#isStatusSent) {
       this.#cancel();
     }
@@ -256,9 +262,10 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
   }
 
   /**
-   * Reserves request memory for this call, whose messages now take `messageBytes`.
+   * Reserves memory for this call, whose messages now take `messageBytes`, in the budget that all
+   * requests on the listening port share.
    *
-   * @throws RpcError RESOURCE_EXHAUSTED if all requests together exceed their memory.
+   * @throws RpcError RESOURCE_EXHAUSTED if all requests together exceed that budget.
    */
   protected hold(messageBytes: number): void {
     if (this.#memory !== null) {

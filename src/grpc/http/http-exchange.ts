@@ -47,7 +47,7 @@ export interface HttpExchange {
 export interface LocalCalls {
   /** The size limit for the protobuf message of a call. */
   readonly messageBytesMax: number;
-  /** The memory limit for all requests of the port, which HTTP shares with gRPC. */
+  /** The memory budget that all HTTP and gRPC requests on this listening port share. */
   readonly requestMemory: RequestMemory;
   readonly messagePacer: MessagePacer;
   /** Begins a call with the same limits and metrics as one by gRPC. */

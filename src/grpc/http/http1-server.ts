@@ -27,7 +27,10 @@ export interface Http1ServerOptions {
 
 export interface Http1ServerDependencies {
   readonly clock: Clock;
-  /** The port's request memory, which also counts pipelined requests while they wait. */
+  /**
+   * The memory budget that all requests on this listening port share. Pipelined requests also count
+   * against it while they wait.
+   */
   readonly memory: RequestMemory;
   /** Serves one request. It must not throw. */
   readonly serve: (exchange: HttpExchange) => void;

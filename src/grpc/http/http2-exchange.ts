@@ -161,7 +161,10 @@ export class Http2Exchange implements HttpExchange, Http2StreamListener {
     return;
   }
 
-  /** Updates this request's share of the request memory, and resets the stream if that is full. */
+  /**
+   * Updates how much this request takes of the memory budget that all requests on the listening
+   * port share, and resets the stream if that budget is used up.
+   */
   #count(): void {
     if (this.#isClosed) {
       return;

@@ -61,8 +61,8 @@ export class ClientStream {
   });
   readonly #queue: Message[] = [];
   /**
-   * These fields hold how many bytes the server allows on the connection, on this stream, and in
-   * one frame.
+   * The next four fields hold the server's HTTP/2 limits: how many bytes may be sent on the
+   * connection, on this stream (now and initially), and in one frame.
    */
   #window = DEFAULT_WINDOW_BYTES;
   #streamWindow = DEFAULT_WINDOW_BYTES;
@@ -139,7 +139,8 @@ export class ClientStream {
       if (next.leftBytes === 0) {
         this.#queue.shift();
         const { written } = next;
-        // The output also runs its callbacks for data that it drops when it closes.
+        // FrameOutput also runs `afterWrite` callbacks for data that it drops when it closes, and
+        // such data must not be reported as written.
         this.#output.afterWrite(() => (this.#isClosed ? undefined : written()));
       }
     }

@@ -14,7 +14,10 @@ export interface FrameHead {
   readonly streamId: number;
   /** The length of the frame's payload, which the caller adds with `append`. */
   readonly length: number;
-  /** If true, the frame is only sent together with the next urgent frame, or by `sendWaiting`. */
+  /**
+   * If true, the frame triggers no socket write. It is sent together with the next frame that does,
+   * or by `sendWaiting`.
+   */
   readonly canWait?: boolean;
 }
 
@@ -35,7 +38,10 @@ export class FrameOutput {
   readonly #slabs: SlabPool;
   readonly #onWritten: () => void;
   #slab: Buffer | null = null;
-  /** The part of the slab that is not in `#chunks` yet: from `#from` to `#at`. */
+  /**
+   * `#from` and `#at` delimit the bytes of the current pooled output buffer (`#slab`) that are not
+   * yet queued in `#chunks` for the socket.
+   */
   #from = 0;
   #at = 0;
   #chunks: Uint8Array[] = [];
@@ -191,8 +197,8 @@ export class FrameOutput {
   readonly #written = (error?: Error | null): void => {
     this.#isWriting = false;
     if (this.#isClosed || (error !== null && error !== undefined)) {
-      // The socket's close event follows. The slabs are not reused, since a write may still read
-      // them.
+      // The socket's close event follows. The pooled output buffers are not reused, since a write
+      // may still read them.
       return;
     }
     this.#settleWrite();

@@ -34,8 +34,9 @@ export const DEFAULT_RECEIVE_WINDOWS: ReceiveWindows = {
 };
 export const HEADER_LIST_BYTES_MAX: number = 16 * 1024;
 /**
- * How many units of a connection's WorkBudget each kind of frame costs if it starts no call.
- * Clients that measure their bandwidth send thousands of PINGs a second, but hardly any SETTINGS.
+ * What each kind of frame that starts no call costs against a connection's WorkBudget, the rate
+ * limit that stops frame floods. Clients that measure their bandwidth send thousands of PINGs a
+ * second, but hardly any SETTINGS.
  */
 export const WORK = {
   frame: 1,
@@ -45,7 +46,10 @@ export const WORK = {
   emptyData: 20,
   settings: 200,
 } as const;
-/** A DATA frame below this size is charged to the work budget, unless it ends its stream. */
+/**
+ * A DATA frame below this size counts against the connection's rate limit for frame floods, unless
+ * it ends its stream.
+ */
 const SMALL_DATA_BYTES = 16;
 const TOO_LARGE = new HeaderBlock({ fields: [{ name: ":status", value: "431" }], isShared: true });
 
@@ -84,7 +88,10 @@ export class FrameReceiver {
   #prefaceBytes = 0;
   #hasSettings = false;
   #lastStreamId = 0;
-  /** The number of streams that the client has opened and not reset. Resetting these is free. */
+  /**
+   * The number of streams that the client has opened and not reset. This many RST_STREAM frames do
+   * not count against the connection's rate limit for frame floods.
+   */
   #resettableCount = 0;
   #window: number;
   #consumedBytes = 0;
@@ -146,9 +153,9 @@ export class FrameReceiver {
   }
 
   /**
-   * Charges the connection's work budget.
+   * Charges `units` against the connection's rate limit for frames that start no call.
    *
-   * @throws Http2Error ENHANCE_YOUR_CALM for the connection if the budget is used up.
+   * @throws Http2Error ENHANCE_YOUR_CALM for the connection if the limit is exceeded.
    */
   spend(units: number): void {
     if (!this.#work.spend(units)) {
@@ -441,7 +448,8 @@ export class FrameReceiver {
   /**
    * Processes an RST_STREAM frame (RFC 9113 section 6.4). gRPC clients reset streams whose deadline
    * has expired, thousands of times a second if the node is slow. So one reset for each opened
-   * stream is not charged to the work budget. CallServer limits the cancelled calls that still run.
+   * stream does not count against the rate limit for frame floods. CallServer limits the cancelled
+   * calls that still run.
    */
   #receiveReset(): void {
     const { streamId } = this.#reader;

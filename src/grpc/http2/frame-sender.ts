@@ -21,12 +21,17 @@ import {
 const OUTPUT_HIGH_BYTES = 128 * 1024;
 /** The largest DATA frame, even if the client allows more, so that streams take turns. */
 const DATA_FRAME_BYTES_MAX = 64 * 1024;
-/** A DATA frame below this size counts as wasteful, unless it is the last of the queued data. */
+/**
+ * A DATA frame below this size counts against the client's rate limit for frame floods, unless it
+ * is the last of the queued data.
+ */
 const SMALL_FRAME_BYTES = 64;
 
 export interface FrameSenderDependencies {
   readonly output: FrameOutput;
-  /** Called when the client's small window forces a small frame. */
+  /**
+   * Called when the client's small flow control window forces us to send a very small DATA frame.
+   */
   readonly onSmallFrame: () => void;
   /** Called when the frame that ends a stream (END_STREAM) has been added to the output. */
   readonly onEnded: (stream: Http2Stream) => void;

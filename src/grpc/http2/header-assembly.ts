@@ -44,7 +44,10 @@ export class HeaderAssembly {
     this.#add(part);
   }
 
-  /** Returns the whole section if `part` was its last. @throws Http2Error for the connection. */
+  /**
+   * Adds a CONTINUATION frame's payload. Returns the complete header block if `part` was its last,
+   * or else null. @throws Http2Error for the connection.
+   */
   continue(
     part: Buffer,
     { isLast }: { readonly isLast: boolean },

@@ -9,7 +9,10 @@ const INTEGER_OCTETS_MAX = 5;
 const NOTHING = Buffer.alloc(0);
 
 export interface HpackDecoderOptions {
-  /** The limit that the client was told, SETTINGS_HEADER_TABLE_SIZE. */
+  /**
+   * The size limit of the HPACK dynamic table that we announced to the client in
+   * SETTINGS_HEADER_TABLE_SIZE.
+   */
   readonly tableBytesMax: number;
   /**
    * The value of SETTINGS_MAX_HEADER_LIST_SIZE. A longer list is still decoded, to keep the HPACK

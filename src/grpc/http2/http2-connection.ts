@@ -54,7 +54,10 @@ export interface Http2ConnectionDependencies {
   readonly clock: Clock;
   readonly timers: DeadlineTimers;
   readonly slabs: SlabPool;
-  /** The port's request memory, which also counts incomplete frames and header blocks. */
+  /**
+   * The memory budget that all requests on this listening port share. Incomplete frames and header
+   * blocks also count against it.
+   */
   readonly memory: RequestMemory;
   readonly logger: Logger;
   /** Called for each new request. Must not throw. */
@@ -82,7 +85,10 @@ export class Http2Connection implements StreamOwner, Arriving {
   #isPaused = false;
   #lingerBytes = 0;
   #isWaitingTimed = false;
-  /** The request memory that is reserved for an incomplete frame or header block. */
+  /**
+   * The bytes that this connection has reserved for an incomplete frame or header block, in the
+   * memory budget that all requests on the listening port share.
+   */
   #heldBytes = 0;
   older: Arriving | null = null;
   newer: Arriving | null = null;
@@ -114,7 +120,8 @@ export class Http2Connection implements StreamOwner, Arriving {
       },
     );
     this.#socket.on("data", (chunk: Buffer) => this.#receive(chunk));
-    // A client that closes its sending side cannot open windows any more, so its answers are lost.
+    // A client that closes its sending side cannot send WINDOW_UPDATE frames any more, so its
+    // pending responses are lost.
     this.#socket.once("end", () => this.#finish());
     // The socket's close event follows and informs the streams.
     this.#socket.on("error", () => this.#socket.destroy());
@@ -137,7 +144,7 @@ export class Http2Connection implements StreamOwner, Arriving {
     return this.#chunkCount;
   }
 
-  /** Bytes of answers that the client has not taken yet. */
+  /** Bytes of responses that are queued because the client has not read them yet. */
   get queuedBytes(): number {
     return this.#sender.queuedBytes;
   }
@@ -212,9 +219,10 @@ export class Http2Connection implements StreamOwner, Arriving {
   }
 
   /**
-   * Reserves request memory for incomplete frames.
+   * Reserves memory for incomplete frames in the budget that all requests on the listening port
+   * share.
    *
-   * @throws Http2Error ENHANCE_YOUR_CALM if all requests together exceed their memory.
+   * @throws Http2Error ENHANCE_YOUR_CALM if all requests together exceed that budget.
    */
   #hold(bytes: number): void {
     if (bytes === this.#heldBytes) {
@@ -259,8 +267,8 @@ export class Http2Connection implements StreamOwner, Arriving {
   }
 
   /**
-   * Resets a stream that violated the protocol. This is charged to the client's work budget, like a
-   * surplus reset of its own.
+   * Resets a stream that violated the protocol. This counts against the client's rate limit for
+   * frame floods, like an excess RST_STREAM from the client.
    */
   #resetFaulty({ streamId, code }: { streamId: number; code: Http2ErrorCode }): void {
     this.#receiver.spend(WORK.reset);
@@ -295,7 +303,10 @@ export class Http2Connection implements StreamOwner, Arriving {
     }
   }
 
-  /** Sends only what is in the output already, if the client takes it in time, then closes. */
+  /**
+   * Sends only the frames that are already buffered, if the client reads them in time, and then
+   * closes the connection.
+   */
   #finish(): void {
     if (this.#isEnded) {
       return;
