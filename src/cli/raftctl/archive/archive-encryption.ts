@@ -5,8 +5,9 @@ import { pause } from "../shell/pause.ts";
 import { destinationFailed } from "../snapshot/snapshot-destination.ts";
 
 /**
- * The timeout of the encryption check at startup. If the bucket responds more slowly, the archiver
- * starts anyway and reports that in its status.
+ * The timeout for checking, at startup, that the encryption keys fit the backup folder. If the S3
+ * bucket responds more slowly, the archiver (the continuous backup process) starts anyway and
+ * reports that in its status.
  */
 const FIRST_CHECK_MAX_MS = 10_000;
 

@@ -18,8 +18,8 @@ import { type Command, usage } from "../shell/command-line.ts";
 import type { Terminal } from "../shell/terminal.ts";
 
 /**
- * The most periods or gaps that `/status` lists. They are copied into the status of a RaftCluster,
- * which must stay small.
+ * The most restorable time periods, or gaps between them, that the `/status` HTTP endpoint lists.
+ * They are copied into the status of a RaftCluster, which must stay small.
  */
 const PERIODS_MAX = 20;
 
@@ -80,7 +80,9 @@ export async function serveArchivePages(
   }
 }
 
-/** Builds the JSON document that the archiver serves at `/status`. */
+/**
+ * Builds the JSON document that the archiver (the continuous backup process) serves at `/status`.
+ */
 export function statusOf(state: ArchiveState, { destination, key }: ArchiveFolder): object {
   const { reason, message, revision, clusterRevision, bufferedBytes, oldestKept } = state;
   const { periods, byRevisionOnly, gaps } = timelineText(state);

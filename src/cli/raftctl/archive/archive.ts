@@ -34,7 +34,10 @@ const HOUR_MS = 3_600_000;
 const CLEANING_INTERVAL_MS = 600_000;
 const FILE_BYTES = 8 * MIB;
 
-/** The archiver's clock. Its timers keep the process alive, even while no connection is open. */
+/**
+ * The clock of the archiver (the continuous backup process). Its timers keep the process alive,
+ * even while no connection is open.
+ */
 const WALL_CLOCK: WallClock = {
   now: () => Date.now(),
   steadyMs: () => performance.now(),
@@ -54,7 +57,8 @@ export async function archive(context: CommandContext): Promise<ExitCode> {
   const address = listenAddress(command);
   const found = await findFolder(context, path);
   using _closing = { [Symbol.dispose]: () => found.destination[Symbol.dispose]?.() };
-  // A pod that fails here never becomes ready, so the old one keeps running and keeps its buffer.
+  // A new archiver pod that fails this encryption check never becomes ready, so the old pod keeps
+  // running and keeps the changes that it has not uploaded yet.
   const folder = await checkedForWriting(found, context.signal);
   const source = await ClusterSource.find(context, folder);
   const given = command.values.get("buffer-dir");
@@ -141,8 +145,9 @@ function archiverOptions(command: Command): ArchiverOptions {
 }
 
 /**
- * Returns the buffer for one backup folder. Each backup folder has its own subfolder of `root`, so
- * that files that an earlier run buffered for another destination are not uploaded to this one.
+ * Returns the local directory in which files wait until they are uploaded to one backup folder.
+ * Each backup folder has its own subfolder of `root`, so that files that an earlier run buffered
+ * for another destination are not uploaded to this one.
  */
 function bufferFor({ destination, key }: ArchiveFolder, root: string): FolderDestination {
   const name = createHash("sha256").update(destination.locationOf(key)).digest("hex");

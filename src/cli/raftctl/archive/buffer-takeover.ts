@@ -23,8 +23,9 @@ type Context = Pick<CommandContext, "environment"> & {
 };
 
 /**
- * Copies the buffered files of the archivers at `$RAFT_ARCHIVE_PEERS`, and then offers this
- * archiver's buffer to its successor at `$RAFT_ARCHIVE_HANDOVER`. The operator sets both. They are
+ * Hands over files that are not uploaded yet when one archiver (continuous backup process) replaces
+ * another. It copies the files of the archivers at `$RAFT_ARCHIVE_PEERS`, and then offers this
+ * archiver's files to its successor at `$RAFT_ARCHIVE_HANDOVER`. The operator sets both. They are
  * environment variables rather than options because older images must ignore them. Returns null if
  * either variable or the cluster's admin token is missing.
  *
@@ -63,8 +64,9 @@ export async function takeOverBuffers(
 }
 
 /**
- * Asks each IP address of `host` for an archiver's buffered files. Failures are only reported,
- * because an address may belong to this pod itself, to an older release, or to a pod that is gone.
+ * Asks each IP address of `host` for backup files that an earlier archiver pod has not uploaded
+ * yet. Failures are only reported, because an address may belong to this pod itself, to an older
+ * release, or to a pod that is gone.
  */
 async function findOffers(
   { terminal }: Context,

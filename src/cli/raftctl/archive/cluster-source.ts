@@ -34,12 +34,16 @@ const OBSERVE = clientMethod<raft.v1.ObserveRequest.$Shape, raft.v1.ObserveRespo
 /** The timeout for listing all leases. It is long enough for millions of leases. */
 const LEASES_MAX_MS = 30_000;
 /**
- * The timeout of an Observe call. After it the archiver switches to another member, well before its
- * backup is ten seconds behind.
+ * The timeout of the Observe RPC, which polls a member for its revision, users and leases. After
+ * this time the archiver (the continuous backup process) switches to another member, well before
+ * its backup is ten seconds behind.
  */
 const OBSERVE_MAX_MS = 4000;
 
-/** Gives the archiver the changes and snapshots of the cluster that the command line selects. */
+/**
+ * Supplies the archiver (the continuous backup process) with the changes and snapshots of the
+ * cluster that the command line selects.
+ */
 export class ClusterSource implements ChangeSource {
   readonly #context: CommandContext;
   readonly #folder: ArchiveFolder;
@@ -68,7 +72,8 @@ export class ClusterSource implements ChangeSource {
         options: await this.#nextOptions(signal),
         serializable: false,
         note: (sentence) => this.#context.terminal.note(sentence),
-        // The archiver repeats a failed snapshot by itself, with growing pauses.
+        // No retries here, because the caller (the continuous backup loop) repeats a failed
+        // snapshot by itself, with growing pauses.
         roundPausesMs: [],
         begun,
       });
@@ -175,7 +180,7 @@ function toRow({ key, value }: raft.v1.StateRow.$Properties): KeyValue {
 
 /**
  * Runs a request to the cluster. Errors that would end any other command become a SourceError,
- * after which the archiver tries again.
+ * after which the continuous backup tries again.
  */
 async function asking<T>(ask: () => Promise<T>): Promise<T> {
   try {

@@ -5,7 +5,7 @@ import {
 } from "../../../operator/backup/raft-backup.ts";
 import type { RaftCluster } from "../../../operator/crd/api-types.ts";
 
-/** The fields of `spec.bootstrap.restore` that say where a folder is and how it is read. */
+/** The fields of `spec.bootstrap.restore` that say where a backup folder is and how it is read. */
 export interface FolderAccess {
   readonly source: Destination;
   /** The folder's path. It includes the destination's prefix and ends with a slash. */
@@ -72,8 +72,8 @@ export function earlierFolders(
     }),
   ];
   const found = new Map<string, EarlierFolder>();
-  // If a folder is mentioned twice, the later settings win: RaftBackups come last, and record how
-  // their files were really written.
+  // If a backup folder is mentioned twice, the later settings for storage and encryption win:
+  // RaftBackup resources come last, and record how their files were really written.
   for (const next of mentions) {
     const known = found.get(next.folder);
     const encryption = next.restore.encryption ?? known?.restore.encryption;

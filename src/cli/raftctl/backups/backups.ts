@@ -53,8 +53,8 @@ async function folderBackups(context: CommandContext, path: string): Promise<Exi
     ({ unreadable } = listing);
     const index = archiveIndexOf(listing.readable);
     const all = historiesOf(index);
-    // If some files are unreadable, skip the test for a removed archive: the missing snapshots
-    // would make the archive look as if it had been removed.
+    // If some files are unreadable, skip the test for whether the folder's continuous backup was
+    // deleted: the unreadable snapshots would make it look as if it had been.
     const listed = unreadable.length > 0 ? all : withoutRemovedArchive(all, note);
     timeline = timelineText(timelineOf(listed));
     const [first] = await newestFirst(folder, listed, { signal, note });

@@ -115,7 +115,10 @@ function timelineIn({ periods = [], byRevisionOnly = [], gaps = [] }: ArchiveSta
   };
 }
 
-/** Explains how to restore the rows of the table that `toTime` cannot select. */
+/**
+ * Returns hints on how to restore the backup periods that `toTime` cannot select: those without
+ * timestamps, and those of an older timeline (an earlier branch of the cluster's history).
+ */
 function choiceLines(timeline: TimelineText): readonly string[] {
   const names = timelineNames(timeline);
   return [
@@ -147,7 +150,8 @@ function backupLines(backups: readonly RaftBackup[]): readonly string[] {
 function newestRestore({ cluster, backups, timeline, earlier }: KnownBackups): Restore | null {
   const toTime = timeline.periods.at(-1)?.until;
   const current = cluster === null ? null : currentFolder(cluster);
-  // For a moment after a recovery, the status still describes the folder of the abandoned cluster.
+  // For a moment after a recovery from quorum loss, the status still describes the backup folder of
+  // the old cluster that the recovery replaced.
   const archived = cluster?.status?.archive?.folder;
   if (
     toTime !== undefined &&

@@ -12,12 +12,15 @@ import { pause } from "../shell/pause.ts";
 
 const CALL_MAX_MS = 10_000;
 /**
- * The polling interval grows from `firstMs` to `lastMs`: the check of a small store finishes
- * quickly, and that of a large store need not be polled so often.
+ * The polling interval grows from `firstMs` to `lastMs`: an integrity check of a small database
+ * finishes quickly, and a check of a large one need not be polled so often.
  */
 const POLL = { firstMs: 100, lastMs: 1000 };
 
-/** What the scrubs and the comparison of one `raftctl check` share. */
+/**
+ * The settings that both phases of one `raftctl check` share: the scrubs (each member verifies its
+ * stored data) and the comparison of the members' state hashes.
+ */
 export interface CheckRun {
   /** How long to wait for a member that does not answer, or that makes no progress. */
   readonly patienceMs: number;
@@ -47,8 +50,9 @@ export function assignedOf(answer: NodeAnswer | undefined): AssignedNodeStatus |
 }
 
 /**
- * Asks a member to start a scrub or a comparison. Returns null if the member accepted the request,
- * and otherwise the reason why the check may not have started.
+ * Asks a member to start a scrub (a full check of its stored data) or a comparison of all members'
+ * state hashes. Returns null if the member accepted the request, and otherwise the reason why the
+ * check may not have started.
  */
 export async function startCheck(
   endpoint: AdminEndpoint,
@@ -68,9 +72,10 @@ export async function startCheck(
 }
 
 /**
- * Returns true if the check was requested after `oldIds` were collected. Such a check has read all
- * data after that moment, so its result is as good as that of our own request. Insisting on our own
- * id would let two users who check at once overwrite each other's results for ever.
+ * Returns true if the integrity check was requested after the request ids in `oldIds` were
+ * collected. Such a check has read all data after that moment, so its result is as good as that of
+ * our own request. Insisting on our own id would let two users who check at once overwrite each
+ * other's results for ever.
  */
 export function isNewerThan(
   oldIds: ReadonlySet<string>,

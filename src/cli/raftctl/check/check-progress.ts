@@ -12,8 +12,8 @@ interface Part {
 }
 
 /**
- * Shows what each part of a check is doing. A terminal gets lines that are redrawn in place. A log
- * gets a line for each new phase, and one for each unfinished part every few seconds.
+ * Shows what each part of `raftctl check` is doing. A terminal gets lines that are redrawn in
+ * place. A log gets a line for each new phase, and one for each unfinished part every few seconds.
  */
 export class CheckProgress implements Disposable {
   readonly #terminal: CommandContext["terminal"];
@@ -47,7 +47,7 @@ export class CheckProgress implements Disposable {
     this.#set(name, { phase: text, text, isDone: true });
   }
 
-  /** Clears the lines on a terminal, because the results follow. */
+  /** Clears the progress lines on a terminal, because the results are printed next. */
   [Symbol.dispose](): void {
     this.#timer?.[Symbol.dispose]();
     this.#live?.draw([]);

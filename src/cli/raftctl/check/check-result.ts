@@ -19,7 +19,10 @@ export interface CheckResult {
   /** The worst result of all members. Damage and differences outrank an incomplete check. */
   readonly result: "Clean" | "Repaired" | "Incomplete" | "Different" | "Damaged";
   readonly members: readonly MemberResult[];
-  /** Null if no comparison finished; `comparisonProblem` then says why. */
+  /**
+   * The result of comparing the members' state hashes. Null if no comparison finished;
+   * `comparisonProblem` then says why.
+   */
   readonly comparison: ComparisonView | null;
   readonly comparisonProblem: string;
 }
@@ -31,21 +34,26 @@ interface MemberResult {
   readonly bytesRead: number | null;
   readonly repairedValues: number;
   readonly damage: DamageView | null;
-  /** The hash of the member's state in the comparison, or null if the member gave no hash. */
+  /**
+   * The hash of the member's state that was compared with the other members' hashes, or null if the
+   * member gave no hash.
+   */
   readonly hash: string | null;
-  /** True if the member was withdrawn from service because it differs from the majority. */
+  /**
+   * True if the member stopped serving clients because its state differs from that of the majority.
+   */
   readonly diverged: boolean;
   /** What is wrong, or why the member was not checked. Empty if there is nothing to say. */
   readonly problem: string;
 }
 
 export interface CheckFacts {
-  /** The members at the end of the check, and their answers. */
+  /** The cluster's members at the end of `raftctl check`. `answers` has their status responses. */
   readonly view: ClusterView;
   readonly answers: readonly NodeAnswer[];
   /**
-   * The outcome of each scrub by endpoint name, with the node id that the member had when it was
-   * scrubbed.
+   * The outcome of each scrub (a member's full check of its stored data) by endpoint name, with the
+   * node id that the member had at that time.
    */
   readonly scrubs: ReadonlyMap<string, { readonly nodeId: string | null } & ScrubOutcome>;
   readonly compared: ComparisonOutcome;
@@ -71,7 +79,8 @@ function memberResult(
 ): MemberResult {
   const { pod, nodeId, integrity } = member;
   const recorded = scrubs.get(pod);
-  // Ignore the scrub if the pod's member has been replaced since then.
+  // Ignore the result of the scrub (the check of stored data) if the pod's member has been replaced
+  // since that scrub.
   const scrub = recorded?.nodeId === nodeId || nodeId === null ? recorded : undefined;
   const passed = scrub?.kind === "passed" ? scrub : null;
   const damage = integrity?.damage ?? null;

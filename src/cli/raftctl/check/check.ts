@@ -26,8 +26,9 @@ const SCRUB_ENDS: Readonly<Record<ScrubOutcome["kind"], string>> = {
 };
 
 /**
- * Scrubs all members at the same time, and then compares them. The comparison comes second because
- * a member cannot hash a value that it has not repaired yet.
+ * Runs `raftctl check`. All members scrub (read and verify) their stored data at the same time, and
+ * then their state hashes are compared. The comparison comes second because a member cannot hash a
+ * damaged value that it has not repaired yet.
  */
 export async function check(context: CommandContext): Promise<ExitCode> {
   const { command, terminal, clock, signal } = context;
@@ -89,8 +90,8 @@ async function runChecks(
     progress.reporter("comparison"),
   );
   progress.finish("comparison", compared.kind);
-  // Ask for the status again, because the comparison may have found more damage, and the membership
-  // may have changed.
+  // Ask the members for their status again, because comparing their state hashes may have found
+  // more damaged data, and the membership may have changed.
   const { answers } = await look();
   // For a damaged member that no longer responds, keep its last status, so that the damage is still
   // reported.
@@ -108,14 +109,18 @@ async function runChecks(
 }
 
 interface Members {
-  /** The view also has the members of the configuration for which no endpoint is known. */
+  /**
+   * The cluster as it is displayed. It includes members of the Raft configuration for which no
+   * endpoint is known.
+   */
   readonly view: ClusterView;
   readonly answers: readonly NodeAnswer[];
 }
 
 /**
- * Selects the cluster's members from the responses. It leaves out nodes that are known not to be
- * members, such as the pods of an abandoned cluster.
+ * Selects the cluster's members from the status responses. It leaves out nodes that are known not
+ * to be members, such as the pods of an old cluster that was replaced in a recovery from quorum
+ * loss.
  */
 function membersOf({ name, resource }: Asked, all: readonly NodeAnswer[]): Members {
   const clusterIds = new Set(all.flatMap((answer) => assignedOf(answer)?.clusterId ?? []));

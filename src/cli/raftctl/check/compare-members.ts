@@ -18,14 +18,17 @@ import { percentOf } from "../status/last-checks.ts";
 
 const ATTEMPTS_MAX = 3;
 /**
- * The pause before a comparison is retried. It is random so that two users who check at once do not
- * collide again.
+ * The pause before a comparison of the members' state hashes is retried. It is random so that two
+ * users who check at once do not collide again.
  */
 const RETRY = { minMs: 500, spreadMs: 1000 };
 
 export type ComparisonOutcome =
   | { readonly kind: "finished"; readonly comparison: NodeComparison }
-  /** A comparison that is "stalled" still runs, so starting another one would not help. */
+  /**
+   * A "stalled" comparison of state hashes makes no progress but still runs, so starting another
+   * one would not help.
+   */
   | { readonly kind: "failed" | "stalled"; readonly why: string };
 
 /**
@@ -62,7 +65,10 @@ export async function compareMembers(
   }
 }
 
-/** Returns the reason for retrying a comparison, or null if its outcome is final. */
+/**
+ * Returns the reason for retrying a comparison of the members' state hashes, or null if its outcome
+ * is final.
+ */
 function whyNotFinal(outcome: ComparisonOutcome, expected: ReadonlySet<number>): string | null {
   if (outcome.kind !== "finished") {
     return outcome.kind === "failed" ? outcome.why : null;
@@ -94,8 +100,9 @@ function chooseCoordinator(
 }
 
 /**
- * Returns the ids of the running and the last comparison of every member. They all count as old,
- * whichever member runs them, because each result is sent to every member.
+ * Returns the request ids of the running and the last state hash comparison of every member. They
+ * all count as older than our request, whichever member runs them, because each result is sent to
+ * every member.
  */
 function idsIn(answers: readonly NodeAnswer[]): ReadonlySet<string> {
   return new Set(
@@ -109,7 +116,7 @@ function idsIn(answers: readonly NodeAnswer[]): ReadonlySet<string> {
 async function compareAt(
   endpoint: AdminEndpoint,
   parts: {
-    /** The status of all members just before this comparison starts. */
+    /** The status of all members just before this comparison of their state hashes starts. */
     readonly answers: readonly NodeAnswer[];
     readonly run: CheckRun;
     readonly report: ReportProgress;
@@ -133,8 +140,8 @@ async function compareAt(
       runningComparison: running,
       runningScrub: scrub,
     } = assignedOf(answer)?.integrity ?? {};
-    // Accept a new result only once our own comparison has ended, because the result of another
-    // user's comparison may be less complete.
+    // Accept a new result only once the hash comparison that we requested has ended, because the
+    // result of another user's comparison may be less complete.
     if (last && isNewerThan(oldIds, last) && !running?.ids.includes(id)) {
       return { kind: "finished", comparison: last };
     }
@@ -143,8 +150,8 @@ async function compareAt(
       return { kind: "failed", why: `${endpoint.name} did not finish the comparison: ${why}` };
     }
     const isConfirming = running.round > 1;
-    // A running scrub of another user delays the comparison, possibly for much longer than the
-    // timeout, so its progress counts as progress too.
+    // A scrub (a full check of stored data) that another user started delays the hash comparison,
+    // possibly for much longer than the timeout, so its progress counts as progress too.
     const [phase, detail] =
       scrub && running.bytesHashed === 0
         ? [`waiting for another scrub of ${endpoint.name}`, percentOf(scrub)]

@@ -17,8 +17,8 @@ import { countOf } from "../status/integrity-view.ts";
 import { percentOf } from "../status/last-checks.ts";
 
 /**
- * The most scrubs that are started on one member. The limit keeps a member that restarts during
- * every scrub from making the command run for ever.
+ * The most scrubs (full checks of stored data) that are started on one member. The limit keeps a
+ * member that restarts during every scrub from making the command run for ever.
  */
 const STARTS_MAX = 4;
 
@@ -30,8 +30,8 @@ export type ScrubOutcome =
   | { readonly kind: "unchecked"; readonly why: string };
 
 /**
- * A scrub without a result yet. `state` must change whenever the member makes progress, because an
- * unchanged state leads to a timeout.
+ * A scrub (a member's full check of its stored data) that has no result yet. `state` must change
+ * whenever the member makes progress, because an unchanged state leads to a timeout.
  */
 interface Waiting {
   readonly kind: "waiting";
@@ -75,7 +75,10 @@ class MemberScrub {
   readonly #endpoint: AdminEndpoint;
   readonly #first: AssignedNodeStatus;
   readonly #run: CheckRun;
-  /** The ids of scrubs whose results do not count, because they are too old or did not pass. */
+  /**
+   * The ids of scrubs (full checks of stored data) whose results do not count, because they are too
+   * old or did not pass.
+   */
   readonly #oldIds: Set<string>;
   #starts = 0;
 
@@ -116,7 +119,8 @@ class MemberScrub {
       if (lastScrub.passed) {
         return this.#passed(lastScrub, integrity);
       }
-      // The damage was repaired after the scrub had ended, so only a new scrub can pass.
+      // The damage was repaired only after the scrub (the full check of stored data) had ended, so
+      // a new scrub is needed to get a passing result.
       lastScrub.ids.forEach((id) => this.#oldIds.add(id));
     }
     return runningScrub !== null && isNewerThan(this.#oldIds, runningScrub)

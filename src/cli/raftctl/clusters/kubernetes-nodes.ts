@@ -74,7 +74,7 @@ export class KubernetesNodes {
     };
   }
 
-  /** The cluster's token; null if the user may not read it. */
+  /** Reads the cluster's admin token from its Secret. Returns null if the user may not read it. */
   async token(): Promise<string | null> {
     const name = tokenSecretName(this.resource.metadata.name);
     try {
@@ -90,8 +90,8 @@ export class KubernetesNodes {
   }
 
   /**
-   * Opens port-forwards to the admin ports of all members in the status, and of the nodes that
-   * remain from a cluster that was abandoned in a recovery.
+   * Opens port-forwards to the admin ports of all members in the RaftCluster's status, and of the
+   * nodes that remain from an old cluster that was replaced in a recovery from quorum loss.
    */
   async admins(): Promise<readonly AdminEndpoint[]> {
     const { members = [], abandoned, tls } = this.resource.status ?? {};

@@ -26,7 +26,7 @@ import { type LocalTls, readLocalTls } from "./local-tls.ts";
 import { CERTIFICATE_FILE, KEY_FILE, TRUSTED_FILE } from "../../../tls/certificate-folder.ts";
 import { errorCode } from "../../../utils/thrown.ts";
 
-/** A local cluster, according to its files. */
+/** A cluster that runs as processes on this machine, as the files in its folder describe it. */
 export interface LocalCluster {
   readonly key: ClusterKey;
   readonly folder: string;
@@ -56,7 +56,7 @@ export interface AdminEndpoint {
    * if it did not fail.
    */
   readonly whyAway?: () => string | null;
-  /** Absent if the node belongs to no local cluster. */
+  /** Details of a node that `raftctl local up` runs on this machine. Absent for any other node. */
   readonly local?: {
     /**
      * Why the node's process failed. Null if the process is running, or if no program supervises
@@ -68,7 +68,7 @@ export interface AdminEndpoint {
   };
 }
 
-/** The folder with all local clusters. */
+/** Returns the folder that holds the files of all clusters that run on this machine. */
 export function rootFolder(
   command: Command,
   environment: Readonly<Record<string, string | undefined>>,
@@ -157,7 +157,10 @@ export function chooseCluster(
   return choose(context, name, "name one of them");
 }
 
-/** Returns true if the cluster's supervisor or any of its nodes is running. */
+/**
+ * Returns true if any of the cluster's nodes, or the `raftctl local up` process that supervises
+ * them, is running.
+ */
 export function isUp({ runBy, unsupervisedPids }: LocalCluster): boolean {
   return runBy !== null || unsupervisedPids.length > 0;
 }

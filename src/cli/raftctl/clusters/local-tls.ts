@@ -19,9 +19,9 @@ export interface LocalTls {
 }
 
 /**
- * Reads the TLS settings of a local cluster. They follow the last policy that the nodes received,
- * because the nodes may not match the spec yet. Returns null while connections use plaintext, and
- * until every node has a certificate.
+ * Reads the TLS settings of a cluster on this machine. They follow the last TLS policy that the
+ * nodes received, because the nodes may not match the RaftCluster's spec yet. Returns null while
+ * connections use plaintext, and until every node has a certificate.
  */
 export async function readLocalTls(
   folder: string,

@@ -7,9 +7,9 @@ import type { PinnedConnection } from "./pinned-connection.ts";
 import { pause } from "../shell/pause.ts";
 
 /**
- * The pauses before the second and the third round of attempts. Retrying is worthwhile because a
- * member usually repairs a damaged value within a second, and a Service's address may lead to
- * another member next time.
+ * The pauses before the second and the third round of trying each member for a long read, such as a
+ * backup. Retrying is worthwhile because a member usually repairs a damaged value within a second,
+ * and a Service's address may lead to another member next time.
  */
 const ROUND_PAUSES_MS = [1000, 3000];
 /**
@@ -17,7 +17,10 @@ const ROUND_PAUSES_MS = [1000, 3000];
  * is busy with a large snapshot may answer keepalive pings late.
  */
 const SILENCE_MAX_MS = 40_000;
-/** Each member gets at least this long to become ready for the read, even after slow ones. */
+/**
+ * Each member gets at least this long to become ready for a long read such as a backup, even if
+ * slow members before it have used up the timeout.
+ */
 const PREPARE_MIN_MS = 1000;
 
 /**
@@ -162,7 +165,8 @@ function allFailed(endpoints: readonly string[], errors: ReadonlyMap<string, Cli
   if (first !== undefined && endpoints.length === 1) {
     return first;
   }
-  // This is one line, because the operator copies a Job's last line into the backup's status.
+  // The error message is one line, because the operator copies the last output line of a backup Job
+  // into the RaftBackup's status.
   const reasons = endpoints.map(
     (endpoint, at) =>
       `(${at + 1}) ${errors.get(endpoint)?.message ?? `cannot connect to ${endpoint}`}`,

@@ -11,13 +11,14 @@ import { onAbort } from "../../../utils/on-abort.ts";
 import { WakeUp } from "../../../utils/wake-up.ts";
 
 /**
- * The most bytes of received changes that are queued. Beyond this, the stream is paused, and the
- * member keeps further changes in its history.
+ * The most bytes of received watch events that are queued. Beyond this, the gRPC stream is paused,
+ * and the member keeps further changes in its MVCC history.
  */
 const WAITING_BYTES_MAX = 16 * 1024 * 1024;
 /**
- * The largest revision that is archived as changes, which corresponds to deleting about half a
- * million keys. For a larger revision, a new snapshot is cheaper.
+ * The most bytes of changes in one revision that the continuous backup stores individually, which
+ * corresponds to deleting about half a million keys. For a larger revision, a new snapshot is
+ * cheaper.
  */
 const REVISION_BYTES_MAX = 128 * 1024 * 1024;
 /** The estimated memory that one change takes in addition to its key and value. */

@@ -22,7 +22,7 @@ import { clientSecurity, localSecurity } from "./tls-options.ts";
 
 const CONNECT_UNSUPERVISED_MS = 1000;
 
-/** The members that a command for the client port is sent to. */
+/** The members that a client command, such as `kv get`, is sent to. */
 export interface ClientTarget {
   readonly options: KvClientOptions;
   /**
@@ -63,8 +63,8 @@ export async function clientTarget(context: CommandContext): Promise<ClientTarge
   const security = localSecurity(context, cluster.tls?.client);
   const access = await ownerAccess(context, async () => readToken(cluster.folder));
   const options = { endpoints, timeoutMs, signal, security, ...access };
-  // Nodes may outlive their supervisor. Without a supervisor, a node that has exited is not
-  // restarted, so a short connection timeout is enough.
+  // Nodes may outlive the `raftctl local up` process that supervises them. Without that process, a
+  // node that has exited is not restarted, so a short connection timeout is enough.
   const unsupervised = { connectMaxMs: CONNECT_UNSUPERVISED_MS, hint: stopped };
   return { options: cluster.runBy === null ? { ...options, ...unsupervised } : options, cluster };
 }
@@ -153,8 +153,8 @@ async function givenEndpoints(context: CommandContext): Promise<GivenEndpoints |
     .split(",")
     .some((endpoint) => !local.includes(endpoint.trim().replace(/^https?:\/\//, "")));
   if (isOther) {
-    // The variable may come from the shell's profile. A user who tries a local cluster must not
-    // write to another one by accident.
+    // ETCDCTL_ENDPOINTS may come from the shell's profile. A user who tries a local cluster must
+    // not write to another cluster by accident.
     context.terminal.note(
       `ETCDCTL_ENDPOINTS is ignored, because there is a local cluster: to use it, add --endpoints ${fromEnvironment}`,
     );
