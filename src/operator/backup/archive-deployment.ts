@@ -28,13 +28,15 @@ const BUFFER_PATH = "/buffer";
  */
 const BUFFER_SIZE = "3Gi";
 /**
- * The archive pod saves a snapshot itself when the last one is this old. Normally the backup
- * schedule makes the snapshots, so this only matters if it runs rarely or its backups fail.
+ * The pod that runs the continuous backup saves a snapshot itself when the last one is this old.
+ * Normally the backup schedule makes the snapshots, so this only matters if it runs rarely or its
+ * backups fail.
  */
 const SNAPSHOT_HOURS = 8 * 24;
 /**
- * Tolerations that move the archive pod off a dead Kubernetes node after 20 seconds. The default is
- * five minutes, and a cluster with tenants keeps no more history than that.
+ * Tolerations that move the continuous backup's pod off a dead Kubernetes node after 20 seconds.
+ * The default is five minutes, and a cluster with tenants keeps no more history than that, so a
+ * later pod would miss changes.
  */
 const LEAVES_DEAD_NODE = ["unreachable", "not-ready"].map((taint) => ({
   key: `node.kubernetes.io/${taint}`,
@@ -56,7 +58,10 @@ export function buildArchiveDeployment(
   facts: {
     readonly destination: Destination;
     readonly encryption: Encryption;
-    /** The backup folder, written as an argument of raftctl, such as `s3://bucket/path/`. */
+    /**
+     * The backup folder, written as an argument of the raftctl command-line tool, such as
+     * `s3://bucket/path/`.
+     */
     readonly folder: string;
     readonly days: number;
     readonly image: string;
@@ -97,8 +102,8 @@ export function buildArchiveDeployment(
       command: ["raftctl"],
       resources: { requests: { cpu: "50m", memory: "128Mi" }, limits: { memory: "512Mi" } },
       ports: [{ name: "http", containerPort: HTTP_PORT, protocol: "TCP" }],
-      // The startup probe is patient, because a new pod responds only after it has copied the
-      // buffer of the old pod.
+      // The startup probe waits long, because a new pod responds only after it has copied the
+      // changes that the old pod has buffered but not yet uploaded.
       startupProbe: { ...alive, periodSeconds: 2, failureThreshold: 900 },
       readinessProbe: { ...alive, periodSeconds: 5 },
       livenessProbe: { ...alive, periodSeconds: 20, failureThreshold: 6 },
@@ -144,7 +149,10 @@ function writesPlaintext(deployment: unknown): boolean {
   );
 }
 
-/** The headless Service by which a new pod finds the old one, to take over its buffer. */
+/**
+ * Builds the headless Service by which a new continuous backup pod finds the old one, to take over
+ * the changes that it has not uploaded yet.
+ */
 export function buildArchiveService(cluster: RaftCluster): Manifest & { readonly spec: unknown } {
   const { name } = cluster.metadata;
   return {
@@ -153,7 +161,8 @@ export function buildArchiveService(cluster: RaftCluster): Manifest & { readonly
     metadata: ownedMeta(cluster, archiveName(name)),
     spec: {
       clusterIP: "None",
-      // A pod that is being deleted must stay reachable, because it still has its buffer.
+      // A pod that is being deleted must stay reachable, because its successor needs the changes
+      // that it has not uploaded yet.
       publishNotReadyAddresses: true,
       selector: { [ARCHIVE_LABEL]: name },
       ports: [{ name: "tcp-handover", port: PEER_PORT, protocol: "TCP" }],

@@ -27,15 +27,15 @@ import { folderOf } from "./raft-backup.ts";
 import { keepTrial, type TrialStatus } from "./trial-restore.ts";
 
 /**
- * How often a healthy archive is polled. The interval is long, because each poll updates the
- * status.
+ * How often a healthy continuous backup is polled. The interval is long, because each poll updates
+ * the RaftCluster's status.
  */
 const STEADY_MS = 60_000;
 const CHANGING_MS = 5000;
 const TROUBLED_MS = 15_000;
 /**
- * How often the archive is polled while its cluster is being suspended. The interval is short,
- * because the suspension waits for the result.
+ * How often the continuous backup is polled while its cluster is being suspended (scaled to zero
+ * pods). The interval is short, because the suspension waits for the last changes to be uploaded.
  */
 const SUSPENDING_MS = 1000;
 /** The most entries that the CRD allows in `status.earlierArchives`. */
@@ -56,8 +56,8 @@ interface BackupTarget {
 }
 
 /**
- * Runs the continuous backup (the archive) and the trial restores of a cluster, and reports them in
- * `status.archive`.
+ * Runs a cluster's continuous backup (the archive) and its trial restores (scheduled tests that the
+ * newest backup can be restored), and reports them in `status.archive`.
  */
 export class ArchiveReconciler implements Reconciler {
   readonly #dependencies: ArchiveReconcilerDependencies & ArchiveDependencies;
@@ -101,8 +101,8 @@ export class ArchiveReconciler implements Reconciler {
     }
     await this.#endTrial(cluster, trial, signal);
     if (suspensionStage(cluster) !== null) {
-      // The last stage of a suspension is requeued too, because only the next reconcile stops the
-      // archive pod.
+      // While the cluster is being suspended (scaled to zero pods), reconcile again soon. This
+      // includes the last stage, because only the next reconcile stops the continuous backup's pod.
       return { requeueAfterMs: SUSPENDING_MS };
     }
     return { requeueAfterMs: isAsked ? nextLookMs({ ...report, ...trial }) : null };
@@ -116,14 +116,14 @@ export class ArchiveReconciler implements Reconciler {
     const stage = suspensionStage(cluster);
     if (stage !== null && seen.folder === before.folder) {
       const last = judgeLastUploads(cluster, { stage, seen, nowMs: this.#dependencies.nowMs() });
-      // During a suspension, the pod is expected to lose its connection to the cluster, so only a
-      // new gap in the archive causes a warning.
+      // While the members are being stopped, the backup pod is expected to lose its connection to
+      // them. So only a new gap (a period that cannot be restored) causes a warning.
       const gaps = archiveEvents(before, { ...seen, reason: "Archiving" });
       return { report: last.report, events: [...gaps, ...last.events] };
     }
     const { progress: _notInStatus, ...report } = seen;
-    // Keep the earlier report while suspended, because its message tells how the last uploads
-    // ended.
+    // While the cluster is suspended, keep the earlier `status.archive`, because its message tells
+    // whether the last changes were uploaded.
     const stays = before.reason === "Suspended" && report.reason === "Suspended";
     const isSame = stays && before.folder === report.folder;
     return { report: isSame ? before : report, events: archiveEvents(before, report) };
@@ -142,8 +142,8 @@ export class ArchiveReconciler implements Reconciler {
       await deleteArchive(cluster, this.#dependencies.client, signal);
       return {};
     }
-    // A new folder is written to the status before the Deployment is created, because only the
-    // status shows that a Deployment may exist.
+    // A new backup folder is written to `status.archive` before the continuous backup's Deployment
+    // is created, because only that status shows that a Deployment may exist.
     if (before.folder !== target.folder) {
       const state = target.isSuspended
         ? { reason: "Suspended", message: "the cluster or its backups are suspended" }
@@ -172,8 +172,9 @@ export class ArchiveReconciler implements Reconciler {
   }
 
   /**
-   * Records an event for a trial restore whose result has just been written to the status. The Job
-   * of a successful trial is deleted, because it would only occupy a volume.
+   * Records an event for a trial restore (a test that the newest backup can be restored) whose
+   * result has just been written to the status. The Job of a successful trial is deleted, because
+   * it would only occupy a volume.
    */
   async #endTrial(cluster: RaftCluster, now: TrialStatus, signal: AbortSignal): Promise<void> {
     const { client, events } = this.#dependencies;

@@ -9,8 +9,8 @@ const ANSWER_BYTES_MAX = 64 * 1024;
 const PERIODS_MAX = 20;
 
 /**
- * The report that an archive pod serves at `/status`. Fields that the pod does not know yet are
- * absent.
+ * The report that the continuous backup's pod serves at `/status`. Fields that the pod does not
+ * know yet are absent.
  */
 export type ArchiveReport = Omit<ArchiveStatus, "trialRestore" | "lastTrialRestore"> & {
   /**
@@ -26,7 +26,10 @@ export type ArchiveReport = Omit<ArchiveStatus, "trialRestore" | "lastTrialResto
   };
 };
 
-/** Asks the pod at `host:port`. Returns null if it does not respond with a report. */
+/**
+ * Fetches `/status` from the continuous backup's pod at `host:port`. Returns null if it does not
+ * respond with a valid report.
+ */
 export async function askArchive(
   address: string,
   signal: AbortSignal,

@@ -76,7 +76,8 @@ function podSpec(
       "snapshot",
       "save",
       locationIn(destination, folder),
-      // The Service may lead to a damaged member every time, so raftctl can also try each voter.
+      // The client Service may route to a damaged member every time, so `raftctl snapshot save`
+      // also gets the address of each voter.
       `--endpoint=${[endpoint, ...voterEndpoints(cluster)].join(",")}`,
       "--json",
       `--timeout=${ANSWER_MAX_SECONDS}`,

@@ -12,8 +12,8 @@ type Condition = NonNullable<RaftBackupStatus["conditions"]>[number];
 const START_MAX_MS = 30_000;
 
 /**
- * The condition reasons of a backup that needs human help. Other backups do not queue behind such a
- * backup.
+ * The reasons in a RaftBackup's status conditions that mean that it needs human help. Other backups
+ * do not queue behind such a backup.
  */
 export type StuckReason = "NoCluster" | "Refused" | "NotStarted" | "Retrying";
 const STUCK: ReadonlySet<string | undefined> = new Set<StuckReason>([
@@ -87,8 +87,8 @@ function runningReason(
 }
 
 /**
- * Returns the message of the backup's condition that is True, or else that of the condition
- * Complete.
+ * Returns the message of the backup's status condition that is True, or else the message of its
+ * `Complete` condition.
  */
 export function messageOf({ status }: Pick<RaftBackup, "status">): string {
   const all = status?.conditions ?? [];

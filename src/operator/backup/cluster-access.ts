@@ -33,7 +33,8 @@ export function clusterAccess(cluster: RaftCluster): ClusterAccess {
     endpoint: endpointOf(cluster, `${clientServiceName(name)}.${namespace}.svc`),
     env: [
       { name: "RAFT_TLS_DIR", value: TLS_PATH },
-      // With the admin token, other clients that are reading snapshots cannot block a backup.
+      // The admin token identifies the pod as an administrator, so that other clients that are
+      // reading snapshots cannot block a backup.
       { name: "RAFT_ADMIN_TOKEN_FILE", value: `${TOKEN_PATH}/${TOKEN_KEY}` },
     ],
     mounts: [

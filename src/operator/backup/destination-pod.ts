@@ -36,8 +36,9 @@ const ENCRYPTION_PATH = "/etc/raft/encryption";
 const CREDENTIAL_KEYS = ["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN"];
 
 /**
- * The key is passed as an option, not as a variable. An older image would ignore a variable and
- * write plaintext, but it refuses an option that it does not know.
+ * The path of the backup encryption key is passed as a command-line option, not as an environment
+ * variable. An older image would ignore a variable and write plaintext, but it refuses an option
+ * that it does not know.
  */
 export const ENCRYPTION_OPTION: string = `--encryption-key=${ENCRYPTION_PATH}`;
 
@@ -49,7 +50,10 @@ export function serverSideEncryptionOptions({ s3 }: Destination): readonly strin
   ];
 }
 
-/** Adds the remedy to the message of a pod whose image does not know one of our options. */
+/**
+ * If a pod's error message shows that its image is too old for one of our command-line options,
+ * appends the advice to change `spec.image`.
+ */
 export function withImageAdvice(message: string): string {
   return /unknown option --(?:encryption-key|s3-sse|s3-kms-key-id|skip-hash-check)/.test(message)
     ? `${message}; the cluster's image is too old for this setting, so set spec.image to the operator's image`
@@ -65,8 +69,8 @@ export function locationIn({ s3 }: Destination, path: string): string {
 }
 
 /**
- * Returns the labels of a backup, restore or archive pod. The cluster label is left out, because it
- * would make the pod count as a member.
+ * Returns the labels of a pod that backs up or restores a cluster. The label with the cluster's
+ * name (`CLUSTER_LABEL`) is left out, because it would make the pod count as a Raft member.
  */
 export function jobLabels(
   clusterName: string,
@@ -216,8 +220,8 @@ function s3Environment(s3: Destination["s3"]): readonly unknown[] {
     ...(name === undefined
       ? []
       : [
-          // The credentials are also passed as variables, because images up to 0.3.0 ignore the
-          // folder.
+          // The S3 credentials are also passed as environment variables, because images up to 0.3.0
+          // do not read them from the mounted folder.
           { name: "RAFT_S3_CREDENTIALS_DIR", value: CREDENTIALS_PATH },
           fromSecret("AWS_ACCESS_KEY_ID", false),
           fromSecret("AWS_SECRET_ACCESS_KEY", false),

@@ -16,7 +16,10 @@ export async function whyNotUsableKeySecret(
   wanted: {
     readonly namespace: string;
     readonly encryption: Encryption;
-    /** Writing needs the entry `key`. Reading can use any entry. */
+    /**
+     * Writing a backup needs the Secret's entry `key`. Reading a backup can use any entry of the
+     * Secret.
+     */
     readonly use: "write" | "read";
   },
   signal: AbortSignal,

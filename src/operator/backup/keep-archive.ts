@@ -15,7 +15,10 @@ import { withImageAdvice } from "./destination-pod.ts";
 import { whyNotUsableKeySecret } from "./encryption-secret.ts";
 import { startSettingsHash } from "./start-settings.ts";
 
-/** The values of `status.archive.reason` that need no human action, and so cause no warning. */
+/**
+ * The values of `status.archive.reason` (the state of the continuous backup) that need no human
+ * action, and so cause no warning.
+ */
 const HARMLESS = new Set(["Archiving", "Starting", "SavingSnapshot", "Suspended"]);
 
 const NO_KEY = "EncryptionKeyMissing";
@@ -29,8 +32,9 @@ export interface ArchiveDependencies {
 type Wanted = Parameters<typeof buildArchiveDeployment>[1];
 
 /**
- * Creates or updates the archive's Deployment, and returns what its pod reports. Fields that the
- * pod cannot report keep their values from `before`, the last report about the same folder.
+ * Creates or updates the Deployment of the continuous backup, and returns what its pod reports.
+ * Fields that the pod cannot report keep their values from `before`, the last report about the same
+ * backup folder.
  */
 export async function keepArchive(
   cluster: RaftCluster,
@@ -133,8 +137,8 @@ export async function deleteArchive(
     }
   } catch (error) {
     const wasRefused = cluster.status?.archive?.reason === "Refused";
-    // Ignore a refusal if creating the archive was refused too, as with the roles of an older
-    // release. Then there is nothing to delete.
+    // Ignore FORBIDDEN if creating the continuous backup's Deployment was forbidden too, as with
+    // the RBAC roles of an older release. Then there is nothing to delete.
     if (!(wasRefused && error instanceof HostError && error.code === "FORBIDDEN")) {
       throw error;
     }
@@ -185,8 +189,8 @@ function whySilent(
 }
 
 /**
- * Returns warning events for the problems and gaps that are in `now` but not in `before`. Has no
- * side effects.
+ * Returns warning events for the continuous backup's problems and gaps (periods that cannot be
+ * restored) that are in `now` but not in `before`. Has no side effects.
  */
 export function archiveEvents(before: ArchiveReport, now: ArchiveReport): readonly ClusterEvent[] {
   const { reason = "Archiving", message = "", gaps = [] } = now;

@@ -19,7 +19,10 @@ interface Facts {
   readonly nowMs: number;
 }
 
-/** Decides whether the archive of a cluster that is being suspended needs more time. Pure. */
+/**
+ * Decides whether the continuous backup needs more time to upload the last changes of a cluster
+ * that is being suspended (scaled to zero pods). Has no side effects.
+ */
 export function judgeLastUploads(cluster: RaftCluster, facts: Facts): LastUploads {
   const { stage, seen, nowMs } = facts;
   const { progress, ...known } = seen;
@@ -41,8 +44,8 @@ export function judgeLastUploads(cluster: RaftCluster, facts: Facts): LastUpload
   if (stage === "Finishing") {
     return { report: { ...known, ...FINISHING }, events: [] };
   }
-  // The target revision stays fixed, so that clients that continue to write cannot keep the archive
-  // from ever reaching it.
+  // The revision that the continuous backup must reach before the members stop is chosen only once.
+  // Otherwise clients that continue to write could keep the backup from ever reaching it.
   const target = targetRevision ?? (isConnected ? progress?.clusterRevision : undefined);
   const trouble = isConnected ? "" : `; ${seen.message ?? ""}`;
   const message = `the members stop once the archive has their last changes${trouble}`;

@@ -157,8 +157,8 @@ async function fillVolume(
 const NOT_YET = { code: "UNAVAILABLE", retryAfterMs: LOOK_EVERY_MS } as const;
 
 /**
- * Returns an error that the cluster's conditions report as a restore in progress, and not as a
- * failed step.
+ * Returns an error that the RaftCluster's status conditions report as a restore in progress, and
+ * not as a failure.
  */
 function inProgress(message: string): HostError {
   return new HostError(message, NOT_YET, { progress: "Restoring" });

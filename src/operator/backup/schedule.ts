@@ -23,7 +23,7 @@ export function planSchedule(
   schedule: Schedule,
   facts: {
     readonly before: BackupScheduleStatus | undefined;
-    /** The RaftBackups that this schedule has created. */
+    /** The RaftBackups that the cluster's backup schedule has created. */
     readonly backups: readonly RaftBackup[];
     /** Whether the cluster is suspended, so that no member is running that could be backed up. */
     readonly isSuspended: boolean;

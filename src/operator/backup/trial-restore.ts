@@ -14,8 +14,8 @@ import { followJob } from "./follow-job.ts";
 const SCRATCH_PATH = "/scratch";
 const TRIAL_MAX_SECONDS = 6 * 3600;
 /**
- * A failed trial's Job is kept for a day, so that its logs can be read. Its pod and scratch volume
- * stay as long.
+ * The Job of a failed trial restore (a test that the newest backup can be restored) is kept for a
+ * day, so that its logs can be read. Its pod and scratch volume stay as long.
  */
 const JOB_KEPT_SECONDS = 86_400;
 
@@ -24,7 +24,10 @@ export type TrialStatus = Pick<ArchiveStatus, "trialRestore" | "lastTrialRestore
 export interface TrialFacts {
   readonly cluster: RaftCluster;
   readonly schedule: Schedule;
-  /** The backup folder, written as an argument of raftctl, such as `s3://bucket/path/`. */
+  /**
+   * The backup folder, written as an argument of the raftctl command-line tool, such as
+   * `s3://bucket/path/`.
+   */
   readonly folder: string;
   readonly image: string;
   /**
@@ -41,8 +44,9 @@ interface Dependencies {
 }
 
 /**
- * Starts a trial restore if one is due, or checks on the running one, and returns the new status.
- * If scheduled trials were missed, one trial is run to catch up.
+ * Starts a trial restore (a test that the newest backup can be restored) if one is due, or checks
+ * on the running one, and returns the new status. If scheduled trials were missed, one trial is run
+ * to catch up.
  */
 export async function keepTrial(
   facts: TrialFacts,

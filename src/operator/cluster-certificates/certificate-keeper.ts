@@ -16,7 +16,7 @@ import type { RaftCluster } from "../crd/api-types.ts";
 import type { CertificateStore, StoredCertificates } from "./certificate-store.ts";
 import { podHost } from "../crd/names.ts";
 
-/** The state of a cluster's certificates, for the status. */
+/** The state of a cluster's TLS certificates, as reported in the RaftCluster's status. */
 export interface CertificateState {
   /** A sentence that says why the certificates do not match the spec, or null if they do. */
   readonly problem: string | null;
@@ -27,8 +27,8 @@ export interface CertificateState {
   /** A warning that the members' certificate expires soon, or null if it does not. */
   readonly warning: string | null;
   /**
-   * The state of the users' certificates. Absent while the members' certificates could not be
-   * checked.
+   * The state of the client certificates that the operator issues to users. Absent while the
+   * members' certificates could not be checked.
    */
   readonly users?: UserCertificateState;
 }
@@ -58,7 +58,10 @@ interface KeptCluster {
 
 interface Kept {
   readonly state: CertificateState;
-  /** The certificates that are now in the store, or null if none has been written yet. */
+  /**
+   * The certificates that are now stored for the members to load, or null if none has been written
+   * yet.
+   */
   readonly files: StoredCertificates | null;
 }
 
@@ -248,7 +251,8 @@ function usableFiles(
     key: data["tls.key"] ?? "",
     trusted: data["ca.crt"] ?? "",
   };
-  // Members of local clusters are reached by IP address.
+  // Members that run as local processes instead of pods are reached by IP address, so the
+  // certificate must be valid for that address.
   const expected = members.host ?? podHost(cluster.metadata, 0);
   const wrong =
     whyNotValidPair(files, { names: [expected], nowMs }) ??
@@ -283,8 +287,8 @@ type ClientAuthorities =
   | { readonly kind: "found"; readonly text: string | null };
 
 /**
- * Returns the CAs that members trust for client certificates: those named in the spec, and the
- * cluster's own CA for users.
+ * Returns the CAs that members trust for client certificates: those named in the spec, and the CA
+ * with which the operator issues client certificates to users.
  */
 async function readClientAuthorities(
   cluster: RaftCluster,

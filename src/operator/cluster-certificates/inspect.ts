@@ -44,8 +44,9 @@ export function whyNotValidPair(
 }
 
 /**
- * Like `whyNotValidPair`, for files of any size: a bundle that the operator has joined may be
- * longer.
+ * Returns why members cannot use these certificate files, or null if they can. Unlike
+ * `whyNotValidPair` it has no size limit, because a CA bundle that the operator has joined from old
+ * and new CAs may be longer.
  */
 export function whyNotUsable(
   files: CertificateFiles,

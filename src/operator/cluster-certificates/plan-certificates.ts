@@ -11,8 +11,8 @@ export interface DesiredCertificates {
   readonly roots: string;
   /**
    * The certificate that members should use. It is a key pair if it comes from the user or from
-   * cert-manager. If the operator has the key of `roots`, it is `issue` to get a new certificate,
-   * or `keep` to keep the current one as long as `roots` have signed it.
+   * cert-manager. If the operator runs the CA itself, it is `issue` to get a new certificate, or
+   * `keep` to keep the current one as long as a CA in `roots` has signed it.
    */
   readonly leaf: KeyPair | "issue" | "keep";
 }
@@ -28,10 +28,15 @@ export interface MemberReport {
 }
 
 export interface CertificateState {
-  /** What the members' Secret holds; null if it does not exist. */
+  /**
+   * The certificate files that are now in the Secret that the members mount, or null if that Secret
+   * does not exist.
+   */
   readonly inForce: CertificateFiles | null;
   readonly desired: DesiredCertificates;
-  /** One report for every running pod, whether or not it is a member yet. */
+  /**
+   * The certificates that each running pod has loaded, whether or not the pod is a Raft member yet.
+   */
   readonly reports: readonly MemberReport[];
   readonly nowMs: number;
 }

@@ -33,8 +33,8 @@ export async function keepUsersCa(
   if (cluster.spec.auth === undefined || !isDue) {
     return found;
   }
-  // The name must differ from that of the members' CA at its beginning, because long names are cut
-  // off at the end.
+  // The common name of the CA for users must differ from that of the members' CA at its beginning,
+  // because long names are cut off at the end.
   const ca = await createCa({ commonName: `users of ${namespace}/${name}`, nowMs });
   const earlier = readCertificates(found?.trusted ?? "").filter((one) => one.notAfterMs > nowMs);
   const trusted = writeCertificates([...readCertificates(ca.certificate), ...earlier]);
@@ -50,7 +50,10 @@ export async function keepUsersCa(
 export interface UserCertificateState {
   /** Why a user's certificate cannot be written, or null if all can. */
   readonly problem: string | null;
-  /** What the certificates that are due are waiting for, or null if none is due. */
+  /**
+   * A sentence that says why user certificates that are due cannot be issued yet, or null if none
+   * is waiting.
+   */
   readonly waitingFor: string | null;
 }
 
