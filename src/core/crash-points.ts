@@ -1,6 +1,6 @@
 /**
- * Points between the node's steps where a test can kill the process, in the order in which a Ready
- * passes them.
+ * Points between the node's steps where a test can kill the process, in the order in which they are
+ * passed while a Ready (one batch of Raft work) is processed.
  */
 export const NODE_CRASH_POINTS = [
   "node-after-ready",
@@ -14,7 +14,8 @@ export const NODE_CRASH_POINTS = [
   "node-before-answer",
   "node-before-compact",
   "node-after-compact",
-  // These two points are passed while a peer's snapshot arrives, independently of Readies.
+  // These two points are passed while a peer's snapshot is received and written to disk,
+  // independently of the processing of Readies.
   "node-before-stage",
   "node-after-stage",
   // These two points are passed only by a member whose volume has no space for a second copy of the

@@ -127,8 +127,8 @@ export interface LogCompactorDependencies {
 }
 
 /**
- * Removes old entries from the Raft log. It writes only between two Readies, so never at the same
- * time as the run loop's other writes.
+ * Removes old entries from the Raft log. It writes only between two Readies (batches of Raft work),
+ * so never at the same time as the run loop's other writes.
  */
 export class LogCompactor {
   readonly #options: LogRetention;

@@ -10,9 +10,9 @@ interface Task {
 }
 
 /**
- * A queue of tasks that must not overlap with the node's writes, such as opening the state for a
- * hash. The run loop runs them between two of its turns, when nothing is being written and
- * everything applied is visible.
+ * A queue of tasks that must not overlap with the node's writes, such as opening the applied state
+ * in order to hash it. The run loop runs them between two of its iterations, when nothing is being
+ * written and everything applied is visible.
  */
 export class LoopTasks {
   #waiting: Task[] = [];

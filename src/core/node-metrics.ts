@@ -24,7 +24,7 @@ export class NodeMetrics {
   readonly messagesReceivedTotal: TalliedCounter<"type">;
   readonly persistDurationSeconds: Histogram;
   readonly applyDurationSeconds: Histogram;
-  /** Protocol messages that were dropped because the inbox was full. */
+  /** Raft messages from peers that were dropped because the run loop's input queue was full. */
   readonly messagesDroppedTotal: Counter;
   /** Snapshots that were not sent because the applied index had moved on; a newer one follows. */
   readonly snapshotsOutdatedTotal: Counter;
@@ -50,8 +50,8 @@ export class NodeMetrics {
   readonly leaderChangesTotal: Counter;
   readonly leadersFoundTotal: Counter;
   /**
-   * Members that cannot be reached: the committed member book has no address for them, and they
-   * have not introduced themselves.
+   * Members that cannot be reached: the committed member list has no address for them, and they
+   * have not connected to announce one.
    */
   readonly membersWithoutAddress: Gauge;
   #observe: (() => void) | null = null;

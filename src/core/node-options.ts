@@ -25,13 +25,13 @@ export interface RaftNodeLimits {
 }
 
 /**
- * The default limits. The program `raft-node` uses them too, but its memory plan also limits the
- * bytes of pending proposals.
+ * The default limits. The program `raft-node` uses them too, but it also limits the bytes of
+ * pending proposals according to the memory that it has.
  */
 export const DEFAULT_RAFT_NODE_LIMITS: RaftNodeLimits = {
   inboxMessagesMax: 4096,
-  // Together with the memory for proposals, this stays below what the memory plan leaves free in a
-  // container of 256 MiB.
+  // Together with the memory for proposals, this stays below what `raft-node` leaves free when it
+  // divides up the memory of a 256 MiB container.
   inboxBytesMax: 32 * 1024 * 1024,
   proposalsPendingMax: 5000,
   proposalsPendingBytesMax: 64 * 1024 * 1024,
@@ -57,9 +57,10 @@ export interface RaftNodeOptions {
    */
   readonly logRetainBytes: number;
   /**
-   * True if this node may delete its rows before it has received the snapshot that replaces them,
-   * if its volume has no space for both. Until then `propose`, `read` and `hashState` fail, and a
-   * program that reads the store itself must check `isStateMissing` first. Default false.
+   * True if this node may delete its applied state before it has received the snapshot that
+   * replaces it, if its volume has no space for both. Until the snapshot arrives, `propose`, `read`
+   * and `hashState` fail, and a program that reads the store itself must check `isStateMissing`
+   * first. Default false.
    */
   readonly mayGiveUpState?: boolean;
 }

@@ -50,8 +50,8 @@ export interface NodeStatus {
   readonly inboxMessages: number;
   readonly missedTicks: number;
   /**
-   * How long the run loop's current turn has lasted, which is mostly time spent writing. Meanwhile
-   * this node answers nobody and, as a leader, sends no heartbeats.
+   * How long the run loop's current iteration has lasted, which is mostly time spent writing.
+   * Meanwhile this node answers nobody and, as a leader, sends no heartbeats.
    */
   readonly turnMs: number;
 }

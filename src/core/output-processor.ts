@@ -38,10 +38,13 @@ export interface OutputProcessorDependencies {
   readonly stateMachine: StateMachine;
   readonly transport: Transport;
   readonly peers: PeerDirectory;
-  /** Provides the staged state of a snapshot that the algorithm has accepted. */
+  /**
+   * Provides the data of a received snapshot that the Raft algorithm has accepted. The data is on
+   * disk but not installed yet.
+   */
   readonly incoming: Pick<IncomingSnapshots, "take">;
   readonly outgoing: Pick<OutgoingSnapshots, "send">;
-  /** Applies a configuration change in the algorithm. */
+  /** Applies a configuration change in the Raft algorithm. */
   readonly configuration: { applyConfChange(change: ConfChangeRequest): ConfState };
   readonly listener: AppliedListener;
   /**
@@ -102,7 +105,9 @@ export class OutputProcessor {
   }
 
   /**
-   * Carries out the five steps of one output, in order.
+   * Carries out one output of the Raft algorithm in five steps: send the messages that need not
+   * wait, take a received snapshot, persist, send the other messages, and apply the committed
+   * entries.
    *
    * @throws StorageError | InvariantError | RaftError STATE_MACHINE, all of them fatal.
    */
@@ -143,8 +148,8 @@ export class OutputProcessor {
   }
 
   /**
-   * Step 2: takes the snapshot that was staged and verified while it arrived. It becomes the
-   * current state only with the atomic batch of step 3.
+   * Step 2: takes the snapshot that was written to disk and verified while it arrived. It becomes
+   * the current state only with the atomic write in `persist` (step 3).
    */
   applySnapshot(snapshot: Snapshot): StagedSnapshot {
     const { incoming, crashPoint } = this.#dependencies;
@@ -153,10 +158,11 @@ export class OutputProcessor {
   }
 
   /**
-   * Step 3. Writes one atomic batch, which is durable afterwards if the output requires it. If only
-   * the commit index changes and step 5 reaches it, it is left to step 5's batch, which raises the
-   * stored commit index to the applied one. That saves a write, and the stored commit index is
-   * never behind the applied one.
+   * Step 3: writes the Raft output's entries, HardState and snapshot in one atomic batch, which is
+   * durable afterwards if the output requires it. If only the commit index changes and step 5
+   * applies entries up to it, the write is left to step 5's batch, which raises the stored commit
+   * index to the applied one. That saves a write, and the stored commit index is never behind the
+   * applied one.
    */
   async persist(output: RaftOutput, staged: StagedSnapshot | null): Promise<void> {
     const { storage, stateMachine, peers, listener, metrics, clock, crashPoint } =
@@ -181,7 +187,10 @@ export class OutputProcessor {
     }
   }
 
-  /** Step 4: sends, in order, the messages that had to wait until the output was durable. */
+  /**
+   * Step 4: sends, in order, the messages that had to wait until the Raft output's entries and
+   * HardState were durable.
+   */
   sendPersistedMessages(output: RaftOutput): void {
     const persisted = output.outboundMessages.filter((message) => message.requirePersistence);
     if (persisted.length === 0) {
@@ -239,7 +248,7 @@ export class OutputProcessor {
 
   /**
    * Replays the log into a state machine with its own store, up to the node's applied index. Must
-   * be called once, before the first output.
+   * be called once, before the first output of the Raft algorithm is processed.
    *
    * @throws RaftError STATE_MACHINE if the log no longer reaches back to the machine's index.
    */

@@ -202,8 +202,9 @@ export class RaftCore {
   }
 
   /**
-   * Returns the next output, or null if there is nothing to do. Nothing may step the algorithm from
-   * here until `finish`.
+   * Returns the Raft algorithm's next output (messages to send, entries to persist and entries to
+   * apply), or null if there is nothing to do. Nothing may step the algorithm from here until
+   * `finish`.
    */
   processReady(): RaftOutput | null {
     this.#assertStepping("processReady");
@@ -238,8 +239,9 @@ export class RaftCore {
   }
 
   /**
-   * Tells the algorithm that the current output is durable. Returns a second, light output with the
-   * entries that are committed as a result. It must be processed in the same way as the first.
+   * Tells the Raft algorithm that the writes from `processReady` are durable. Returns a second
+   * output (LightReady in raft-rs) with the entries that are committed as a result. It must be
+   * processed in the same way as the first.
    */
   advanceAppend(): RaftOutput {
     const ready = this.#ready;
@@ -257,7 +259,10 @@ export class RaftCore {
     this.#rawNode.advanceApplyTo(index);
   }
 
-  /** Marks the light output as processed too, so that the algorithm may be stepped again. */
+  /**
+   * Marks the second output of a Ready, the one from `advanceAppend`, as processed too, so that the
+   * Raft algorithm may be stepped again.
+   */
   finish(): void {
     assert(this.#isLight, "an output ends with its light output");
     this.#ready = null;
@@ -281,24 +286,24 @@ export class RaftCore {
   }
 
   /**
-   * Returns true if this node was the leader in the last output. A leader whose term is not durable
-   * yet does not count.
+   * Returns true if this node was the leader as of the last Ready. A leader whose term is not
+   * durable yet does not count.
    */
   isLeader(): boolean {
     return this.#softState.role === "leader";
   }
 
-  /** Returns the leader that was known in the last output, or null if none was. */
+  /** Returns the leader that was known as of the last Ready, or null if none was. */
   leader(): NodeId | null {
     return this.#softState.leader;
   }
 
-  /** Returns the term as of the last output. */
+  /** Returns the term as of the last Ready. */
   term(): Term {
     return this.#hardState.term;
   }
 
-  /** Returns the commit index as of the last output. */
+  /** Returns the commit index as of the last Ready or LightReady. */
   commit(): LogIndex {
     return this.#commit;
   }
@@ -370,8 +375,8 @@ function whyNotSafeConfig(config: RaftConfig): readonly string[] {
 }
 
 /**
- * The algorithm logs etcd's lines, with values in the text. They go into a field, so that the log
- * messages of this program stay constant.
+ * The Raft algorithm logs the same lines as etcd's, with values in the text. Each line goes into a
+ * field of the log record, so that the log messages of this program stay constant.
  */
 function createRaftLogger(logger: Logger): RaftLogger {
   return {

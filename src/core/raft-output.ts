@@ -3,29 +3,34 @@ import type { Entry, NodeId, Snapshot, Term } from "../raft/index.ts";
 import type { Message } from "../raft/index.ts";
 import type { PersistOperations } from "../storage/types.ts";
 
-/** A message, with the condition for sending it. */
+/** A Raft message, and whether it must wait for a disk write before it is sent. */
 export interface OutboundMessage {
   readonly to: NodeId;
   readonly message: Message;
-  /** True if the message may be sent only after its output and all earlier outputs are durable. */
+  /**
+   * True if the message may be sent only after the writes of its Ready and of all earlier Readies
+   * are durable.
+   */
   readonly requirePersistence: boolean;
 }
 
 /**
- * The work of one Ready, or of the light Ready that follows it. OutputProcessor does it in this
- * order: immediate messages, `snapshot`, `persistOps`, the other messages, `committedEntries`.
+ * The work of one Ready, or of the LightReady that follows once the Ready is persisted (as in
+ * raft-rs). OutputProcessor does it in this order: immediate messages, `snapshot`, `persistOps`,
+ * the other messages, `committedEntries`.
  */
 export interface RaftOutput {
   readonly kind: "ready" | "light";
-  /** The sequence number of the Ready. Its light Ready has the same number. */
+  /** The sequence number of the Ready. The LightReady that follows it has the same number. */
   readonly number: number;
-  /** The node's role as of this output. */
+  /** The node's Raft role at the time of this Ready. */
   readonly role: RoleName;
   readonly term: Term;
   readonly outboundMessages: readonly OutboundMessage[];
   /**
-   * The writes that must be made in one atomic batch. Their `snapshot` is always null here: the
-   * output processor fills it in from the staged snapshot data.
+   * The writes that must be made in one atomic batch. Their `snapshot` is always null here:
+   * OutputProcessor fills it in from the snapshot data that was received and written to disk
+   * beforehand.
    */
   readonly persistOps: PersistOperations;
   readonly committedEntries: readonly Entry[];

@@ -11,21 +11,22 @@ import type { RaftCore } from "../raft-core.ts";
  */
 export const RECOVERY_ELECTIONS_MIN = 10;
 /**
- * After this many election timeouts without a leader, the guard suspects that the cluster has been
- * replaced. It is below RECOVERY_ELECTIONS_MIN, because the member that is being recovered may have
- * lost the leader earlier than this one.
+ * After this many election timeouts without a leader, the node suspects that a disaster recovery
+ * has replaced its cluster with a new one. It is below RECOVERY_ELECTIONS_MIN, because the member
+ * that is being recovered may have lost the leader earlier than this one.
  */
 const LEADERLESS_ELECTIONS = 5;
 /**
- * The guard waits for unreachable members for at least this many election timeouts, and for at
- * least WAIT_ATTEMPTS connection attempts.
+ * Before it takes part in an election, a node waits for unreachable members for at least this many
+ * election timeouts, and for at least WAIT_ATTEMPTS connection attempts.
  */
 const WAIT_ELECTIONS = 5;
 const WAIT_ATTEMPTS = 2;
 /**
- * How long the guard waits for a member that now belongs to another cluster. If that member runs a
- * release that does not send the `raft-abandoned` trailer, only the list of abandoned clusters
- * tells whether this cluster was replaced. Kubernetes takes up to 100 seconds to update that list.
+ * How long a node delays elections when a member now belongs to another cluster. If that member
+ * runs a release that does not send the `raft-abandoned` gRPC trailer, only the list of abandoned
+ * clusters (those that a disaster recovery replaced) tells whether this cluster was replaced.
+ * Kubernetes takes up to 100 seconds to update that list.
  */
 const WAIT_ELSEWHERE_MS = 120_000;
 
@@ -90,7 +91,10 @@ export class ElectionGuard {
     this.#observedAtMs = dependencies.clock.now();
   }
 
-  /** Starts the guard. It is called once, before the run loop's first turn. */
+  /**
+   * Decides for the first time whether this node may take part in elections. It is called once,
+   * before the run loop's first iteration.
+   */
   start(): void {
     this.#observedAtMs = this.#dependencies.clock.now();
     this.#decide();
@@ -131,8 +135,8 @@ export class ElectionGuard {
   }
 
   /**
-   * Updates the guard on each tick. Returns false if the tick must be withheld from the algorithm,
-   * because it could start an election.
+   * Decides on each tick whether elections are suspended. Returns false if the tick must be
+   * withheld from the Raft algorithm, because it could start an election.
    */
   tick(): boolean {
     const wasHeld = this.#isHeld;

@@ -2,8 +2,9 @@ import type { Message, MessageOf, NodeId } from "../../raft/index.ts";
 import type { Clock } from "../../utils/clock.ts";
 
 /**
- * How long a spare heartbeat is held back. This is far longer than a fast peer needs to respond,
- * and short enough for a read to wait if that peer does not respond.
+ * How long a spare heartbeat (one to a peer that is probably not needed to confirm a read) is held
+ * back. This is far longer than a fast peer needs to respond, and short enough for a read to wait
+ * if that peer does not respond.
  */
 const HELD_MS = 5;
 
@@ -21,8 +22,8 @@ export interface SpareHeartbeatsDependencies {
 export class SpareHeartbeats {
   readonly #dependencies: SpareHeartbeatsDependencies;
   /**
-   * The newest held heartbeat of each peer. Its response confirms everything that the earlier ones
-   * would have confirmed.
+   * The newest delayed heartbeat for each peer. Its response confirms all reads that the earlier
+   * heartbeats would have confirmed.
    */
   readonly #held = new Map<NodeId, MessageOf<"heartbeat">>();
   #isWaiting = false;
@@ -32,8 +33,9 @@ export class SpareHeartbeats {
   }
 
   /**
-   * Returns true if the message is a spare heartbeat and was held back. It is then sent after a
-   * short delay, unless a newer heartbeat to the same peer replaces it.
+   * Returns true if the message was held back because it is a spare heartbeat (one that is probably
+   * not needed for a read's quorum). It is then sent after a short delay, unless a newer heartbeat
+   * to the same peer replaces it.
    */
   holdBack(message: Message): boolean {
     if (message.type !== "heartbeat") {

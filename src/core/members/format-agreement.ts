@@ -14,7 +14,10 @@ import { RaftError } from "../errors.ts";
 import { memberIds } from "./member-book.ts";
 import { decodeFormatContext, encodeFormatContext, MemberContextError } from "./member-context.ts";
 
-/** A request to use a format version. It becomes a configuration change that changes no member. */
+/**
+ * A request that the cluster start using a data format version. It becomes a configuration change
+ * that changes no member.
+ */
 export interface FormatRequest {
   readonly kind: "useFormat";
   readonly version: number;
@@ -31,9 +34,11 @@ export interface FormatStatus {
    * started.
    */
   readonly used: number;
-  /** The highest version that all members support, including learners. */
+  /** The highest data format version that all members support, including learners. */
   readonly knownByAll: number;
-  /** The newest version that each member supports; null if the member is not connected. */
+  /**
+   * The newest data format version that each member supports; null if the member is not connected.
+   */
   readonly known: ReadonlyMap<NodeId, number | null>;
 }
 
@@ -43,12 +48,12 @@ export interface FormatAgreementDependencies {
 }
 
 /**
- * Tracks which format version all members support and which one the cluster uses.
+ * Tracks which data format version all members support and which one the cluster uses.
  *
  * A new version comes into use by a log entry, a configuration change. Raft allows only one
  * unapplied configuration change, so no member can be added while support is being checked. From
- * that entry on, the version is stored in the member book, and so on every volume and in every
- * snapshot.
+ * that entry on, the version is stored with the member list (`MemberBook`), and so on every volume
+ * and in every snapshot.
  */
 export class FormatAgreement {
   readonly #nodeId: NodeId;

@@ -30,9 +30,9 @@ export function listChanges(
 }
 
 /**
- * The member book after the change at `index` has been applied and `confState` is in force. New
- * members come from the change's context, members that left the configuration are removed, and the
- * highest id never decreases.
+ * Returns the member book (the list of members' addresses and volumes) after the change at `index`
+ * has been applied and `confState` is in force. New members come from the change's `context` field,
+ * members that left the configuration are removed, and the highest id never decreases.
  *
  * @throws MemberContextError if the change's context cannot be read.
  */

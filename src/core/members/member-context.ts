@@ -8,8 +8,8 @@ import { FORMAT_VERSIONS } from "../../model/format-versions.ts";
  */
 const MEMBER_CONTEXT_VERSION = 1;
 /**
- * The version byte of a context that carries no members, but the format version that the cluster
- * uses from then on.
+ * The version byte of a configuration change's `context` field that carries no members, but the
+ * data format version that the cluster uses from then on.
  */
 const FORMAT_CONTEXT_VERSION = 2;
 const MEMBERS_MAX = 255;
@@ -20,8 +20,8 @@ export type MemberContextErrorDetail =
   | { readonly code: "MALFORMED"; readonly offset: number };
 
 /**
- * The context of a committed configuration change cannot be read. This is fatal, because all
- * members must have the same member book.
+ * The `context` field of a committed configuration change, which holds members' addresses, cannot
+ * be read. This is fatal, because all members must have the same member list.
  */
 export class MemberContextError extends Error {
   override readonly name = "MemberContextError";

@@ -107,9 +107,9 @@ function isFulfilled(
 }
 
 /**
- * Adds a new member, or changes the address of a present one. In the second case the volume is
- * already known, and the change adds the member in its current role: the configuration stays the
- * same, and the member book gets the new address.
+ * Adds a new member, or changes the address of a present one. In the second case the member's
+ * volume id is already known, and the change adds the member in its current role: the Raft
+ * configuration stays the same, and the stored member list gets the new address.
  */
 function planAddLearner(
   member: MemberAddress,

@@ -6,7 +6,7 @@ import type { NodeMetrics } from "../node-metrics.ts";
 
 /**
  * The most peers that are remembered only because they connected to this node, without being in the
- * member book. No cluster needs more.
+ * committed member list. No cluster needs more.
  */
 const DISCOVERED_MAX = 16;
 
@@ -17,9 +17,10 @@ export interface PeerDirectoryDependencies {
 }
 
 /**
- * Tells the transport which peers to connect to, based on the committed member book. It also
- * remembers a peer that has introduced itself on a verified stream, until a member book lists that
- * peer. A new member needs this to respond to the node that sends it its first member book.
+ * Tells the transport which peers to connect to, based on the committed member book (the list of
+ * members' addresses and volumes). It also remembers a peer that has introduced itself on a
+ * verified stream, until a member book lists that peer. A new member needs this to respond to the
+ * node that sends it its first member book.
  */
 export class PeerDirectory {
   readonly #nodeId: NodeId;
@@ -27,8 +28,8 @@ export class PeerDirectory {
   readonly #discovered = new Map<NodeId, PeerAddress>();
   #book: readonly PeerAddress[] = [];
   /**
-   * The members that have no address in the member book. This node cannot connect to them until
-   * they introduce themselves.
+   * The members that have no address in the committed member list. This node cannot connect to them
+   * until they connect to it and announce their address.
    */
   #unaddressed: ReadonlySet<NodeId> = new Set();
   #refusal: string | null = null;
@@ -40,7 +41,7 @@ export class PeerDirectory {
   }
 
   /**
-   * Updates the transport's peers from the member book of the last applied configuration change.
+   * Updates the transport's peers from the member list of the last applied configuration change.
    */
   update(book: MemberBook): void {
     const others = book.members.filter(({ nodeId }) => nodeId !== this.#nodeId);
@@ -53,8 +54,8 @@ export class PeerDirectory {
   }
 
   /**
-   * Remembers a peer that has introduced itself. Returns false if the member book already lists the
-   * peer, or if too many such peers are remembered.
+   * Remembers a peer that has connected and announced its address. Returns false if the committed
+   * member list already has the peer, or if too many such peers are remembered.
    */
   discover(peer: PeerAddress): boolean {
     const isKnown =

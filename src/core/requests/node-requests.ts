@@ -23,8 +23,8 @@ export interface ProposalResult {
 }
 
 /**
- * Membership calls are fenced: they fail unless `configurationIndex` is still that of the current
- * member book.
+ * Membership calls are fenced: they fail unless `configurationIndex` is still the log index of the
+ * current configuration.
  */
 export interface MembershipCall extends RequestOptions {
   readonly configurationIndex: LogIndex;

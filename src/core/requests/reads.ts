@@ -131,8 +131,8 @@ export class Reads {
   }
 
   /**
-   * Handles the responses to rounds. A late response to an abandoned round still counts, because
-   * that round was started after its reads had begun.
+   * Handles the responses to ReadIndex rounds. A late response to an abandoned round still counts,
+   * because that round was started after its reads had begun.
    */
   confirmed(readStates: readonly ReadState[], appliedIndex: LogIndex): void {
     for (const { index, context } of readStates) {

@@ -31,8 +31,8 @@ export function drawStartNonce(random: (bound: number) => number): number {
 }
 
 /**
- * Creates and recognises the ids of one run of a node. The constant part is encoded only once,
- * because this runs for every entry.
+ * Creates and recognises the request ids of one run of a node, from its start to its stop. The
+ * constant part is encoded only once, because this runs for every entry.
  */
 export class RequestIds {
   readonly #prefix: Uint8Array;

@@ -28,8 +28,8 @@ type SnapshotMessage = MessageOf<"snapshot">;
 interface Arrived {
   readonly message: SnapshotMessage;
   /**
-   * The staged state; null if nothing was staged, because this node has already applied the
-   * snapshot's index.
+   * The snapshot's data, written to disk but not installed yet; null if nothing was written,
+   * because this node has already applied the snapshot's index.
    */
   readonly staged: { readonly snapshot: StagedSnapshot; readonly state: StagedState } | null;
 }
@@ -86,7 +86,8 @@ export class IncomingSnapshots {
   }
 
   /**
-   * Resolves when the snapshot is staged and verified, and its message is about to be stepped.
+   * Receives a peer's snapshot. Resolves when it is written to disk and verified, and its message
+   * is about to be passed to the Raft algorithm.
    *
    * @throws SnapshotDescriptionError; RaftError TRANSPORT if it is replaced or not newer than the
    * current one, STOPPED; errors of its chunks or of the state machine's check.
@@ -146,7 +147,10 @@ export class IncomingSnapshots {
     return this.#offered?.message ?? null;
   }
 
-  /** The staged data of the snapshot that the algorithm has accepted. */
+  /**
+   * Returns the received, not yet installed data of the snapshot that the Raft algorithm has
+   * accepted.
+   */
   take(snapshot: Snapshot): StagedSnapshot {
     const staged = this.#offered?.staged ?? null;
     this.#offered = null;
@@ -159,8 +163,8 @@ export class IncomingSnapshots {
   }
 
   /**
-   * Discards the offered snapshot if the algorithm did not accept it. It is called once the output
-   * that followed `offer` has been processed.
+   * Discards the snapshot from `offer` if the Raft algorithm did not accept it. It is called once
+   * the Ready that followed `offer` has been processed.
    */
   settle(): void {
     const offered = this.#offered;
@@ -171,8 +175,8 @@ export class IncomingSnapshots {
   }
 
   /**
-   * Cancels the current transfer, and resolves when it has stopped writing. Staged data is deleted
-   * when the storage is next opened.
+   * Cancels the current snapshot transfer, and resolves when it has stopped writing. Data that was
+   * received but not installed is deleted when the storage is next opened.
    */
   async close(): Promise<void> {
     this.#isClosed = true;
