@@ -4,7 +4,10 @@ import { momentText } from "./format.ts";
 import { Sentence } from "./sentence.tsx";
 import { Sign } from "./sign.tsx";
 
-/** Shows what the operator is doing or waiting for, and the cluster's conditions. */
+/**
+ * Shows what the operator is doing or waiting for, and the status conditions of the cluster's
+ * Kubernetes resource.
+ */
 export function OperatorSection({
   operator,
   nowMs,
@@ -32,8 +35,8 @@ export function OperatorSection({
 }
 
 /**
- * Returns the conditions that need attention, leaving out those whose message is already shown,
- * either as `doing` or by an earlier condition.
+ * Returns the status conditions that need attention, leaving out those whose message is already
+ * shown, either as `doing` (the operator's current activity) or by an earlier condition.
  */
 function concernsBeside(
   doing: string,

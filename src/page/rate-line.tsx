@@ -2,7 +2,10 @@ import type { JSX } from "preact";
 import { countText } from "./format.ts";
 
 const HEIGHT = 32;
-/** The number of points in the chart, which equals the number of rates that raftctl keeps. */
+/**
+ * The number of points in the chart of committed entries per second. It equals the number of
+ * samples that raftctl, which serves this page, keeps.
+ */
 const POINTS = 120;
 
 /** A line chart of the committed entries per second, with the newest rate on the right. */

@@ -1,7 +1,8 @@
 /**
- * The chunks of a source that is already open, for a single reader. The source is released exactly
- * once: after the last chunk, after an error, or on `return`. A plain generator cannot guarantee
- * that, because one that is returned before its first step never runs its `finally`.
+ * Iterates over the chunks of a source that is already open, such as a snapshot, for a single
+ * reader. The source is released exactly once: after the last chunk, after an error, or on
+ * `return`. A plain generator cannot guarantee that, because one that is returned before its first
+ * step never runs its `finally`.
  */
 export class HeldChunks implements AsyncIterableIterator<Uint8Array> {
   readonly #chunks: AsyncIterator<Uint8Array, void, void>;
@@ -34,8 +35,8 @@ export class HeldChunks implements AsyncIterableIterator<Uint8Array> {
   }
 
   /**
-   * Ends the iteration and releases the source. It first waits for a pending `next`, which may
-   * still be reading from the source.
+   * Ends the iteration and releases the resource that the chunks are read from. It first waits for
+   * a pending `next`, which may still be reading from that resource.
    */
   async return(): Promise<IteratorResult<Uint8Array, void>> {
     try {

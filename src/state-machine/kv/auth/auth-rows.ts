@@ -22,14 +22,20 @@ import {
 } from "../commands/managed-change.ts";
 import { type AuthSettings, AuthState, type Role, type User } from "./auth-state.ts";
 
-/** The kinds of auth rows. The kind is the second byte of a row's key, and the name follows it. */
+/**
+ * The kinds of database rows that store users, roles and auth settings. The kind is the second byte
+ * of a row's key, and the name follows it.
+ */
 const KIND_SETTINGS = 0;
 const KIND_USER = 1;
 const KIND_ROLE = 2;
 const KIND_TENANT = 3;
 const KIND_DEFAULT_LIMITS = 4;
 const PREFIX_BYTES = 2;
-/** The row format of a managed user. Such a row ends with the user's declaration. */
+/**
+ * The format byte of the stored row of a managed user (one that is declared outside the cluster,
+ * not created through etcd's API). Such a row ends with the user's declared settings.
+ */
 const MANAGED_USER = 2;
 
 /**
@@ -73,8 +79,9 @@ export function storedAuth(view: KeyValueView): AuthState {
 }
 
 /**
- * Adjusts the value of an auth row for a state that is rewound to `revision`: a tenant's first
- * revision is lowered to `revision` if it is later. Other rows are unchanged.
+ * Adjusts a stored row of the users, roles and tenants for a store that is rewound to `revision`:
+ * the revision at which a tenant's history begins is lowered to `revision` if it is later. Other
+ * rows are unchanged.
  */
 export function authValueAt({ key, value }: KeyValue, revision: number): Uint8Array {
   if (key[1] !== KIND_TENANT) {

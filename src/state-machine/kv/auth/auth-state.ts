@@ -61,11 +61,14 @@ export interface User {
   /** The names of the user's roles, sorted. */
   readonly roles: readonly string[];
   /**
-   * The auth revision at which the user was created or last changed its password. Logins from
-   * before that revision are invalid.
+   * The auth revision (a counter of changes to users and roles) at which the user was created or
+   * last changed its password. Logins from before that revision are invalid.
    */
   readonly since: number;
-  /** The declaration of a managed user. It is absent if the user was created through etcd's API. */
+  /**
+   * The settings of a managed user, which is declared outside the cluster. They are absent if the
+   * user was created through etcd's API.
+   */
   readonly managed?: Management;
 }
 
@@ -81,11 +84,14 @@ export interface AuthSettings {
    * or mode, except for turning authentication on.
    */
   readonly revision: number;
-  /** The auth revision at which authentication was last turned off. Older logins are invalid. */
+  /**
+   * The auth revision (a counter of changes to users and roles) at which authentication was last
+   * turned off. Older logins are invalid.
+   */
   readonly since: number;
   /**
-   * If the mode is declared for the cluster, clients cannot change it, and this is the shell
-   * command that does. Otherwise it is null.
+   * If the cluster's owner has set the authentication mode in its configuration, clients cannot
+   * change the mode, and this is the shell command that does. Otherwise it is null.
    */
   readonly command: string | null;
 }
@@ -121,7 +127,8 @@ export class AuthState {
   readonly tenants: ReadonlyMap<string, Tenant>;
   readonly defaultLimits: UserLimits;
   /**
-   * Caches the rights of each user. Successive states share it, since a change affects few users.
+   * Caches which keys each user may read and write. Successive `AuthState` objects share the cache,
+   * since a change affects few users.
    */
   readonly #known: Map<string, KnownRights>;
 
@@ -165,7 +172,10 @@ export class AuthState {
       : { code: "NOT_FOUND", message: `there is no tenant with the prefix ${prefix}` };
   }
 
-  /** Returns the tenant of the user `name`; null if the user does not exist or is not a tenant. */
+  /**
+   * Returns the tenant (a private key prefix) of the user `name`; null if the user does not exist
+   * or is not a tenant.
+   */
   tenantOf(name: string): Tenant | null {
     const prefix = prefixOf(this.users.get(name));
     return prefix === null ? null : (this.tenants.get(prefix) ?? null);
@@ -234,8 +244,9 @@ export class AuthState {
   }
 
   /**
-   * Returns a refusal if a change through etcd's API would alter a managed user, or would turn
-   * authentication off while tenants exist. Otherwise returns null.
+   * Returns a refusal if a change through etcd's API would alter a managed user (one that is
+   * declared outside the cluster), or would turn authentication off while tenants exist. Otherwise
+   * returns null.
    */
   #whyNotChangeManaged(change: AuthChange): ProposalRefusal | null {
     if (change.type === "disable" || (change.type === "setMode" && change.mode === "Off")) {

@@ -27,8 +27,8 @@ export class AuthTable {
   }
 
   /**
-   * The current users and roles. They may be one batch ahead of the reported applied index, so that
-   * no read uses rights that were revoked before the state that it reads.
+   * The current users and roles. They may be one batch of log entries ahead of the reported applied
+   * index, so that no read uses permissions that were revoked before the state that it reads.
    */
   get state(): AuthState {
     return this.#state;

@@ -31,7 +31,10 @@ export const PERMISSION_DENIED: ProposalRefusal = {
   code: "PERMISSION_DENIED",
   message: "etcdserver: permission denied",
 };
-/** Unlike the other refusals in this file, this message does not exist in etcd. */
+/**
+ * The error for a client whose certificate was revoked. Unlike the other errors in this file, its
+ * message does not exist in etcd.
+ */
 export const CERTIFICATE_REVOKED: ProposalRefusal = {
   code: "UNAUTHENTICATED",
   message: "etcdserver: the client's certificate has been revoked",

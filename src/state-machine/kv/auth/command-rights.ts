@@ -49,7 +49,8 @@ export function isPermitted(
       return true;
     case "compact":
     case "auth":
-    // Sweeps and lease expiries are proposed only by members, which have all rights.
+    // Only cluster members, which have all rights, propose sweeps (removals of compacted rows) and
+    // lease expiries.
     case "sweep":
     case "leaseExpire":
       return false;

@@ -2,7 +2,7 @@ import type { ProposalRefusal } from "../../types.ts";
 import type { Access, ManagedChange, Management } from "../commands/managed-change.ts";
 import { USER_EXISTS } from "./auth-texts.ts";
 
-/** The login fields of a user. They are described in `User`. */
+/** The fields of a user that decide whether a login is valid. They are described in `User`. */
 interface Login {
   readonly hash: string | null;
   readonly since: number;
@@ -17,7 +17,7 @@ export function prefixOf(user: Pick<Login, "managed"> | undefined): string | nul
   return access?.kind === "tenant" ? access.prefix : null;
 }
 
-/** The name of the user with this prefix; null if there is none. */
+/** Returns the name of the tenant user that owns this key prefix; null if there is none. */
 export function userOfTenant(users: Users, prefix: string): string | null {
   for (const [name, user] of users) {
     if (prefixOf(user) === prefix) {
@@ -27,7 +27,7 @@ export function userOfTenant(users: Users, prefix: string): string | null {
   return null;
 }
 
-/** Why a new user cannot have this prefix; null if it can. */
+/** Returns the reason why a new tenant user cannot have this key prefix; null if it can. */
 export function whyNotUsePrefix(
   prefix: string,
   { users, tenants }: { readonly users: Users; readonly tenants: ReadonlyMap<string, unknown> },
@@ -49,8 +49,8 @@ export function whyNotUsePrefix(
 }
 
 /**
- * Returns a managed user as it is after a `putUser` change, or the reason why the change is
- * refused.
+ * Returns a managed user (one that is declared outside the cluster) as it is after a `putUser`
+ * change, or the reason why the change is refused.
  *
  * @param state.revision is the auth revision after the change.
  */

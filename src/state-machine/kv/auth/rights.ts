@@ -36,7 +36,10 @@ export function rightsOfRoles(
   };
 }
 
-/** Returns the rights that a managed user's declared access grants. */
+/**
+ * Converts the `access` setting of a user (root, key ranges, or a tenant's prefix) to the keys that
+ * the user may read and write.
+ */
 export function rightsOfAccess(access: Access): Rights {
   switch (access.kind) {
     case "root":

@@ -34,11 +34,11 @@ export type AuthChange =
   | { readonly type: "enable" }
   | { readonly type: "disable" }
   /**
-   * Sets the mode that the cluster's owner has declared. Clients can then no longer change the
-   * mode, and are told to use the shell command `command`.
+   * Sets the authentication mode that the cluster's owner has configured. Clients can then no
+   * longer change the mode, and are told to use the shell command `command`.
    */
   | { readonly type: "setMode"; readonly mode: AuthMode; readonly command: string }
-  /** Keeps the current mode, but allows clients to change it again. */
+  /** Keeps the current authentication mode, but allows clients to change it again. */
   | { readonly type: "releaseMode" }
   /** If `hash` is null, the user logs in by certificate only. */
   | { readonly type: "userAdd"; readonly name: string; readonly hash: string | null }
@@ -55,7 +55,9 @@ export type AuthChange =
     }
   | ({ readonly type: "roleRevokePermission"; readonly name: string } & Omit<Permission, "type">);
 
-/** A type is encoded as its index in this list, so the order must never change. */
+/**
+ * The type of an auth change is encoded as its index in this list, so the order must never change.
+ */
 const TYPES: readonly AuthChange["type"][] = [
   "enable",
   "disable",

@@ -88,7 +88,7 @@ function whyNotValidPut(command: KvPutCommand): ProposalRefusal | null {
 
 /**
  * Returns the reason why a read-only transaction is invalid; null if it is valid. Such a
- * transaction pauses while it reads, so its number of ranges is not limited.
+ * transaction yields to the event loop while it reads, so its number of key ranges is not limited.
  */
 export function whyNotValidReadTxn(txn: KvTxnCommand): ProposalRefusal | null {
   const refusal = whyNotValidTxn(txn, TXN_OPERATIONS_MAX);

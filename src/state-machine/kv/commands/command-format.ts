@@ -15,19 +15,30 @@ import { StateMachineError } from "../../errors.ts";
 export const KV_FORMAT_FIRST = 1;
 /** Command format 2 adds transactions. */
 export const KV_FORMAT_TXN = 2;
-/** Command format 3 adds compact and sweep. */
+/**
+ * Command format 3 adds the commands compact and sweep (which removes compacted rows from disk).
+ */
 export const KV_FORMAT_COMPACTION = 3;
 /** Command format 4 adds the lease commands, and puts and compares with any lease id. */
 export const KV_FORMAT_LEASES = 4;
-/** Command format 5 adds transactions in which only keys that are read count against the limit. */
+/**
+ * Command format 5 adds transactions in which keys that are only counted, not read, do not count
+ * against the limit on how many keys a transaction may read.
+ */
 export const KV_FORMAT_COUNTED_KEYS = 5;
 /** Command format 6 adds the deletion of a range with any number of keys. */
 export const KV_FORMAT_LARGE_RANGES = 6;
-/** Command format 7 adds transactions with higher limits. */
+/**
+ * Command format 7 adds transactions with higher limits on the number of operations and the size of
+ * the result.
+ */
 export const KV_FORMAT_LARGE_TXNS = 7;
 /** Command format 8 adds changes of users and roles, and commands on behalf of a user. */
 export const KV_FORMAT_USERS = 8;
-/** Command format 9 adds managed users, leases that belong to a tenant, and deleting a tenant. */
+/**
+ * Command format 9 adds managed users (declared outside the cluster), leases that belong to a
+ * tenant, and deleting a tenant.
+ */
 export const KV_FORMAT_TENANTS = 9;
 
 /**
@@ -40,7 +51,8 @@ export const KV_FORMAT_TENANTS = 9;
 const KV_COMMAND_FORMAT: number = KV_FORMAT_TENANTS;
 
 /**
- * The format version that all members must support before a command of `format` may be appended.
+ * Maps a command's encoding format to the cluster-wide format version that all members must support
+ * before such a command may be appended to the Raft log.
  */
 export function formatVersionOf(format: number): number {
   if (format >= KV_FORMAT_TENANTS) {

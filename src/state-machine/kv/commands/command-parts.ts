@@ -19,7 +19,7 @@ export const TYPE_SWEEP = 6;
 export const TYPE_LEASE_GRANT = 7;
 export const TYPE_LEASE_REVOKE = 8;
 export const TYPE_LEASE_EXPIRE = 9;
-/** This type is used only for results: those of all lease commands. */
+/** The type byte for the result of any lease command. No command has this type. */
 export const TYPE_LEASE = 10;
 export const TYPE_DELETE_LARGE_RANGE = 11;
 export const TYPE_AUTH = 12;

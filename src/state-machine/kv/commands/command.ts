@@ -137,8 +137,8 @@ export function encodeCalled(caller: Caller, command: Uint8Array): Uint8Array {
   }
   // No user has an empty name, so the empty name stands for the cluster itself.
   const { name, revision } = caller.kind === "user" ? caller : { name: "", revision: 0 };
-  // The wrapper needs at least the format of the inner command, because only the outer format is
-  // compared with what all members support.
+  // The wrapper that names the caller needs at least the format version of the command inside it,
+  // because only the outer version is compared with what all members support.
   const format = Math.max(KV_FORMAT_USERS, command[MAGIC.length] ?? 0);
   const head = writeName(commandWriter(format).byte(TYPE_CALLED), name);
   return Buffer.concat([head.varint(revision).finish(), command]);

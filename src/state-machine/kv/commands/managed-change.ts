@@ -40,7 +40,8 @@ export interface Declaration {
   /** Certificates whose validity begins earlier are revoked. */
   readonly notBeforeSeconds: number;
   /**
-   * An opaque marker. Changing it invalidates the user's earlier passwords and all of its tokens.
+   * An opaque string that serves to revoke credentials. Changing it invalidates the user's earlier
+   * passwords and all of its tokens.
    */
   readonly revocation: string;
   /** The shell command that changes this user. Clients that try etcd's API are told to use it. */
@@ -56,8 +57,8 @@ export interface Management extends Declaration {
 }
 
 /**
- * A change of managed users or their settings, as a log entry. Only the cluster's owner may make
- * it.
+ * A log entry that changes managed users (those declared outside the cluster, not through etcd's
+ * API) or their settings. Only the cluster's owner may make such a change.
  */
 export type ManagedChange =
   | {
@@ -71,16 +72,17 @@ export type ManagedChange =
        */
       readonly overlapUntilSeconds: number;
       /**
-       * The secret that maps the tenant's lease ids. It is used only if this change creates a
-       * tenant.
+       * A secret number that is XORed with the lease ids that a tenant sees, to give the stored
+       * ids. It is used only if this change creates a tenant.
        */
       readonly secret: number;
     }
   | { readonly type: "deleteUser"; readonly name: string }
   | { readonly type: "setDefaultLimits"; readonly limits: UserLimits }
   /**
-   * Like `setMode` with "Require", but works without a user root, because whoever declares the mode
-   * has the cluster's token.
+   * Requires every caller to authenticate, like `setMode` with "Require". It works even if there is
+   * no user root, because whoever configures the mode can authenticate with the cluster's own
+   * token.
    */
   | { readonly type: "requireUsers"; readonly command: string };
 

@@ -110,7 +110,10 @@ export interface KvTxnCommand {
   readonly isLarge?: true;
 }
 
-/** The fields to add to a transaction to give it the higher limits. */
+/**
+ * The fields to add to a transaction to raise its limits on the number of operations and the size
+ * of the result.
+ */
 export const LARGE_TXN: Pick<KvTxnCommand, "paysForReadKeys" | "isLarge"> = {
   paysForReadKeys: true,
   isLarge: true,
@@ -139,7 +142,10 @@ export interface KvLeaseGrantCommand {
   readonly id: LeaseId;
   /** The lease's time to live, in seconds. */
   readonly ttl: number;
-  /** If a tenant owns the lease, this is that tenant's secret. */
+  /**
+   * If a tenant owns the lease, this is that tenant's secret number (see `tenantLeaseId`), which
+   * identifies the tenant.
+   */
   readonly owner?: number;
 }
 
@@ -217,7 +223,7 @@ export type KvTxnOperationResult =
   | { readonly type: "range"; readonly range: KvRange }
   | KvTxnResult;
 
-/** The result of a compaction or a sweep. */
+/** The result of a compaction, or of a sweep (a command that removes compacted rows from disk). */
 export interface KvCompactionResult {
   readonly type: "compaction";
   readonly revision: number;

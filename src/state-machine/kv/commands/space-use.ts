@@ -13,7 +13,8 @@ export function freesSpace(data: Uint8Array): boolean {
 }
 
 /**
- * Returns whether the command is a compaction or a sweep, which reclaim the space of old records.
+ * Returns whether the command is a compaction or a sweep (which removes compacted rows from disk).
+ * These commands reclaim the space of old records.
  */
 export function compacts(data: Uint8Array): boolean {
   const { type } = decodeKvCommand(data);

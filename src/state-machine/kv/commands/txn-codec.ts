@@ -43,7 +43,7 @@ const COMPARE_TARGETS: readonly KvCompareOperand["target"][] = [
   "lease",
 ];
 
-/** The lowest format that can express the transaction. */
+/** Returns the lowest version of the command encoding that can express the transaction. */
 export function formatOfTxn(txn: KvTxnCommand): number {
   if (txn.isLarge === true) {
     return KV_FORMAT_LARGE_TXNS;

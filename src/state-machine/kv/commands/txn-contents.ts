@@ -6,7 +6,10 @@ export function isReadOnlyTxn(txn: KvTxnCommand): boolean {
   return everyOperation(txn, ({ type }) => type === "range");
 }
 
-/** True for a range that may contain keys which are counted without being read. */
+/**
+ * Returns true for a range request that may count keys without returning them, because it has
+ * `countOnly` or a limit.
+ */
 export function countsMoreThanItReads(request: KvRangeRequest): boolean {
   return request.rangeEnd.length > 0 && (request.countOnly || request.limit > 0);
 }
@@ -32,7 +35,10 @@ export function readsOlderRevision(txn: KvTxnCommand): boolean {
   return !everyOperation(txn, (operation) => !isOlderRange(operation));
 }
 
-/** The ranges of both branches, including those of nested transactions. */
+/**
+ * Returns the range requests in both branches of a transaction, including those of nested
+ * transactions.
+ */
 export function rangesOf(txn: KvTxnCommand): readonly KvRangeRequest[] {
   return [...txn.success, ...txn.failure].flatMap((operation) => {
     if (operation.type === "range") {

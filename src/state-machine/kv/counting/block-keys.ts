@@ -1,37 +1,47 @@
 import { firstIndex } from "../../../utils/first-index.ts";
 
 /**
- * The memory limit for all cached keys, which is enough for lists of 40,000 to 100,000 keys. If the
- * cache held only some of the blocks that clients list repeatedly, each block would be evicted
- * before its next use.
+ * The memory limit for all cached keys, which is enough for lists of 40,000 to 100,000 keys. Keys
+ * are cached by block (a run of consecutive keys). If the cache held only some of the blocks that
+ * clients list repeatedly, each block would be evicted before its next use.
  */
 const BYTES_MAX: number = 4 * 1024 * 1024;
-/** The keys of a block are not cached if they need more memory than this. */
+/**
+ * The keys of a block (a run of consecutive keys) are not cached if they need more memory than
+ * this.
+ */
 const BLOCK_BYTES_MAX: number = 192 * 1024;
 /**
  * The memory that a cached key needs besides its characters: the string header and an array slot.
  */
 const KEY_OVERHEAD_BYTES = 32;
-/** The maximum number of cached blocks. Each cached block adds to the cost of writing a new key. */
+/**
+ * The maximum number of blocks (runs of consecutive keys) whose keys are cached. Each cached block
+ * adds to the cost of writing a new key.
+ */
 const BLOCKS_MAX = 256;
 /**
- * How many requested blocks are remembered. With a higher number, ranges that are seldom listed
- * would be read as whole blocks too.
+ * How many requests for uncached blocks (runs of consecutive keys) are remembered. A block is
+ * cached on its second request, so with a higher number, ranges that are seldom listed would be
+ * read as whole blocks too.
  */
 const REQUESTS_MAX = 32;
 
 /**
- * Caches the keys of the blocks (see `KeyBlocks`) in which ranges begin or end. Counting part of a
- * block requires its keys, and reading them takes longer than everything else that a short list
- * needs.
+ * Caches the keys of the blocks (runs of consecutive keys, see `KeyBlocks`) in which requested
+ * ranges begin or end. Counting part of a block requires its keys, and reading them takes longer
+ * than everything else that a short list request needs.
  */
 export class BlockKeys {
   /**
-   * The keys of each block, by the block's start, in the order in which the blocks were read. The
-   * value is null if the keys were too large to cache.
+   * The cached keys of each block (a run of consecutive keys), by the block's start key, in the
+   * order in which the blocks were read. The value is null if the keys were too large to cache.
    */
   readonly #blocks: Map<string, readonly string[] | null>;
-  /** The blocks that lists have requested, by their start. */
+  /**
+   * The uncached blocks (runs of consecutive keys) that list requests have needed, by their start
+   * key.
+   */
   readonly #requests: Map<string, "once" | "dismissed">;
 
   constructor(
@@ -42,20 +52,26 @@ export class BlockKeys {
     this.#requests = new Map(requests);
   }
 
-  /** True if the block's keys have been read, even if they were too large to be kept. */
+  /**
+   * Returns true if the keys of the block (a run of consecutive keys) that starts at `blockStart`
+   * have been read, even if they were too large to be cached.
+   */
   has(blockStart: string): boolean {
     return this.#blocks.has(blockStart);
   }
 
-  /** Returns all keys of a block; null if they are not cached. */
+  /**
+   * Returns all keys of the block (a run of consecutive keys) that starts at `blockStart`; null if
+   * they are not cached.
+   */
   of(blockStart: string): readonly string[] | null {
     return this.#blocks.get(blockStart) ?? null;
   }
 
   /**
-   * Notes that a list needs the block's keys. Returns true if they should be read now: they never
-   * were, and this is the second request. A range that is listed only once, or is very long, is not
-   * worth reading whole blocks.
+   * Records that a list request needs the keys of a block (a run of consecutive keys). Returns true
+   * if they should be read now: they never were, and this is the second request. A range that is
+   * listed only once, or is very long, is not worth reading whole blocks.
    */
   noteRequest(blockStart: string): boolean {
     if (this.has(blockStart)) {
@@ -72,7 +88,8 @@ export class BlockKeys {
   }
 
   /**
-   * Makes `noteRequest` return false for this block, until newer requests evict the block's entry.
+   * Keeps a block (a run of consecutive keys) from being read into the cache: `noteRequest` returns
+   * false for it, until newer requests evict the block's entry.
    */
   dismiss(blockStart: string): void {
     this.#requests.set(blockStart, "dismissed");
