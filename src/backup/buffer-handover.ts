@@ -26,7 +26,10 @@ const TLS = {
 
 export interface SharedBuffer {
   readonly disk: BackupDestination;
-  /** Names the folder that the files are meant for. Archivers of other folders share nothing. */
+  /**
+   * Names the archive folder that the buffered files will be uploaded to. Archivers of different
+   * folders do not share their buffers.
+   */
   readonly folder: string;
   readonly secret: string;
 }
@@ -73,7 +76,7 @@ async function respond(
   }
 }
 
-/** Asks another archiver what it has buffered. @throws BackupError UNAVAILABLE */
+/** Asks another archiver which files wait in its upload buffer. @throws BackupError UNAVAILABLE */
 export async function askForOffer(buffer: SharedBuffer, address: HostPort): Promise<Offer> {
   const list = await download(buffer, address, "/");
   const names = (list?.toString() ?? "").split("\n").filter((name) => name !== "");
@@ -81,7 +84,8 @@ export async function askForOffer(buffer: SharedBuffer, address: HostPort): Prom
 }
 
 /**
- * Copies the offered files that the local buffer lacks, and returns how many it has copied.
+ * Copies the files of another archiver's upload buffer that the local buffer lacks, and returns how
+ * many it has copied.
  *
  * @throws BackupError
  */

@@ -22,22 +22,35 @@ export interface SnapshotEntry {
   /** The end of the second in which the snapshot was begun. Its state is no newer than that. */
   readonly timeMs: number;
   readonly hasHash: boolean;
-  /** True if the folder had a higher revision than the cluster when the snapshot was saved. */
+  /**
+   * True if the archive's folder already held a higher revision than the cluster had when this
+   * snapshot was saved, as happens after the cluster's data is rolled back.
+   */
   readonly isRewound: boolean;
 }
 
 /**
- * Says which history a change file continues. A run is what one archiver process writes into one
+ * Says where a change file belongs in the archive. A timeline is one unbroken history of the
+ * cluster's data, and a run is the sequence of files that one archiver process writes into one
  * timeline. Runs are never joined, except at a point where the later one has proved that the
  * cluster has the state of the earlier one.
  */
 export interface Place {
   readonly timeline: number;
-  /** The name of the run. It consists of letters and digits, and is never used twice. */
+  /**
+   * The name of the run (the sequence of files from one archiver process) that this file is part
+   * of. It consists of letters and digits, and is never used twice.
+   */
   readonly run: string;
-  /** The position of the file within its run, counted from 0. */
+  /**
+   * The position of this file in the sequence that one archiver process has written, counted from
+   * 0.
+   */
   readonly number: number;
-  /** The file that the run continues. It is null if the run has begun its timeline. */
+  /**
+   * The change file after which this run (one archiver process's sequence of files) carries on. It
+   * is null if the run has started a new history of the cluster's data.
+   */
   readonly parent: Pick<Place, "run" | "number"> | null;
 }
 
@@ -48,7 +61,7 @@ export interface ChangeFileEntry {
   readonly last: number;
   /** With this file, the archive has every change up to this time. */
   readonly untilMs: number;
-  /** The cluster was observed without a break from this time to `untilMs`. */
+  /** The archiver polled the cluster without a break from this time to `untilMs`. */
   readonly sinceMs: number;
   readonly place: Place;
 }
@@ -61,7 +74,10 @@ interface UnplacedFileEntry extends Omit<ChangeFileEntry, "sinceMs" | "place"> {
   readonly writer: string;
 }
 
-/** A marker file which says that a restore may apply the changes of `run` on top of `snapshot`. */
+/**
+ * A marker file which says that a restore may apply the change files of `run` (the sequence that
+ * one archiver process has written) on top of `snapshot`.
+ */
 export interface BaseMarker {
   readonly name: string;
   readonly snapshot: string;
@@ -79,8 +95,9 @@ export interface ArchiveIndex {
 }
 
 /**
- * The name of the run to which all change files of release 0.3.0 are assigned. It contains dots, so
- * no real run can have the same name.
+ * Release 0.3.0 did not record which run (one archiver process's sequence of files) a change file
+ * is part of, so all its files are assigned to a run of this name. The name contains dots, so no
+ * real run can have it.
  */
 export const UNPLACED_RUN = "0.3.0";
 
@@ -94,8 +111,9 @@ const REVISION_DIGITS = 16;
 export const UNPLACED_APART_MAX_MS = 63_000;
 
 /**
- * Returns the last part of a change file's name, which encodes its run, timeline and parent.
- * Release 0.3.0 parses this part as the name of a writer.
+ * Returns the last part of a change file's name, which encodes the sequence of files that it is
+ * part of, its timeline, and the file that the sequence continues. Release 0.3.0 parses this part
+ * as the id of the archiver process that wrote the file.
  */
 export function placeText({ place, sinceMs, untilMs }: Omit<ChangeFileEntry, "name">): string {
   const { run, timeline, number, parent } = place;
@@ -119,7 +137,10 @@ export async function listArchive({ destination, key }: ArchiveFolder): Promise<
   return archiveIndexOf((await destination.list(key)).map((listed) => listed.slice(key.length)));
 }
 
-/** Builds the index from names that are relative to the folder. */
+/**
+ * Builds the index of an archive's snapshots and change files from file names that are relative to
+ * the archive's folder.
+ */
 export function archiveIndexOf(names: readonly string[]): ArchiveIndex {
   const besideSnapshots = new Set(names.filter((name) => !name.startsWith("changes/")));
   const snapshots = [...besideSnapshots].flatMap((name) => {
@@ -179,9 +200,9 @@ function parseChangeFileName(name: string): readonly (ChangeFileEntry | Unplaced
 }
 
 /**
- * Assigns a timeline and a run to the change files of release 0.3.0, whose names have neither. They
- * form timeline 0, unless their writer has continued the file of a later release, as it does after
- * a downgrade.
+ * Assigns a timeline (an unbroken history of the cluster's data) and a run (one process's sequence
+ * of files) to the change files of release 0.3.0, whose names have neither. They form timeline 0,
+ * unless their writer has continued the file of a later release, as it does after a downgrade.
  */
 function withPlaces(
   files: readonly (ChangeFileEntry | UnplacedFileEntry)[],
@@ -207,7 +228,8 @@ function withPlaces(
     } else {
       unplacedUntilMs = Math.max(unplacedUntilMs, file.untilMs);
     }
-    // The first file of a writer has the changes that it caught up with, and no times for them.
+    // The first file that an archiver process wrote holds the changes that it had missed before it
+    // started, and no times for them.
     const isFirst = own === undefined && file.last >= file.first;
     const sinceMs = Math.min(own?.untilMs ?? beforeMs, file.untilMs);
     const isObserved = !isFirst && file.untilMs - sinceMs <= UNPLACED_APART_MAX_MS;

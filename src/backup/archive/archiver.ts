@@ -20,8 +20,8 @@ const RETRY = { baseMs: 250, maxMs: 5000 };
  */
 const UPKEEP_RETRY = { baseMs: 1000, maxMs: 300_000 };
 /**
- * How often the folder is listed. The interval grows with the number of files: a bucket lists 1,000
- * names per request, so listing costs about one request every 30 seconds.
+ * How often the archive's folder is listed. The interval grows with the number of files: a bucket
+ * lists 1,000 names per request, so listing costs about one request every 30 seconds.
  */
 const LIST_INTERVAL = { minMs: 30_000, perFileMs: 30, maxMs: 3_600_000 };
 const DELETIONS_AT_ONCE = 16;
@@ -38,7 +38,10 @@ const UPLOAD_SLOW_MS = 15_000;
 const STOP = { snapshotMaxMs: 6000, readMaxMs: 12_000, uploadMaxMs: 20_000 };
 
 export interface ArchiverOptions {
-  /** An id of letters and digits that is unique to this process. Its runs are named after it. */
+  /**
+   * An id of letters and digits that is unique to this archiver process. It becomes part of the
+   * names of the change files that the process writes.
+   */
   readonly writer: string;
   readonly fileBytes: number;
   /** How far into the past restores must remain possible. With Infinity, nothing is deleted. */
@@ -58,7 +61,7 @@ export interface ArchiverDependencies {
   readonly buffer: FileBuffer;
   readonly clock: WallClock;
   readonly report: (event: ArchiveEvent) => void;
-  /** Called for each failed attempt. */
+  /** Called for each failed attempt to read from the cluster or to use the backup storage. */
   readonly failed: (of: "cluster" | "destination") => void;
 }
 
@@ -97,7 +100,10 @@ export class Archiver {
   readonly #known: KnownIndex;
   readonly #problems = new Map<Task, Problem>();
   #recorder: ChangeRecorder | null = null;
-  /** False as long as this process continues the timeline of the folder's last file. */
+  /**
+   * False as long as this process continues the history that the archive already holds, and true
+   * once it has had to start a new one (a new timeline).
+   */
   #hasBegunTimeline = false;
   #lastTimeline = 0;
   #clusterRevision: number | null = null;
@@ -129,12 +135,12 @@ export class Archiver {
   }
 
   /**
-   * Runs until the signal aborts. Then it reads the cluster's last changes, if the cluster still
-   * answers, and uploads what is left for a limited time.
+   * Archives until the signal aborts. Then it reads the cluster's last changes, if the cluster
+   * still answers, and uploads what is left for a limited time.
    *
-   * @returns a sentence about what the folder lacks, or null if it has all that the cluster
+   * @returns a sentence about what the archive lacks, or null if it has all that the cluster
    * reported.
-   * @throws BackupError REFUSED if the folder belongs to another cluster.
+   * @throws BackupError REFUSED if the archive's folder belongs to another cluster.
    */
   async run(signal: AbortSignal): Promise<string | null> {
     const { clock } = this.#dependencies;
@@ -154,7 +160,7 @@ export class Archiver {
         await Promise.allSettled([recording]);
       };
       const stoppedMs = clock.steadyMs();
-      // Calls to the destination cannot be cancelled, so every wait for them has a timeout.
+      // Calls to the backup storage cannot be cancelled, so every wait for them has a timeout.
       await Promise.race([read(), clock.sleep(STOP.readMaxMs, reading.signal)]);
       reading.abort();
       let isRecording = true;
@@ -232,8 +238,8 @@ export class Archiver {
 
   async #createRecorder(signal: AbortSignal): Promise<ChangeRecorder> {
     const { buffer, clock } = this.#dependencies;
-    // The buffered files are noted first, because a file that is uploaded during the listing may be
-    // missing from the listing.
+    // The files that wait for upload are noted before the archive's folder is listed, because a
+    // file that is uploaded during the listing may be missing from the listing.
     const buffered = buffer.entries;
     await this.#list();
     const index = this.#known.indexWith(buffered);
@@ -265,8 +271,8 @@ export class Archiver {
   }
 
   /**
-   * Adds a change file to the buffer. While the buffer is full, this waits and so pauses the
-   * recorder. New changes then remain only in the cluster's history.
+   * Adds a change file to the local upload buffer. While the buffer is full, this waits and so
+   * pauses the reading of changes. New changes then remain only in the cluster's revision history.
    */
   async #store(entry: ChangeFileEntry, bytes: Buffer, signal: AbortSignal): Promise<void> {
     const add = (): Promise<void> => this.#dependencies.buffer.add(entry, bytes);

@@ -19,13 +19,16 @@ interface Dependencies {
 }
 
 /**
- * Decides on top of which snapshots a restore may apply an archiver's changes, and writes a marker
- * for each. The cluster id and the revision are not enough to decide that, since a snapshot may
- * have been saved before or after the members' volumes were rolled back.
+ * Decides on top of which snapshots a restore may apply an archiver's changes, and records each
+ * such snapshot in a small marker file. The cluster id and the revision are not enough to decide
+ * that, since a snapshot may have been saved before or after the members' volumes were rolled back.
  */
 export class BaseSnapshots {
   readonly #dependencies: Dependencies;
-  /** The names of the markers that must not be written, because the snapshot has other data. */
+  /**
+   * The names of the marker files (which link a snapshot to archived changes) that must not be
+   * written, because the snapshot's data differs from the archived data.
+   */
   readonly #rejected = new Set<string>();
 
   constructor(dependencies: Dependencies) {
@@ -33,13 +36,15 @@ export class BaseSnapshots {
   }
 
   /**
-   * Saves a snapshot for the current run and returns its location.
+   * Saves a snapshot on top of which the changes now being archived can be restored, and returns
+   * its location.
    * @throws SourceError, BackupError
    */
   async save(signal: AbortSignal): Promise<string> {
     const proved = this.#proved();
-    // The history is proved before and after the snapshot's state is fixed. The marker is written
-    // first, so that a crash cannot leave a complete snapshot that no restore continues.
+    // Both before and after the snapshot's state is fixed, this checks that the member still has
+    // the archived history. The marker file that links the snapshot to the archived changes is
+    // written first, so that a crash cannot leave a complete snapshot without that link.
     return await this.#dependencies.source.saveSnapshot(signal, async (name) => {
       await this.#proved(proved.run).connection.observe([]);
       await this.#mark(name, proved);
@@ -47,7 +52,8 @@ export class BaseSnapshots {
   }
 
   /**
-   * Writes a marker for each new snapshot that another program has saved from this history.
+   * Looks for new snapshots that another program has saved from the same history of the cluster's
+   * data, and writes a marker file for each, so that restores may start from it.
    *
    * @throws SourceError, BackupError
    */
@@ -111,9 +117,11 @@ export class BaseSnapshots {
   }
 
   /**
-   * Returns the recorder's connection, whose member is known to have the archived history.
+   * Returns the connection over which changes are being recorded. Its member is known to have the
+   * archived history.
    *
-   * @throws SourceError if there is no such connection, or the recorder has left `run`.
+   * @throws SourceError if there is no such connection, or if changes no longer go to the sequence
+   * of files named `run`.
    */
   #proved(run?: string): ProvedConnection {
     const { proved } = this.#dependencies.recorder;
@@ -125,8 +133,9 @@ export class BaseSnapshots {
 }
 
 /**
- * True if the cluster was observed without a break while the snapshot was begun, and had its
- * revision at that time. This replaces the hash once the revision is compacted.
+ * True if the archiver polled the cluster without a break around the start of the snapshot, and the
+ * cluster had the snapshot's revision at that time. This check is used instead of comparing
+ * `HashKV` results once the revision is compacted.
  */
 function wasObserved(snapshot: SnapshotEntry, { files }: History): boolean {
   const fromMs = begunMs(snapshot) - NAMED_LATER_MS;

@@ -36,8 +36,8 @@ export interface Change {
 }
 
 /**
- * The longest time between two observations (marks) of the cluster that still counts as observed
- * without a break.
+ * The longest time between two polls of the cluster (each recorded as a `Mark`) that does not count
+ * as a break in observing it.
  */
 export const MARKS_APART_MAX_MS = 3000;
 
@@ -45,19 +45,26 @@ export const MARKS_APART_MAX_MS = 3000;
 export interface Mark {
   readonly timeMs: number;
   readonly revision: number;
-  /** The rows of users, roles and tenants. Marks whose rows are equal share the same array. */
+  /**
+   * The database rows of all users, roles and tenants at the time of this poll. Polls that found
+   * equal rows share the same array.
+   */
   readonly users: readonly KeyValue[];
 }
 
 /**
- * Identifies the keys and values at the end of a file, so that a cluster can be compared with it.
+ * Identifies the cluster's keys and values as of the end of a change file, so that a live cluster
+ * can be compared with the archive.
  */
 export interface Fingerprint {
-  /** The revision of the hash. It is not later than the file's last revision. */
+  /**
+   * The revision at which the cluster's keys were hashed. It is not later than the change file's
+   * last revision.
+   */
   readonly revision: number;
-  /** The cluster's response to `HashKV` for that revision. */
+  /** The cluster's response to `HashKV` for `revision`. */
   readonly hash: number;
-  /** A chained SHA-256 of all changes after that revision. It is empty if there are none. */
+  /** A chained SHA-256 of all changes after `revision`. It is empty if there are none. */
   readonly digest: Uint8Array;
 }
 
@@ -68,7 +75,10 @@ export interface Fingerprint {
 export interface LeaseReading {
   readonly timeMs: number;
   readonly revision: number;
-  /** The cluster's revision when the rows were read, which is after the mark. */
+  /**
+   * The cluster's revision when the leases were read, which happens after the poll that gave
+   * `revision`.
+   */
   readonly readRevision: number;
   /** True if `rows` has all leases of the cluster. */
   readonly isComplete: boolean;
@@ -81,9 +91,15 @@ export interface LeaseReading {
 }
 
 export interface HistoryFacts {
-  /** The file's run, timeline and parent, encoded as in the last part of its name. */
+  /**
+   * The change file's position in the archive (its sequence of files, its timeline and the file
+   * that the sequence continues), encoded as in the last part of its name.
+   */
   readonly place: string;
-  /** True if the timeline is known to contradict an earlier one of the folder. */
+  /**
+   * True if this file's timeline (its history of the cluster's data) is known to contradict an
+   * earlier one in the same archive.
+   */
   readonly hasDiverged: boolean;
   /**
    * Identifies the cluster's data at the end of the file. It is null if the cluster had not
@@ -96,15 +112,16 @@ export interface HistoryFacts {
 export interface ChangeFileHead {
   readonly clusterId: string;
   /**
-   * The format version that a program must support to read the state (model/format-versions.ts).
+   * The data format version that a program must support to read the archived cluster's state
+   * (model/format-versions.ts).
    */
   readonly formatVersion: number;
   readonly first: number;
   /** The last revision in the file, or `first - 1` if no key has changed. */
   readonly last: number;
   /**
-   * The observations of the cluster, oldest first. The last one has revision `last`, or a later
-   * revision if the archiver was still catching up.
+   * The results of polling the cluster's revision, oldest first. The last one has revision `last`,
+   * or a later revision if the archiver was still catching up.
    */
   readonly marks: readonly Mark[];
   /**
@@ -112,7 +129,10 @@ export interface ChangeFileHead {
    * be read.
    */
   readonly leases: readonly KeyValue[];
-  /** Says which history the file belongs to. It is null in a file of release 0.3.0. */
+  /**
+   * Says which history of the cluster's data this change file belongs to. It is null in a file of
+   * release 0.3.0.
+   */
   readonly history: HistoryFacts | null;
 }
 
@@ -123,7 +143,7 @@ export interface ChangeFile extends ChangeFileHead {
 export function encodeChanges(changes: readonly Change[]): Uint8Array {
   const writer = new ByteWriter();
   for (const { revision, key, record } of changes) {
-    // Version 0 stands for a deletion, since no record has that version.
+    // Version 0 stands for a deletion, since no existing key has that version.
     writer
       .varint(revision)
       .bytes(key)

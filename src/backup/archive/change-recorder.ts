@@ -28,16 +28,19 @@ const QUIET_FILE_AGE_MAX_MS = 60_000;
  * covers a whole second again and point-in-time restores become possible.
  */
 const RESUMED_FILE_AGE_MAX_MS = 1000;
-/** A stopping archiver waits this long for the hash that lets its successor continue. */
+/**
+ * A stopping archiver waits this long for a final `HashKV` result, which the next archiver needs to
+ * verify that the cluster still has the archived data.
+ */
 const LAST_HASH_MAX_MS = 3000;
 const UPTIME_MARGIN_MS = 1000;
 
-/** The last file of the folder's newest history. */
+/** The most recent change file in the archive, which a starting archiver tries to continue. */
 export interface LastFile {
   readonly entry: ChangeFileEntry;
   /**
-   * What the file says about its history, or a sentence that explains why the file cannot be
-   * continued.
+   * What the change file records about the history of the cluster's data, or a sentence that
+   * explains why no further changes can be archived on top of the file.
    */
   readonly history: HistoryFacts | string;
   /** The cluster that the file belongs to, or null if the file cannot be read. */
@@ -45,11 +48,17 @@ export interface LastFile {
 }
 
 export interface ChangeRecorderOptions {
-  /** An id of letters and digits that is unique to this process. Its runs are named after it. */
+  /**
+   * An id of letters and digits that is unique to this archiver process. It becomes part of the
+   * names of the change files that the process writes.
+   */
   readonly writer: string;
   /** The change file that the recorder tries to continue, or null if the folder has none yet. */
   readonly last: LastFile | null;
-  /** The clusters whose changes the folder accepts. If it is empty, any cluster will do. */
+  /**
+   * The ids of the clusters whose changes may be written to this archive. If the list is empty, any
+   * cluster will do.
+   */
   readonly clusterIds: readonly string[];
   /** A file is closed once its changes have this size. */
   readonly fileBytes: number;
@@ -62,13 +71,14 @@ export interface ChangeRecorderDependencies {
   /** Called with the cluster's current revision after each successful poll. */
   readonly observed: (revision: number) => void;
   /**
-   * Returns the number for a new timeline. `why` explains why the previous timeline cannot be
-   * continued, and is null for a folder's first timeline.
+   * Returns the number for a new timeline (an unbroken history of the cluster's data). `why`
+   * explains why the previous timeline cannot be continued, and is null for an archive's first
+   * timeline.
    */
   readonly beginTimeline: (why: string | null) => number;
 }
 
-/** A connection whose member is proved to have the history that the run has archived. */
+/** A connection to a member whose data has been verified to match what is archived so far. */
 export interface ProvedConnection {
   readonly run: string;
   readonly clusterId: string;
@@ -88,7 +98,7 @@ interface Run {
    * for restoring this run's changes.
    */
   baseRevision: number;
-  /** Describes the last stored file, in order to decide when the next one is due. */
+  /** Describes the last stored change file, in order to decide when the next one is due. */
   closed: (Pick<Mark, "timeMs" | "users"> & { readonly isLate: boolean }) | null;
   closedHashRevision: number | null;
 }
@@ -118,8 +128,8 @@ export class ChangeRecorder {
   #leases: LeaseReader | null = null;
   #latest: { readonly mark: Mark; readonly observation: Observation } | null = null;
   /**
-   * When the last successful poll of the run's history was sent, by the wall clock and by the
-   * monotonic clock.
+   * When the last successful poll of the cluster was sent, by the wall clock and by the monotonic
+   * clock. It is reset when the archive has to start a new history.
    */
   #asked: { readonly nowMs: number; readonly steadyMs: number } | null = null;
   #storedRevision = 0;
@@ -138,7 +148,10 @@ export class ChangeRecorder {
     }
   }
 
-  /** The name of the run that is being written; null before the first one. */
+  /**
+   * The name of the run (the sequence of change files) that is being written, or null before the
+   * first one.
+   */
   get run(): string | null {
     return this.#run?.file.place.run ?? null;
   }
@@ -158,18 +171,19 @@ export class ChangeRecorder {
   }
 
   /**
-   * Must be called before a snapshot is marked as a base of the run. `proved` is the connection
-   * over which the snapshot was shown to belong to the history.
+   * Must be called before a snapshot is marked as a starting point for restoring the changes now
+   * being recorded. `proved` is the connection over which the snapshot was shown to match the
+   * archived history.
    *
-   * @throws SourceError if that connection has ended, since the history may have changed.
+   * @throws SourceError if that connection has ended, since the cluster's history may have changed.
    */
   acceptBase(proved: ProvedConnection, revision: number): void {
     if (this.#run === null || proved !== this.#proved) {
       throw new SourceError("the connection to the cluster was interrupted");
     }
     this.#run.baseRevision = Math.max(this.#run.baseRevision, revision);
-    // The snapshot may contain a lease that began and ended between two readings, so the next
-    // reading must list all leases.
+    // The snapshot may contain a lease that began and ended between two polls of the leases, so the
+    // next poll must list all leases.
     this.#leases?.reportAll();
   }
 
@@ -210,7 +224,8 @@ export class ChangeRecorder {
   ): Promise<Continuity> {
     const { last, place } = run.file;
     if (place.parent === null && place.number === 0) {
-      // Nothing has been stored in this timeline, so it can begin anywhere.
+      // No change file has been stored for this history of the cluster yet, so it can begin at any
+      // revision.
       run.file = new OpenFile(place, { revision, timeMs: this.#dependencies.clock.now() });
       this.#storedRevision = revision;
       return { kind: "same" };
@@ -234,9 +249,9 @@ export class ChangeRecorder {
   }
 
   /**
-   * Returns a reason to start a new timeline if the last file was written for another cluster. A
-   * restored cluster may have exactly the archived data, but a restore never combines the files of
-   * two clusters.
+   * Returns a reason to start a new timeline (a separate history in the archive) if the last change
+   * file was written for another cluster. A restored cluster may have exactly the archived data,
+   * but a restore never combines the files of two clusters.
    */
   #otherCluster({ file }: Run, clusterId: string): Break | null {
     const { last } = this.#options;
@@ -269,10 +284,10 @@ export class ChangeRecorder {
   }
 
   /**
-   * Starts a child run, to which the snapshots marked for this run apply only up to its first
-   * revision. This is needed after a reconnect: the comparison with the cluster covers only the
-   * archived revisions, so a snapshot of a later revision may be from a history that was rolled
-   * back.
+   * Starts a new run (sequence of change files) that continues the current one. The snapshots
+   * marked for the current run apply to the new one only up to its first revision. This is needed
+   * after a reconnect: the comparison with the cluster covers only the archived revisions, so a
+   * snapshot of a later revision may be from a history that was rolled back.
    */
   #leaveBases({ file, fingerprints, hasDiverged }: Run): Run {
     const facts = { fingerprint: fingerprints.current, hasDiverged };
@@ -349,8 +364,9 @@ export class ChangeRecorder {
   }
 
   /**
-   * Adds the changes up to the mark's revision to the open file, and closes files as they become
-   * due. Returns null on success, or the reason why some changes are lost.
+   * Adds the changes up to the polled revision (`mark.revision`) to the change file being filled,
+   * and closes files as they become due. Returns null on success, or the reason why some changes
+   * are lost.
    */
   async #catchUp(mark: Mark, session: Session, isLast: boolean): Promise<string | null> {
     const { run, connection, watch, leases } = session;
@@ -422,7 +438,8 @@ function isDue({ file, closed, closedHashRevision, fingerprints }: Run, mark: Ma
     return true;
   }
   const hashRevision = fingerprints.current?.revision ?? null;
-  // Without a stored hash, a successor would have to start another timeline.
+  // The first `HashKV` result is stored at once. Without it, the next archiver could not verify the
+  // cluster's data and would have to start a new history in the archive.
   if (closedHashRevision === null && hashRevision !== null) {
     return true;
   }

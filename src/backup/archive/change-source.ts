@@ -59,7 +59,7 @@ export interface ChangeSource {
   connect(signal: AbortSignal): Promise<SourceConnection>;
   /**
    * Saves a snapshot to the archive's folder and returns its location. `begun` is called with the
-   * snapshot's name once its state is fixed, and before it is written.
+   * snapshot's name once the state that it will hold is fixed, and before it is written.
    *
    * @throws SourceError, BackupError
    */

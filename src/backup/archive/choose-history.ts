@@ -11,10 +11,11 @@ import { timelineOf, timeText } from "./timeline.ts";
 const SAME_MOMENT_MS = 1000;
 
 /**
- * Returns the histories from which the target can be restored, the best first. If there is none, it
- * returns the closest history, so that the attempt to restore it explains what is missing.
+ * Returns the histories (sets of snapshots and change files that belong together) from which the
+ * target time or revision can be restored, the best first. If there is none, it returns the closest
+ * history, so that the attempt to restore it explains what is missing.
  *
- * @param histories All histories of the folder, the newest first.
+ * @param histories All histories of the archive, the newest first.
  * @throws BackupError MISSING if no snapshot is old enough.
  */
 export function historiesFor(
@@ -41,7 +42,8 @@ export function historiesFor(
 }
 
 /**
- * Returns the histories of the timeline with this name.
+ * Returns the histories (sets of snapshots and change files that belong together) that users see
+ * under this timeline name.
  *
  * @throws BackupError MISSING if there is none. The message lists the timelines that exist.
  */
@@ -76,16 +78,18 @@ function matching(histories: readonly History[], target: RestoreTarget): readonl
 }
 
 /**
- * Returns the histories that end with the folder's newest state. It never falls back to an older
- * state, even if the newest history has no snapshot yet.
+ * Returns the histories (sets of snapshots and change files that belong together) that end with the
+ * archive's newest state. It never falls back to an older state, even if the newest history has no
+ * snapshot yet.
  */
 function newestHistories(histories: readonly History[]): readonly History[] {
   const [newest] = histories;
   if (newest === undefined) {
     return [];
   }
-  // Another archiver or a single snapshot may have the same state. The revision does not prove
-  // that, since an abandoned history has used it too, so it must also be from the same moment.
+  // Another archiver's files or a standalone snapshot may have the same state as the newest
+  // history. An equal revision does not prove that, since a rolled-back cluster reuses revisions,
+  // so the state must also be from the same moment.
   const equals = histories.filter(
     (other) =>
       other === newest ||
@@ -108,8 +112,9 @@ function newestHistories(histories: readonly History[]): readonly History[] {
 }
 
 /**
- * Returns the histories that cover a time. Those with change files come before single snapshots,
- * since they get closer to the time.
+ * Returns the histories (sets of snapshots and change files that belong together) that cover a
+ * time. Those with change files come before standalone snapshots, since they get closer to the
+ * time.
  */
 function historiesAt(histories: readonly History[], timeMs: number): readonly History[] {
   const covering = histories.filter((history) =>

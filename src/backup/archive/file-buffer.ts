@@ -3,7 +3,7 @@ import { BackupError } from "../backup-error.ts";
 import { type ArchiveFolder, type ChangeFileEntry, listArchive } from "./archive-index.ts";
 import { decodeChangeFile } from "./change-file.ts";
 
-/** Change files that wait for their upload, on the writer's own disk. They survive a restart. */
+/** Change files that wait for their upload, on the archiver's own disk. They survive a restart. */
 export class FileBuffer {
   readonly #disk: BackupDestination;
   readonly #bytesMax: number;

@@ -10,7 +10,7 @@ const HASH_INTERVAL_MIN_MS = 4000;
 const PAUSE_PER_HASH_TIME = 50;
 const NO_CHANGES = new Uint8Array(0);
 
-/** The result of comparing a cluster with the end of a timeline. */
+/** The result of comparing a live cluster's data with the last archived state. */
 export type Continuity =
   | { readonly kind: "same" }
   | { readonly kind: "different" | "unknown"; readonly why: string };
@@ -51,8 +51,8 @@ export class Fingerprints {
   }
 
   /**
-   * If a new hash is due, requests one in the background for `revision`, the last one added. The
-   * hash must stay recent, because a compacted revision cannot be compared.
+   * If a new `HashKV` result is due, requests one in the background for `revision`, the last
+   * archived one. The hash must stay recent, because a compacted revision cannot be compared.
    */
   renewIfDue(connection: SourceConnection, revision: number): void {
     if (this.#bug !== null) {
@@ -63,7 +63,10 @@ export class Fingerprints {
     }
   }
 
-  /** Requests a new hash for `revision`, the last one added, whether or not one is due. */
+  /**
+   * Requests a new `HashKV` result for `revision`, the last archived one, whether or not one is
+   * due.
+   */
   async renewNow(connection: SourceConnection, revision: number): Promise<void> {
     await this.#renewal;
     await this.#renew(connection, revision);
@@ -111,7 +114,8 @@ export class Fingerprints {
       const hash = await connection.hash(revision);
       this.#current = hash === null ? this.#current : { revision, hash, digest: next.digest };
     } catch (error) {
-      // The earlier hash stays valid. The recorder notices by itself if the member has failed.
+      // If the `HashKV` call fails, the earlier hash stays valid. The loop that records changes
+      // notices by itself if the member has failed.
       this.#bug = error instanceof SourceError ? null : { error };
     } finally {
       const nowMs = this.#clock.steadyMs();

@@ -14,7 +14,7 @@ export function isSequence(files: readonly ChangeFileEntry[]): boolean {
   return files[0]?.place.run !== UNPLACED_RUN;
 }
 
-/** Returns the files of a history that may have recorded something after the snapshot. */
+/** Returns those of the change files that may have recorded something after the snapshot `base`. */
 export function filesAfter(
   files: readonly ChangeFileEntry[],
   base: SnapshotEntry,
@@ -44,8 +44,8 @@ export function filesAfterHoles(
       if (continues(file, before)) {
         return false;
       }
-      // A file after an outage does not tell when its predecessor ended, and that may have been
-      // deleted as outdated.
+      // The first change file after an outage of the archiver does not tell when the previous file
+      // ended, and that file may have been deleted as outdated.
       const isUnknown = before === undefined && file.sinceMs === file.untilMs;
       return at > 0 || (file.first > base.revision && file.sinceMs >= begunMs(base) && !isUnknown);
     }),

@@ -23,14 +23,20 @@ export interface History {
   readonly snapshots: readonly SnapshotEntry[];
   /** The change files of this history, in the order of their revisions. */
   readonly files: readonly ChangeFileEntry[];
-  /** How many of the first files also belong to a newer history. */
+  /**
+   * How many of this history's first change files also belong to a newer history that branched off
+   * from it.
+   */
   readonly sharedCount: number;
   /** The time and the revision of the history's last state. */
   readonly untilMs: number;
   readonly revision: number;
 }
 
-/** A restorable part of a history: a snapshot, and the revisions that follow it without a hole. */
+/**
+ * A part of the archive that can be restored: a snapshot, and the revisions that follow it without
+ * a gap.
+ */
 export interface Reach {
   readonly base: SnapshotEntry;
   readonly untilRevision: number;
@@ -43,7 +49,10 @@ export interface Reach {
 
 type Runs = ReadonlyMap<string, readonly ChangeFileEntry[]>;
 
-/** Returns all histories of a folder. The newest in time comes first, whatever its revision is. */
+/**
+ * Returns all histories (sets of snapshots and change files that belong together) of an archive.
+ * The newest in time comes first, whatever its revision is.
+ */
 export function historiesOf(index: ArchiveIndex): readonly History[] {
   const runs = runsOf(index.files);
   const archived: History[] = [];
@@ -71,8 +80,8 @@ export function historiesOf(index: ArchiveIndex): readonly History[] {
 }
 
 /**
- * Returns the history that a run writes, including the earlier runs that it continues. Returns null
- * if the run has no file yet.
+ * Returns the snapshots and change files of a run (one archiver process's sequence of files),
+ * including the earlier runs that it continues. Returns null if the run has no file yet.
  */
 export function historyOfRun(index: ArchiveIndex, run: string): History | null {
   const runs = runsOf(index.files);
@@ -139,7 +148,10 @@ function runsOf(files: readonly ChangeFileEntry[]): Runs {
   return runs;
 }
 
-/** The runs whose last file no other run continues. */
+/**
+ * Returns the runs (sequences of change files, each from one archiver process) whose last file no
+ * other run continues.
+ */
 function lastRuns(runs: Runs): readonly string[] {
   const continuedAt = new Map<string, number>();
   for (const [first] of runs.values()) {
@@ -153,10 +165,16 @@ function lastRuns(runs: Runs): readonly string[] {
     .map(([run]) => run);
 }
 
-/** Follows the parents of a run back to the start of its timeline. */
+/**
+ * Collects the snapshots and change files of the run `last` (one archiver process's sequence of
+ * files) and of all earlier runs that it continues.
+ */
 function pathTo(last: string, runs: Runs, index: ArchiveIndex): History {
   const parts: (readonly ChangeFileEntry[])[] = [];
-  /** For each run on the path, the last revision that it has in common with this history. */
+  /**
+   * For each sequence of change files (run) visited so far, the last revision that it has in common
+   * with the history being built.
+   */
   const commonUntil = new Map([[last, Infinity]]);
   let part = runs.get(last) ?? [];
   for (let first = part[0]; first !== undefined; first = part[0]) {
@@ -176,7 +194,8 @@ function pathTo(last: string, runs: Runs, index: ArchiveIndex): History {
       ? markers.length === 0 && fitsUnplaced(snapshot, files)
       : markers.some(({ run }) => snapshot.revision <= (commonUntil.get(run) ?? 0));
   });
-  // The files of one run of this release are in order even if the clock was set back.
+  // The change files that one archiver process has written are in order even if the clock was set
+  // back. That does not hold for files of release 0.3.0.
   const lastFile = last === UNPLACED_RUN ? newestFile(files) : files.at(-1);
   return {
     timeline: String(lastFile?.place.timeline ?? 0),
@@ -189,9 +208,9 @@ function pathTo(last: string, runs: Runs, index: ArchiveIndex): History {
 }
 
 /**
- * Decides whether a snapshot belongs to the change files of release 0.3.0, which wrote no markers.
- * It does if it was saved before the last of these files, unless its revision is lower than what
- * had already been archived at that time.
+ * Decides whether a snapshot belongs to the change files of release 0.3.0, which wrote no marker
+ * files to link the two. It does if it was saved before the last of these files, unless its
+ * revision is lower than what had already been archived at that time.
  */
 function fitsUnplaced(snapshot: SnapshotEntry, files: readonly ChangeFileEntry[]): boolean {
   const timeMs = begunMs(snapshot);

@@ -9,7 +9,7 @@ import {
 import { historiesOf, type History, historyOfRun, lacksSnapshot, reachesOf } from "./histories.ts";
 import { type Timeline, timelineOf } from "./timeline.ts";
 
-/** The history that an archiver is writing, as far as it is uploaded. */
+/** The snapshots and change files that an archiver is adding to, as far as they are uploaded. */
 export interface OwnHistory extends History {
   readonly run: string;
   /** True if the history's last changes cannot be restored until a new snapshot is saved. */
@@ -50,14 +50,17 @@ export class KnownIndex {
     return this.#derived.timeline;
   }
 
-  /** The index as it will be once these files are uploaded. */
+  /** Returns the index of the archive as it will be once the `buffered` files are uploaded. */
   indexWith(buffered: readonly ChangeFileEntry[]): ArchiveIndex {
     const added = new Map([...this.#uploaded, ...buffered].map((file) => [file.name, file]));
     const listed = this.#listed.files.filter(({ name }) => !added.has(name));
     return { ...this.#listed, files: sortedFiles([...listed, ...added.values()]) };
   }
 
-  /** Returns the history that the run writes, or null until the run has uploaded a file. */
+  /**
+   * Returns the snapshots and change files that belong to `run` (one archiver process's sequence of
+   * files), or null until the run has uploaded a file.
+   */
   historyOf(run: string): OwnHistory | null {
     if (this.#derived.own?.run !== run) {
       const found = historyOfRun(this.index, run);

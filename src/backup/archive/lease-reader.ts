@@ -35,8 +35,8 @@ export class LeaseReader {
   }
 
   /**
-   * Notes the leases attached to changed keys. The next reading fetches them even if they are
-   * already known, since a lease id can be granted again.
+   * Remembers the leases attached to changed keys. The next poll of the leases fetches them even if
+   * they are already known, since a lease id can be granted again.
    */
   noteChanges(changes: readonly Change[]): void {
     for (const { record } of changes) {
@@ -46,15 +46,15 @@ export class LeaseReader {
     }
   }
 
-  /** Makes the next reading a complete one, which does not depend on the earlier readings. */
+  /** Makes the next poll report all leases, instead of only the differences from earlier polls. */
   reportAll(): void {
     this.#mustReportAll = true;
   }
 
   /**
    * Reads only the leases attached to recently changed keys, or returns null if there are none. It
-   * is used for a change file that fills up before the recorder has caught up. The next reading
-   * does not depend on this one.
+   * is used for a change file that fills up before the archiver has caught up with the cluster. The
+   * next call of `read` does not depend on this result.
    *
    * @throws SourceError
    */

@@ -12,7 +12,7 @@ import {
 export interface Position {
   readonly revision: number;
   /**
-   * The time of the last observation (mark) whose changes are all archived, or 0 if there is none.
+   * The time of the last poll of the cluster whose changes are all archived, or 0 if there is none.
    */
   readonly timeMs: number;
 }
@@ -52,7 +52,7 @@ export class OpenFile {
     return this.#changes.length === 0 && this.#leaseReadings.length === 0;
   }
 
-  /** True if the cluster was not observed for a while before this mark. */
+  /** True if the cluster was not polled for a while before the given poll result. */
   isLate({ timeMs }: Mark): boolean {
     return timeMs < this.#untilMs || timeMs - this.#untilMs > MARKS_APART_MAX_MS;
   }
@@ -64,8 +64,8 @@ export class OpenFile {
   }
 
   /**
-   * Adds an observation of the cluster. The file keeps only the last mark of each second. A mark
-   * for which `isLate` is true must be the file's first mark.
+   * Adds the result of one poll of the cluster (a mark). The file keeps only the last mark of each
+   * second. A mark for which `isLate` is true must be the file's first mark.
    */
   addMark(mark: Mark): void {
     const before = this.#marks.at(-1);
@@ -82,8 +82,8 @@ export class OpenFile {
   }
 
   /**
-   * Returns the file's bytes and its index entry. `latest` is the observation up to which changes
-   * are being added.
+   * Returns the change file's bytes and its entry for the archive's index. `latest` is the poll of
+   * the cluster up to whose revision changes are being added.
    */
   encode(
     latest: Mark,
@@ -103,15 +103,15 @@ export class OpenFile {
     return { entry, bytes: encodeChangeFile(head, this.#changes) };
   }
 
-  /** Returns the empty file that follows this one in its run. */
+  /** Returns the empty change file that follows this one. */
   next(): OpenFile {
     const place = { ...this.place, number: this.place.number + 1 };
     return new OpenFile(place, { revision: this.last, timeMs: this.#untilMs });
   }
 
   /**
-   * Returns a replacement for this empty file: the first file of the new run `run`, which continues
-   * the files stored so far.
+   * Returns a replacement for this empty change file: the first file of a new sequence named `run`,
+   * which continues the files stored so far.
    */
   inChildRun(run: string): OpenFile {
     const { timeline, number } = this.place;

@@ -4,10 +4,11 @@ import { filesAfter } from "./following-files.ts";
 import { historiesOf, type History } from "./histories.ts";
 
 /**
- * Returns the names of the files that no restore to `sinceMs` or later needs. A history is kept
- * from its newest snapshot that is at least that old. It is not kept at all if it ended before such
- * a snapshot of the folder. Snapshots come first in the result, so that deleting in this order
- * never leaves a snapshot without the changes after it.
+ * Returns the names of the files that no restore to `sinceMs` or later needs. A history (a set of
+ * snapshots and change files that belong together) is kept from its newest snapshot that is at
+ * least that old. It is not kept at all if it ended before such a snapshot of the archive.
+ * Snapshots come first in the result, so that deleting in this order never leaves a snapshot
+ * without the changes after it.
  */
 export function outdatedNames(index: ArchiveIndex, sinceMs: number): readonly string[] {
   const old = index.snapshots.filter(({ timeMs }) => timeMs <= sinceMs);
@@ -20,7 +21,8 @@ export function outdatedNames(index: ArchiveIndex, sinceMs: number): readonly st
       .filter(({ untilMs }) => untilMs >= keptMs)
       .flatMap((history) => neededNames(history, sinceMs)),
   );
-  // The marker of a snapshot that is still being written has no snapshot yet.
+  // A marker file, which links a snapshot to archived changes, is written before its snapshot. A
+  // recent marker without a snapshot is therefore kept.
   const isOrphan = (snapshot: string): boolean =>
     !needed.has(snapshot) && (parseSnapshotName(snapshot)?.timeMs ?? Infinity) < keptMs;
   return [

@@ -7,7 +7,10 @@ interface PlannedReading extends Omit<LeaseReading, "timeMs"> {
   readonly mayPrecedeSnapshot: boolean;
 }
 
-/** Returns the file's readings of leases, and where each lies between snapshot and target. */
+/**
+ * Returns the polls of leases that a change file has recorded, and where each lies between the
+ * restore's starting snapshot and its target.
+ */
 export function plannedLeases(
   { entry, file }: { readonly entry: PlannedFile; readonly file: ChangeFile },
   { plan, base }: { readonly plan: RestorePlan; readonly base: SnapshotEntry },
@@ -20,7 +23,8 @@ export function plannedLeases(
   }
   return history.leaseReadings.map(({ timeMs, ...reading }) => ({
     ...reading,
-    // A reading beyond the file's end may be from a history that later files do not continue.
+    // Leases polled at a revision beyond the change file's end may be from a history that later
+    // files do not continue.
     isRestored:
       reading.revision <= Math.min(plan.revision, last) &&
       (entry.isAnyTimeRestored || timeMs <= plan.timeMs),

@@ -14,10 +14,11 @@ interface Places {
 }
 
 /**
- * Finds the file that a starting archiver tries to continue, whoever has written it. The folder
- * accepts the cluster of that file, and the cluster of its newest snapshot.
+ * Finds the change file that a starting archiver tries to continue, whoever has written it. The
+ * archive accepts changes from the cluster of that file, and from the cluster of its newest
+ * snapshot.
  *
- * @param index Includes the files in the buffer.
+ * @param index Includes the files that still wait for upload.
  * @throws BackupError
  */
 export async function findStart(
@@ -42,8 +43,8 @@ export async function findStart(
 }
 
 /**
- * Reads a change file from the buffer, or else from the folder. The buffer is tried first, since a
- * file leaves it only after its upload.
+ * Reads a change file from the local upload buffer, or else from the archive's folder. The buffer
+ * is tried first, since a file leaves it only after its upload.
  */
 async function readFile(
   entry: ChangeFileEntry,
@@ -57,7 +58,7 @@ async function readFile(
 
 /**
  * Returns the error instead of throwing it if a file is permanently unreadable. A missing
- * encryption key must not stop new backups, which go to a new timeline instead.
+ * encryption key must not stop new backups, which start a new history in the archive instead.
  */
 async function unlessUnreadable<T>(reading: Promise<T>): Promise<T | BackupError> {
   try {

@@ -15,13 +15,13 @@ import { readChangeFiles } from "./read-files.ts";
 import { timeText } from "./timeline.ts";
 
 /**
- * The search for a restore point ends at an observation (mark) this close to the target time. If
- * the closest one is further away, the files of other archivers are read too.
+ * The search for a restore point ends at a recorded poll of the cluster that is this close to the
+ * target time. If the closest one is further away, the files of other archivers are read too.
  */
 const CLOSE_ENOUGH_MS = 500;
 /**
- * The longest time between two stored observations (marks) that does not count as an outage. A file
- * keeps only the last mark of each second, so a short break looks a second longer.
+ * The longest time between two recorded polls of the cluster that does not count as an outage. A
+ * change file keeps only the last poll of each second, so a short break looks a second longer.
  */
 const KEPT_MARKS_APART_MAX_MS = MARKS_APART_MAX_MS + 1000;
 
@@ -38,7 +38,10 @@ export interface PlannedFile extends ChangeFileEntry {
   readonly isAnyTimeRestored: boolean;
 }
 
-/** How to get from a snapshot to the target. All its files were read and are intact. */
+/**
+ * Describes how to get from a snapshot to the time or revision that is to be restored. All change
+ * files in the plan were read and are intact.
+ */
 export interface RestorePlan {
   readonly revision: number;
   /** A time at which the cluster had reached `revision`. */
@@ -52,7 +55,10 @@ export interface RestorePlan {
   readonly notes: readonly string[];
 }
 
-/** The snapshots from which the target may be reached, the closest first. */
+/**
+ * Returns the snapshots from which the restore's target time or revision may be reached, the
+ * closest first.
+ */
 export function snapshotsBefore(
   { snapshots }: History,
   target: RestoreTarget,
@@ -128,11 +134,14 @@ type Extent = Pick<ChangeFileEntry, "last" | "untilMs">;
  * revisions, as long as none is missing.
  */
 class Walk {
-  /** The files after the snapshot. */
+  /** The change files that follow the snapshot from which the restore starts. */
   readonly entries: readonly ChangeFileEntry[];
   readonly #request: PlanRequest;
   readonly #isSequence: boolean;
-  /** The files before the one that covers the target's time. Their clock may have been ahead. */
+  /**
+   * The change files before the one that covers the time to be restored. The clock that timestamped
+   * them may have been ahead.
+   */
   readonly #earlier: ReadonlySet<Extent>;
   /** The target revision, or Infinity if the target is a time. */
   readonly #revision: number;
@@ -148,13 +157,21 @@ class Walk {
   #reach: number;
   #untilMs: number;
   #formatVersion = 0;
-  /** True if the cluster was observed at the target's time, apart from a short break. */
+  /**
+   * True if the archiver was polling the cluster at the time to be restored, apart from a short
+   * break.
+   */
   #isObserved = false;
-  /** The latest recorded state found so far that is not after the target. */
+  /**
+   * The latest recorded state found so far that is not after the time or revision to be restored.
+   */
   #before: Point;
-  /** The earliest observation (mark) found so far that is after the target. */
+  /**
+   * The earliest recorded poll of the cluster found so far that is after the time or revision to be
+   * restored.
+   */
   #after: Mark | null = null;
-  /** The first revision of the file that follows a hole. */
+  /** The first revision of the change file that follows a gap in the archived revisions. */
   #afterHole: number | null = null;
 
   constructor(request: PlanRequest) {
@@ -189,7 +206,10 @@ class Walk {
     return true;
   }
 
-  /** True if the files before this one already give a state that the cluster had at the target. */
+  /**
+   * True if the change files before this one already give a state that the cluster had at the time
+   * or revision to be restored.
+   */
   hasArrived({ first }: ChangeFileEntry): boolean {
     const { target, base } = this.#request;
     if (target.kind === "time") {
@@ -213,8 +233,8 @@ class Walk {
     this.#formatVersion = Math.max(this.#formatVersion, file.formatVersion);
     this.#isObserved ||= hasObserved(entry, file, this.#timeMs);
     for (const mark of file.marks) {
-      // A mark beyond the file's end says nothing about later files, since the volumes may have
-      // been set back before those were written.
+      // A poll (mark) that saw a revision beyond this file's end says nothing about later files,
+      // since the members' volumes may have been rolled back before those were written.
       if (mark.revision > file.last && this.#revision > file.last && mark.timeMs <= timeMs) {
         continue;
       }
@@ -228,8 +248,9 @@ class Walk {
   }
 
   /**
-   * Returns true if `mark` is a later state than the best one found so far. Changes of users do not
-   * raise the revision, so marks of the same revision are ordered by their position or time.
+   * Returns true if the recorded poll `mark` is a later state than the best one found so far.
+   * Changes of users do not raise the revision, so polls of the same revision are ordered by their
+   * position or time.
    */
   #replacesBefore(mark: Mark): boolean {
     const before = this.#before;
@@ -237,7 +258,8 @@ class Walk {
       return mark.revision > before.revision;
     }
     if (before.users === null) {
-      // The snapshot has no exact time. The archiver goes on after it, so its marks are preferred.
+      // The best state so far is the snapshot, which has no exact time. The archiver keeps polling
+      // after a snapshot, so its recorded polls are preferred.
       return mark.timeMs >= begunMs(this.#request.base);
     }
     return this.#isSequence || mark.timeMs > before.timeMs;
@@ -271,7 +293,8 @@ class Walk {
   #pointAt(): Point {
     const revision = this.#revision;
     const point = this.#before.revision === revision ? this.#before : this.#after;
-    // Even a file without changes of keys may have the only record of a revocation.
+    // Even a change file in which no key changed may have the only record that a user's access or a
+    // lease was revoked.
     const isUnsure =
       this.#request.target.kind === "newest" &&
       this.#skipped.some(({ entry }) => entry.untilMs > this.#untilMs);

@@ -9,7 +9,10 @@ export interface Period {
   readonly untilMs: number;
   readonly fromRevision: number;
   readonly untilRevision: number;
-  /** The name of the period's timeline, or null for a single snapshot that no changes continue. */
+  /**
+   * The name of the timeline (the unbroken history of the cluster's data) that the period is part
+   * of, or null for a standalone snapshot that no archived changes continue.
+   */
   readonly timeline: string | null;
 }
 
@@ -19,7 +22,10 @@ export interface Gap {
   readonly untilMs: number | null;
 }
 
-/** What can be restored from all timelines of a folder. Each list ends with its newest entry. */
+/**
+ * Describes which times and revisions can be restored from an archive. Each list ends with its
+ * newest entry.
+ */
 export interface Timeline {
   /**
    * The periods that can be restored by time or by revision. A snapshot that no changes follow is a
@@ -35,7 +41,10 @@ export interface Timeline {
   readonly gaps: readonly Gap[];
 }
 
-/** Revisions of one timeline without a hole, and the parts of their time that were observed. */
+/**
+ * A range of archived revisions without a gap, and the parts of its time during which the archiver
+ * was polling the cluster.
+ */
 interface Stretch extends Period {
   readonly observed: readonly Period[];
 }
@@ -63,8 +72,9 @@ function stretchesOf(history: History): readonly Stretch[] {
 }
 
 /**
- * Converts a restorable part of a history to a stretch, without the files that it shares with a
- * newer history. Returns null if it shares all of them.
+ * Converts a restorable part of a history to a `Stretch` (a range of revisions without a gap),
+ * leaving out the change files that it shares with a newer history. Returns null if it shares all
+ * of them.
  */
 function stretchOf({ timeline, sharedCount }: History, reach: Reach): Stretch | null {
   const { base, untilRevision } = reach;
@@ -114,7 +124,10 @@ function joinPeriods(periods: readonly Period[]): readonly Period[] {
   return joined;
 }
 
-/** Joins what several archivers have written into the same timeline. */
+/**
+ * Joins the ranges of revisions that several archivers have recorded for the same history of the
+ * cluster's data.
+ */
 function joinStretches(stretches: readonly Stretch[]): readonly Stretch[] {
   const joined: Stretch[] = [];
   for (const stretch of stretches.toSorted((a, b) => a.fromRevision - b.fromRevision)) {
@@ -141,8 +154,9 @@ function around(left: Period, right: Period): Period {
 }
 
 /**
- * Splits a stretch into its observed periods, rounded to whole seconds, and the revisions between
- * them, which have no times and can only be restored by revision.
+ * Splits a range of archived revisions into the periods in which the cluster was polled, rounded to
+ * whole seconds, and the revisions between them, which have no times and can only be restored by
+ * revision.
  */
 function splitStretch(stretch: Stretch): Pick<Timeline, "periods" | "byRevisionOnly"> {
   const { timeline } = stretch;
@@ -167,8 +181,8 @@ function splitStretch(stretch: Stretch): Pick<Timeline, "periods" | "byRevisionO
 }
 
 /**
- * Returns the times between the stretches, which cannot be restored. `unfinished` is the newest
- * history if it is still waiting for a snapshot.
+ * Returns the times between the archived ranges of revisions. These times cannot be restored.
+ * `unfinished` is the newest history of the archive if it is still waiting for a snapshot.
  */
 function gapsBetween(stretches: readonly Stretch[], unfinished: History | null): readonly Gap[] {
   const gaps: Gap[] = [];
@@ -179,7 +193,8 @@ function gapsBetween(stretches: readonly Stretch[], unfinished: History | null):
       gaps.push({ fromMs: lastSecond(untilMs), untilMs: nextSecond(stretch.fromMs) });
     }
     untilMs = Math.max(untilMs ?? 0, stretch.untilMs);
-    // Release 0.3.0 took the snapshots from before its first start into its timeline, too.
+    // Release 0.3.0 also counted snapshots from before its archiver first started as part of its
+    // history (timeline 0). The time after such a snapshot is not a gap.
     isArchived ||= stretch.timeline !== "0" || stretch.untilMs > stretch.fromMs;
   }
   if (untilMs !== null && isArchived && unfinished !== null && unfinished.untilMs > untilMs) {
@@ -207,8 +222,8 @@ export interface PeriodText {
   readonly fromRevision: number;
   readonly untilRevision: number;
   /**
-   * The name of the period's timeline. It is absent for a single snapshot, and in the status of an
-   * archiver of release 0.3.0.
+   * The name of the timeline (the unbroken history of the cluster's data) that the period is part
+   * of. It is absent for a standalone snapshot, and in the status of an archiver of release 0.3.0.
    */
   readonly timeline?: string;
 }
