@@ -16,7 +16,10 @@ export interface LocalCallOptions {
   readonly metadata: Readonly<Record<string, string>>;
   /** The client's address, for logs. */
   readonly peerName: string;
-  /** Closes the client's connection, when it does not take an answer whose memory is needed. */
+  /**
+   * Closes the client's connection. It is called when the client does not read a response whose
+   * memory is needed.
+   */
   readonly destroyConnection: () => void;
 }
 

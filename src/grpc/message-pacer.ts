@@ -1,8 +1,8 @@
 import { yieldToIo } from "../utils/clock.ts";
 
 /**
- * The budget of all streams of a port for one event loop iteration. Each message costs one unit,
- * plus one for each KiB of its size.
+ * How many units of work all streams of a listening port may do together in one event loop
+ * iteration. Each message costs one unit, plus one for each KiB of its size.
  */
 export const MESSAGES_PER_TURN = 1000;
 const UNIT_BYTES = 1024;

@@ -15,10 +15,10 @@ export interface Arriving {
 }
 
 /**
- * Counts the memory of all requests of a port, from their first byte until they are answered. When
- * the memory is used up, the oldest incomplete requests are evicted. Complete requests free their
- * memory by themselves, but a client that never finishes its requests could lock others out
- * indefinitely.
+ * The memory budget that all requests on one listening port share. A request counts from its first
+ * byte until it is answered. When the budget is used up, the oldest incomplete requests are
+ * evicted. Complete requests free their memory by themselves, but a client that never finishes its
+ * requests could lock others out indefinitely.
  */
 export class RequestMemory {
   readonly #bytesMax: number;

@@ -33,7 +33,10 @@ export interface RpcContext {
   readonly isClosed?: boolean;
   /** The IP address and port of the client's end of the connection; missing within the process. */
   readonly peer?: string;
-  /** What the client's certificate says; null without one, and for calls within the process. */
+  /**
+   * The identity in the client's TLS certificate. It is null without a certificate, and for calls
+   * within the process.
+   */
   readonly identity: Identity | null;
   /**
    * The authenticated user, which is set before the method is called. It is null if the port has no
@@ -54,7 +57,7 @@ export interface RpcContext {
    * that the client does not receive.
    */
   destroyConnection(): void;
-  /** True if the answer of a unary method may be a `DividedAnswer`. */
+  /** True if a unary method may produce its response in parts (as a `DividedAnswer`). */
   readonly takesParts?: boolean;
 }
 

@@ -7,11 +7,13 @@ import type { MessagePacer } from "./message-pacer.ts";
 import { RPC_CODE, RpcError, toInternalError } from "./rpc-error.ts";
 
 /**
- * The most received pieces that may wait to be read. Beyond this number they are merged, because
- * tiny pieces take far more memory than flow control accounts for.
+ * The most received chunks of a request body that may wait to be read. Beyond this number they are
+ * merged, because tiny chunks take far more memory than flow control accounts for.
  */
 export const PIECES_MAX = 256;
-/** The estimated memory overhead of one received piece, in addition to its data. */
+/**
+ * The estimated memory overhead of one received chunk of a request body, in addition to its data.
+ */
 const PIECE_BYTES = 256;
 /** During a graceful stop, a stream is ended if its client reads nothing for this long. */
 const STOPPING_TAKE_MS = 1000;
@@ -25,11 +27,15 @@ export class StreamCall extends Http2Call {
   readonly #messagePacer: MessagePacer;
   readonly #reader: MessageReader;
   /**
-   * The pieces that were received but not read yet. Flow control and the request memory limit them.
+   * The chunks of the request body that were received but not read yet. They are limited by flow
+   * control, and by the memory budget that all streams on the listening port share.
    */
   #pieces: Buffer[] = [];
   #piecesBytes = 0;
-  /** The memory of the message that the method is working on, and of the piece that it came in. */
+  /**
+   * The memory of the message that the method's handler is working on, and of the received chunk
+   * that contained it.
+   */
   #messagesBytes = 0;
   #inflatedBytes = 0;
   #isArriving = false;
@@ -39,7 +45,7 @@ export class StreamCall extends Http2Call {
   /** True when nobody will read the remaining requests. */
   #isAbandoned = false;
   #takingLimit: Disposable | null = null;
-  /** True if the process stops and the client has taken nothing for some time. */
+  /** True if the process is stopping and the client has read no response for some time. */
   #isGivenUp = false;
 
   constructor(options: Http2CallOptions, dependencies: StreamCallDependencies) {
@@ -83,8 +89,8 @@ export class StreamCall extends Http2Call {
   }
 
   /**
-   * Sends an answer. Returns null if the client takes it at once, else a promise that resolves when
-   * the client takes more, or never will. It rejects if the process stops and the client takes
+   * Sends a response. Returns null if it can be sent at once, or else a promise that resolves when
+   * the client has read enough, or never will. It rejects if the process stops and the client reads
    * nothing.
    */
   write(answer: Uint8Array): Promise<void> | null {
@@ -159,9 +165,10 @@ export class StreamCall extends Http2Call {
   }
 
   /**
-   * Updates this call's share of the request memory.
+   * Updates how much this call takes of the memory budget that all streams on the listening port
+   * share.
    *
-   * @throws RpcError RESOURCE_EXHAUSTED if all requests together exceed their memory.
+   * @throws RpcError RESOURCE_EXHAUSTED if all requests together exceed that budget.
    */
   #count(): void {
     const partBytes = this.#reader.heldBytes;

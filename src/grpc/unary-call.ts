@@ -26,7 +26,9 @@ export class UnaryCall extends Http2Call {
   /** Reassembles a request that arrives in several pieces. It is null until that is needed. */
   #reader: MessageReader | null = null;
   #request: WireMessage | null = null;
-  /** True once the listener owns the call and will close it. */
+  /**
+   * True once the call was handed to its UnaryListener, which is then responsible for closing it.
+   */
   #isTold = false;
   readonly #taken = new WakeUp();
 

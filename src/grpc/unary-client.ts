@@ -49,7 +49,10 @@ export function clientMethod<Request, Response>(
   };
 }
 
-/** How a channel uses TLS. Channels share a connection only if they have the same object. */
+/**
+ * How a gRPC channel uses TLS. Channels share a connection only if they were given the same
+ * ChannelSecurity object.
+ */
 export interface ChannelSecurity {
   readonly secureContext: SecureContext;
   /**
@@ -121,7 +124,9 @@ export function openChannel(
   });
 }
 
-/** Returns call metadata that carries the cluster's token, if there is one. */
+/**
+ * Returns call metadata that carries the cluster's shared authentication token, if there is one.
+ */
 export function tokenMetadata(token: string | undefined): Metadata {
   const metadata = new Metadata();
   if (token !== undefined) {

@@ -1,15 +1,15 @@
 import type { Socket } from "node:net";
 
 /**
- * The most connections that have not shown the token yet. This is more than all members, operators
- * and people that would connect to a node at the same moment.
+ * The most connections that have not presented a valid authentication token yet. This is more than
+ * all members, operators and people that would connect to a node at the same moment.
  */
 export const UNPROVEN_MAX = 100;
 
 /**
- * Tracks the connections to a token-protected port that have not shown the token yet. Beyond their
- * limit the oldest is closed, which is safe because real clients show the token with their first
- * request.
+ * Tracks the connections to a token-protected port that have not presented a valid token yet.
+ * Beyond their limit the oldest is closed, which is safe because real clients send the token with
+ * their first request.
  */
 export class UnprovenConnections {
   readonly #sockets = new Set<Socket>();
@@ -19,7 +19,10 @@ export class UnprovenConnections {
     this.#onClosed = dependencies.onClosed;
   }
 
-  /** Tracks a new connection, and returns the function to call once it has shown the token. */
+  /**
+   * Tracks a new connection, and returns the function to call once it has presented a valid
+   * authentication token.
+   */
   add(socket: Socket): () => void {
     const forget = (): void => void this.#sockets.delete(socket);
     socket.once("close", forget);

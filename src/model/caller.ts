@@ -19,16 +19,21 @@ export type Caller =
   | { readonly kind: "anonymous" }
   /** The caller has presented credentials that are not valid, or no longer valid. */
   | { readonly kind: "unproven"; readonly isRevoked?: true }
-  /** One of the members, the operator, or whoever else has the cluster's token. */
+  /**
+   * The caller is a cluster member, the operator, or whoever else has the cluster's shared
+   * authentication token.
+   */
   | { readonly kind: "cluster"; readonly tenant?: Tenant }
   | {
       readonly kind: "user";
       readonly name: string;
-      /** The revision of the users and roles at which the user has proved its identity. */
+      /**
+       * The revision of the authentication data (users and roles) at which the user authenticated.
+       */
       readonly revision: number;
       /**
-       * The tenant whose keys the request addresses: the user's own, or the one that root has asked
-       * for.
+       * The tenant whose keys the request addresses: the user's own tenant, or the one that the
+       * root user has asked to act as.
        */
       readonly tenant?: Tenant;
     };

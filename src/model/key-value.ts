@@ -8,8 +8,8 @@ import { Buffer } from "node:buffer";
 export const LARGE_VALUE_BYTES = 3072;
 
 /**
- * A large value, split into a head that is stored in the row and a tail that may stay in a value
- * file.
+ * A large value, split into a head (its first bytes), which is stored in the database row, and a
+ * tail, which may stay in a separate file for large values.
  */
 export interface SplitValue {
   readonly head: Uint8Array;
@@ -24,14 +24,17 @@ export type KeyValueWrite =
       readonly key: Uint8Array;
       readonly value: Uint8Array;
       /**
-       * The same value as head and tail. A store may then refer to the tail in its log instead of
-       * copying it.
+       * The same value, split into its first bytes (head) and the rest (tail). A store may then
+       * refer to the copy of the tail that its Raft log already has, instead of writing it again.
        */
       readonly split?: SplitValue;
     }
   | { readonly op: "delete"; readonly key: Uint8Array };
 
-/** Returns a put of a large value. Head and tail are only concatenated if a store reads `value`. */
+/**
+ * Returns a put of a large value that is given in two parts, head and tail. They are only
+ * concatenated if a store reads `value`.
+ */
 export function splitPut(key: Uint8Array, split: SplitValue): KeyValueWrite {
   return {
     op: "put",
@@ -78,7 +81,10 @@ export interface ScanRange {
    * bytes than this.
    */
   readonly bytesMax?: number;
-  /** The caller does not need the tails of split values, so the store may leave them out. */
+  /**
+   * If true, the caller needs only the first bytes of large values, so the store may leave out the
+   * rest, which it keeps in separate files.
+   */
   readonly areHeadsEnough?: boolean;
   /**
    * Set this if the returned rows are dropped soon. They may then share one block of memory, which
@@ -89,20 +95,22 @@ export interface ScanRange {
 
 /**
  * The result of a read whose large values still lack their tails, which are the parts stored in
- * value files.
+ * separate files outside the database.
  */
 export interface Postponed<Result> {
   readonly result: Result;
   /**
-   * Reads the missing tails into the result. It returns null instead of a promise if nothing has to
-   * be awaited. Call it before the view is closed, or not at all if the tails are not needed.
+   * Reads the missing parts of large values from their files into the result. It returns null
+   * instead of a promise if nothing has to be awaited. Call it before the KeyValueView is closed,
+   * or not at all if those parts are not needed.
    */
   readonly readTails: () => Promise<void> | null;
 }
 
 /**
  * A consistent, synchronous view of an ordered store: later writes do not show in it. Reads are
- * synchronous because the binding's are, and a hop to another thread costs more than the read.
+ * synchronous because those of the native RocksDB binding are, and a hop to another thread costs
+ * more than the read.
  */
 export interface KeyValueView {
   get(key: Uint8Array): Uint8Array | null;
@@ -113,10 +121,10 @@ export interface KeyValueView {
    */
   readonly getWrittenOnce?: (request: RowsRequest) => readonly RowRead[];
   /**
-   * Runs `read` without loading the tails of large values from their value files. Tails are often
-   * not in memory, and `readTails` can load them afterwards without blocking the thread. Until then
-   * the values have their full length but end in arbitrary bytes, which `read` must neither inspect
-   * nor copy.
+   * Runs `read` without loading the tails of large values, which are the parts stored in separate
+   * files. Tails are often not in memory, and `readTails` can load them afterwards without blocking
+   * the thread. Until then the values have their full length but end in arbitrary bytes, which
+   * `read` must neither inspect nor copy.
    */
   readonly postponeTails?: <Result>(read: () => Result) => Postponed<Result>;
   /** Returns the rows of a range in key order. */

@@ -27,7 +27,10 @@ export type RaftRecordName =
 
 export type StateRecordName = "applied" | "confState" | "memberBook";
 
-/** The key of the sync mark in the default column. wal/sync-mark.ts explains the mark. */
+/**
+ * The key of the sync mark, a record of how far RocksDB's write-ahead log was synced to disk. It is
+ * in the default column family, and wal/sync-mark.ts explains it.
+ */
 export const SYNC_MARK_KEY: Uint8Array = asKey("syncedTo");
 
 const GENERATION_BYTES = 4;
@@ -39,8 +42,8 @@ const KIND_VALUE = 2;
 
 /**
  * Encodes a name as a key. Keys are Buffers, because a short Uint8Array lives on the JavaScript
- * heap. The binding would have to move it out of there at each use, which takes longer than making
- * the key.
+ * heap. The native RocksDB binding would have to move it out of there at each use, which takes
+ * longer than making the key.
  */
 function asKey(name: string): Uint8Array {
   return Buffer.from(name);
@@ -65,16 +68,18 @@ export function raftKey(name: RaftRecordName): Uint8Array {
 }
 
 /**
- * Returns the key of a padding row, which is written and deleted in one batch to force a flush. It
- * cannot collide with real data, because no generation is 0 and no record is named "padding".
+ * Returns the key of a padding row, which is written and deleted in one batch to force a memtable
+ * flush. It cannot collide with real data, because no generation (the number that prefixes log and
+ * state keys) is 0 and no record is named "padding".
  */
 export function paddingKey(column: ColumnName): Uint8Array {
   return column === "default" ? asKey("padding") : generationKey(0);
 }
 
 /**
- * Returns the first key of a generation, in both the log and the state column. A generation's keys
- * end before the first key of the next generation.
+ * Returns the first key of a generation, in both the log and the state column family. A generation
+ * is a number that prefixes these keys, and changes when a snapshot is installed. Its keys end
+ * before the first key of the next generation.
  */
 export function generationKey(generation: number): Uint8Array {
   const key = Buffer.allocUnsafe(GENERATION_BYTES);
@@ -101,14 +106,18 @@ export function rowKey(generation: number, key: Uint8Array): Uint8Array {
   return prefixed(generation, KIND_ROW, key);
 }
 
-/** The end of a range that covers the rows of a generation. */
+/**
+ * Returns the exclusive end key of the state machine's rows under one generation (the key prefix
+ * that changes with each installed snapshot).
+ */
 export function rowsEnd(generation: number): Uint8Array {
   return prefixed(generation, KIND_ROW + 1, new Uint8Array(0));
 }
 
 /**
  * Returns the key of an index entry which says that the row `key` refers to this offset of a value
- * file. Without `key`, it returns the lowest possible index key for that offset.
+ * file (a file of large values outside the database). Without `key`, it returns the lowest possible
+ * index key for that offset.
  */
 export function valueKey(
   generation: number,
@@ -137,8 +146,9 @@ export function fromValueKey(stored: Uint8Array): {
 }
 
 /**
- * Returns the key range of a generation's state machine rows and their index entries for value
- * files. It excludes records such as the applied index.
+ * Returns the key range of the state machine's rows, and of the index of their large values, under
+ * one generation (the key prefix that changes with each installed snapshot). It excludes records
+ * such as the applied index.
  */
 export function rowRange(generation: number): {
   readonly start: Uint8Array;
@@ -148,8 +158,8 @@ export function rowRange(generation: number): {
 }
 
 /**
- * Strips the generation prefix from a stored key, which leaves the state machine's own key. The
- * result shares its memory with `stored`.
+ * Strips the storage layer's prefix from a stored key, which leaves the state machine's own key.
+ * The result shares its memory with `stored`.
  */
 export function fromRowKey(stored: Uint8Array): Uint8Array {
   return stored.subarray(ROW_PREFIX_BYTES);

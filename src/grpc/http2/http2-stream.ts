@@ -93,21 +93,22 @@ export class Http2Stream implements ResponseStream {
   readonly #streams: Http2StreamDependencies["streams"];
   listener: Http2StreamListener | null = null;
   /**
-   * These flags say whether the client has sent END_STREAM, whether we have, and whether the stream
-   * is closed (RFC 9113 section 5.1).
+   * The next three flags say whether the client has sent END_STREAM, whether we have, and whether
+   * the stream is closed (RFC 9113 section 5.1).
    */
   isRemoteEnded = false;
   isLocalEnded = false;
   isClosed = false;
   #isReleased = false;
   /**
-   * These fields hold how many bytes the client may still send, and how many were consumed since
-   * the last window update.
+   * `receiveWindow` is how many bytes the client may still send on this stream. `consumedBytes` is
+   * how many were processed since our last WINDOW_UPDATE.
    */
   receiveWindow: number;
   consumedBytes = 0;
   /**
-   * These fields hold the length that the request announced for its body, and the bytes received.
+   * `contentLength` is the body length that the request announced, and `bodyBytes` is how much of
+   * the body was received.
    */
   readonly contentLength: number | null;
   bodyBytes = 0;
@@ -117,7 +118,10 @@ export class Http2Stream implements ResponseStream {
   queuedBytes = 0;
   /** Set if the stream is to end, with these trailers, once its queued data has been sent. */
   ending: { readonly trailers: HeaderBlock | null } | null = null;
-  /** True if the output holds a part of the response without having copied it. */
+  /**
+   * True if the connection's output queue refers to a part of the response without having copied
+   * it, so that its memory is in use until the socket write ends.
+   */
   isReferred = false;
 
   constructor(

@@ -97,7 +97,8 @@ export class RequestHeadersReader {
     }
     const changesBefore = this.#decoder.changeCount;
     const request = classifyRequest(this.#decoder.decode(block));
-    // A block that changes the table would decode differently the next time, so it is not cached.
+    // A header block that changes the HPACK dynamic table would decode differently the next time,
+    // so it is not cached.
     if (this.#decoder.changeCount === changesBefore && block.length <= CACHED_BLOCK_BYTES_MAX) {
       this.#keep(block, request);
     }

@@ -16,7 +16,7 @@ export class SlabPool {
     return this.#free.pop() ?? Buffer.allocUnsafeSlow(SLAB_BYTES);
   }
 
-  /** Puts a slab back into the pool. Nobody may read it afterwards. */
+  /** Puts an output buffer back into the pool. Nobody may read it afterwards. */
   give(slab: Buffer): void {
     if (this.#free.length < FREE_SLABS_MAX) {
       this.#free.push(slab);

@@ -24,13 +24,19 @@ import { nextNamedFile, rangeOfFile, rowsInUse } from "../values/referring-rows.
 import { headOfRow } from "../values/split-row.ts";
 import type { ValuePlace } from "../values/value-place.ts";
 
-/** The number of rows that one step of a scrub reads, which takes about a millisecond. */
+/**
+ * The number of rows that one step of a scrub (a full check of the stored data) reads, which takes
+ * about a millisecond.
+ */
 const ROWS_PER_STEP = 512;
 /** The number of references to large values that are looked up in one query. */
 const VALUES_PER_LOOKUP = 128;
-/** A step of a scrub ends once it has read this many bytes of large values. */
+/**
+ * A step of a scrub (a full check of the stored data) ends once it has read this many bytes of
+ * large values.
+ */
 const VALUE_BYTES_PER_STEP: number = 1024 * 1024;
-/** This key is above all keys of every column. */
+/** This key sorts after all keys of every RocksDB column family. */
 const AFTER_ALL_KEYS = Buffer.alloc(8, 0xff);
 /**
  * The error codes for a lack of file descriptors or memory. A repair that fails with one of them is
@@ -49,7 +55,8 @@ export interface RocksDbChecksDependencies extends LogStore {
 }
 
 /**
- * Checks a store on RocksDB, and repairs its value files.
+ * Checks a RocksDB store for corruption, and repairs its value files, which hold large values
+ * outside the database.
  *
  * A repair overwrites the damaged bytes in place. It therefore needs no space and no write to the
  * database, and the log, the rows and all open views can read the value again at once. A crash can
@@ -113,8 +120,8 @@ export class RocksDbChecks implements StoreChecks {
       }
       throw SHORTAGE_CODES.has(errorCode(error)) ? error : this.#notKept(value, errorText(error));
     }
-    // If the file was collected meanwhile, the write has created it again. It is then collected a
-    // second time.
+    // If garbage collection deleted the file meanwhile, the repair's write has created it again. It
+    // is then collected a second time.
     files.grew(value.file, Math.max(end, files.sizes.get(value.file) ?? 0));
     files.reopen(value.file);
     if (this.isStillDamaged(value)) {
@@ -150,8 +157,8 @@ export class RocksDbChecks implements StoreChecks {
     yield* this.#checkLogValues();
     const next = (first: number): number | null =>
       nextNamedFile(db, readableLog().generation, first);
-    // Files created after this point are skipped, or a scrub would never end under heavy writes.
-    // The collector verifies each value that it moves to such a file.
+    // Files created after this point are skipped, or this full check of the data would never end
+    // under heavy writes. The garbage collector verifies each value that it moves to such a file.
     const isEarlier = files.existingNow();
     for (let file = next(0); file !== null; file = next(file + 1)) {
       if (isEarlier(file)) {
@@ -165,20 +172,22 @@ export class RocksDbChecks implements StoreChecks {
   }
 
   /**
-   * Reads all rows of a column. That finds damage, because RocksDB verifies the checksum of each
-   * block that it reads from a file.
+   * Reads all rows of a column family. That finds damage, because RocksDB verifies the checksum of
+   * each block that it reads from a file.
    */
   async *#checkRows(column: ColumnName): CheckSteps {
     const { db } = this.#dependencies;
     for (let start: Uint8Array = Buffer.of(0); ; ) {
-      // The blocks that clients use must stay in the cache.
+      // This scan bypasses RocksDB's block cache, so that it does not evict the blocks that clients
+      // use.
       const options = { reverse: false, fillCache: false };
       const cursor = db.openCursor({ column, start, end: AFTER_ALL_KEYS }, options);
       let bytes = 0;
       try {
         const rows = cursor.next(ROWS_PER_STEP);
         const last = rows.at(-1);
-        // The log grows at its end, so a short page means that the scrub has caught up with it.
+        // The Raft log keeps growing at its end, so the check stops as soon as a read reaches the
+        // current end.
         if (last === undefined || (column === "log" && cursor.next(1).length === 0)) {
           return;
         }
@@ -206,9 +215,9 @@ export class RocksDbChecks implements StoreChecks {
   }
 
   /**
-   * Reads large values, and reports the damaged ones. The collector may delete a file meanwhile.
-   * The false report that results is dropped later, since nothing refers to the value's location
-   * any more.
+   * Reads large values, and reports the damaged ones. The garbage collector may delete a file
+   * meanwhile. The false report that results is dropped later, since nothing refers to the value's
+   * location any more.
    */
   async *#checkValues(values: readonly DamageReport[]): CheckSteps {
     const { files } = this.#dependencies;

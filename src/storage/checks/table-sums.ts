@@ -16,11 +16,12 @@ const TABLE_END = Buffer.from("f7cff485b741e288", "hex");
 const STEP_BYTES: number = 1024 * 1024;
 
 /**
- * Remembers a checksum of each of RocksDB's table files, so that a scrub can notice any change.
+ * Remembers a checksum of each of RocksDB's table (SST) files, so that a scrub (a full check of the
+ * stored data) can notice any change.
  *
  * Reading all rows is not enough for that. RocksDB verifies a block only when it reads it from the
  * file, and not while it has the block in its cache. It also reads no filter block for a scan. The
- * binding can neither bypass that cache nor verify a file.
+ * Node.js binding can neither bypass that cache nor verify a file.
  */
 export class TableSums {
   readonly #path: string;

@@ -19,8 +19,8 @@ import { createNewerFormat, createRecordCorruption } from "../record-codec.ts";
  */
 export const ENTRY_VERSION = 2;
 /**
- * The version of an entry record that contains its data. A record of version 2 has a reference to a
- * value file instead.
+ * The version of a stored log entry that contains its data. A record of version 2 instead refers to
+ * a separate file for large values.
  */
 const VERSION_WHOLE = 1;
 
@@ -93,13 +93,14 @@ function writeEntry(
   return recordEnd;
 }
 
-/** How the data of an entry is read from a value file. */
+/** Reads the data of a large log entry from the separate file that holds it. */
 export type ReadData = (place: ValuePlace) => Uint8Array;
 
 /**
- * Splits a stored run of entries, which must begin at `firstIndex`, into verified records that are
- * views of `bytes`. The caller decodes only those that it needs, because the value files of
- * compacted entries at the start of a run may be gone.
+ * Splits a run (a group of log entries stored as one database value), which must begin at
+ * `firstIndex`, into verified records that are views of `bytes`. The caller decodes only those that
+ * it needs, because the files with the large data of compacted entries at the start of a run may be
+ * gone.
  *
  * @throws StorageError CORRUPTION naming the entry that fails its check; NEWER_FORMAT.
  */
@@ -145,7 +146,8 @@ function checkRecord(
 }
 
 /**
- * Returns where an entry's data is in a value file, or null if the record itself contains the data.
+ * Returns the file and offset of a large log entry's data, or null if the stored record itself
+ * contains the data.
  */
 export function placeOfRecord(record: Uint8Array): ValuePlace | null {
   return record[OFFSET_VERSION] === VERSION_WHOLE

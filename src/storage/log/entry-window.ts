@@ -23,7 +23,7 @@ export class EntryWindow {
    * The cached entries. Slots below `#head` are undefined, so that removed entries can be freed.
    */
   #entries: (Entry | undefined)[] = [];
-  /** Position of the first entry in the window. */
+  /** The position in `#entries` of the oldest cached log entry. */
   #head = 0;
   #bytes = 0;
 
@@ -35,7 +35,7 @@ export class EntryWindow {
     return this.#bytes;
   }
 
-  /** The index of the oldest cached entry, or null if the window is empty. */
+  /** The index of the oldest cached log entry, or null if the cache is empty. */
   get firstIndex(): LogIndex | null {
     return this.#entries[this.#head]?.index ?? null;
   }
@@ -69,8 +69,8 @@ export class EntryWindow {
   }
 
   /**
-   * The entries from `low` to `high` (exclusive); null if the window lacks some, which must then be
-   * read from disk.
+   * Returns the log entries from `low` to `high` (exclusive), or null if this cache lacks some,
+   * which must then be read from disk.
    */
   read(low: LogIndex, high: LogIndex): readonly Entry[] | null {
     const first = this.firstIndex;

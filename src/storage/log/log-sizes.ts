@@ -17,9 +17,9 @@ interface Segment {
 }
 
 /**
- * The size of the log, without reading it. Within a segment only the average size is known, so
- * results for an index are estimates. They are wrong by at most one segment: 256 entries, or 64 KiB
- * and one entry.
+ * Tracks the size of the Raft log without reading it. Entries are counted in groups (segments) of
+ * which only the total size is known, so results for an index are estimates. They are wrong by at
+ * most one segment: 256 entries, or 64 KiB and one entry.
  *
  * Invariant: the segments cover the indexes of the log in order, without a gap.
  */

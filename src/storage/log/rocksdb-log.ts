@@ -20,7 +20,7 @@ import type { LogBounds, StoreState } from "../store-state.ts";
 // stored as one value, which is called a run.
 
 /**
- * The two places that hold the log: the database, and the value files with the data of large
+ * The two places that hold the Raft log: the database, and separate files with the data of large
  * entries.
  */
 export interface LogStore {
@@ -40,12 +40,15 @@ interface IndexRange {
  */
 const RUN_BYTES_MAX = 256 * 1024;
 /**
- * How many runs of entries are read ahead in one call. Reading more is cheap, but the caller may
- * stop early.
+ * How many runs (groups of log entries stored as one database value) are read ahead in one call.
+ * Reading more is cheap, but the caller may stop early.
  */
 const RUNS_PER_READ = 8;
 
-/** The operations that append `entries` at the end of the truncated log. */
+/**
+ * Returns the database writes that append `entries` to the log. Conflicting entries must be
+ * truncated first.
+ */
 export function appendOperations(
   { files }: Pick<LogStore, "files">,
   generation: number,
@@ -76,8 +79,8 @@ export function appendOperations(
 }
 
 /**
- * The operations that remove all entries from `from` on: whole runs, and the end of the run that
- * contains `from`.
+ * Returns the database writes that remove all log entries from `from` on. Entries are stored in
+ * groups (runs), so this deletes whole runs and shortens the one that contains `from`.
  */
 export function truncateOperations(
   db: RocksDb,
@@ -126,8 +129,9 @@ export function replaceOperations(
 }
 
 /**
- * Returns the range of log keys that can be deleted after a compaction: all keys of the generation
- * before the run that contains `firstIndex`, or all of them if the log is empty.
+ * Returns the range of log keys that can be deleted after a compaction: all keys of the current log
+ * before the stored group of entries that contains `firstIndex`, or all of them if the log is
+ * empty.
  */
 export function compactedRange(db: RocksDb, bounds: LogBounds): KeyRange {
   const { generation, firstIndex, lastIndex } = bounds;
@@ -176,7 +180,7 @@ export interface StoredEntry {
   /** If the data is damaged, the entry has zeros instead, and only its other fields are valid. */
   readonly entry: Entry;
   readonly isDamaged: boolean;
-  /** The location of the entry's data in a value file, or null if the data is in the database. */
+  /** The file and offset of a large entry's data, or null if the data is in the database. */
   readonly place: ValuePlace | null;
 }
 
@@ -209,8 +213,8 @@ export function* readStoredEntries(
 }
 
 /**
- * Yields the location in a value file of each entry's data. Entries whose data is in the database
- * are skipped.
+ * Yields the file and offset of each large entry's data. Entries whose data is in the database are
+ * skipped.
  */
 export function* readPlaces(
   db: RocksDb,
@@ -262,9 +266,10 @@ function* readRecords(
 }
 
 /**
- * Returns the index of the first entry whose data in a value file was torn by a power failure, or
- * null if there is none. Only entries of the last batch, which were never acknowledged, can be
- * torn: their data is at or after `synced`, and they are not applied.
+ * Returns the index of the first large entry whose data was only partly written to its file because
+ * of a power failure (a torn write), or null if there is none. Only entries of the last batch,
+ * which were never acknowledged, can be torn: their data is at or after `synced`, and they are not
+ * applied.
  */
 export function findTornEntry(
   { db, files }: LogStore,

@@ -10,22 +10,22 @@ import { type StoreState, stateTorn } from "../store-state.ts";
 export interface MemoryImage {
   readonly state: StoreState;
   /**
-   * The log. Only the first `entryCount` entries belong to this image, because later images may
-   * have appended to the same array.
+   * The Raft log. Only the first `entryCount` entries belong to this version of the simulated
+   * disk's contents, because later versions may have appended to the same array.
    */
   readonly entries: Entry[];
   readonly entryCount: number;
   readonly rows: OrderedRows;
   /**
-   * The rows of snapshots that are being received, by generation. Nothing reads them before they
-   * are installed.
+   * The rows of snapshots that are being received, by the generation number that each was given.
+   * Nothing reads them before they are installed.
    */
   readonly staged: ReadonlyMap<number, OrderedRows>;
 }
 
 /**
- * The most unsynced images that are kept. Beyond that, the oldest counts as written to disk, as
- * would happen on a real disk.
+ * The most unsynced versions of the simulated disk's contents that are kept. Beyond that, the
+ * oldest counts as written to disk, as would happen on a real disk.
  */
 const UNSYNCED_IMAGES_MAX = 1024;
 
@@ -40,19 +40,19 @@ export class MemoryDisk {
   #inFlightEntries = 0;
   #isOpen = false;
 
-  /** The last written image; null on a new disk. */
+  /** The simulated disk's contents after the last write, synced or not; null on a new disk. */
   get image(): MemoryImage | null {
     return this.#unsynced.at(-1) ?? this.#durable;
   }
 
-  /** The image that survives any crash; null on a new disk. */
+  /** The simulated disk's contents that survive any crash; null on a new disk. */
   get durable(): MemoryImage | null {
     return this.#durable;
   }
 
   /**
-   * The image after the write in progress. After a crash the disk may have all of that write or
-   * nothing.
+   * The simulated disk's contents once the write in progress completes. After a crash the disk may
+   * have all of that write or nothing.
    */
   get inFlight(): MemoryImage | null {
     return this.#inFlight;
@@ -76,7 +76,10 @@ export class MemoryDisk {
     this.#isOpen = false;
   }
 
-  /** Begins a write that results in `image`, whose last `entryCount` entries it appends. */
+  /**
+   * Begins a write after which the disk's contents are `image`. The write appends the last
+   * `entryCount` log entries of `image`.
+   */
   begin(image: MemoryImage, entryCount: number): void {
     this.#inFlight = image;
     this.#inFlightEntries = entryCount;

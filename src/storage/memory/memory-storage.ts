@@ -307,8 +307,8 @@ export class MemoryStorage implements Storage {
   }
 
   /**
-   * Writes a new image to the simulated disk. Reads see it only once the write is complete.
-   * Snapshot rows that were staged meanwhile are kept.
+   * Writes new contents to the simulated disk. Reads see them only once the write is complete. Rows
+   * of an incoming snapshot that were written meanwhile are kept.
    */
   async #commit(image: MemoryImage, sync: boolean, appendedCount = 0): Promise<void> {
     this.#disk.begin({ ...image, staged: this.#image.staged }, appendedCount);
@@ -371,7 +371,8 @@ function imagePersisted(image: MemoryImage, operations: PersistOperations): Memo
   const first = operations.entries[0];
   if (first !== undefined) {
     kept = first.index - state.log.firstIndex;
-    // Older images share the array, so it is copied unless the new entries go at its very end.
+    // Older versions of the disk's contents share this array, so it is copied unless the new
+    // entries go at its very end.
     if (kept !== entries.length) {
       entries = entries.slice(0, kept);
     }

@@ -2,13 +2,14 @@ import type { LogIndex } from "../../raft/types.ts";
 import type { StorageError } from "../types.ts";
 
 /**
- * A reader counts as long-running once it has been open this long. Most reads end sooner, so the
- * collector of value files does not wait for younger readers.
+ * A reader (an open read snapshot of the database) counts as long-running once it has been open
+ * this long. Most reads end sooner, so the garbage collector of large values does not wait for
+ * younger readers.
  */
 const LASTING_AFTER_MS = 100;
 
 /**
- * An open snapshot of the rows (a frozen state), as seen by the code that frees disk space. All
+ * An open read snapshot of the state machine's rows, as seen by the code that frees disk space. All
  * views of the same state count as one reader.
  */
 export interface Reader {
@@ -16,16 +17,25 @@ export interface Reader {
   readonly openedAtMs: number;
   /** The total size of the rows that this reader has returned. */
   readonly readBytes: number;
-  /** The removed value files that stay on disk because of this reader, with their sizes. */
+  /**
+   * The garbage-collected files of large values that stay on disk because this read snapshot may
+   * need them, with their sizes.
+   */
   readonly heldFiles: ReadonlyMap<number, number>;
-  /** Returns false if this reader will certainly read nothing from the value file. */
+  /**
+   * Returns false if this read snapshot will certainly read nothing from the given file of large
+   * values.
+   */
   mayNeed(file: number): boolean;
   /**
-   * Returns true if one of these keys has a row, as this reader sees it, that refers to the value
-   * file.
+   * Returns true if, in this read snapshot, the row of one of these keys refers to the given file
+   * of large values.
    */
   refersTo(file: number, keys: readonly Uint8Array[]): boolean;
-  /** Notes that none of this reader's rows refers to the value file, so that it can be deleted. */
+  /**
+   * Records that no row of this read snapshot refers to the given file of large values, so that the
+   * file can be deleted.
+   */
   doWithout(file: number): void;
   /**
    * Reopens the reader on the store's current files, which releases the old ones. No row may have
@@ -36,10 +46,13 @@ export interface Reader {
   end(error: StorageError): void;
 }
 
-/** The readers of a store that are open, oldest first. */
+/** The open read snapshots (readers) of a store, oldest first. */
 export class OpenReaders {
   readonly #all = new Set<Reader>();
-  /** The readers whose rows were replaced by a snapshot, or given up. */
+  /**
+   * The read snapshots whose rows the store has since discarded, or replaced by installing a Raft
+   * snapshot.
+   */
   readonly #replaced = new WeakSet<Reader>();
   #appliedIndex: LogIndex | null = null;
 
@@ -74,8 +87,9 @@ export class OpenReaders {
   }
 
   /**
-   * Lets the readers of the current rows give up old files. Such a reader never holds back space,
-   * so it is never ended. That includes the view through which entries are applied.
+   * Reopens the read snapshots that still show the current rows, so that they release old files.
+   * Such a snapshot never holds back disk space, so it is never ended. That includes the view
+   * through which entries are applied.
    */
   renewCurrent(): void {
     for (const reader of this.#all) {
@@ -86,8 +100,8 @@ export class OpenReaders {
   }
 
   /**
-   * Returns the readers of outdated rows that have been open for some time, or already keep removed
-   * files on disk.
+   * Returns the read snapshots of outdated rows that have been open for some time, or already keep
+   * removed files on disk.
    */
   lasting(): readonly Reader[] {
     const openedBeforeMs = performance.now() - LASTING_AFTER_MS;

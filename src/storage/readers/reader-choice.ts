@@ -3,23 +3,24 @@ import { resumeBytesOf } from "../space/space-watch.ts";
 
 /**
  * A volume is critically full, and even deletions are refused, once less than this share of its
- * safety margin is free.
+ * safety margin (the disk space that should always stay free) is left.
  */
 const CRITICAL_SHARE = 9 / 16;
 /**
- * On a critically full volume, readers are ended even if that frees only this share of the safety
- * margin.
+ * On a critically full volume, open read snapshots are ended even if that frees only this share of
+ * the safety margin (the disk space that should always stay free).
  */
 const CRITICAL_GAIN_SHARE = 1 / 16;
 
-/** Space that becomes free once all of its holders have finished. */
+/** Disk space that becomes free once all the reads that hold it have finished. */
 export interface HeldSpace<Holder> {
   readonly bytes: number;
   readonly holders: readonly Holder[];
 }
 
 /**
- * Returns true if the volume is so full that even readers that are about to finish may be ended.
+ * Returns true if the volume is so full that even reads that are about to finish may be aborted to
+ * free disk space.
  */
 export function isCritical({
   freeBytes,
@@ -29,9 +30,9 @@ export function isCritical({
 }
 
 /**
- * Chooses which readers to end on a volume that is short of space, and returns the bytes that each
- * holds. It starts with the reader that holds the most, and takes only as many as are needed for
- * writes to resume. It chooses none if ending readers would not help.
+ * Chooses which readers (open read snapshots) to end on a volume that is short of space, and
+ * returns the bytes that each holds. It starts with the reader that holds the most, and takes only
+ * as many as are needed for writes to resume. It chooses none if ending readers would not help.
  */
 export function chooseReaders<Holder>(
   held: readonly HeldSpace<Holder>[],
