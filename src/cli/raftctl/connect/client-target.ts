@@ -195,7 +195,7 @@ async function ownToken(
   return path === undefined ? undefined : await readTokenFile(path);
 }
 
-/** The local cluster that all of these endpoints belong to. */
+/** Finds the cluster on this machine that all of these endpoints belong to, if there is one. */
 async function localOwner(
   { command, environment }: CommandContext,
   endpoints: readonly string[],

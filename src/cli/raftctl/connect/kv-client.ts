@@ -44,7 +44,7 @@ export interface KvClientOptions {
    * everything, and snapshots requested with it do not wait for other readers.
    */
   readonly token?: string | undefined;
-  /** The user to log in as, in place of the token. */
+  /** The etcd user to log in as. If it is set, the admin token is not sent. */
   readonly login?: Login | null;
   /** The TLS settings. Without them, connections use plaintext. */
   readonly security?: ChannelSecurity | null;
@@ -53,8 +53,8 @@ export interface KvClientOptions {
 /** The least time that each of several endpoints gets to accept a connection. */
 const CONNECT_SHARE_MIN_MS = 500;
 /**
- * The size of the value in a trial put. It must not be tiny, because a node whose volume is nearly
- * full still accepts a few puts of less than 256 bytes.
+ * The size of the value in the put that tests whether writes would succeed. It must not be tiny,
+ * because a node whose volume is nearly full still accepts a few puts of less than 256 bytes.
  */
 const ORDINARY_BYTES = 1024;
 const ANSWER_BYTES_MAX = 256 * 1024 * 1024;

@@ -94,8 +94,8 @@ function givenSecurity({ command, environment }: TlsContext): ChannelSecurity | 
 function ownSecurity({ environment }: TlsContext): ChannelSecurity | null {
   const folder = environment["RAFT_TLS_DIR"] ?? "";
   const credentials = folder === "" ? null : named(`${folder}:`, () => readCredentials(folder));
-  // Expect the names in our own certificate instead of the endpoint's host. All members share that
-  // certificate, and commands in a pod connect to localhost.
+  // When verifying the server, expect the names in our own certificate instead of the endpoint's
+  // host. All members share that certificate, and commands in a pod connect to localhost.
   return credentials === null
     ? null
     : { secureContext: secureContextOf(credentials), hosts: credentials.names };

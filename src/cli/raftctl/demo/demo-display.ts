@@ -7,7 +7,7 @@ export interface DemoStep {
   readonly title: string;
   readonly state: "waiting" | "running" | "done" | "failed";
   readonly seconds: number | null;
-  /** The result of the step. */
+  /** The text that describes how this step of the demo ended. */
   readonly outcome: string;
 }
 
@@ -17,7 +17,7 @@ export interface DemoFigures {
   readonly longestGapMs: number;
 }
 
-/** Everything that is shown at a given moment. */
+/** Everything that `raftctl demo` shows at a given moment. */
 export interface DemoPicture {
   readonly seconds: number;
   readonly steps: readonly DemoStep[];
@@ -30,7 +30,7 @@ export interface DemoPicture {
 export interface DemoDisplay extends Disposable {
   /** Shows the current state. */
   show(picture: DemoPicture): void;
-  /** Reports that a step has begun or ended. */
+  /** Reports that a step of the demo has begun or ended. */
   step(step: DemoStep): void;
   /** Adds a line about an event to the demo's log. */
   event(text: string): void;
@@ -93,7 +93,7 @@ export class LiveDemoDisplay implements DemoDisplay {
   }
 
   step(): void {
-    // Nothing to do: the next redraw shows the step.
+    // Nothing to do: the demo's step appears when the screen is next redrawn.
   }
 
   event(text: string): void {

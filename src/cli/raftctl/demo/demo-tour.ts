@@ -42,7 +42,7 @@ export interface DemoResult {
 export interface DemoTourOptions {
   readonly root: string;
   readonly signal: AbortSignal;
-  /** Pause between two steps, so that the user can read. */
+  /** The pause between two steps of the demo, so that the user can read the output. */
   readonly pauseMs: number;
 }
 
@@ -60,15 +60,18 @@ type StepName = keyof typeof STEPS;
 
 const WRITERS = 4;
 /**
- * The shortest pause between two writes of a writer. Without it, the writers would take CPU from
- * the nodes, which would then start and elect a leader slowly.
+ * The shortest pause between two writes of each of the demo's clients. Without it, the clients
+ * would take CPU from the nodes, which would then start and elect a leader slowly.
  */
 const WRITE_PAUSE_MS = 40;
-/** The number of acknowledged writes that a step waits for, to show that writes continue. */
+/**
+ * The number of acknowledged writes that a step of the demo waits for, to show that writes
+ * continue.
+ */
 const WRITES_SEEN = 100;
 /**
- * The timeout of a step. It is far more than a busy machine needs, since a node that cannot start
- * is detected earlier by its restarts.
+ * The timeout of a step of the demo. It is far more than a busy machine needs, since a node that
+ * cannot start is detected earlier by its restarts.
  */
 const STEP_MAX_MS = 300_000;
 /**
@@ -129,7 +132,7 @@ export class DemoTour {
     );
   }
 
-  /** Creates the resource; the caller must run the cluster from then on. */
+  /** Creates the demo's RaftCluster resource. The caller must then run an operator for it. */
   async begin(): Promise<void> {
     await this.#setReplicas(3);
   }
@@ -163,8 +166,8 @@ export class DemoTour {
   }
 
   /**
-   * Completes the last step after the cluster has stopped. @throws CliError if the deletion left
-   * anything behind.
+   * Completes the demo's last step after the cluster has stopped. @throws CliError if deleting the
+   * cluster left anything behind.
    */
   async end(): Promise<void> {
     const left = await readdir(join(this.#root, DEMO_KEY.namespace));
@@ -175,7 +178,7 @@ export class DemoTour {
     this.#endStep("delete", { state: "done", outcome: "" });
   }
 
-  /** Marks the current step as failed. */
+  /** Marks the demo's current step as failed. */
   fail(): void {
     for (const [name, { state }] of this.#steps) {
       if (state === "running") {
@@ -310,7 +313,10 @@ export class DemoTour {
     return this.#until("writes are acknowledged", () => meter.acknowledged >= goal);
   }
 
-  /** Waits until the condition is true. @throws CliError if that takes longer than a step may. */
+  /**
+   * Polls the cluster until `condition` returns true. @throws CliError if that exceeds the timeout
+   * of a demo step.
+   */
   async #until(what: string, condition: () => boolean): Promise<void> {
     const startMs = this.#clock.now();
     for (;;) {

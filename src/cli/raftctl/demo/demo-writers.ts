@@ -6,9 +6,12 @@ import type { KeyValueRow } from "../connect/kv-client.ts";
 import { WriteMeter } from "./write-meter.ts";
 
 export interface DemoWritersOptions {
-  /** The number of concurrent writers. Each has at most one write in progress. */
+  /**
+   * The number of concurrent clients that write during the demo. Each has at most one write in
+   * progress.
+   */
   readonly writers: number;
-  /** Shortest pause between two writes of one writer. */
+  /** The shortest pause between two writes of one of the demo's clients. */
   readonly pauseMs: number;
 }
 
@@ -41,8 +44,8 @@ const RETRY_MS = 25;
 const PAUSE_SHARE = 3;
 const PAUSE_MS_MAX = 1000;
 /**
- * The number of final digits in which the keys of one page differ. Keys are read back in pages, by
- * the prefix before these digits.
+ * The demo reads its numbered keys back in pages. The keys of one page share a prefix and differ
+ * only in this many final digits.
  */
 const PAGE_DIGITS = 3;
 const PAGE_ROWS = 10 ** PAGE_DIGITS;
@@ -73,14 +76,14 @@ export class DemoWriters {
     return this.#repeated;
   }
 
-  /** Number of acknowledged keys of each writer. */
+  /** The number of acknowledged keys for each of the demo's writing clients. */
   get counts(): readonly number[] {
     return this.#counts;
   }
 
   /**
-   * True once the writers have been told to stop. The time after that does not count as a gap
-   * between writes.
+   * True once the demo's writing clients have been told to stop. The time after that does not count
+   * as a gap between writes.
    */
   get stopped(): boolean {
     return this.#stop.signal.aborted;

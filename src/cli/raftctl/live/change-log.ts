@@ -6,16 +6,16 @@ import type { Change } from "./live-state.ts";
 const CHANGES_MAX = 100;
 
 /**
- * The recent changes that the live page lists: differences between two polls of the cluster, and
- * events that the operator reported.
+ * The recent changes that the web page of `raftctl ui` lists: differences between two polls of the
+ * cluster, and events that the operator reported.
  */
 export class ChangeLog {
   readonly #members = new MemberChanges();
   #changes: readonly Change[] = [];
   #count = 0;
   /**
-   * For each pod whose member is not ready, the time since when. The time is null if the member was
-   * already not ready at the first poll.
+   * Maps each pod whose member is not ready to the time when it stopped being ready. The time is
+   * null if the member was already not ready at the first poll.
    */
   #awaySince: ReadonlyMap<string, number | null> | null = null;
 
@@ -33,8 +33,8 @@ export class ChangeLog {
   }
 
   /**
-   * Records the changes since the previous poll. Returns the view, completed with the last known
-   * state of members that do not respond.
+   * Records how the cluster has changed since the previous poll. Returns `seen`, completed with the
+   * last known state of members that do not respond.
    */
   add(
     seen: ClusterView,

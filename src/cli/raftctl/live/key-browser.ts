@@ -8,9 +8,12 @@ import type { KeyHistory, KeyItem, KeyList, KeyView } from "./key-views.ts";
 const LIST_KEYS_MAX = 100;
 const HISTORY_VERSIONS_MAX = 20;
 const NAME_BYTES_MAX = 512;
-/** The longest key that the page can open. Longer keys do not fit into the URL of a request. */
+/**
+ * The longest key that the web page of `raftctl ui` can open. Longer keys do not fit into the URL
+ * of a request.
+ */
 const ID_BYTES_MAX = 16 * 1024;
-/** A value is cut to this size unless the page asks for all of it. */
+/** A value is cut to this size for display, unless the browser asks for all of it. */
 const VALUE_BYTES_MAX = 16 * 1024;
 
 /**
@@ -22,7 +25,7 @@ export interface At {
   readonly signal: AbortSignal;
 }
 
-/** Reads keys, values and their history, and formats them for the live page. */
+/** Reads keys, values and their history, and formats them for the web page of `raftctl ui`. */
 export class KeyBrowser {
   readonly #store: KeyStore;
   readonly #hasLeader: () => boolean;

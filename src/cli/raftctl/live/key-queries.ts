@@ -5,8 +5,8 @@ import type { KeyProblem } from "./key-views.ts";
 import type { KeyQueries } from "./live-server.ts";
 
 /**
- * Returns the handler for the URL paths at which the live page reads keys: `keys`, `value` and
- * `history`.
+ * Returns the handler for the URL paths at which the web page of `raftctl ui` reads keys: `keys`,
+ * `value` and `history`.
  */
 export function keyQueries(browser: KeyBrowser): KeyQueries {
   return async (path, query, signal) => {

@@ -36,7 +36,7 @@ export type KeyRows =
   /** The requested revision has been removed by compaction. */
   | { readonly kind: "compacted" };
 
-/** Read-only access to a cluster's keys, for the live page. */
+/** Read-only access to a cluster's keys, for the web page of `raftctl ui`. */
 export interface KeyStore {
   /** @throws CliError, HostError, or the signal's reason. */
   range(request: KeyRange, signal: AbortSignal): Promise<KeyRows>;

@@ -1,4 +1,7 @@
-/** One page of keys, as the live page shows them. Bytes that are not printable text are escaped. */
+/**
+ * One page of a key listing, as `raftctl ui` shows it. Bytes that are not printable text are
+ * escaped.
+ */
 export interface KeyList {
   /** The revision at which the keys were read. */
   readonly revision: number;
@@ -9,7 +12,7 @@ export interface KeyList {
   readonly isOutdated: boolean;
   readonly keys: readonly KeyItem[];
   /**
-   * The id of the last listed key, from which the next page continues. Null if there are no more
+   * The last listed key in base64url, from which the next page continues. Null if there are no more
    * keys.
    */
   readonly next: string | null;

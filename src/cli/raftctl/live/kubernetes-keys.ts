@@ -53,8 +53,8 @@ export class KubernetesKeys implements KeyStore {
     const policy = status?.tls?.policy;
     const isSecure = policy?.client === "Require";
     const needsCertificate = isSecure && policy.clientCertificates === "Require";
-    // Authenticate in mode Allow too, because the owner uses that mode to find clients that are
-    // still anonymous.
+    // Authenticate even if `spec.auth.mode` is Allow, which accepts anonymous clients, because the
+    // cluster's owner uses that mode to find clients that are still anonymous.
     const hasUsers = this.#needsUser || (status?.auth?.mode ?? "Off") !== "Off";
     if (needsCertificate || hasUsers || spec.networkPolicy?.clients !== undefined) {
       return await this.#readForwarded(metadata.name, request, signal);

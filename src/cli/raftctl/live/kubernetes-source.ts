@@ -12,8 +12,8 @@ import { askPods } from "../status/pod-answers.ts";
 import { PodProxy } from "../clusters/pod-proxy.ts";
 
 /**
- * Returns the live page's data source for a cluster in Kubernetes. @throws CliError, HostError if
- * there is no such cluster.
+ * Returns the data source of the `raftctl ui` web page for a cluster in Kubernetes. @throws
+ * CliError, HostError if there is no such cluster.
  */
 export async function kubernetesSource(context: CommandContext): Promise<LiveSource> {
   const { command, clock } = context;
@@ -39,7 +39,8 @@ export async function kubernetesSource(context: CommandContext): Promise<LiveSou
       return {
         view: withAnswers(viewOfResource(resource, Date.now()), answers),
         conditions: conditionsOf(resource),
-        // If there are no events, the latest ones are derived from the conditions.
+        // If there are no Kubernetes events, the latest ones are derived from the RaftCluster's
+        // status conditions.
         reports: events.length === 0 ? reportsOf(resource) : events.map(changeOf),
         notices:
           refused?.kind === "forbidden"
@@ -51,8 +52,8 @@ export async function kubernetesSource(context: CommandContext): Promise<LiveSou
 }
 
 /**
- * Converts a Kubernetes event to an entry of the change log. An event that happened several times
- * has a `series` with the count and the latest time.
+ * Converts a Kubernetes event to an entry in the list of recent changes that `raftctl ui` shows. An
+ * event that happened several times has a `series` with the count and the latest time.
  */
 function changeOf(event: KubeObject): Change {
   const time =

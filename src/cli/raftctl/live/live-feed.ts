@@ -7,7 +7,10 @@ import { ChangeLog } from "./change-log.ts";
 import type { LiveMessage, LiveReading, LiveSource, LiveState } from "./live-state.ts";
 import { writeStateOf } from "./write-state.ts";
 
-/** The number of commit rates that are kept for the chart: two minutes at one poll a second. */
+/**
+ * The number of samples of the commit rate that are kept for the chart in `raftctl ui`: two minutes
+ * at one poll a second.
+ */
 const RATES_MAX = 120;
 
 export interface LiveFeedOptions {
@@ -15,8 +18,8 @@ export interface LiveFeedOptions {
 }
 
 /**
- * Polls the cluster once for all open live pages. It polls only while a page is open, so that a
- * forgotten `raftctl ui` puts no load on the cluster.
+ * Polls the cluster once for all browser tabs that show `raftctl ui`. It polls only while a tab is
+ * open, so that a forgotten `raftctl ui` puts no load on the cluster.
  */
 export class LiveFeed {
   readonly #options: LiveFeedOptions;
@@ -71,8 +74,8 @@ export class LiveFeed {
   }
 
   /**
-   * Polls the cluster once and returns the message for the pages, or null if the signal aborted
-   * meanwhile.
+   * Polls the cluster once and returns the update to send to the browsers, or null if the signal
+   * aborted meanwhile.
    */
   async #read(signal: AbortSignal): Promise<LiveMessage | null> {
     try {

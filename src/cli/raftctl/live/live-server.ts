@@ -10,8 +10,8 @@ const HEADERS_TIMEOUT_MS = 10_000;
 const HEADER_BYTES_MAX = 64 * 1024;
 
 /**
- * Response headers that keep the page from loading anything from other origins, and from running
- * any text of the cluster as a script.
+ * Response headers that keep the web page from loading anything from other origins, and from
+ * running any text stored in the cluster as a script.
  */
 const SECURITY_FIELDS = {
   "content-security-policy": [
@@ -46,11 +46,13 @@ export type KeyQueries = (
 export interface LiveServerOptions {
   /** The port to listen on. 0 picks any free port. */
   readonly port: number;
-  /** The secret part of the page's URL. Whoever knows it can read everything. */
+  /**
+   * The secret part of the URL of the `raftctl ui` web page. Whoever knows it can read everything.
+   */
   readonly token: string;
 }
 
-/** Serves the live page on loopback. It has no request that changes anything. */
+/** Serves the web page of `raftctl ui` on loopback. It has no request that changes anything. */
 export class LiveServer {
   readonly #options: LiveServerOptions;
   readonly #files: ReadonlyMap<string, PageFile>;
@@ -86,7 +88,7 @@ export class LiveServer {
     this.#server.on("clientError", refuseGarbage);
   }
 
-  /** Starts listening and returns the URL of the page. @throws ListenError */
+  /** Starts listening and returns the URL of the `raftctl ui` web page. @throws ListenError */
   async start(): Promise<string> {
     const address = { host: "127.0.0.1", port: this.#options.port };
     const { port } = await listen(this.#server, { purpose: "the live page", address });

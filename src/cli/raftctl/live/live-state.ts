@@ -11,7 +11,10 @@ export interface LiveMember extends MemberView {
   readonly awaySinceMs: number | null;
 }
 
-/** What the live page shows. It is sent whole with each update, so that no update can be missed. */
+/**
+ * The cluster state that the web page of `raftctl ui` shows. It is sent whole with each update, so
+ * that no update can be missed.
+ */
 export interface LiveState {
   readonly cluster: string;
   /** Says where the cluster runs, so that users can tell several clusters apart. */
@@ -33,7 +36,7 @@ export type WriteState =
       readonly kind: "working";
       readonly leader: string;
       readonly reserve: string;
-      /** True if a voter is missing. */
+      /** True if at least one voting member is not ready. */
       readonly isReduced: boolean;
     }
   | { readonly kind: "failing"; readonly why: string }
@@ -50,14 +53,19 @@ export interface LiveCondition {
   readonly status: string;
   readonly reason: string;
   readonly message: string;
-  /** The time of the condition's last transition, in RFC 3339 format. */
+  /** The time of the status condition's last transition, in RFC 3339 format. */
   readonly since: string;
-  /** True if the condition needs attention, because the cluster does not run as specified. */
+  /**
+   * True if this status condition needs attention, because the cluster does not run as specified.
+   */
   readonly isConcern: boolean;
 }
 
 export interface Change {
-  /** Stays the same when a later poll reports the same change, so that it is listed only once. */
+  /**
+   * Identifies a change in the cluster. It stays the same when a later poll reports the same
+   * change, so that the change is listed only once.
+   */
   readonly id: string;
   readonly unixMs: number;
   readonly subject: string;
@@ -66,13 +74,13 @@ export interface Change {
   readonly isWarning: boolean;
 }
 
-/** One line of the JSON stream that the server sends to the live page. */
+/** One line of the JSON stream that `raftctl ui` sends to the browser. */
 export type LiveMessage =
   | { readonly kind: "state"; readonly unixMs: number; readonly state: LiveState }
   /** The cluster could not be read this time; what was shown before is outdated. */
   | { readonly kind: "problem"; readonly unixMs: number; readonly sentence: string };
 
-/** What a source knows about the cluster at one moment. */
+/** The result of polling the cluster once, for the web page of `raftctl ui`. */
 export interface LiveReading {
   readonly view: ClusterView;
   readonly conditions: readonly LiveCondition[];

@@ -27,8 +27,8 @@ const ANSWER_MAX_MS = 2000;
 const READ_MAX_MS = 10_000;
 
 /**
- * Returns the live page's data source for a local cluster. @throws CliError if there is no such
- * cluster.
+ * Returns the data source of the `raftctl ui` web page for a cluster on this machine. @throws
+ * CliError if there is no such cluster.
  */
 export async function localSource(context: CommandContext): Promise<LiveSource> {
   const { command, environment } = context;
@@ -55,8 +55,8 @@ export async function localSource(context: CommandContext): Promise<LiveSource> 
         askNodes(endpoints, options),
         askVolumes(endpoints, options),
       ]);
-      // Ignore the resource's status if no supervisor runs, because nothing has updated it since
-      // the supervisor ended.
+      // Ignore the RaftCluster's status if no `raftctl local up` process supervises the cluster,
+      // because nothing has updated the status since that process ended.
       const current = cluster.runBy === null ? null : cluster.resource;
       const full = diskProblem(cluster.folder);
       return {

@@ -3,7 +3,8 @@ import { transitionEvents } from "../../../operator/verdicts/transition-events.t
 import type { Change, LiveCondition } from "./live-state.ts";
 
 /**
- * For each condition type, the status that needs no attention. Null means that any status is fine.
+ * For each type of RaftCluster status condition, the status that needs no attention. Null means
+ * that any status is fine.
  */
 const CALM: Readonly<Record<ConditionType, Condition["status"] | null>> = {
   Ready: "True",
@@ -25,8 +26,8 @@ const CALM: Readonly<Record<ConditionType, Condition["status"] | null>> = {
 };
 
 /**
- * The condition reasons that need attention, for conditions whose status alone does not show
- * whether anything is wrong.
+ * The `reason` values that need attention, for RaftCluster status conditions whose True or False
+ * alone does not show whether anything is wrong.
  */
 const CONCERNS: ReadonlySet<string> = new Set([
   "CertificateProblem",
@@ -50,8 +51,8 @@ export function conditionsOf({ status }: RaftCluster): readonly LiveCondition[] 
 }
 
 /**
- * Derives from a cluster's conditions the events that the operator would have reported. This is
- * needed because only Kubernetes stores events.
+ * Derives from a RaftCluster's status conditions the events that the operator would have reported.
+ * This is needed because only Kubernetes stores events.
  */
 export function reportsOf(cluster: RaftCluster): readonly Change[] {
   const { conditions = [], ...rest } = cluster.status ?? {};

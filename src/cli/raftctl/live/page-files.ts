@@ -9,7 +9,7 @@ export interface PageFile {
   readonly body: Uint8Array;
 }
 
-/** The files of the live page by URL path. The empty path is the page itself. */
+/** The files of the `raftctl ui` web page by URL path. The empty path is the HTML document. */
 const FILES = {
   "": { name: "index.html", contentType: "text/html; charset=utf-8" },
   "page.js": { name: "page.js", contentType: "text/javascript; charset=utf-8" },
@@ -17,7 +17,7 @@ const FILES = {
   "icon.svg": { name: "icon.svg", contentType: "image/svg+xml" },
 } as const;
 
-/** @throws CliError if the page was not built. */
+/** @throws CliError if the web page of `raftctl ui` was not built. */
 export async function readPageFiles(): Promise<ReadonlyMap<string, PageFile>> {
   const entries = Object.entries(FILES).map(async ([path, { name, contentType }]) => {
     try {

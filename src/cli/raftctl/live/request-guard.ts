@@ -9,8 +9,8 @@ import type { IncomingHttpHeaders } from "node:http";
 const OWN_HOSTS = /^(?:127\.0\.0\.1|localhost|\[::1\])(?::\d{1,5})?$/;
 
 /**
- * Returns true if the request comes from the live page itself or from its user, and false if
- * another website made the browser send it.
+ * Returns true if the request comes from the `raftctl ui` web page itself or from its user, and
+ * false if another website made the browser send it.
  */
 export function isOwnRequest(headers: IncomingHttpHeaders): boolean {
   const { host = "", origin } = headers;

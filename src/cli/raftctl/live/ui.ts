@@ -18,7 +18,7 @@ import { readPageFiles } from "./page-files.ts";
 
 const TOKEN_BYTES = 24;
 
-/** Serves the live page until Ctrl-C. */
+/** Runs `raftctl ui`, which serves a web page with the cluster's live state until Ctrl-C. */
 export async function ui(context: CommandContext): Promise<ExitCode> {
   const { command, terminal, environment, signal } = context;
   const port = integerOption(command, "port", { min: 1, max: 65_535, otherwise: 0 });

@@ -40,8 +40,8 @@ export async function localDelete(context: CommandContext): Promise<ExitCode> {
 }
 
 /**
- * Waits until the cluster's supervisor has deleted the cluster. If no supervisor runs, this process
- * does the deletion itself.
+ * Waits until the `raftctl local up` process that supervises the cluster has deleted it. If there
+ * is no such process, this process does the deletion itself.
  */
 async function finishDeletion(
   context: CommandContext,

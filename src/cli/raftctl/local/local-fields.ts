@@ -1,9 +1,15 @@
 import { isJsonObject, within } from "../../../operator/crd/schema.ts";
 
-/** What `local up` does with a field of the spec. */
+/**
+ * What `raftctl local up`, which runs a cluster without Kubernetes, does with a field of the
+ * RaftCluster spec.
+ */
 export type LocalUse =
   | { readonly kind: "applies" }
-  /** The field has no effect on a local cluster, and a note tells the user so. */
+  /**
+   * The spec field has no effect on a cluster outside Kubernetes, and a printed message tells the
+   * user so.
+   */
   | { readonly kind: "noted"; readonly why: string }
   /**
    * The manifest is refused, because a local cluster cannot do what the field asks for. `why` is
@@ -11,8 +17,8 @@ export type LocalUse =
    */
   | { readonly kind: "refused"; readonly why: string }
   /**
-   * `prepareCluster` decides whether to refuse the field or to print a note, depending on the
-   * existing cluster.
+   * `prepareCluster` decides whether to refuse the spec field or to print a warning, depending on
+   * the existing cluster.
    */
   | { readonly kind: "depends" };
 
@@ -100,7 +106,10 @@ function usesBelow(value: unknown, path: string, outer: LocalUse | undefined): r
   return [{ path, use: use ?? noted("this version does not support that locally") }];
 }
 
-/** One sentence for each reason why some of these fields have no effect. */
+/**
+ * Returns the messages that tell the user which of the given RaftCluster spec fields a local
+ * cluster ignores, one sentence for each reason.
+ */
 export function notesAbout(fields: readonly FieldUse[]): readonly string[] {
   const pathsByReason = new Map<string, readonly string[]>();
   for (const { path, use } of fields) {

@@ -27,7 +27,7 @@ import { errorCode } from "../../../utils/thrown.ts";
 /** The default name of a new cluster. */
 const NAME_DEFAULT = "demo";
 /**
- * Matches this project's own container images, whose node is the same as the one that raftctl
+ * Matches this project's own container images, which run the same Raft node program that raftctl
  * starts locally.
  */
 const OWN_IMAGE = /(^|\/)raftcluster([:@]|$)/;
@@ -111,7 +111,8 @@ export async function prepareCluster(
 }
 
 /**
- * Tells the user about each field of the manifest that has no effect here.
+ * Tells the user about each field of the manifest that has no effect on a cluster outside
+ * Kubernetes.
  *
  * @throws CliError if the cluster would start empty although the manifest asks for a restore.
  */
@@ -201,8 +202,8 @@ async function wantedOf(context: CommandContext): Promise<Wanted> {
 }
 
 /**
- * Returns the manifest for a cluster that has no resource. If a deleted cluster's volumes were
- * kept, its spec is reused. Otherwise the cluster has three members.
+ * Returns the manifest for a local cluster that has no RaftCluster resource yet. If a deleted
+ * cluster's volumes were kept, its spec is reused. Otherwise the cluster has three members.
  */
 async function newDocument(
   { terminal }: Pick<CommandContext, "terminal">,

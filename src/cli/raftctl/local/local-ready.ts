@@ -115,7 +115,8 @@ export function servingSentence(resource: RaftCluster): string | null {
 
 /**
  * Returns true if the processes of all members are running. The processes are checked directly,
- * because until the next reconcile the status is still that of the previous run.
+ * because until the next reconcile the RaftCluster's status still dates from the last time that the
+ * cluster ran.
  */
 function areAllThere({ resource: { metadata, spec, status }, state }: LocalCluster): boolean {
   return (
