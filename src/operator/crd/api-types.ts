@@ -56,11 +56,11 @@ export interface Condition {
   readonly type: ConditionType;
   readonly status: "True" | "False" | "Unknown";
   /**
-   * The cause of the condition as one CamelCase word. It must stay stable, because programs compare
-   * it.
+   * The cause of this status condition as one CamelCase word. It must stay stable, because programs
+   * compare it.
    */
   readonly reason: string;
-  /** A sentence for the user. */
+  /** A sentence that explains this status condition to the user. */
   readonly message: string;
   readonly observedGeneration: number;
   readonly lastTransitionTime: string;
@@ -130,21 +130,21 @@ export interface AddMemberOperation {
   readonly nodeID: string;
   readonly ordinal: number;
   /**
-   * The id of the data store on the new member's volume. It is recorded before the Join call is
-   * sent, so that one node id is never given to two stores.
+   * The id of the data store on the new member's volume. It is recorded before the operator tells
+   * the node to join the cluster, so that one node id is never given to two stores.
    */
   readonly storeID?: string;
   /**
-   * The uid of the volume that already existed at this ordinal when the addition began. Undoing the
-   * addition does not delete that volume if it may hold a user's data.
+   * The uid of the volume that the new member's pod already had when the operator began to add the
+   * member. Undoing the addition does not delete that volume if it may hold a user's data.
    */
   readonly volumeUID?: string;
   /**
-   * The uid of a volume at this ordinal that belongs to a removed member. It has to be deleted
-   * before the new member can start.
+   * The uid of a volume that a removed member left behind at the new member's pod ordinal. It has
+   * to be deleted before the new member can start.
    */
   readonly staleVolumeUID?: string;
-  /** Why the addition is being undone. It is set if the new member did not join in time. */
+  /** Why adding the member is being undone. It is set if the new member did not join in time. */
   readonly abandonedBecause?: string;
   readonly startedAt: string;
 }
@@ -156,8 +156,8 @@ export interface AddMemberOperation {
 export interface ScrubRequest {
   readonly id: string;
   /**
-   * The generation of the spec when the scrub was requested. The results only count while this
-   * generation and `configurationIndex` are current.
+   * The generation of the spec when the scrub (a full check of the stored data) was requested. The
+   * results only count while this generation and `configurationIndex` are current.
    */
   readonly generation: number;
   readonly configurationIndex: string;
@@ -173,8 +173,8 @@ export interface RemoveMemberOperation {
   /** The member's volume when the removal was decided; only this volume may be deleted. */
   readonly volumeUID?: string;
   /**
-   * The scrub that the other voters must pass first. It is only present if the member is removed
-   * because its volume is damaged.
+   * The scrub (a full check of their stored data) that the other voters must pass before this
+   * member is removed. It is only present if the member is removed because its volume is damaged.
    */
   readonly scrub?: ScrubRequest;
   readonly startedAt: string;
@@ -230,7 +230,7 @@ export interface MoveStatus {
 export interface RecoveryStatus {
   readonly podName: string;
   readonly storeID: string;
-  /** The id of the new cluster that the recovery creates. */
+  /** The id of the new cluster that is started to recover from a permanent loss of quorum. */
   readonly clusterID: string;
   readonly abandonedClusterID: string;
   readonly startedAt: string;
@@ -243,7 +243,8 @@ export interface RecoveryStatus {
 export interface AbandonedStatus {
   readonly clusterIDs: readonly string[];
   /**
-   * The volumes of the abandoned clusters. Their ordinals are not reused while the volumes exist.
+   * The volumes of earlier clusters that lost their quorum and were replaced. Their pod ordinals
+   * are not reused while the volumes exist.
    */
   readonly volumes: readonly {
     readonly name: string;
@@ -294,15 +295,15 @@ export interface ArchivePeriod {
   readonly fromRevision: number;
   readonly untilRevision: number;
   /**
-   * The timeline that the period belongs to. It is absent for a single snapshot, and if the archive
-   * pod runs release 0.3.0.
+   * The timeline (one unbroken history of revisions in the backup) that the period belongs to. It
+   * is absent for a single snapshot, and if the continuous backup's pod runs release 0.3.0.
    */
   readonly timeline?: string;
 }
 
 /**
- * The status of the continuous backup and of the trial restores. Without a continuous backup,
- * `folder` is absent.
+ * The status of the continuous backup and of the scheduled trial restores, which test the backups.
+ * Without a continuous backup, `folder` is absent.
  */
 export interface ArchiveStatus {
   readonly folder?: string;
@@ -313,24 +314,27 @@ export interface ArchiveStatus {
   readonly message?: string;
   readonly periods?: readonly ArchivePeriod[];
   /**
-   * Periods that can be restored by revision but not by time. The archive pod caught up with them
-   * after an outage, so the times of their revisions are unknown.
+   * Periods that can be restored by revision but not by time. The continuous backup copied them
+   * late, after an outage, so the times of their revisions are unknown.
    */
   readonly byRevisionOnly?: readonly ArchivePeriod[];
   /** Periods that cannot be restored. A gap without `until` has not ended yet. */
   readonly gaps?: readonly { readonly from: string; readonly until?: string }[];
   /**
-   * The oldest snapshot that the archive keeps. The RaftBackup resources of older backups are
-   * deleted.
+   * The oldest snapshot that the continuous backup keeps. The RaftBackup resources of older backups
+   * are deleted.
    */
   readonly oldestKept?: string;
-  /** During a suspension, the revision that the archive has to reach before the members stop. */
+  /**
+   * While the cluster is being suspended (scaled to zero), the revision that the continuous backup
+   * has to reach before the members stop.
+   */
   readonly targetRevision?: number;
   readonly trialRestore?: {
     /** The cron schedule from which `nextTime` was computed. */
     readonly schedule: string;
     readonly nextTime: string;
-    /** The name of the Job of the trial restore that is running, if any. */
+    /** The name of the Job that is currently testing a backup by restoring it, if any. */
     readonly jobName?: string;
   };
   readonly lastTrialRestore?: {

@@ -8,8 +8,8 @@ import { isSuspended, type RaftCluster } from "./api-types.ts";
 export type SuspensionStage = "CatchingUp" | "Finishing";
 
 /**
- * The timeout of each stage of a suspension, counted from the moment at which the cluster became
- * unavailable.
+ * The timeout of each stage of suspending a cluster (scaling it to zero), counted from the moment
+ * at which the cluster became unavailable.
  */
 export const STAGE_LIMITS_MS: Readonly<Record<SuspensionStage, number>> = {
   CatchingUp: 60_000,
@@ -31,11 +31,11 @@ export function suspensionStage({ spec, status }: RaftCluster): SuspensionStage 
 }
 
 /**
- * Whether a stage of the suspension has exceeded its timeout.
+ * Whether a stage of suspending the cluster (scaling it to zero) has exceeded its timeout.
  *
- * The first status written during a suspension sets Available to False, so that condition tells
- * every operator when the suspension began. A cluster that was already unavailable gets less time
- * or none, since its continuous backup cannot read from it.
+ * The first status written during a suspension sets the status condition Available to False, so
+ * that condition tells every operator when the suspension began. A cluster that was already
+ * unavailable gets less time or none, since its continuous backup cannot read from it.
  */
 export function isStageOverdue(
   { status }: RaftCluster,

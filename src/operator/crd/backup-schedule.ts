@@ -29,8 +29,8 @@ export function nextTime(
 }
 
 /**
- * Returns when the next trial restore after `afterMs` is due, or null if the spec asks for no trial
- * restores.
+ * Returns when the next trial restore (a scheduled test that a backup can be restored) after
+ * `afterMs` is due, or null if the spec asks for none.
  */
 export function nextTrialTime(
   { trialRestore: schedule, timeZone }: Schedule,

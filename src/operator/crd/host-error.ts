@@ -25,8 +25,8 @@ export class HostError extends Error {
    */
   readonly budgetTooLoose: boolean;
   /**
-   * If the step has not failed but only takes long, this is the reason that the conditions report
-   * meanwhile. It is null for a real failure.
+   * If the operator's action has not failed but only takes long, this is the reason that the
+   * resource's status conditions report meanwhile. It is null for a real failure.
    */
   readonly progress: string | null;
 

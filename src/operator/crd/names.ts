@@ -44,8 +44,9 @@ export const NODE_IMAGES_ANNOTATION = "raft.crabmq.io/node-images";
  */
 export const FIRST_ORDINAL_ANNOTATION = "raft.crabmq.io/first-ordinal";
 /**
- * An annotation on the admin token's Secret. It holds the resource version that the Secret had when
- * a cluster was last listed in it as abandoned.
+ * An annotation on the admin token's Secret, which also lists the clusters that were replaced after
+ * losing their quorum. It holds the resource version that the Secret had when a cluster was last
+ * added to that list.
  */
 export const ABANDONED_AT_ANNOTATION = "raft.crabmq.io/abandoned-at-version";
 
@@ -84,7 +85,7 @@ export const TOKEN_KEY = "token";
 export const TOKEN_PATH = "/etc/raft/admin-token";
 /**
  * The key in the admin token's Secret that lists the ids of abandoned clusters, one per line. A
- * cluster is abandoned when a recovery replaces it.
+ * cluster is abandoned when it has lost its quorum for good and a new cluster replaces it.
  */
 export const ABANDONED_KEY = "abandoned-clusters";
 

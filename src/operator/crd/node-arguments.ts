@@ -55,8 +55,8 @@ export function specArguments({
 
 /**
  * Returns the node's `--shutdown-grace-ms`, which is 40 % of what is left of the pod's grace period
- * after the stop delay. The node may need this time twice, to transfer leadership and to finish
- * open requests, and then still has to close its storage.
+ * after `STOP_DELAY_SECONDS`. The node may need this time twice, to transfer leadership and to
+ * finish open requests, and then still has to close its storage.
  */
 function shutdownGraceMs(seconds: number): number {
   return (seconds - STOP_DELAY_SECONDS) * 400;

@@ -13,7 +13,10 @@ export function repositoryOf(image: string): string {
   return image.replace(/@.*$/, "").replace(/:[^/:]*$/, "");
 }
 
-/** Formats an image record as the value of an annotation. `readImageRecord` parses it. */
+/**
+ * Formats an image's repository and CPU architectures as the value of an annotation.
+ * `readImageRecord` parses it.
+ */
 export function imageRecordText({ repository, architectures }: ImageRecord): string {
   return [repository, ...architectures].join(" ");
 }

@@ -11,8 +11,8 @@ interface FieldValue {
 }
 
 /**
- * The whole resource before and after a change. It is needed because messages name fields by their
- * full path.
+ * The whole resource before and after a change. It is needed because validation errors name fields
+ * by their full path.
  */
 type Roots = Omit<FieldValue, "path">;
 
@@ -60,9 +60,9 @@ const ENVIRONMENT = new Environment({ unlistedVariablesAreDyn: false, enableOpti
 const compiled = new Map<string, ReturnType<typeof ENVIRONMENT.parse>>();
 
 /**
- * Returns every rule of the CRD that the value breaks, like the API server. `shape` is the result
- * of `whyNotMatchingSchema`: a rule about a value with the wrong shape is skipped. Any other rule
- * that cannot be evaluated counts as broken.
+ * Returns every CEL validation rule of the CRD that the value breaks, like the API server. `shape`
+ * is the result of `whyNotMatchingSchema`: a rule about a value that does not match the schema is
+ * skipped. Any other rule that cannot be evaluated counts as broken.
  */
 export function whyNotMeetingRules(
   schema: Schema,
@@ -73,8 +73,8 @@ export function whyNotMeetingRules(
 }
 
 /**
- * Returns every rule of the CRD that the change from `field.before` to `field.value` breaks. Both
- * values must match the schema.
+ * Returns every CEL validation rule of the CRD that the change from `field.before` to `field.value`
+ * breaks. Both values must match the schema.
  */
 export function whyNotMeetingChangeRules(
   schema: Schema,
@@ -91,8 +91,8 @@ function brokenRules(
 ): readonly SchemaProblem[] {
   const { value, before, path } = field;
   const isShaped = !which.shape.some((one) => isWithin(one.path, path) || isWithin(path, one.path));
-  // The rules of an object are evaluated even if one of its fields has the wrong shape, because a
-  // rule may only concern the other fields.
+  // The validation rules of an object are evaluated even if one of its fields does not match the
+  // schema, because a rule may only concern the other fields.
   const hasFields = schema.type === "object" && schema.properties !== undefined;
   const own = (isShaped || hasFields ? (schema.rules ?? []) : [])
     .filter(({ when }) => when === which.when && (when === "always" || before !== undefined))
@@ -158,8 +158,8 @@ function asCel(value: unknown): unknown {
 }
 
 /**
- * Builds the message for a broken rule: a sentence that names the field and its value, followed by
- * the rule's explanation.
+ * Builds the error message for a violated CEL validation rule: a sentence that names the field and
+ * its value, followed by the rule's explanation.
  */
 function describe({ rule, message, when }: Rule, field: FieldValue, roots: Roots): SchemaProblem {
   const [named] = /^(?:metadata|spec)(?:\.\w+)+/.exec(message) ?? [];
@@ -192,8 +192,8 @@ function fieldOf(value: unknown, name: string): unknown {
 }
 
 /**
- * Returns the first item of a list or map that breaks the rule on its own, or the whole value if
- * there is no such item.
+ * Returns the first item of a list or map that violates a CEL validation rule on its own, or the
+ * whole value if there is no such item.
  */
 function culpritOf(
   rule: string,

@@ -14,7 +14,7 @@ export interface RaftClusterManifest {
     readonly labels: Readonly<Record<string, string>>;
     readonly annotations: Readonly<Record<string, string>>;
   };
-  /** The spec, with all defaults filled in. */
+  /** The spec of the RaftCluster, with all defaults filled in. */
   readonly spec: RaftClusterSpec;
 }
 

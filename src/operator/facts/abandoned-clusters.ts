@@ -1,13 +1,16 @@
 import type { RaftCluster } from "../crd/api-types.ts";
 
-/** Parses the list of abandoned clusters, which has one cluster id per line. */
+/**
+ * Parses the list of abandoned clusters (those replaced after losing their quorum), which has one
+ * cluster id per line.
+ */
 export function parseAbandoned(list: string): readonly string[] {
   return list.split(/\s+/).filter((id) => id !== "");
 }
 
 /**
- * Returns the list of abandoned clusters with this cluster id added, or removed if `isOver` is
- * true.
+ * Returns the list of abandoned clusters (those replaced after losing their quorum) with this
+ * cluster id added, or removed if `isOver` is true.
  */
 export function changeAbandoned(
   before: string,
@@ -18,9 +21,9 @@ export function changeAbandoned(
 }
 
 /**
- * Whether the status proves that this id does not belong in the list of abandoned clusters. An
- * operator that was stalled during a recovery can add the id after the recovery was given up.
- * Without a status nothing is proven, so the entry stays.
+ * Whether the status proves that this id does not belong in the list of abandoned clusters (those
+ * replaced after losing their quorum). An operator that was stalled during such a recovery can add
+ * the id after the recovery was cancelled. Without a status nothing is proven, so the entry stays.
  */
 export function isWronglyAbandoned({ status }: RaftCluster, clusterId: string): boolean {
   return (

@@ -36,8 +36,8 @@ export interface NodeMember {
 }
 
 /**
- * The status that a node reports about itself. A node that is stopping and has no identity causes
- * an error instead of being reported as unassigned, because it may restart in any state.
+ * The status that a node reports about itself. A node that is stopping and has no cluster id yet
+ * causes an error instead of being reported as "Unassigned", because it may restart in any state.
  */
 export type NodeStatus =
   | {
@@ -82,7 +82,10 @@ export type NodeStatus =
        * from nodes of versions that do not report it.
        */
       readonly spaceShortage?: string;
-      /** How much history the node keeps. Absent from nodes of versions that do not report it. */
+      /**
+       * How many old revisions of keys the node keeps, by age and by count. Absent from nodes of
+       * versions that do not report it.
+       */
       readonly historyBounds?: HistoryBounds;
       /**
        * Why the node should be restarted when the cluster can spare it. Empty if there is no
@@ -90,8 +93,8 @@ export type NodeStatus =
        */
       readonly restartReason?: string;
       /**
-       * The ids of new clusters whose recovery was cancelled. The node will never start a cluster
-       * with one of these ids.
+       * The cluster ids that were chosen for recoveries from quorum loss that were then cancelled.
+       * The node will never start a cluster with one of these ids.
        */
       readonly givenUpClusterIds?: readonly string[];
       /**
@@ -109,7 +112,10 @@ export type NodeStatus =
       readonly divergence?: {
         readonly index: number;
         readonly committedIndex: number;
-        /** Set if the logs agree, but comparisons found that the node's state differs. */
+        /**
+         * Set if the Raft logs agree, but this node's state has a different hash than the other
+         * members'.
+         */
         readonly stateDiffers?: true;
       };
       /**
@@ -183,15 +189,15 @@ export interface StatusCallOptions extends AdminCallOptions {
    */
   readonly historyBounds?: HistoryBounds;
   /**
-   * True if the user has not chosen `historyBounds`. A cluster with tenants then keeps less
-   * history.
+   * True if the user has not chosen `historyBounds`. A cluster with tenants (users that each have
+   * their own key space) then keeps fewer old revisions.
    */
   readonly historyBoundsAreDefault?: boolean;
   /** The TLS policy that the node must enforce on its connections. */
   readonly tlsPolicy?: TlsPolicy;
   /**
-   * The ids of all clusters that a recovery has replaced, whose members must not serve clients. The
-   * list replaces the one that was sent before.
+   * The ids of all clusters that were replaced after losing their quorum, whose members must not
+   * serve clients. The list replaces the one that was sent before.
    */
   readonly abandonedClusterIds?: readonly string[];
   readonly checkSchedule?: CheckSchedule;
@@ -210,7 +216,7 @@ export interface BootstrapCall {
   readonly peerAddress: string;
 }
 
-/** The request that gives an unassigned node its node id in an existing cluster. */
+/** The request that gives a new, empty node its node id in an existing cluster. */
 export interface JoinCall {
   readonly clusterId: string;
   readonly nodeId: number;
@@ -262,9 +268,10 @@ export interface SetAuthModeCall {
 }
 
 /**
- * The calls that the operator makes to a node's admin port. This is an interface so that plans can
- * be tested without a network. Every call may be repeated. After an UNREACHABLE error it is unknown
- * whether the call took effect, and the node's next status shows it.
+ * The calls that the operator makes to a node's admin port. This is an interface so that the
+ * operator's decisions can be tested without a network. Every call may be repeated. After an
+ * UNREACHABLE error it is unknown whether the call took effect, and the node's next status shows
+ * it.
  */
 export interface AdminApi {
   /**
@@ -276,26 +283,26 @@ export interface AdminApi {
   /**
    * Creates a new cluster with this node as its only member. The call is idempotent.
    *
-   * @throws AdminError REFUSED if the volume has another identity or another store; UNREACHABLE if
-   * it is unknown whether the call took effect.
+   * @throws AdminError REFUSED if the node's volume has another cluster id, node id or store id;
+   * UNREACHABLE if it is unknown whether the call took effect.
    */
   bootstrap(target: AdminTarget, call: BootstrapCall, options: AdminCallOptions): Promise<void>;
   /**
-   * Gives an unassigned node its cluster id and node id in an existing cluster.
+   * Gives a new, empty node its cluster id and node id in an existing cluster.
    *
-   * @throws AdminError REFUSED if the volume has another identity or another store.
+   * @throws AdminError REFUSED if the node's volume has another cluster id, node id or store id.
    */
   join(target: AdminTarget, call: JoinCall, options: AdminCallOptions): Promise<void>;
   /**
-   * Makes this surviving member start a new cluster with its data. The node restarts afterwards.
-   * The call is idempotent.
+   * Makes a surviving member of a cluster that has lost its quorum start a new cluster with its
+   * data. The node restarts afterwards. The call is idempotent.
    *
-   * @throws AdminError REFUSED if the node has a leader, or another identity or store.
+   * @throws AdminError REFUSED if the node has a leader, or another cluster id or store id.
    */
   recover(target: AdminTarget, call: RecoverCall, options: AdminCallOptions): Promise<void>;
   /**
-   * Cancels a recovery: the node permanently refuses a `recover` call with the same arguments. The
-   * call is idempotent.
+   * Cancels a recovery from quorum loss: the node permanently refuses a `recover` call with the
+   * same arguments. The call is idempotent.
    *
    * @throws AdminError REFUSED if the node has begun the new cluster, or is of an older release.
    */
@@ -308,7 +315,8 @@ export interface AdminApi {
    */
   restart(target: AdminTarget, options: AdminCallOptions): Promise<void>;
   /**
-   * Starts a scrub, whose progress and result the node's status reports under this id. Idempotent.
+   * Starts a scrub (a full check of the node's stored data). The node's status reports its progress
+   * and result under this id. The call is idempotent.
    *
    * @throws AdminError REFUSED if the node is of a release that cannot scrub.
    */
@@ -366,7 +374,10 @@ export type AdminErrorDetail =
    * The node did not respond in time, or its response does not show whether the call took effect.
    */
   | { readonly code: "UNREACHABLE"; readonly address: string }
-  /** The node refused the call, for example because it has another identity or another store. */
+  /**
+   * The node refused the call, for example because its volume has another cluster id, node id or
+   * store id than the call expects.
+   */
   | { readonly code: "REFUSED"; readonly address: string; readonly grpcCode: number }
   /** The admin token is wrong or missing. */
   | { readonly code: "UNAUTHENTICATED"; readonly address: string }
@@ -420,8 +431,8 @@ const SET_AUTH_MODE = adminMethod("SetAuthMode", {
 });
 const CHECK_CODECS = { request: v1.StartCheckRequest, response: v1.StartCheckResponse };
 /**
- * The methods that start a scrub and a comparison of the members' states, for use with `call`. A
- * release without integrity checks refuses both.
+ * The gRPC methods that start a scrub (a full check of a node's stored data) and a comparison of
+ * the members' state hashes, for use with `call`. A release without integrity checks refuses both.
  */
 export const START_SCRUB: CheckMethod = clientMethod("raft.v1.Checks", "StartScrub", CHECK_CODECS);
 export const START_COMPARISON: CheckMethod = clientMethod(

@@ -83,7 +83,7 @@ function waysToReach(
   if (policy !== undefined) {
     return policy.peers === "Off" ? plaintext : tls;
   }
-  // `peersByDefault` is only recorded before the policy if the cluster was created with
+  // `peersByDefault` is only in the status before the TLS policy if the cluster was created with
   // certificates. No node needs plaintext then, and an attacker who makes TLS fail must not get the
   // admin token.
   const isCreatedWithTls = peersByDefault !== undefined && spec.tls?.peers?.enabled !== false;
@@ -144,8 +144,8 @@ async function askPod(
 }
 
 /**
- * Describes a failed status call without the details that differ with each attempt. The text
- * appears in conditions, and every change of a condition causes a write of the status.
+ * Describes a failed status call to a node without the details that differ with each attempt. The
+ * text appears in the resource's status conditions, and every change there causes a write.
  */
 function describe(error: AdminError): string {
   switch (error.detail.code) {

@@ -16,8 +16,8 @@ export interface ObservedPod extends PodAnswer {
 }
 
 /**
- * Everything that the operator has observed about one cluster, from the host and from its nodes.
- * The next step is planned from it.
+ * Everything that the operator has observed about one cluster, from Kubernetes (or the local
+ * machine) and from the Raft nodes. The operator's next action is planned from it.
  */
 export interface ClusterObservation
   extends Pick<
@@ -36,8 +36,8 @@ export interface ClusterObservation
   /** The admin token with which the nodes were called, or null if no node was called. */
   readonly adminToken: string | null;
   /**
-   * The ids of the clusters that a recovery has replaced, as listed in the file that every node
-   * reads. The default is an empty list.
+   * The ids of the clusters that were replaced after losing their quorum, as listed in a file that
+   * every node reads. The default is an empty list.
    */
   readonly abandonedClusterIds?: readonly string[];
   /** The certificates that the nodes load, or null if they have none that can be used. */
@@ -47,7 +47,10 @@ export interface ClusterObservation
    * may need a restore.
    */
   readonly latestBackup?: CompleteBackup | null;
-  /** The names of managed users that have no RaftUser; null or absent if that is not known. */
+  /**
+   * The names of operator-managed users in the cluster that have no RaftUser resource; null or
+   * absent if that is not known.
+   */
   readonly undeclaredUsers?: readonly string[] | null;
   /**
    * Why the nodes refused the authentication settings that the spec asks for. It is absent if they
@@ -58,7 +61,9 @@ export interface ClusterObservation
   readonly certificateState?: CertificateState;
 }
 
-/** The names of a cluster's managed users, as its leader last listed them. */
+/**
+ * The names of the users that the operator manages in a cluster, as its leader last listed them.
+ */
 export interface ListedUsers {
   /** The cluster's id and the leader's applied index. The list is valid until either changes. */
   readonly version: string;
@@ -67,7 +72,7 @@ export interface ListedUsers {
 
 export interface UndeclaredUsersQuestion {
   readonly observation: ClusterObservation;
-  /** Caches the list of managed users from one reconcile of this cluster to the next. */
+  /** Caches the list of operator-managed users from one reconcile of this cluster to the next. */
   readonly memory: { managedUsers: ListedUsers | null };
 }
 
@@ -129,8 +134,8 @@ function settingsOf(
     tlsPolicy: spec.paused ? undefined : status?.tls?.policy,
     historyBounds: hasNewSettings ? historyBoundsOf(cluster) : undefined,
     historyBoundsAreDefault: !isCompactionAsked(spec),
-    // The schedule is sent even if `spec.integrityChecks` is unset, so that removing the field
-    // restores the defaults.
+    // The schedule of data integrity checks is sent to the nodes even if `spec.integrityChecks` is
+    // unset, so that removing the field restores the defaults.
     checkSchedule: spec.paused
       ? undefined
       : {
@@ -138,15 +143,16 @@ function settingsOf(
           bytesPerSecond: 0,
           ...spec.integrityChecks,
         },
-    // This list is sent even while the cluster is paused, because safety depends on it. If the
-    // status was lost, the nodes keep the list that they have.
+    // The list of clusters that were replaced after losing their quorum is sent even while this
+    // cluster is paused, because safety depends on it. If the status was lost, the nodes keep the
+    // list that they have.
     abandonedClusterIds: status?.clusterID === undefined ? undefined : abandonedClusters(status),
   };
 }
 
 /**
- * Returns the ids of all abandoned clusters, including the cluster that a recovery in progress
- * replaces, although that recovery may still be cancelled.
+ * Returns the ids of all clusters that were replaced after losing their quorum, including one that
+ * is being replaced right now, although that recovery may still be cancelled.
  */
 function abandonedClusters({ abandoned, recovery }: RaftClusterStatus): readonly string[] {
   return [

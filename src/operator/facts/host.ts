@@ -22,13 +22,13 @@ export interface VolumeObservation {
   readonly uid: string;
   readonly terminating: boolean;
   /**
-   * The capacity of the volume's claim. It is null if it is not known yet, or if the host passes
-   * the size limit to the node itself.
+   * The capacity of the volume's claim. It is null if it is not known yet, or if the platform that
+   * runs the pods tells the node its size limit directly.
    */
   readonly bytes: number | null;
   /**
-   * The size that the volume's claim requests, or null if this host's volumes have no size of their
-   * own.
+   * The size that the volume's claim requests, or null if volumes have no size of their own, as
+   * with the folders of a local cluster.
    */
   readonly requestedBytes: number | null;
   /**
@@ -41,7 +41,10 @@ export interface VolumeObservation {
    * pod mounts the volume.
    */
   readonly growsWithNextPod: boolean;
-  /** The host's explanation of why no pod can use the volume, or null if no problem is known. */
+  /**
+   * Why no pod can use the volume, as Kubernetes or the local runner explains it, or null if no
+   * problem is known.
+   */
   readonly problem: string | null;
 }
 
@@ -51,7 +54,7 @@ export interface PodTermination {
   readonly dueAt: string;
   /**
    * Advice for the user in case the pod still exists after its grace period. The text depends on
-   * the host.
+   * the platform that runs the pod.
    */
   readonly ifOverdue: string;
 }
@@ -71,7 +74,7 @@ export interface PodObservation {
   readonly createdAt: string | null;
   /**
    * The state of the pod's deletion. It is null if the pod is not being deleted, and in a local
-   * cluster, where the host itself makes sure that the process ends.
+   * cluster (without Kubernetes), where the operator itself makes sure that the process ends.
    */
   readonly termination: PodTermination | null;
   /** True if the pod passes its readiness probe. */
@@ -80,12 +83,13 @@ export interface PodObservation {
   readonly restarts: number;
   /**
    * When the pod's process was started, in RFC 3339. It is null if the process is not running, and
-   * in a local cluster, where the host itself resets `restarts` during a long run.
+   * in a local cluster (without Kubernetes), where the operator itself resets `restarts` during a
+   * long run.
    */
   readonly runsSince: string | null;
   /**
-   * The host's explanation of why the pod is not running or not ready, such as ImagePullBackOff,
-   * Unschedulable or an exit code. It is null if no reason is known.
+   * Why the pod is not running or not ready, such as ImagePullBackOff, Unschedulable or an exit
+   * code. It is null if no reason is known.
    */
   readonly problem: string | null;
   /**
@@ -117,7 +121,10 @@ export interface PodObservation {
    * compares a hash of spec and image in an annotation.)
    */
   readonly outdatedBy: "spec" | "operatorDefaults" | null;
-  /** Shell commands that messages suggest to the user if this member has diverged or is damaged. */
+  /**
+   * Shell commands that messages suggest to the user if this member's data is damaged or differs
+   * from the majority's.
+   */
   readonly rescue: {
     /** A shell command that prints the member's data. */
     readonly read: string;
@@ -127,51 +134,54 @@ export interface PodObservation {
 }
 
 export interface WorkloadObservation {
-  /** The highest ordinal that gets a pod, plus one. It is 0 if the workload should have no pods. */
+  /**
+   * The highest ordinal that gets a pod, plus one. It is 0 if the StatefulSet should have no pods.
+   */
   readonly size: number;
   /**
-   * The lowest ordinal that gets a pod. Null if the pods begin at 0 because the host was not asked
-   * for a first ordinal, or does not support one.
+   * The lowest ordinal that gets a pod. Null if the pods begin at 0 because no other first ordinal
+   * was requested, or the platform does not support one.
    */
   readonly firstOrdinal: number | null;
   /**
-   * A number that changes whenever the workload's size does, so that a size which was changed and
-   * then restored is noticed. It is null if only one operator can use the host at a time.
+   * A number that changes whenever the StatefulSet's size does, so that a size which was changed
+   * and then restored is noticed. It is null where only one operator can run at a time.
    */
   readonly version: number | null;
-  /** True if the workload's pods have a folder with TLS certificates. */
+  /** True if the cluster's pods have a folder with TLS certificates. */
   readonly hasCertificates: boolean;
   /**
    * The value of `status.nodeImages` when the pod template was written, or null if the status had
    * none.
    */
   readonly nodeImages: NonNullable<RaftClusterStatus["nodeImages"]> | null;
-  /** True if the workload is being deleted, but something such as a finalizer still keeps it. */
+  /** True if the StatefulSet is being deleted, but something such as a finalizer still keeps it. */
   readonly terminating: boolean;
-  /** The image in the workload's pod template. */
+  /** The image in the StatefulSet's pod template. */
   readonly image: string;
   /**
-   * True if the workload has the pod template that `Host.ensure` would write for the current spec
-   * and image.
+   * True if the StatefulSet has the pod template that `Host.ensure` would write for the current
+   * spec and image.
    */
   readonly upToDate: boolean;
   /**
-   * A command with which the user can find out why a pod is not created, or null if the host has no
-   * such command.
+   * A command with which the user can find out why a pod is not created, or null if the platform
+   * has no such command.
    */
   readonly whereToAsk: string | null;
   /**
-   * The host's explanation of why the first missing pod is not created, or null if it is not known.
+   * Why the first missing pod is not created, as the platform explains it, or null if it is not
+   * known.
    */
   readonly whyPodIsMissing: string | null;
   /**
-   * True if somebody has changed fields of the workload outside its pod template, which
+   * True if somebody has changed fields of the StatefulSet outside its pod template, which
    * `Host.ensure` restores.
    */
   readonly needsRepair: boolean;
   /**
-   * Describes what somebody has changed by hand in the workload's pod template, and how to undo it.
-   * It is null if nothing was changed.
+   * Describes what somebody has changed by hand in the StatefulSet's pod template, and how to undo
+   * it. It is null if nothing was changed.
    */
   readonly changedByHand: string | null;
 }
@@ -200,16 +210,19 @@ export interface HostObservation {
   readonly orphaned: boolean;
   /** Whether new clusters get TLS certificates even if their spec does not ask for them. */
   readonly encryptsByDefault: boolean;
-  /** Whether this host supports the scheduled backups of `spec.backup`. */
+  /**
+   * Whether this platform (Kubernetes or the local machine) supports the scheduled backups of
+   * `spec.backup`.
+   */
   readonly makesBackups: boolean;
   /**
-   * Whether the host can rename a retained volume, so that its ordinal gets an empty volume. Only
-   * the local host can.
+   * Whether a volume that must be kept can be renamed, so that its pod gets an empty volume
+   * instead. This only works in a local cluster, not on Kubernetes.
    */
   readonly setsVolumesAside: boolean;
   /**
-   * Checks whether the facts that no watch covers are still as they were read. It is null if
-   * watches cover the whole observation.
+   * Checks whether the parts of this observation that no Kubernetes watch covers are still as they
+   * were read. It is null if watches cover the whole observation.
    */
   readonly isCurrent: ((signal: AbortSignal) => Promise<boolean>) | null;
 }
@@ -217,18 +230,18 @@ export interface HostObservation {
 export interface WorkloadRequest {
   readonly size: number;
   /**
-   * The lowest ordinal that gets a pod. Request more than 0 only after the workload has reported a
-   * `firstOrdinal`, which shows that the host supports it.
+   * The lowest ordinal that gets a pod. Request more than 0 only after a `firstOrdinal` was
+   * observed on the StatefulSet, which shows that the platform supports it.
    */
   readonly firstOrdinal?: number | undefined;
   readonly image: string;
   /** How many pods must stay available while Kubernetes nodes are drained. */
   readonly minAvailable: number;
   /**
-   * The size that the workload had when this request was planned, or null if there was no workload.
+   * The size that the StatefulSet had when this request was planned, or null if it did not exist.
    */
   readonly observedSize: number | null;
-  /** The `version` that the workload had when this request was planned. */
+  /** The `version` that the StatefulSet had when this request was planned. */
   readonly observedVersion: number | null;
 }
 
@@ -236,7 +249,10 @@ export interface WorkloadRequest {
 export interface SharedFiles {
   /** The token for the nodes' admin ports, or null until `Host.ensure` has created it. */
   readonly adminToken: string | null;
-  /** The ids of the clusters that a recovery has replaced. Their members must not serve clients. */
+  /**
+   * The ids of the clusters that were replaced after losing their quorum. Their members must not
+   * serve clients.
+   */
   readonly abandonedClusterIds: readonly string[];
 }
 
@@ -264,14 +280,15 @@ export interface PodRemoval {
  */
 export interface Host {
   /**
-   * Reads the resource with its workload, pods and volumes. Returns null if the resource does not
-   * exist.
+   * Reads the RaftCluster with its StatefulSet, pods and volumes. Returns null if the resource does
+   * not exist.
    */
   observe(key: ClusterKey, signal: AbortSignal): Promise<HostObservation | null>;
   /**
    * Creates or updates everything that the cluster runs on, with a pod of `image` for each ordinal
-   * from `firstOrdinal` to `size` - 1. Never deletes a volume, nor one of these pods. Where a
-   * workload exists, one refused part does not stop the others.
+   * from `firstOrdinal` to `size` - 1. Never deletes a volume, nor one of these pods. Once the
+   * workload (the StatefulSet) exists, one refused object does not stop the others from being
+   * written.
    * @throws HostError CONFLICT if the workload has neither the observed nor the requested size:
    * somebody else is scaling it, so its size is left alone. Also if it would shrink, and its
    * version is not the observed one.
@@ -280,7 +297,7 @@ export interface Host {
   addFinalizer(cluster: RaftCluster, signal: AbortSignal): Promise<void>;
   /** Removes the operator's finalizer, after which a deleted resource disappears. */
   removeFinalizer(cluster: RaftCluster, signal: AbortSignal): Promise<void>;
-  /** Deletes the workload and its pods without waiting for them; volumes stay. */
+  /** Deletes the StatefulSet and its pods without waiting for them; volumes stay. */
   deleteWorkload(cluster: RaftCluster, signal: AbortSignal): Promise<void>;
   /** Deletes the volume only if it still has this uid. */
   deleteVolume(
@@ -289,10 +306,10 @@ export interface Host {
     signal: AbortSignal,
   ): Promise<void>;
   /**
-   * Deletes a volume that is in use together with its pod, so that the workload starts another pod
-   * on an empty volume. If the spec retains volumes and the host can rename them, the volume is
-   * renamed instead. A volume or pod with a different uid is left alone. The call does not wait for
-   * the pod to end.
+   * Deletes a volume that is in use together with its pod, so that another pod starts on an empty
+   * volume. If the spec retains volumes and the platform can rename them, the volume is renamed
+   * instead. A volume or pod with a different uid is left alone. The call does not wait for the pod
+   * to end.
    */
   discardVolume(
     cluster: RaftCluster,
@@ -310,9 +327,9 @@ export interface Host {
     signal: AbortSignal,
   ): Promise<void>;
   /**
-   * Stops a pod so that the workload creates it again from its current template, on the same
+   * Stops a pod so that the StatefulSet creates it again from its current template, on the same
    * volume. Does nothing if the pod is gone or has another uid. Does not wait for the pod to end.
-   * @throws HostError EVICTION_REFUSED if others have taken all pods that the cluster can spare.
+   * @throws HostError EVICTION_REFUSED if the disruption budget allows no further eviction.
    */
   deletePod(cluster: RaftCluster, pod: PodRemoval, signal: AbortSignal): Promise<void>;
   /**
@@ -327,9 +344,9 @@ export interface Host {
   ): Promise<RaftCluster>;
   recordEvent(cluster: RaftCluster, event: ClusterEvent): void;
   /**
-   * Adds a cluster id to the list of abandoned clusters, or removes it if `isOver` is true. All
-   * nodes read that list, including those that start later, and the members of a listed cluster do
-   * not serve clients.
+   * Adds a cluster id to the list of abandoned clusters (those replaced after losing their quorum),
+   * or removes it if `isOver` is true. All nodes read that list, including those that start later,
+   * and the members of a listed cluster do not serve clients.
    */
   setAbandoned(
     cluster: RaftCluster,
@@ -337,9 +354,9 @@ export interface Host {
     signal: AbortSignal,
   ): Promise<void>;
   /**
-   * Takes this cluster id off the list of abandoned clusters if it is there by mistake. The
-   * resource is read again after the list, and `isWronglyAbandoned` must hold for it. Returns
-   * whether the id was taken off.
+   * Takes this cluster id off the list of abandoned clusters (those replaced after losing their
+   * quorum) if it is there by mistake. The resource is read again after the list, and
+   * `isWronglyAbandoned` must hold for it. Returns whether the id was taken off.
    * @throws HostError CONFLICT if the list was written after it was read.
    */
   clearWrongAbandonment(
@@ -347,7 +364,9 @@ export interface Host {
     clusterId: string,
     signal: AbortSignal,
   ): Promise<boolean>;
-  /** Removes the annotation `RECOVER_FROM`. */
+  /**
+   * Removes the annotation `RECOVER_FROM`, with which a user asks to recover from a loss of quorum.
+   */
   forgetRecoveryRequest(cluster: RaftCluster, signal: AbortSignal): Promise<void>;
   /** Reads the files that every node of the cluster is given. */
   sharedFiles(cluster: RaftCluster, signal: AbortSignal): Promise<SharedFiles>;

@@ -2,8 +2,8 @@ import { oneLine } from "../../utils/one-line.ts";
 import { type JsonRecord, isRecord, textAt } from "../../utils/json.ts";
 
 /**
- * The maximum length of a reason taken from a log. A longer one would hide the rest of a
- * condition's message.
+ * The maximum length of a crash reason taken from a pod's log. A longer one would hide the rest of
+ * the message of the status condition that quotes it.
  */
 const REASON_LENGTH_MAX = 500;
 /**

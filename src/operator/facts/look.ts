@@ -13,8 +13,8 @@ export interface Look extends HostObservation {
    */
   readonly adminToken: string | null;
   /**
-   * The ids of the clusters that a recovery has replaced, as the nodes see them. The list is empty
-   * if there is no node to call.
+   * The ids of the clusters that were replaced after losing their quorum, as the nodes see them.
+   * The list is empty if there is no node to call.
    */
   readonly abandonedClusterIds: readonly string[];
   /**
@@ -24,9 +24,10 @@ export interface Look extends HostObservation {
 }
 
 /**
- * Reads the current state from the host. Returns null if the resource does not exist.
+ * Reads a cluster's current state from Kubernetes or the local machine. Returns null if the
+ * resource does not exist.
  *
- * @throws HostError if the host cannot be read.
+ * @throws HostError if the state cannot be read.
  */
 export async function look(host: Host, key: ClusterKey, signal: AbortSignal): Promise<Look | null> {
   const seen = await host.observe(key, signal);

@@ -18,8 +18,8 @@ export interface NodeAuth {
   readonly isManaged: boolean;
   readonly lastAnonymousCall: AnonymousCall | null;
   /**
-   * The limits for users that have none of their own. Nodes of releases without managed users do
-   * not report them.
+   * The limits for users that have none of their own. Nodes of releases without operator-managed
+   * users do not report them.
    */
   readonly defaultLimits?: UserLimits;
 }

@@ -29,7 +29,9 @@ export interface NodeDamage {
 export interface NodeScrub {
   readonly ids: readonly string[];
   readonly startedAtSeconds: number;
-  /** When the scrub ended, in Unix seconds, or 0 while it is running. */
+  /**
+   * When the scrub (a full check of the stored data) ended, in Unix seconds, or 0 while it runs.
+   */
   readonly finishedAtSeconds: number;
   readonly bytesRead: number;
   readonly bytesExpected: number;

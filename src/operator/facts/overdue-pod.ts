@@ -1,8 +1,8 @@
 import type { PodObservation } from "./host.ts";
 
 /**
- * A pod's deletion counts as overdue this long after its grace period. A working host needs some
- * time to release the volumes and report that the pod is gone.
+ * A pod's deletion counts as overdue this long after its grace period. Even a healthy Kubernetes
+ * node needs some time to release the volumes and report that the pod is gone.
  */
 const OVERDUE_AFTER_MS = 30_000;
 

@@ -10,7 +10,8 @@ export interface ManagedUser {
   readonly name: string;
   readonly access: "Tenant" | "Root" | "Ranges";
   /**
-   * The prefix under which a tenant's keys are stored. It is empty for users that are not tenants.
+   * The prefix under which the keys of a tenant (a user with its own key space) are stored. It is
+   * empty for other users.
    */
   readonly keyPrefix: string;
   readonly ranges: readonly {
@@ -34,7 +35,7 @@ export interface ManagedUser {
   readonly command: string;
 }
 
-/** What a cluster knows of a managed user. */
+/** What a cluster knows of a user that the operator manages. */
 export interface StoredUser {
   readonly exists: boolean;
   /**
@@ -43,8 +44,8 @@ export interface StoredUser {
    */
   readonly validFromMs: number;
   /**
-   * How many bytes the user stores, or null unless the user is a tenant whose bytes have been
-   * counted.
+   * How many bytes the user stores, or null unless the user is a tenant (has its own key space)
+   * whose bytes have been counted.
    */
   readonly storedBytes: number | null;
 }
@@ -66,7 +67,9 @@ export interface UserAdmin {
   ): Promise<void>;
   /** Deletes a managed user. A user of the same name that clients have created is left alone. */
   deleteUser(target: AdminTarget, name: string, options: AdminCallOptions): Promise<void>;
-  /** Deletes all keys of a tenant whose user has been deleted. */
+  /**
+   * Deletes all keys of a tenant (a user with its own key space) after the user has been deleted.
+   */
   deleteKeys(target: AdminTarget, keyPrefix: string, options: AdminCallOptions): Promise<void>;
 }
 
@@ -103,7 +106,7 @@ const ACCESS = {
 /** `raft.v1.ManagedUsers` over gRPC. */
 export class UserAdminClient implements UserAdmin {
   /**
-   * Returns each managed user with the command that changes it.
+   * Returns each operator-managed user, with the shell command that changes that user.
    *
    * @throws AdminError
    */
