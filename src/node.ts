@@ -215,7 +215,8 @@ export class RaftNode {
   async hashState(options: { readonly signal: AbortSignal }): Promise<StateHash> {
     this.#checkServing();
     const { storage, stateMachine } = this.#dependencies;
-    // Between two turns of the run loop no batch is half written, so the index matches the state.
+    // Between two iterations of the run loop no batch is half written, so the index matches the
+    // state.
     const { index, chunks } = await this.#runLoopTask(() => ({
       index: storage.appliedIndex(),
       chunks: openState(stateMachine, options),
@@ -277,8 +278,8 @@ export class RaftNode {
   }
 
   /**
-   * Returns the applied index and whether the state is missing, which tell whether this node can
-   * serve. It is much cheaper than `status`.
+   * Returns the applied index, and whether this node has deleted its state to make space for a
+   * snapshot. Together they tell whether this node can serve. It is much cheaper than `status`.
    */
   appliedState(): Pick<NodeStatus, "applied" | "isStateMissing"> {
     const { storage } = this.#dependencies;
@@ -429,7 +430,7 @@ export class RaftNode {
   }
 
   /**
-   * Switches the cluster to a format version, if all members support it.
+   * Switches the cluster to a data format version, if all members support it.
    *
    * @throws RaftError STATE_MACHINE with the members that do not support it, and the errors of
    * `read`.
@@ -547,8 +548,8 @@ function isOtherChangePending(error: unknown): boolean {
 }
 
 /**
- * Turns an unknown outcome of the format switch into PROPOSAL_DROPPED. Whatever happened to the
- * switch, the command that needed it was certainly not proposed.
+ * Turns an unknown outcome of the switch to a new data format version into PROPOSAL_DROPPED.
+ * Whatever happened to the switch, the command that needed it was certainly not proposed.
  */
 function toNotProposed(error: unknown): unknown {
   return error instanceof RaftError && error.code === "OUTCOME_UNKNOWN"

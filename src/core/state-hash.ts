@@ -38,7 +38,8 @@ export interface OpenedState {
 }
 
 /**
- * Opens the state as soon as exactly the entries up to `index` are applied.
+ * Opens the state machine's state for hashing as soon as exactly the entries up to `index` are
+ * applied.
  *
  * @throws the reason of the signal's abort, and the errors of `openState` and `loopTasks`.
  */

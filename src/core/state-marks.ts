@@ -22,7 +22,9 @@ interface Mark {
 export class StateMarks {
   readonly #marks = new Set<Mark>();
 
-  /** The lowest marked log index, or Infinity if there is no mark. */
+  /**
+   * The lowest log index at which a caller waits to read the state, or Infinity if no caller waits.
+   */
   get next(): LogIndex {
     let next = Number.POSITIVE_INFINITY;
     for (const { index } of this.#marks) {
@@ -32,17 +34,17 @@ export class StateMarks {
   }
 
   /**
-   * Adds a mark, which is removed by disposing the result. It must be called between two turns of
-   * the run loop, with an index that is not applied yet. `reached` is called once, between two
-   * batches, and must not throw. The applied index that it gets is above `index` only if a snapshot
-   * was installed.
+   * Adds a mark (a log index at which a caller wants to read the state), which is removed by
+   * disposing the result. It must be called between two iterations of the run loop, with an index
+   * that is not applied yet. `reached` is called once, between two batches, and must not throw. The
+   * applied index that it gets is above `index` only if a snapshot was installed.
    */
   add(mark: Mark): Disposable {
     this.#marks.add(mark);
     return { [Symbol.dispose]: () => void this.#marks.delete(mark) };
   }
 
-  /** Notifies and removes the marks that the applied index has now reached. */
+  /** Notifies and removes the callers that wait for a log index that has now been applied. */
   applied(appliedIndex: LogIndex): void {
     for (const mark of this.#marks) {
       if (mark.index <= appliedIndex) {

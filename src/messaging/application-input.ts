@@ -6,7 +6,7 @@ import type { PeerAddress } from "../transport/types.ts";
 
 /**
  * An input from outside that waits in the MessageRouter for the run loop. Proposals, reads,
- * leadership transfers and staged snapshots are not among them: they wait in their own classes,
+ * leadership transfers and received snapshots are not among them: they wait in their own classes,
  * where they can also expire.
  */
 export type ApplicationInput =

@@ -63,31 +63,34 @@ export interface MessageRouterDependencies {
 }
 
 /**
- * The most peer introductions that are queued for one turn of the run loop. No cluster has more
- * peers.
+ * The most addresses announced by connecting peers that are queued for one iteration of the run
+ * loop. No cluster has more peers.
  */
 const DISCOVERIES_MAX = 64;
 
 /**
- * How many times the run loop yields to collect more proposals before a turn. It stops earlier if
- * no new proposal has arrived.
+ * How many times the run loop yields to collect more proposals before its next iteration. It stops
+ * earlier if no new proposal has arrived.
  */
 const GATHERINGS_MAX = 8;
 
 /**
- * The run loop, and the only caller that steps the algorithm. Each turn steps all waiting inputs,
- * carries out one Ready completely, then lets the event loop serve its sockets. Inputs that arrive
- * during a turn are queued for the next Ready and share its sync.
+ * The run loop, and the only caller that steps the Raft algorithm. Each turn (iteration) steps all
+ * waiting inputs, carries out one Ready completely, then lets the event loop serve its sockets.
+ * Inputs that arrive during a turn are queued for the next Ready and share its fsync.
  *
- * Ticks and reports do not wait in the inbox but are kept as a flag and sets, so that a flood of
- * messages cannot delay elections.
+ * Ticks and the transport's reports about peers do not wait in the message queue but are kept as a
+ * flag and sets, so that a flood of messages cannot delay elections.
  */
 export class MessageRouter {
   readonly #dependencies: MessageRouterDependencies;
   readonly #inbox: BoundedQueue<Message>;
   readonly #proposalRouter: ProposalRouter;
   readonly #forwarded: ForwardedProposals;
-  /** The membership changes that wait for the next turn. `Proposals` limits their number. */
+  /**
+   * The membership changes that wait for the run loop's next iteration. `Proposals` limits their
+   * number.
+   */
   #configChanges: ConfigChangeInput[] = [];
   readonly #discoveries = new Map<NodeId, PeerAddress>();
   readonly #unreachable = new Set<NodeId>();
@@ -100,8 +103,7 @@ export class MessageRouter {
   #observedLeader: NodeId | null = null;
   #observedMissedTicks = 0;
   /**
-   * True if no leader could be asked for a read index. Reads are tried again after the algorithm's
-   * next output.
+   * True if no leader could be asked for a read index. Reads are tried again after the next Ready.
    */
   #areReadsHeld = false;
 
@@ -141,8 +143,8 @@ export class MessageRouter {
   }
 
   /**
-   * Queues an input for the next turn. A protocol message beyond the inbox's limits is dropped; the
-   * algorithm repeats what matters.
+   * Queues an input for the run loop's next iteration. A Raft message beyond the queue's limits is
+   * dropped; Raft resends what matters.
    */
   receive(input: ApplicationInput): void {
     switch (input.kind) {
@@ -181,15 +183,15 @@ export class MessageRouter {
     this.#wakeUp.ring();
   }
 
-  /** Ends `run` after the current turn. */
+  /** Ends `run` after the loop's current iteration. */
   stop(): void {
     this.#isStopping = true;
     this.#wakeUp.ring();
   }
 
   /**
-   * Runs the loop, and resolves after `stop`. Rejects with the first error of a turn, after which
-   * the algorithm is never stepped again.
+   * Runs the loop, and resolves after `stop`. Rejects with the first error in the loop, after which
+   * the Raft algorithm is never stepped again.
    */
   async run(): Promise<void> {
     const { electionGuard, yieldToIo, processor, snapshots, compactor, loopTasks } =
@@ -220,14 +222,14 @@ export class MessageRouter {
   }
 
   /**
-   * Steps all waiting inputs. It is synchronous, so nothing else can run between reading and
-   * changing the algorithm's state.
+   * Passes all waiting inputs to the Raft algorithm. It is synchronous, so nothing else can run
+   * between reading and changing the algorithm's state.
    */
   routeWaiting(): void {
     const { electionGuard, core, reads, transfers, snapshots } = this.#dependencies;
     electionGuard.observe();
-    // Reports are rare, so skip this if there are none: even clearing an empty map allocates a new
-    // table.
+    // Reports about new peers, unreachable peers and snapshot transfers are rare, so skip this if
+    // there are none: even clearing an empty map allocates a new table.
     if (this.#discoveries.size + this.#unreachable.size + this.#snapshotReports.size > 0) {
       this.#routeReports();
     }
@@ -262,8 +264,8 @@ export class MessageRouter {
   }
 
   /**
-   * Steps one message from a peer. The algorithm may ignore it; only a snapshot message without its
-   * state is refused here.
+   * Passes one message from a peer to the Raft algorithm, which may ignore it. A snapshot message
+   * that comes without the snapshot's data is refused here.
    */
   routeMessage(message: Message): void {
     const { electionGuard, core, formats, logger } = this.#dependencies;
@@ -304,8 +306,8 @@ export class MessageRouter {
   }
 
   /**
-   * Processes the algorithm's next Ready, if any, and the light Ready that follows it: sends the
-   * messages, persists the entries and applies those that are committed.
+   * Processes the Raft algorithm's next Ready, if any, and the LightReady that follows it (as in
+   * raft-rs): sends the messages, persists the entries and applies those that are committed.
    */
   async processRaftOutput(): Promise<void> {
     const { core, processor, reads, storage, crashPoint } = this.#dependencies;
@@ -329,8 +331,8 @@ export class MessageRouter {
 
   /**
    * Yields to the event loop for as long as new proposals keep arriving, so that they share one
-   * fsync on each member. Many clients send at almost the same moment, because the last turn
-   * answered all of them at once.
+   * fsync on each member. Many clients send at almost the same moment, because the run loop's last
+   * iteration answered all of them at once.
    */
   async #gatherProposals(): Promise<void> {
     const { proposals, yieldToIo } = this.#dependencies;

@@ -30,9 +30,10 @@ import { MessageRouter } from "./message-router.ts";
  */
 const LEARNER_LAG_ENTRIES_MAX = 1000;
 /**
- * If the wall clock in seconds is behind the node's term, the first election after a start skips a
- * random number of terms below this bound. So two histories that began with the same copy of a
- * volume rarely share a term. 2^53 terms are still enough for any cluster.
+ * The first election after a start normally uses the wall clock in seconds as its term. If the
+ * clock is behind the node's term, the election skips a random number of terms below this bound
+ * instead. So two histories that began with the same copy of a volume rarely share a term. 2^53
+ * terms are still enough for any cluster.
  */
 const TERMS_SKIPPED_MAX = 65_536;
 /** The resolution of request deadlines: a deadline may fire up to this much late. */
@@ -64,7 +65,7 @@ type Requests = Pick<
   "deadlines" | "proposals" | "reads" | "transfers" | "jointExits" | "loopTasks"
 >;
 
-/** @throws RangeError if an option of the algorithm is invalid. */
+/** @throws RangeError if an option of the Raft algorithm is invalid. */
 export function createNodeParts(
   options: RaftNodeOptions,
   dependencies: RaftNodeDependencies,

@@ -38,7 +38,7 @@ export class ProposalRouter {
   #isHeld = false;
   /**
    * True if the leader could not be reached, so that forwarding pauses until the next tick.
-   * Retrying in every turn would be a busy loop.
+   * Retrying in every iteration of the run loop would be a busy loop.
    */
   #isUntilTick = false;
 
@@ -47,7 +47,7 @@ export class ProposalRouter {
     this.#dependencies = dependencies;
   }
 
-  /** True if the next turn can append or forward proposals. */
+  /** True if the run loop's next iteration can append or forward proposals. */
   get hasWork(): boolean {
     return !this.#isHeld && !this.#isUntilTick && this.#dependencies.proposals.queuedCount > 0;
   }

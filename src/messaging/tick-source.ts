@@ -1,9 +1,9 @@
 import type { Clock } from "../utils/clock.ts";
 
 /**
- * Turns time into ticks, with at most one pending. Ticks that were missed during a blocked event
- * loop or a long turn are counted but not repeated: a burst of them would look like an election
- * timeout that no other node sees.
+ * Turns time into Raft ticks, with at most one pending. Ticks that were missed during a blocked
+ * event loop or a long iteration of the run loop are counted but not repeated: a burst of them
+ * would look like an election timeout that no other node sees.
  */
 export class TickSource {
   readonly #tickMs: number;

@@ -31,9 +31,10 @@ export function hasCommittedChange(raft: Raft, after: LogIndex): boolean {
 }
 
 /**
- * Applies committed configuration changes on a node whose applied state is missing, and which
- * therefore gets no entries to apply. Such a node must still know the voters: its log may contain a
- * committed entry that all other running nodes lack, and then nobody else can lead.
+ * Applies committed configuration changes on a node that has deleted its applied state to make
+ * space for a snapshot, and which therefore gets no entries to apply. Such a node must still know
+ * the voters: its log may contain a committed entry that all other running nodes lack, and then
+ * nobody else can lead.
  */
 export function followCommittedChanges(raft: Raft): void {
   const changes = committedChanges(raft, raft.configuredTo);

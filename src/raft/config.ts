@@ -49,9 +49,9 @@ export interface RaftConfig {
    */
   readonly maxInflightBytes: number;
   /**
-   * The most bytes of committed entries that are handed to the host and not yet applied; a single
-   * entry is always handed out. Default 8 MiB, at least 1. Danger: without a limit, a node that
-   * restarts far behind loads the whole rest of the log into memory.
+   * The most bytes of committed entries that are handed to the caller in Readies and not yet
+   * applied; a single entry is always handed out. Default 8 MiB, at least 1. Danger: without a
+   * limit, a node that restarts far behind loads the whole rest of the log into memory.
    */
   readonly maxCommittedBytesPerReady: number;
   /**
@@ -96,14 +96,14 @@ export interface RaftConfig {
   readonly disableProposalForwarding: boolean;
   /**
    * Accepts a configuration change while another is not yet applied. Default false; RaftCore
-   * refuses true. Danger: without checks by the host when it applies changes, there can be two
-   * leaders in one term.
+   * refuses true. Danger: unless the calling code checks changes when it applies them, there can be
+   * two leaders in one term.
    */
   readonly disableConfChangeValidation: boolean;
   /**
    * Reads always go through a quorum, because a lease can allow stale reads after a restart or a
-   * pause. `leaseBased` exists only because etcd's scripts set it: it makes `forgetLeader` fail and
-   * changes nothing else. It needs `checkQuorum`, and RaftCore refuses it. Default "safe".
+   * pause. `leaseBased` exists only because etcd's test scripts set it: it makes `forgetLeader`
+   * fail and changes nothing else. It needs `checkQuorum`, and RaftCore refuses it. Default "safe".
    */
   readonly readOnly: "safe" | "leaseBased";
   /**
@@ -134,7 +134,7 @@ export interface RaftConfig {
    * True (default, raft-rs): `Ready.committedEntries` were durable before this Ready, and
    * `advanceAppend` returns what the Ready's own persistence has committed. False (etcd): a Ready
    * may commit entries that it also asks to persist, and LightReady is always empty; RaftCore
-   * refuses it. Danger when false: a host that applies before it persists applies entries that a
+   * refuses it. Danger when false: a caller that applies before it persists applies entries that a
    * crash can undo.
    */
   readonly lightReady: boolean;

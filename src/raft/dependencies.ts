@@ -12,7 +12,7 @@ export interface RaftLogger {
   error(line: string): void;
 }
 
-/** What the algorithm needs from outside. */
+/** What the Raft algorithm needs from outside. */
 export interface RaftDependencies {
   readonly storage: RaftStorage;
   /** Returns a uniformly random integer in [0, bound). */

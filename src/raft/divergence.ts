@@ -18,7 +18,7 @@ import type { LogIndex, NodeId, Term } from "./types.ts";
 export interface Divergence {
   readonly leader: NodeId;
   readonly term: Term;
-  /** The first index where the logs are known to differ. */
+  /** The first index where this node's log and the leader's are known to differ. */
   readonly index: LogIndex;
   /** This node's commit index. */
   readonly committed: LogIndex;

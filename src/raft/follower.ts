@@ -75,7 +75,8 @@ function receiveReadPoint(
 ): StepResult {
   checkDecided(raft, role, message);
   if (message.index + 1 < raft.log.firstIndex()) {
-    // The read index was compacted in the meantime. The next round returns a later one.
+    // The log was compacted past the read index in the meantime. The next ReadIndex request returns
+    // a later index.
     return ignored("compacted");
   }
   raft.readStates.push({ index: message.index, context: message.context });
@@ -138,8 +139,9 @@ export function receiveAppend(
     return STEPPED;
   }
   if (log.isStateMissing && raft.hasCommittedInTerm()) {
-    // Accept no more entries while the state is missing. Under constant writes the log would never
-    // be committed to its end, and so no snapshot could be requested.
+    // Accept no more entries while the applied state is deleted to make space for a snapshot. Under
+    // constant writes the log would never be committed to its end, and so no snapshot could be
+    // requested.
     return ignored("snapshotPending");
   }
   const contradiction = findContradiction(raft, message);

@@ -236,8 +236,8 @@ export class IncomingSnapshots {
       await before;
       signal.throwIfAborted();
       const memberBook = decodeSnapshotDescription(message.snapshot.data);
-      // The algorithm would ignore this snapshot, so staging it is useless. Its sender learns this
-      // node's position from the algorithm's response.
+      // The Raft algorithm would ignore a snapshot whose index is already applied, so writing it to
+      // disk is useless. Its sender learns this node's position from the algorithm's response.
       const isKnown =
         indexOf(message) <= storage.appliedIndex() && storage.isStateMissing?.() !== true;
       const state = isKnown
@@ -278,7 +278,8 @@ export class IncomingSnapshots {
   }
 
   /**
-   * Writes the received chunks into a staged state.
+   * Writes a snapshot's chunks to disk as a staged state (a second copy of the state, not installed
+   * yet).
    *
    * @throws the error of the chunks. Any staged data that remains is deleted when the storage is
    * next opened.
@@ -318,9 +319,9 @@ export class IncomingSnapshots {
   }
 
   /**
-   * Deletes a staged state, and only logs a failure. That is enough, because a store that cannot
-   * write also fails the run loop's next write, and the remaining data is deleted when the store is
-   * next opened.
+   * Deletes the data of a received snapshot that will not be installed, and only logs a failure.
+   * That is enough, because a store that cannot write also fails the run loop's next write, and the
+   * remaining data is deleted when the store is next opened.
    */
   async #discardState(state: StagedState): Promise<void> {
     try {

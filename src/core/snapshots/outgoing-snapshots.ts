@@ -26,7 +26,7 @@ export interface OutgoingSnapshotsDependencies {
   readonly storage: Pick<Storage, "appliedIndex" | "memberBook">;
   readonly stateMachine: Pick<StateMachine, "createSnapshot">;
   readonly transport: Pick<Transport, "sendSnapshot">;
-  /** Reports to the algorithm, before its next output, how a snapshot transfer ended. */
+  /** Reports to the Raft algorithm, before its next Ready, how a snapshot transfer ended. */
   readonly reportSnapshot: (nodeId: NodeId, outcome: SnapshotOutcome) => void;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -82,11 +82,11 @@ export class OutgoingSnapshots {
   }
 
   /**
-   * Starts a transfer. State and member book are available only at the applied index. If that has
-   * moved on since the message was created (a configuration change was applied or a received
-   * snapshot installed), there is no matching state and nothing is sent. This must be reported to
-   * the algorithm, or it would wait for that peer forever; it requests a newer snapshot after the
-   * peer's next heartbeat response.
+   * Starts a snapshot transfer. The state and the member list are available only at the applied
+   * index. If that has moved on since the message was created (a configuration change was applied
+   * or a received snapshot installed), there is no matching state and nothing is sent. This must be
+   * reported to the Raft algorithm, or it would wait for that peer forever; it requests a newer
+   * snapshot after the peer's next heartbeat response.
    */
   send(message: MessageOf<"snapshot">): void {
     const { storage, logger, metrics, reportSnapshot } = this.#dependencies;
@@ -163,7 +163,7 @@ export class OutgoingSnapshots {
     return Math.max(this.#sending.get(nodeId)?.bytes ?? 0, this.#sentBytes.get(nodeId) ?? 0);
   }
 
-  /** Stops reading the state for all transfers. */
+  /** Stops reading the state machine's data for all outgoing snapshot transfers. */
   close(): void {
     this.#closing.abort(new Error("the node is stopping, so its snapshot transfer is cancelled"));
     for (const { pause } of this.#failures.values()) {

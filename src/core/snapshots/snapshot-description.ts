@@ -3,13 +3,13 @@ import type { MemberBook } from "../../storage/types.ts";
 import { decodeMemberContext, encodeMemberContext } from "../members/member-context.ts";
 
 /**
- * The version of the encoding of a snapshot's description. A node refuses a version that is newer
- * than it knows.
+ * The version of the encoding of a snapshot's description (the member list that a snapshot message
+ * carries in `Snapshot.data`). A node refuses a version that is newer than it knows.
  */
 const SNAPSHOT_DESCRIPTION_VERSION = 1;
 /**
- * The description's version when the cluster uses a format version above the first. Such a
- * description has the format version in 2 bytes before the members.
+ * The encoding version of `Snapshot.data` when the cluster uses a data format version above the
+ * first. This encoding has the format version in 2 bytes before the list of members.
  */
 const FORMAT_DESCRIPTION_VERSION = 2;
 const HEAD_BYTES = 17;
@@ -19,8 +19,8 @@ export type SnapshotDescriptionErrorDetail =
   | { readonly code: "MALFORMED" };
 
 /**
- * The description in a snapshot message cannot be read, so the message must not reach the
- * algorithm.
+ * The description (the encoded member list) in a snapshot message cannot be read, so the message
+ * must not reach the Raft algorithm.
  */
 export class SnapshotDescriptionError extends Error {
   override readonly name = "SnapshotDescriptionError";
@@ -37,8 +37,8 @@ export class SnapshotDescriptionError extends Error {
 }
 
 /**
- * Encodes `Snapshot.data`: the member book at the snapshot's index. The state itself is sent in
- * chunks.
+ * Encodes `Snapshot.data`: the list of members' addresses and volumes at the snapshot's index. The
+ * state itself is sent in chunks.
  */
 export function encodeSnapshotDescription(memberBook: MemberBook): Uint8Array {
   const { formatVersion } = memberBook;

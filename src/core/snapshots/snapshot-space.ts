@@ -10,15 +10,15 @@ import type { NodeCrashPoint } from "../crash-points.ts";
 import { RaftError } from "../errors.ts";
 
 /**
- * The free space, in multiples of the volume's margin, that a received snapshot must leave while
- * this member still has an old state that it could delete. With less than one margin free, all
- * members would refuse writes during the transfer.
+ * The free space, in multiples of the volume's margin (its reserve of free space), that a received
+ * snapshot must leave while this member still has an old state that it could delete. With less than
+ * one margin free, all members would refuse writes during the transfer.
  */
 const SECOND_COPY_MARGINS = 5 / 4;
 /**
- * The free space, in multiples of the volume's margin, that a received snapshot must leave when
- * there is no old state to delete. RocksDB needs some of it to merge files, and deletions need
- * their share.
+ * The free space, in multiples of the volume's margin (its reserve of free space), that a received
+ * snapshot must leave when there is no old state to delete. RocksDB needs some of it to merge
+ * files, and deletions need their share.
  */
 const ONLY_COPY_MARGINS = 3 / 4;
 

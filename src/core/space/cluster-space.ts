@@ -4,9 +4,9 @@ import type { MemberVolume, Transport, VolumeReport } from "../../transport/type
 import { whyNotEnoughSpace, type SpaceRequest } from "./volume-space.ts";
 
 /**
- * A member reports its volume to the others while its free space is below this many times the
- * margin. Reporting early lets the others count their pending proposals against the volume before
- * it is short of space.
+ * A member reports its volume's free space to the others while it is below this many times the
+ * margin (the volume's reserve of free space). Reporting early lets the others count their pending
+ * proposals against the volume before it is short of space.
  */
 const TELL_BELOW_MARGINS = 2;
 
@@ -23,7 +23,10 @@ export interface SpaceRefusal {
   readonly isCrowded: boolean;
 }
 
-/** The member's volume that has the least free space relative to its margin. */
+/**
+ * The volume, among those of all members, that has the least free space relative to its margin (its
+ * reserve of free space).
+ */
 export interface TightestVolume {
   readonly freeBytes: number;
   readonly marginBytes: number;
@@ -75,8 +78,8 @@ export class ClusterSpace {
   }
 
   /**
-   * Returns the volume with the least free space relative to its margin, or null if no volume is
-   * known to have a limit.
+   * Returns the volume with the least free space relative to its margin (its reserve of free
+   * space), or null if no volume is known to have a limit.
    */
   tightest(): TightestVolume | null {
     const space = this.#storage.space?.();

@@ -2,35 +2,38 @@ import type { TightestVolume } from "./cluster-space.ts";
 import { COPIES } from "./volume-space.ts";
 
 /**
- * The largest proposal that counts as a small write. Before each compaction, a kube-apiserver
- * compares and writes a key of its own in about 120 bytes, which must still be possible on a full
- * volume. The objects that it stores are larger.
+ * The largest proposal that counts as a small write, which is still accepted at a limited rate on a
+ * nearly full volume. Before each compaction, a kube-apiserver compares and writes a key of its own
+ * in about 120 bytes, which must still be possible on a full volume. The objects that it stores are
+ * larger.
  */
 export const SMALL_BYTES_MAX = 256;
 
 /**
- * The space that each small write is charged: the size of the largest one, with all its copies on
- * disk.
+ * The disk space that is counted for each small write on a nearly full volume: the size of the
+ * largest such write, with all its copies on disk.
  */
 const COUNTED_BYTES: number = COPIES * SMALL_BYTES_MAX;
 /**
- * The share of the volume's margin that the small writes of all members together may use before
- * space must be freed.
+ * The share of a nearly full volume's margin (its reserve of free space) that the small writes of
+ * all members together may use before space must be freed.
  */
 const ALLOWANCE_SHARE = 1 / 16;
 /**
- * The allowance for small writes is refilled while at least this share of the volume's margin is
- * free.
+ * The byte budget for small writes on a nearly full volume is refilled while at least this share of
+ * the volume's margin (its reserve of free space) is free.
  */
 const RENEW_SHARE = 3 / 4;
 /**
- * The remaining allowance for small writes is released gradually over this time, which is the
- * interval between a kube-apiserver's compactions. So other clients can delay the apiserver's
- * write, but cannot use up the allowance before it comes.
+ * The remaining byte budget for small writes on a nearly full volume is released gradually over
+ * this time, which is the interval between a kube-apiserver's compactions. So other clients can
+ * delay the small write that starts the apiserver's compaction, but cannot use up the budget before
+ * it comes.
  */
 const SPREAD_MS = 5 * 60 * 1000;
 /**
- * The share of the allowance for small writes that may be used in one burst after an idle period.
+ * The share of the byte budget for small writes on a nearly full volume that may be used in one
+ * burst after an idle period.
  */
 const BURST_SHARE = 1 / 16;
 const WAITING_MAX = 256;
@@ -40,8 +43,8 @@ const WAITING_MAX = 256;
  */
 const WAITING_PER_CLIENT_MAX = 8;
 /**
- * The most clients for which the order of their last small writes is remembered. A forgotten client
- * counts as new.
+ * The most clients for which the order of their last small writes is remembered, to serve them
+ * round-robin on a nearly full volume. A forgotten client counts as new.
  */
 const CLIENTS_MAX = 1024;
 
@@ -82,8 +85,8 @@ export class SmallWrites {
   }
 
   /**
-   * Returns true if this write is next and the rate limit allows it. The write is then charged, and
-   * the caller must propose it.
+   * Returns true if this write is next and the rate limit allows it. The write is then deducted
+   * from the byte budget, and the caller must propose it.
    */
   take(write: SmallWrite, volume: TightestVolume, { nowMs }: { readonly nowMs: number }): boolean {
     this.#renew(volume, nowMs);

@@ -11,8 +11,8 @@ const WAIT_SHARE = 0.5;
 const CHECK_MS = 100;
 const IDLE_CHECKS_MAX = 8;
 /**
- * The most proposals of each `SpaceUse` that may wait for space. It is small because waiting
- * proposals stay in memory.
+ * The most proposals of each kind (`SpaceUse`) that may wait for disk space. It is small because
+ * waiting proposals stay in memory.
  */
 const WAITERS_MAX = 16;
 
@@ -25,8 +25,8 @@ interface SpaceGateDependencies {
 }
 
 /**
- * Lets a proposal pass once all members have space for it. When writes arrive faster than files are
- * merged, they become slow instead of failing.
+ * Lets a proposal pass once all members have disk space for it. When writes arrive faster than
+ * RocksDB merges its files, they become slow instead of failing.
  */
 export class SpaceGate {
   readonly #dependencies: SpaceGateDependencies;
@@ -46,7 +46,7 @@ export class SpaceGate {
   }
 
   /**
-   * Waits until a proposal may pass.
+   * Waits until all members have disk space for a proposal.
    *
    * @throws RaftError PROPOSAL_DROPPED: `noSpace`, or `queueFull` if there is space but too many
    * proposals use it at the same time; what `checkRunning` throws.

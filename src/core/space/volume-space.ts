@@ -23,14 +23,14 @@ export type SpaceUse =
   | "compact";
 
 /**
- * The share of the volume's margin that each kind of proposal must leave free. The writes that end
- * a shortage are refused last: deletions cannot use up the space for compactions, nor for the small
- * write with which some clients begin a compaction. RocksDB needs the remaining half of the margin
- * to merge files.
+ * The share of the volume's margin (its reserve of free space) that each kind of proposal must
+ * leave free. The writes that end a shortage are refused last: deletions cannot use up the space
+ * for compactions, nor for the small write with which some clients begin a compaction. RocksDB
+ * needs the remaining half of the margin to merge files.
  */
 const LEFT_SHARES: Readonly<Record<SpaceUse, number>> = {
-  // This limit also applies while more than the margin is free, so that one large proposal cannot
-  // use up the margin.
+  // This limit also applies while the volume's reserve of free space is still untouched, so that
+  // one large proposal cannot use up the reserve.
   grow: 5 / 8,
   delete: 9 / 16,
   growSlightly: 17 / 32,
@@ -52,8 +52,9 @@ export interface SpaceRequest {
  * may be appended. This must be decided before appending, because every member has to apply what is
  * in the log, whether it has space or not.
  *
- * A proposal may itself use part of the margin. Otherwise large proposals would be refused on a
- * volume that is not short yet, so no space would be freed for them and no alarm would be raised.
+ * A proposal may itself use part of the margin (the volume's reserve of free space). Otherwise
+ * large proposals would be refused on a volume that is not short of space yet, so no space would be
+ * freed for them and no alarm would be raised.
  */
 export function whyNotEnoughSpace(space: FreeSpace, proposal: SpaceRequest): string | null {
   const { freeBytes, marginBytes, isShort } = space;
