@@ -17,7 +17,7 @@ const POLL_MS = 200;
 
 /**
  * Runs `raftctl local scale`. Like `kubectl scale`, it changes only `spec.replicas`, and the
- * cluster's supervisor does the rest.
+ * `raftctl local up` process that runs the cluster does the rest.
  */
 export async function localScale(context: CommandContext): Promise<ExitCode> {
   const { command, terminal, signal } = context;

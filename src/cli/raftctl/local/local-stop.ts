@@ -31,8 +31,8 @@ export async function localStop(context: CommandContext): Promise<ExitCode> {
 }
 
 /**
- * Sends SIGTERM to the cluster's supervisor and waits for it to exit. The supervisor stops its
- * nodes gracefully first.
+ * Sends SIGTERM to the `raftctl local up` process that supervises the cluster, and waits for it to
+ * exit. That process stops its nodes gracefully first.
  */
 async function endSupervisor(
   { signal }: CommandContext,
@@ -58,8 +58,8 @@ async function endSupervisor(
 }
 
 /**
- * Stops nodes whose supervisor was killed. The lock prevents a new supervisor from adopting the
- * nodes meanwhile.
+ * Stops nodes that still run although the `raftctl local up` process that supervised them was
+ * killed. The cluster's lock is held, so that a new such process cannot adopt the nodes meanwhile.
  */
 async function endOrphans(
   { signal }: CommandContext,

@@ -16,19 +16,22 @@ const EXIT_CODES = Object.values(EXIT_CODE).filter((code) => code !== EXIT_CODE.
 export interface Supervisor {
   readonly pid: number;
   readonly logFile: string;
-  /** Resolves if the supervisor process exits while raftctl is still waiting for the cluster. */
+  /**
+   * Resolves if the background process that runs the cluster exits while this command is still
+   * waiting for the cluster.
+   */
   readonly ended: Promise<SupervisorEnd>;
 }
 
 export interface SupervisorEnd {
-  /** A sentence with the reason. */
+  /** A sentence that says why the background process that ran the cluster has exited. */
   readonly problem: string;
   readonly exitCode: ExitCode;
 }
 
 /**
- * Returns the path of the log file of a supervisor that runs in the background. The file gets what
- * the supervisor would otherwise print to the terminal.
+ * Returns the path of the log file of a `raftctl local up` process that runs in the background. The
+ * file gets what the process would otherwise print to the terminal.
  */
 export function supervisorLog(root: string, key: ClusterKey): string {
   return join(logFolder(clusterFolder(root, key)), "raftctl.log");

@@ -157,8 +157,8 @@ async function printReady(context: CommandContext, cluster: LocalCluster): Promi
 }
 
 /**
- * Starts a supervisor in the background unless the cluster has one, and waits until every member
- * accepts writes.
+ * Starts a background process that runs the cluster, unless there already is one, and waits until
+ * every member accepts writes.
  */
 async function leaveRunning(
   context: CommandContext,
@@ -219,8 +219,8 @@ async function failWhenStuck(
 }
 
 /**
- * Rejects when the supervisor that this command started exits. It never settles if the supervisor
- * exited because another one had taken over the cluster at the same time.
+ * Rejects when the background process that this command started to run the cluster exits. It never
+ * settles if that process exited because another one had taken over the cluster at the same time.
  */
 async function failWhenEnded(
   { terminal }: CommandContext,
@@ -237,8 +237,8 @@ async function failWhenEnded(
 }
 
 /**
- * Returns the hook that kills the local operator at the crash point in RAFT_CRASH_AT, for crash
- * tests. @throws CliError if that is not a crash point of the operator.
+ * Returns a hook for crash tests, which kills the local operator at the place in the code that
+ * RAFT_CRASH_AT names. @throws CliError if the operator has no such place.
  */
 function crashPointHook(environment: NodeJS.ProcessEnv): CrashPointHook {
   const parsed = parseCrashPoint(environment["RAFT_CRASH_AT"], OPERATOR_CRASH_POINTS);

@@ -31,7 +31,10 @@ export interface ManifestFile extends RaftClusterManifest {
   readonly written: JsonObject;
   /** Returns the file and line of a field, as in `demo.yaml:7`. */
   readonly placeOf: (field: string) => string;
-  /** Sentences about the fields that have no effect on a local cluster. */
+  /**
+   * Messages for the user about the manifest's fields that have no effect on a cluster outside
+   * Kubernetes.
+   */
   readonly notes: readonly string[];
   /**
    * Rethrows an error. If it says that the existing cluster refuses a field of the spec, the
@@ -41,8 +44,8 @@ export interface ManifestFile extends RaftClusterManifest {
 }
 
 /**
- * Reads the RaftCluster in a manifest file and validates it as kubectl does. Other resources in the
- * file are mentioned in a note.
+ * Reads the RaftCluster in a manifest file and validates it as kubectl does. If the file has other
+ * resources, a message tells the user that they are not used.
  *
  * @throws CliError with a sentence for each problem.
  */

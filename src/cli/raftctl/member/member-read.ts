@@ -12,8 +12,9 @@ import { askedOf, requirePods } from "../status/node-answers.ts";
 const PAGE_KEYS = 100;
 
 /**
- * Runs `raftctl member read`, which prints all data of a diverged member. Reading page by page is
- * consistent, because such a member's state no longer changes. `--timeout` applies to each page.
+ * Runs `raftctl member read`, which prints all data of a member that was taken out of service
+ * because its state differs from the majority's. Reading page by page is consistent, because such a
+ * member's state no longer changes. `--timeout` applies to each page.
  */
 export async function memberRead(context: CommandContext): Promise<ExitCode> {
   const { command, terminal, signal } = context;

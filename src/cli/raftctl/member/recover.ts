@@ -19,7 +19,7 @@ const ASK_DEADLINE_MS = 5000;
 const LOOK_EVERY_MS = 1000;
 
 /**
- * Access to the cluster that is to be recovered, whether it is local or in Kubernetes: its
+ * Access to a cluster that has lost its quorum, whether it is local or in Kubernetes: its
  * RaftCluster resource and its nodes.
  */
 interface FailedCluster {
@@ -146,7 +146,7 @@ function describeSurvivors(
     String(node.revision ?? 0),
     String(node.lastIndex ?? 0),
     String(node.lastTerm ?? 0),
-    // Indexes of different terms cannot be compared.
+    // The log indexes of two members cannot be compared if their last terms differ.
     node.lastTerm === best?.lastTerm
       ? String((best?.lastIndex ?? 0) - (node.lastIndex ?? 0))
       : "older term",
@@ -180,8 +180,9 @@ function requireLoss(survivors: readonly Survivor[], { status }: RaftCluster): v
   }
   const earlier = status?.recovery;
   if (earlier !== undefined && survivors.every(({ node }) => node.storeId !== earlier.storeID)) {
-    // The survivor of an unfinished earlier recovery is lost too. It may already have left the old
-    // cluster, so the other members never continue by themselves, even with a quorum.
+    // An earlier recovery from quorum loss is unfinished, and the member whose data it was to keep
+    // is now lost too. That member may already have left the old cluster, so the other members
+    // never continue by themselves, even with a quorum.
     return;
   }
   const members = survivors.flatMap(({ node }) => node.members);
@@ -200,8 +201,8 @@ function requireLoss(survivors: readonly Survivor[], { status }: RaftCluster): v
 }
 
 /**
- * Returns the survivor that `--from` names. @throws CliError if there are no survivors, or that pod
- * is not one.
+ * Returns the surviving member that `--from` names. @throws CliError if no member has survived, or
+ * that pod is not among them.
  */
 function chooseSurvivor(survivors: readonly Survivor[], from: string | undefined): Survivor {
   const names = survivors.map(({ podName }) => podName).join(", ");
@@ -226,7 +227,7 @@ function whatIsLost(chosen: Survivor, survivors: readonly Survivor[]): string {
     : `${best.podName} has newer entries than ${chosen.podName}, which would be lost: --from ${best.podName} keeps them`;
 }
 
-/** Prints the progress of a recovery until the new cluster is available. */
+/** Prints the progress of a recovery from quorum loss until the new cluster is available. */
 async function showProgress(
   { terminal, clock, signal }: CommandContext,
   {

@@ -18,7 +18,7 @@ export interface CommandContext {
   readonly clock: Clock;
   /** Aborted by Ctrl-C or SIGTERM. */
   readonly signal: AbortSignal;
-  /** The program and first arguments of a node process. */
+  /** The executable and first arguments with which a Raft node process is started. */
   readonly nodeCommand: readonly [string, ...string[]];
   /** The member in whose pod raftctl runs. Null or absent anywhere else. */
   readonly ownNode?: OwnNode | null;

@@ -32,7 +32,10 @@ export class LiveScreen implements Disposable {
     this.#drawn = shown.length;
   }
 
-  /** Keeps the last frame; later output is printed below it. */
+  /**
+   * Shows the cursor again. What was drawn last stays on the screen, and later output is printed
+   * below it.
+   */
   [Symbol.dispose](): void {
     this.#cursor[Symbol.dispose]();
   }

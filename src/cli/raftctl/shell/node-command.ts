@@ -17,7 +17,8 @@ export function raftctlCommand(): readonly [string, ...string[]] {
 
 /**
  * Returns the environment for a local node, without the `RAFT_` variables. A node gets all options
- * as arguments, and options or crash points in raftctl's own environment are not meant for it.
+ * as arguments, and options or fault injection settings in raftctl's own environment are not meant
+ * for it.
  */
 export function nodeEnvironment(
   environment: Readonly<Record<string, string | undefined>>,

@@ -68,7 +68,7 @@ export function withPlainText(terminal: Terminal): Terminal {
 
 /** A terminal that understands ANSI sequences. */
 export interface Screen {
-  /** The current size. */
+  /** The current size of the terminal, in characters. */
   readonly columns: number;
   readonly rows: number;
   readonly colour: boolean;

@@ -82,7 +82,10 @@ function elsewhere(words: string): string | null {
   return Object.hasOwn(ELSEWHERE, words) ? (ELSEWHERE[words] ?? null) : null;
 }
 
-/** The command of a group whose name, or another word for it, is closest to what was typed. */
+/**
+ * Returns the subcommand in `group` (such as the `kv` commands) whose name, or a synonym of it, is
+ * closest to what was typed.
+ */
 function closestCommand(typed: string, group: readonly CommandSpec[]): string | null {
   const wordsOf = ({ name, synonyms }: CommandSpec): readonly string[] => [
     name.split(" ")[1] ?? "",

@@ -30,9 +30,11 @@ import { readObject } from "./snapshot-status.ts";
 
 export interface ArchivedState {
   readonly snapshot: Snapshot;
-  /** A time at which the cluster had already reached this state. */
+  /** A time at which the cluster had already reached the state that is being restored. */
   readonly timeMs: number;
-  /** The location of the base snapshot, to which the archived changes are applied. */
+  /**
+   * The location of the base snapshot, to which the changes from the continuous backup are applied.
+   */
   readonly base: string;
 }
 
@@ -43,14 +45,17 @@ export interface ArchivedStateRequest {
   readonly note: (sentence: string) => void;
   /** Reports progress. The receiver may drop these messages. */
   readonly progress?: (sentence: string) => void;
-  /** The name of the only timeline to use. By default it is the newest one that has the target. */
+  /**
+   * The name of the only timeline (branch of the cluster's history) to restore from. By default it
+   * is the newest one that contains the requested time or revision.
+   */
   readonly timeline?: string | undefined;
 }
 
 /**
- * Opens the state at a restore target from a backup folder, as a snapshot plus the changes archived
- * after it. All files that are needed belong to one history, and are read and verified before any
- * data is used.
+ * Opens the cluster's state at the requested time or revision from a backup folder, as a snapshot
+ * plus the changes that were backed up after it. All files that are needed belong to one unbroken
+ * sequence of revisions, and are read and verified before any data is used.
  *
  * @throws BackupError; ConfigurationError if no snapshot is intact.
  */
@@ -82,10 +87,11 @@ export async function openArchivedState(
 }
 
 /**
- * Leaves out histories whose first change files were removed. If `changes/` is removed while an
- * archiver runs, the files that it writes afterwards have no predecessor, and they must not keep
- * the folder's snapshots from being restored. A timeline that still has its first file is kept: its
- * snapshot is still being written, and the other snapshots may be from an abandoned history.
+ * Leaves out histories (chains of backup files) whose first files of changes were removed. If
+ * `changes/` is removed while a continuous backup runs, the files that it writes afterwards have no
+ * predecessor, and they must not keep the folder's snapshots from being restored. A chain that
+ * still has its first file is kept: its snapshot is still being written, and the other snapshots
+ * may be from a chain that the cluster no longer continues.
  */
 export function withoutRemovedArchive(
   histories: readonly History[],
@@ -108,9 +114,10 @@ export function withoutRemovedArchive(
 }
 
 /**
- * Returns the histories with the truly newest one first. They arrive sorted by time, but a lagging
- * member or a wrong clock can give a later time to a lower revision of the same history, and then
- * the highest revision is the newest. Snapshots are read only in that rare case.
+ * Returns the histories (chains of backup files) with the truly newest one first. They arrive
+ * sorted by time, but a lagging member or a wrong clock can give a later time to a lower revision
+ * of the same history, and then the highest revision is the newest. Snapshots are read only in that
+ * rare case.
  *
  * @throws BackupError; ConfigurationError
  */
@@ -142,8 +149,8 @@ export async function newestFirst(
 }
 
 /**
- * Returns true if the standalone snapshot `single` is proved to be an earlier state of `history`,
- * by comparing their keys at its revision.
+ * Returns true if the standalone snapshot `single` is proved to be an earlier state of `history` (a
+ * chain of backup files), by comparing their keys at the snapshot's revision.
  */
 async function passesThrough(
   folder: ArchiveFolder,
@@ -181,8 +188,9 @@ async function passesThrough(
 }
 
 /**
- * Opens the first of the histories. If one of its files is damaged or missing, the files that
- * another archiver wrote for the same timeline are tried.
+ * Opens the first of the given histories (chains of backup files). If one of its files is damaged
+ * or missing, the files that another backup process wrote for the same sequence of revisions are
+ * tried.
  */
 async function openFirst(
   folder: ArchiveFolder,
@@ -210,7 +218,10 @@ function isUnusable(error: unknown): error is Error {
   );
 }
 
-/** Like `openArchivedState`, for a history that is already chosen. */
+/**
+ * Opens the state at the requested time or revision from one given history (a chain of backup
+ * files), as a snapshot plus the later changes.
+ */
 export async function openHistory(
   folder: ArchiveFolder,
   history: History,
@@ -235,7 +246,7 @@ export async function openHistory(
   }
   const groups = (): AsyncIterable<ChangeGroup> =>
     plannedGroups(folder, { plan, base: entry }, request);
-  // Print each note only once, because the state may be replayed several times.
+  // Print each message only once, because the backed-up changes may be replayed several times.
   const noted = new Set<string>();
   const noteOnce = (sentence: string): void => {
     if (!noted.has(sentence)) {
@@ -252,8 +263,8 @@ export async function openHistory(
 }
 
 /**
- * Opens the snapshot to which the changes are applied. If it is damaged, an older snapshot is
- * tried, which needs more changes.
+ * Opens the base snapshot of a point-in-time restore, to which later changes are applied. If it is
+ * damaged, an older snapshot is tried, which needs more changes.
  */
 async function openBase(
   { destination, key }: ArchiveFolder,

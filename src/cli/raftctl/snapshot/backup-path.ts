@@ -10,9 +10,12 @@ export type BackupPath =
   | {
       readonly kind: "s3";
       readonly bucket: string;
-      /** The key without empty parts, `.` and `..`. It is empty for the root of the bucket. */
+      /**
+       * The S3 object key without empty parts, `.` and `..`. It is empty for the root of the
+       * bucket.
+       */
       readonly key: string;
-      /** The key as it was typed. */
+      /** The S3 object key as the user typed it. */
       readonly typedKey: string;
     };
 

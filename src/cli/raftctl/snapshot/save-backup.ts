@@ -17,8 +17,8 @@ import { type SnapshotObject, writeChecked } from "./snapshot-destination.ts";
 import { readObject } from "./snapshot-status.ts";
 
 /**
- * The timeout for computing the hash. It is long because the member reads all keys, as it does for
- * a snapshot.
+ * The timeout of the HashKV call that accompanies a backup. It is long because the member reads all
+ * keys, as it does for a snapshot.
  */
 const HASH_MAX_MS = 3_600_000;
 
@@ -28,7 +28,10 @@ interface SavedObject {
 }
 
 interface SavedBackup extends SavedObject {
-  /** Why no hash was saved beside a snapshot in a folder. Null if one was, or none is needed. */
+  /**
+   * Why the hash of all keys, which is used to verify a backup, was not saved beside a snapshot in
+   * a folder. Null if it was saved, or is not needed.
+   */
   readonly noHash: string | null;
 }
 
@@ -42,7 +45,7 @@ interface BackupRequest extends SnapshotRequest {
 
 /**
  * Saves the snapshot of the first member that delivers a complete one. In a folder, the cluster's
- * hash is saved beside it, for trial restores.
+ * hash of all keys is saved beside it, so that a test restore can be verified.
  */
 export async function saveBackup(
   target: SnapshotObject,
@@ -69,7 +72,7 @@ async function saveWithHash(
   if (!isFolder(target.key)) {
     return { ...(await saveObject(target, source, signal)), noHash: null };
   }
-  // Request the hash right away, because the revision may soon be compacted.
+  // Request the hash of all keys right away, because the snapshot's revision may soon be compacted.
   const { revision } = source.header;
   const hashing = Promise.allSettled([askHash(member, revision)]);
   const name = snapshotName(Date.now(), revision);

@@ -18,7 +18,10 @@ type DestinationContext = Pick<CommandContext, "command" | "environment">;
 /** A snapshot, or a folder of them, at a backup destination. */
 export interface SnapshotObject {
   readonly destination: BackupDestination;
-  /** The key within the destination. A folder's key is empty or ends with a slash. */
+  /**
+   * The object key (a path) within the bucket or directory. A folder's key is empty or ends with a
+   * slash.
+   */
   readonly key: string;
 }
 
@@ -69,7 +72,10 @@ export async function findFolder(
   return found;
 }
 
-/** True if the key has no slash at its end, but the bucket has a folder of that name. */
+/**
+ * Returns true if the S3 object key has no slash at its end, but the bucket has a folder of that
+ * name.
+ */
 export async function isFolderInBucket({ destination, key }: SnapshotObject): Promise<boolean> {
   return !isFolderKey(key) && (await listIfAllowed(destination, `${key}/`)).length > 0;
 }

@@ -12,8 +12,8 @@ import type { SnapshotObject } from "./snapshot-destination.ts";
 import { openInputPipe } from "./snapshot-pipes.ts";
 
 /**
- * Reads and checks one snapshot: the object if there is one, or else the file or pipe at the path.
- * It may be compressed or encrypted.
+ * Reads and checks one snapshot: from `object` (in S3 or a backup folder) if that is given, or else
+ * from the file or pipe at `path`. It may be compressed or encrypted.
  *
  * @throws CliError, BackupError, ConfigurationError, or an error of the file system.
  */
@@ -71,7 +71,7 @@ export async function scratchFolderOf({ command, environment }: CommandContext):
   if (chosen !== "" || dataDir === undefined) {
     return chosen === "" ? tmpdir() : chosen;
   }
-  // In a container, the volume may be the only writable folder.
+  // In a container, the data volume may be the only writable folder.
   for (const folder of [dataDir, dirname(resolve(dataDir))]) {
     const [writable] = await Promise.allSettled([access(folder, constants.W_OK)]);
     if (writable.status === "fulfilled") {

@@ -134,7 +134,10 @@ export class SnapshotOutput implements Disposable {
     return await this.#saveToPipe(target.pipe, pieces);
   }
 
-  /** Writes the state as a snapshot of an etcd. Returns sentences about what the etcd will lack. */
+  /**
+   * Writes the snapshot in etcd's format. Returns messages about what an etcd cluster restored from
+   * it will lack.
+   */
   async export(snapshot: Snapshot): Promise<readonly string[]> {
     const target = this.#target;
     const parent = this.scratchFolder;

@@ -51,7 +51,8 @@ export async function snapshotRestore(context: CommandContext): Promise<ExitCode
     otherwise: 0,
   });
   if (dataDir === undefined) {
-    // A pipe can be read only once, and a download takes long, so the name is checked first.
+    // Check that the new cluster's name is free before reading the backup, because a pipe can be
+    // read only once and a download takes long.
     await requireNone(placeOf(context, name ?? NAME_DEFAULT));
   }
   const saved = await readState(context, path);
