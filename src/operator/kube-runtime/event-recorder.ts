@@ -21,20 +21,26 @@ export interface EventRecorderOptions {
    */
   readonly pendingMax: number;
   /**
-   * How many kinds of events are remembered, so that a repetition extends a series instead of
-   * creating another object.
+   * How many distinct events are remembered, so that a repetition increases the count of the
+   * existing Event object (its `series`) instead of creating another object.
    */
   readonly seriesMax: number;
-  /** A series ends after this time without an event; the next event begins a new one. */
+  /**
+   * Repetitions of an event are counted on one Event object (a series) until this much time passes
+   * without one. The next repetition then creates a new object.
+   */
   readonly seriesQuietMs: number;
-  /** Minimum interval between two writes of one series. */
+  /** The minimum interval between two updates of an Event object's repetition count. */
   readonly seriesWriteMs: number;
   /**
    * How many different events with one reason a resource may get at once. Each reason has its own
    * budget, so that a flood of failures or routine steps cannot hide that a volume was deleted.
    */
   readonly burst: number;
-  /** Once the burst is used up, one more such event is allowed in each interval of this length. */
+  /**
+   * Once a resource has had `burst` events with the same reason, one more is allowed in each
+   * interval of this length.
+   */
   readonly refillMs: number;
 }
 

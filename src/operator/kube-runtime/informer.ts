@@ -20,7 +20,10 @@ export interface InformerOptions {
    * this value is not reported. The default is the object's resourceVersion.
    */
   readonly versionOf?: (object: KubeObject) => string;
-  /** What to keep of each object besides its names, labels and version. Default: nothing. */
+  /**
+   * Selects the fields that the informer caches for each object, besides its name, namespace,
+   * labels and resourceVersion. By default it caches no others.
+   */
   readonly keeps?: (object: KubeObject) => Readonly<Record<string, unknown>>;
   /**
    * True if another informer already logs missing permissions in this namespace, so that this one
@@ -32,7 +35,10 @@ export interface InformerOptions {
    * events were missed.
    */
   readonly relistMs: number;
-  /** The server ends a watch after this time; the next one continues from the same version. */
+  /**
+   * The API server ends a watch after this time, and the next watch continues from the last
+   * resourceVersion received.
+   */
   readonly watchTimeoutSeconds: number;
   /** A watch that receives no byte for this long counts as broken. */
   readonly silenceMsMax: number;
@@ -55,8 +61,8 @@ export const INFORMER_DEFAULTS: Omit<InformerOptions, "kind" | "namespace"> = {
 export interface InformerChange {
   readonly type: "added" | "updated" | "deleted";
   /**
-   * The changed object, reduced to its names, labels and version. Read it again before deciding
-   * anything.
+   * The changed object, reduced to its name, namespace, labels and resourceVersion. Read it from
+   * the API server again before deciding anything.
    */
   readonly object: KubeObject;
 }
@@ -138,8 +144,8 @@ export class Informer {
   }
 
   /**
-   * The objects known now, with only names, labels, version and what `keeps` chose. They may lag
-   * behind the server.
+   * Returns the cached objects, which have only their name, namespace, labels, resourceVersion and
+   * the fields that the option `keeps` selected. They may lag behind the API server.
    */
   objects(): readonly KubeObject[] {
     return [...this.#objects.values()];
@@ -207,8 +213,8 @@ export class Informer {
 
   /** Watches for changes, and returns when the next complete list is due. */
   async #watchUntilRelistDue(signal: AbortSignal): Promise<void> {
-    // Spread randomly, so that not all operators list at the same moment after a restart of the API
-    // server.
+    // The interval between complete lists is randomized, so that not all operators list at the same
+    // moment after a restart of the API server.
     const relistMs = this.#options.relistMs * (0.8 + 0.2 * this.#random());
     // The deadline uses this process's clock, because a server or proxy that never ends a watch
     // must not prevent the next list.
@@ -376,8 +382,8 @@ function keyOf(object: KubeObject): string {
 }
 
 /**
- * Reduces an object to its kind, names, uid, version and labels. By default the informer keeps only
- * these, because no decision needs the rest.
+ * Reduces an object to its kind, name, namespace, uid, resourceVersion and labels. By default the
+ * informer caches only these, because no decision needs the rest.
  */
 function identityOf({ apiVersion, kind, metadata }: KubeObject): KubeObject {
   const { name, namespace, uid, resourceVersion, labels } = metadata;

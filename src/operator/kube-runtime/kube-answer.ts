@@ -8,7 +8,7 @@ export type WatchEvent =
   /** The server has accepted the watch; events follow as they happen. */
   | { readonly type: "OPENED" }
   | { readonly type: "ADDED" | "MODIFIED" | "DELETED"; readonly object: KubeObject }
-  /** There were no changes up to this version. */
+  /** There were no changes up to this resourceVersion. */
   | { readonly type: "BOOKMARK"; readonly resourceVersion: string };
 
 /** A complete response of the API server. */

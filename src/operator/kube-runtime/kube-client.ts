@@ -71,7 +71,7 @@ export interface ListScope {
 
 export interface ObjectList {
   readonly items: readonly KubeObject[];
-  /** The version from which the watch continues. */
+  /** The resourceVersion from which a watch can continue after this list. */
   readonly resourceVersion: string;
 }
 
@@ -80,7 +80,8 @@ export interface WatchScope extends ListScope {
   /** The server ends the watch after this time. */
   readonly timeoutSeconds: number;
   /**
-   * The watch is cancelled if no byte arrives for this long. Bookmarks come about once a minute.
+   * The watch is cancelled if no byte arrives for this long. On an idle watch, the API server sends
+   * a bookmark event about once a minute.
    */
   readonly silenceMsMax: number;
 }
@@ -233,8 +234,9 @@ export class KubeClient {
   }
 
   /**
-   * Replaces the whole status of exactly one version. Fields that the new status leaves out are
-   * removed, which a merge patch cannot express. Only for our own kinds, whose fields we all know.
+   * Replaces an object's whole status, provided that the object still has the given
+   * resourceVersion. Fields that the new status leaves out are removed, which a merge patch cannot
+   * express. Use it only for the operator's own custom resources, whose fields are all known.
    *
    * @throws HostError CONFLICT if the object has another version, NOT_FOUND if it is gone.
    */

@@ -47,9 +47,10 @@ interface KeptDispatcher {
 const DISPATCHER_AGE_MAX_MS = 600_000;
 
 /**
- * Uses the credentials, TLS and proxies of client-node, without its typed clients. client-node
- * creates a connection pool for each request (2.0.1, `KubeConfig.createDispatcher`), which costs a
- * TLS handshake for every call. So one pool is kept here instead.
+ * Sends requests with the credentials, TLS settings and proxies of the library
+ * `@kubernetes/client-node`, without its typed clients. The library creates a connection pool for
+ * each request (2.0.1, `KubeConfig.createDispatcher`), which costs a TLS handshake for every call.
+ * So one pool is kept here instead.
  */
 export class ClientNodeTransport implements KubeTransport {
   readonly #server: string;

@@ -19,8 +19,8 @@ export interface LeaseElectionOptions {
   /** Others may take the Lease if they have seen no change of it for this long. */
   readonly leaseDurationMs: number;
   /**
-   * Work is aborted after this time without a successful renewal. It must be less than
-   * `leaseDurationMs`; the difference is the time that the work has to end.
+   * The leader's work is aborted after this time without a successful renewal of the Lease. It must
+   * be less than `leaseDurationMs`; the difference is the time that the work has to end.
    */
   readonly renewDeadlineMs: number;
   /** Interval between two attempts to take or renew the Lease. */
@@ -195,8 +195,8 @@ export class LeaseElection {
       });
       fence.abort(new LeaseLostError(`the lease ${this.#options.name} is lost: ${why}`));
     };
-    // The deadline counts from before the last successful request, because the server may have
-    // stored the renewal at any time since.
+    // The deadline for renewing the Lease counts from before the last successful request, because
+    // the API server may have stored that renewal at any time since.
     let renewedMs = term.heldSinceMs;
     const leftMsNow = (): number => renewedMs + renewDeadlineMs - this.#clock.now();
     while (!ended.aborted) {

@@ -44,7 +44,10 @@ export interface WatchedKind {
    * has to write them again to undo a change.
    */
   readonly hidden?: boolean;
-  /** True for the resource's own kind, whose objects are also reconciled periodically. */
+  /**
+   * True for the kind that this controller reconciles, such as RaftCluster. Objects of that kind
+   * are also reconciled periodically.
+   */
   readonly primary: boolean;
   /**
    * Returns the resource to reconcile when this object changes, or null if the object belongs to
@@ -77,7 +80,10 @@ export interface MainLoopDependencies {
   readonly random: () => number;
   readonly logger: Logger;
   readonly metrics: RuntimeMetrics;
-  /** Called for every change, also in a replica that does not lead. */
+  /**
+   * Called for every change of a watched object, even in an operator replica that is not the
+   * leader.
+   */
   readonly onChange?: (key: ClusterKey, watched: WatchedKind) => void;
 }
 
@@ -181,7 +187,10 @@ export class MainLoop {
     );
   }
 
-  /** The names of the resources of the primary kind that the watches currently know. */
+  /**
+   * The namespace and name of each resource that this controller reconciles, as far as the watches
+   * currently know.
+   */
   get resources(): readonly ClusterKey[] {
     return this.objects.map(({ metadata }) => ({
       namespace: metadata.namespace ?? "",
@@ -190,8 +199,8 @@ export class MainLoop {
   }
 
   /**
-   * The resources of the primary kind that the watches currently know, with the fields that the
-   * watches keep.
+   * The resources that this controller reconciles, as the watches have cached them, which is with
+   * only some of their fields.
    */
   get objects(): readonly KubeObject[] {
     return this.#informers.flatMap(({ primary, informer }) => (primary ? informer.objects() : []));
@@ -241,8 +250,8 @@ export class MainLoop {
       for (let worker = 0; worker < this.#options.workers; worker++) {
         parts.push(this.#work({ take: ending.signal, run: work.signal }));
       }
-      // If one part fails the others are ended, and all are awaited, so that nothing writes after
-      // this returns.
+      // If a worker or the periodic resync fails, the others are stopped. All are awaited, so that
+      // nothing writes after this method returns.
       const results = await Promise.allSettled(
         parts.map((part) =>
           part.catch((error: unknown) => {

@@ -24,7 +24,10 @@ const SUBJECT_ACCESS_REVIEWS: ResourceKind = {
 };
 
 interface MetricsAccessOptions {
-  /** How long a permission is remembered. A token that is revoked still works for this long. */
+  /**
+   * How long a successful authorization of a bearer token is cached. A token that is revoked still
+   * works for this long.
+   */
   readonly rememberMs: number;
   readonly rememberedMax: number;
   /**
@@ -55,7 +58,9 @@ export class MetricsAccess {
   readonly #client: KubeClient;
   readonly #clock: Clock;
   readonly #logger: Logger;
-  /** When each permission ends, by the token's hash; the oldest one first. */
+  /**
+   * When each cached authorization expires, keyed by the hash of its bearer token, oldest first.
+   */
   readonly #allowedUntilMs = new Map<string, number>();
   /** The token reviews that are in progress, keyed by the token's hash. */
   readonly #reviews = new Map<string, Promise<AccessStatus>>();

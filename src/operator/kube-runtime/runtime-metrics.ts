@@ -19,9 +19,9 @@ export class RuntimeMetrics {
   readonly queueRetriesTotal: Counter<"name">;
   readonly queueDurationSeconds: Histogram<"name">;
   readonly queueWorkDurationSeconds: Histogram<"name">;
-  /** Keys that were refused because the queue was full. */
+  /** Counts the resources that were not queued for a reconcile because the work queue was full. */
   readonly queueRefusedTotal: Counter<"name">;
-  /** Time spent so far on unfinished work. */
+  /** The total time that workers have spent so far on the reconciles that are still running. */
   readonly queueUnfinishedSeconds: Gauge<"name">;
   readonly queueLongestRunningSeconds: Gauge<"name">;
   readonly restClientRequestsTotal: Counter<"code" | "method">;

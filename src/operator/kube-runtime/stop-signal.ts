@@ -2,9 +2,9 @@ import type { Clock } from "../../utils/clock.ts";
 import { onAbort } from "../../utils/on-abort.ts";
 
 /**
- * The abort signal for running reconciles. It aborts at once when `fence` does, because the Lease
- * is lost. After `stop` it only aborts after `drainMs`, so that work that is almost done can
- * finish.
+ * The abort signal for running reconciles. It aborts at once when the signal `fence` reports that
+ * the leader election Lease is lost. After the signal `stop` it only aborts after `drainMs`, so
+ * that work that is almost done can finish.
  */
 export class StopSignal implements Disposable {
   readonly #controller = new AbortController();

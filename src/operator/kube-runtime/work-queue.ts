@@ -9,8 +9,8 @@ export interface WorkQueueOptions {
   /** The delay of a key's first retry, and the longest delay. */
   readonly backoff: BackoffOptions;
   /**
-   * Maximum number of keys that are waiting, delayed or in progress. Further ones are refused and
-   * return with the next relist.
+   * The most keys (resources to reconcile) that may be waiting, delayed or in progress. Further
+   * keys are refused, and are added again when all resources are next listed.
    */
   readonly keysMax: number;
 }

@@ -20,7 +20,7 @@ import { SECRETS } from "../kube-runtime/kube-kinds.ts";
 import { requestCertificate } from "./certificate-request.ts";
 import { checkUsable, type OwnedObjects } from "./owned-objects.ts";
 
-/** Keeps certificates in Secrets beside the cluster. */
+/** Stores a cluster's certificates in Secrets in the RaftCluster's namespace. */
 export class CertificateSecrets implements CertificateStore {
   readonly #client: KubeClient;
   readonly #objects: OwnedObjects;

@@ -75,8 +75,8 @@ export function podsToRemount(
  */
 const IN_USE = /FailedPrecondition|offline|in[- ]use|attached|detach|published/i;
 /**
- * A storage driver's message is truncated to this length, because nine of them have to fit into one
- * condition.
+ * A storage driver's message is truncated to this length, because the messages for up to nine
+ * volumes have to fit into one status condition.
  */
 const MESSAGE_LENGTH_MAX = 1000;
 /** The reasons of the events that report the progress of a volume claim's resize. */
@@ -89,7 +89,7 @@ const GROWTH_EVENTS: ReadonlySet<string> = new Set([
 
 /**
  * Returns why a volume does not grow, in the words of its storage driver, or null. The reason is in
- * a condition of the claim or, before Kubernetes 1.32, only in an event.
+ * a status condition of the volume claim or, before Kubernetes 1.32, only in an event.
  */
 export async function whyNotGrowing(
   client: KubeClient,

@@ -34,9 +34,10 @@ export async function listClaims(
 }
 
 /**
- * The ordinals at which a claim without the label belongs to the cluster: all of them until the
- * contents of the volumes are known, then only those of members and of one that was just removed.
- * So a volume that somebody created at a free ordinal is never deleted.
+ * Returns the pod ordinals at which a volume claim belongs to the cluster even without the
+ * cluster's label. Until the contents of the volumes are known, that is every ordinal. Afterwards
+ * it is only those of members, and of a member that was just removed. So a volume that somebody
+ * created at a free ordinal is never deleted.
  */
 function ordinalsTaken({ metadata, status }: RaftCluster): readonly number[] {
   if (status?.clusterID === undefined || status.operation?.type === "Bootstrap") {

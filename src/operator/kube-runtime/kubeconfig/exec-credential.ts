@@ -19,7 +19,10 @@ export interface ExecCredential {
 }
 
 const OUTPUT_MAX = 1 << 20;
-/** The name under which a cluster's entry holds settings for plugins. */
+/**
+ * The name of the extension in which a kubeconfig's cluster entry holds settings for credential
+ * plugins.
+ */
 const PLUGIN_SETTINGS = "client.authentication.k8s.io/exec";
 
 /**

@@ -15,7 +15,7 @@ export interface MergedKubeconfig {
   readonly users: ReadonlyMap<string, JsonRecord>;
 }
 
-/** Fields whose values are paths, relative to the folder of their file. */
+/** The kubeconfig fields whose values are paths, relative to the folder of the kubeconfig file. */
 const PATHS: Readonly<Record<EntryKind, readonly string[]>> = {
   context: [],
   cluster: ["certificate-authority"],
@@ -67,7 +67,7 @@ export function mergeKubeconfigFiles(
 }
 
 function readKubeconfigFile(file: string): MergedKubeconfig {
-  // Version 1.1 is what kubectl's parser understands: `yes` is true.
+  // Parse as YAML 1.1, as kubectl does. In that version, `yes` means true.
   const content: unknown = parse(readFileSync(file, "utf8"), { version: "1.1" }) ?? {};
   if (!isRecord(content)) {
     throw new TypeError("it must be an object with clusters, users and contexts");

@@ -24,9 +24,10 @@ type RequestOptions = Parameters<
 >[1];
 
 /**
- * One cluster and user of a kubeconfig. client-node reads neither `tokenFile` nor the groups of an
- * impersonated user, and keeps a plugin's credential without an expiry for ever (2.0.1), so these
- * are added to each request here.
+ * One cluster and user of a kubeconfig. The library `@kubernetes/client-node` (2.0.1) reads neither
+ * `tokenFile` nor the groups of an impersonated user, and never renews a plugin's credential that
+ * has no expiry. So this class adds tokens, impersonation headers and plugin credentials to each
+ * request itself.
  */
 export class UserConfig extends KubeConfig {
   readonly #cluster: JsonRecord;
