@@ -18,8 +18,8 @@ export function isBounded({ maxAgeSeconds, maxRevisions }: HistoryBounds): boole
 }
 
 /**
- * The smallest allowed bounds of the history. With less, a watch that reconnects could not resume
- * where it stopped.
+ * The smallest allowed settings for how much revision history is retained. With less, a watch that
+ * reconnects could not resume where it stopped.
  */
 export const HISTORY_AGE_SECONDS_MIN = 60;
 export const HISTORY_REVISIONS_MIN = 1000;
@@ -28,21 +28,21 @@ export const HISTORY_AGE_SECONDS_MAX = 315_360_000;
 export const HISTORY_REVISIONS_MAX = 1_000_000_000_000;
 
 /**
- * The compacted revision advances in this many steps per history window. More steps would follow
- * the bounds more closely, but would compact more often.
+ * Automatic compaction advances in steps of the history retention limit divided by this number.
+ * More steps would follow the limit more closely, but would compact more often.
  */
 const GRAINS = 100;
 
 interface Mark {
   readonly atMs: number;
-  /** The latest revision at that time. */
+  /** The latest revision at the time `atMs`. */
   readonly revision: number;
 }
 
 /**
- * Finds the revision up to which history has left its bounds and may be compacted. It remembers
- * when it saw each revision, but only in memory, so after a restart it compacts too late, never too
- * early. Every member has a window, because any member may become the leader.
+ * Finds the revision up to which history exceeds its retention limits and may be compacted. It
+ * remembers when it saw each revision, but only in memory, so after a restart it compacts too late,
+ * never too early. Every member tracks this, because any member may become the leader.
  */
 export class HistoryWindow {
   /**

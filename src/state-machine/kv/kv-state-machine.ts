@@ -114,7 +114,7 @@ export class KvStateMachine implements StateMachine {
   readonly #mayStoreOnce: () => boolean;
   readonly #latestValueBytesMax: number;
   #storesOnce: boolean;
-  /** The revision after the last batch that is known to be written. */
+  /** The store's revision after the last batch of log entries that is known to be written. */
   #revision: number;
   #compaction: Compaction;
   #forgotten: ForgottenDeletions;
@@ -125,7 +125,7 @@ export class KvStateMachine implements StateMachine {
   #counts = KeyCounts.NONE;
   #storedBytes = new StoredBytes();
   #appliedIndex: LogIndex;
-  /** The batch that has been applied but may not be written to the store yet. */
+  /** The batch of log entries that has been applied but may not be written to the store yet. */
   #pending: KvBatch | null = null;
   #listener: ChangeListener | null = null;
   readonly #deletionListeners = new Set<() => void>();
@@ -183,8 +183,9 @@ export class KvStateMachine implements StateMachine {
   }
 
   /**
-   * Returns the revision up to which every change is written. It is lower than `revision()` while
-   * sweeps are still writing the individual deletions of a large deletion.
+   * Returns the revision up to which every change is written. It is lower than `revision()` while a
+   * deletion of very many keys is still being written key by key, by later cleanup commands
+   * (sweeps).
    */
   settledRevision(): number {
     const [first] = this.#deletions.all;
@@ -192,8 +193,9 @@ export class KvStateMachine implements StateMachine {
   }
 
   /**
-   * The compacted revision, and whether all rows that compactions and large deletions have made
-   * unreadable are removed. If not, sweeps must be proposed.
+   * Returns the compacted revision, and whether all rows that compactions and deletions of very
+   * many keys have made unreadable are removed. If not, sweeps (the commands that remove such rows)
+   * must be proposed.
    */
   compaction(): { readonly revision: number; readonly isSwept: boolean } {
     return {
@@ -220,7 +222,8 @@ export class KvStateMachine implements StateMachine {
   countKeys(): boolean {
     const view = this.#views.open();
     try {
-      // If the indexes differ, the view already shows a batch that is not reported as applied yet.
+      // If the indexes differ, the store view already shows a batch of log entries that `applied`
+      // has not been called for yet.
       const isKnown = view.appliedIndex === this.#appliedIndex;
       if (isKnown && this.#storedBytes.countNext(view, this.#compaction.revision)) {
         return true;
@@ -381,7 +384,8 @@ export class KvStateMachine implements StateMachine {
       pending.finish();
       this.#pending = pending;
       this.auth.take(pending.auth);
-      // Set now, because reads may see the sweep before it is reported as applied.
+      // Set this now, because reads may see that the compacted rows are gone before the batch is
+      // reported as applied.
       this.#compactedChanges = pending.compactedChanges ?? this.#compactedChanges;
       return results;
     } finally {
@@ -393,7 +397,8 @@ export class KvStateMachine implements StateMachine {
     const pending = this.#pending;
     this.#appliedIndex = index;
     if (pending !== null) {
-      // Sweeps of a large deletion write changes of its revision, which is lower.
+      // A deletion of very many keys is written bit by bit by later entries, under its original,
+      // lower revision. Changes are then out of revision order.
       const isInOrder = this.#deletions.isEmpty && pending.deletions.isEmpty;
       this.#revision = pending.revision;
       this.#changeCount += pending.changeCount;
@@ -413,7 +418,10 @@ export class KvStateMachine implements StateMachine {
     }
   }
 
-  /** `listener` is called after each batch that leaves rows of deleted keys to be removed. */
+  /**
+   * Calls `listener` after each batch of log entries that leaves rows of deleted keys to be removed
+   * in the background.
+   */
   observeDeletions(listener: () => void): Disposable {
     this.#deletionListeners.add(listener);
     return { [Symbol.dispose]: () => void this.#deletionListeners.delete(listener) };
@@ -437,7 +445,8 @@ export class KvStateMachine implements StateMachine {
   }
 
   /**
-   * Calls `read` with a reader of all past changes, including those of the last batch.
+   * Calls `read` with a reader of all past puts and deletions, including those of the last batch of
+   * log entries.
    *
    * @throws StateMachineError CLOSED.
    */
@@ -460,7 +469,8 @@ export class KvStateMachine implements StateMachine {
   unchangedThrough(bounds: KeyBounds, revision: number): number | null {
     const view = this.#views.open();
     try {
-      // If the indexes differ, the view already shows a batch that is not reported as applied yet.
+      // If the indexes differ, the store view already shows a batch of log entries that `applied`
+      // has not been called for yet.
       const isKnown = view.appliedIndex === this.#appliedIndex;
       const compaction = isKnown ? this.#compaction : storedCompaction(view);
       const state = {
@@ -513,7 +523,8 @@ export class KvStateMachine implements StateMachine {
   }
 
   #oneRecord(request: KvRangeRequest, view: StoreView): KvRangeResult | null {
-    // A batch may already be written, but the cache has it only once it is reported as applied.
+    // A batch of log entries may already be written to the store, but the record cache has its
+    // writes only once it is reported as applied.
     return view.appliedIndex === this.#appliedIndex && isOfOneRecord(request)
       ? readOneRecord(request.key, {
           cache: this.#cache,
@@ -587,8 +598,9 @@ export class KvStateMachine implements StateMachine {
   }
 
   /**
-   * For a transaction that exceeded a limit, finds a form with higher limits that would succeed
-   * (see `findLargerForm`). It pauses and throws like `rangeInTurns`.
+   * For a transaction that exceeded a limit, finds a variant of the same transaction with higher
+   * limits that would succeed (see `findLargerForm`). It yields to the event loop and throws like
+   * `rangeInTurns`.
    */
   async largerForm(
     txn: KvTxnCommand,
@@ -682,8 +694,8 @@ export class KvStateMachine implements StateMachine {
   }
 
   /**
-   * Like `createSnapshot`, and also returns the revision and index of the state. They can be one
-   * batch ahead of what was reported as applied.
+   * Like `createSnapshot`, and also returns the revision and log index of the snapshot's state.
+   * They can be one batch of log entries ahead of what was reported as applied.
    */
   openSnapshot(options: SnapshotOptions): {
     readonly chunks: AsyncIterableIterator<Uint8Array>;
@@ -755,8 +767,9 @@ export class KvStateMachine implements StateMachine {
   }
 
   #rangeSource(view: StoreView): RangeSource {
-    // The batch may be written before `applied` is called. The view is then newer than the fields
-    // of this object, so their values are read from the view instead.
+    // A batch of log entries may be written to the store before `applied` is called. The view is
+    // then newer than the state that this object holds in memory, so that state is read from the
+    // view instead.
     const isKnown = view.appliedIndex === this.#appliedIndex;
     const compaction = isKnown ? this.#compaction : storedCompaction(view);
     const past = {
@@ -780,8 +793,8 @@ export class KvStateMachine implements StateMachine {
   }
 
   /**
-   * Returns the key counts for a view that already shows the pending batch. Right after a snapshot,
-   * nothing is counted yet.
+   * Returns the key counts for a store view that already shows the batch of log entries that is not
+   * yet reported as applied. Right after a snapshot, nothing is counted yet.
    */
   #countsAhead(): KeyCounts {
     return this.#pending?.countsAfter(this.#counts) ?? KeyCounts.NONE;

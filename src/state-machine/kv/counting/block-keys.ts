@@ -97,14 +97,18 @@ export class BlockKeys {
   }
 
   /**
-   * Returns a copy without the keys of the given blocks. Use it when the bounds of blocks change.
+   * Returns a copy of this cache without the keys of the given blocks (runs of consecutive keys).
+   * Use it when the bounds of blocks change.
    */
   without(blockStarts: readonly (string | undefined)[]): BlockKeys {
     const others = [...this.#blocks].filter(([start]) => !blockStarts.includes(start));
     return new BlockKeys(others, this.#requests);
   }
 
-  /** Counts a block's keys from `start` to `end` (exclusive); null if its keys are not cached. */
+  /**
+   * Counts the keys from `start` to `end` (exclusive) within one block (a run of consecutive keys);
+   * null if the block's keys are not cached.
+   */
   count(
     blockStart: string,
     { start, end }: { readonly start: string; readonly end: string | null },
@@ -129,9 +133,10 @@ export class BlockKeys {
   }
 
   /**
-   * Returns the cache after keys were added or removed. Each move is a block's start, a key, and a
-   * number that is positive for an addition and negative for a removal. The result is always a new
-   * object, because `learn` applies only to the rows of one state.
+   * Returns this key cache after keys were added or removed. Each of `moves` is the start of a
+   * block (a run of consecutive keys), a key, and a number that is positive for an addition and
+   * negative for a removal. The result is always a new object, because keys that `learn` adds are
+   * valid for only one state of the store.
    */
   with(moves: Iterable<readonly [string, string, number]>): BlockKeys {
     const changed = new Map<string, string[]>();

@@ -59,16 +59,16 @@ export function* countLatest(
 }
 
 /**
- * Reads the keys of the blocks that the range covers only partly, and caches them in `counts`, so
- * that those parts can be counted.
+ * Keys are counted in blocks (runs of consecutive keys). This reads the keys of the blocks that the
+ * range covers only partly, and caches them in `counts`, so that those parts can be counted.
  */
 function* learnPartialBlocks(
   { view, deletions, counts }: CountedRecords,
   bounds: KeyBounds,
 ): Generator<void, void, void> {
   if (deletions.ranges.length > 0) {
-    // While a range deletion is pending, the blocks may contain rows of keys that are already
-    // deleted.
+    // While a deleted range is still being removed in the background, the store may contain rows of
+    // keys that are already deleted, which must not be cached.
     return;
   }
   for (const block of counts.partsWithin(bounds)) {
@@ -82,8 +82,9 @@ function* learnPartialBlocks(
 }
 
 /**
- * The number of rows that `KeyCounts` still counts although the end of a lease has deleted their
- * keys. The row that attaches a key to its lease is deleted together with the key's own row.
+ * Returns the number of keys that `KeyCounts` still counts although they were deleted when their
+ * lease ended, because their rows are not removed yet. The row that attaches a key to its lease is
+ * deleted together with the key's own row.
  */
 function* countEndedLeaseKeys(
   { view, deletions }: CountedRecords,
@@ -113,7 +114,8 @@ export function* countAt(
   if (isEmpty(bounds)) {
     return 0;
   }
-  // The correction can lower the number by as many changes as are read.
+  // Undoing the changes since `revision` can lower the current key count by one for each change
+  // that is read, so count that much beyond `max`.
   const latest = yield* countLatest(records, { bounds, max: max + CHANGES_TO_COUNT_MAX });
   const changesMax = Math.min(Math.max(latest, CHANGES_PAGE), CHANGES_TO_COUNT_MAX);
   const increase = yield* countSince(records, { bounds, revision, changesMax });

@@ -1,6 +1,6 @@
 /**
- * The history's bytes are kept in about this many buckets, so that a long history takes little
- * memory.
+ * The size of the revision history is tracked in about this many buckets of revisions, so that a
+ * long history takes little memory.
  */
 const GRAINS = 256;
 
@@ -14,7 +14,10 @@ interface Part {
  * Tracks the bytes of overwritten or deleted records, by the revision whose compaction frees them.
  */
 export class HistoryBytes {
-  /** The buckets, in order of revision. */
+  /**
+   * The byte counts of overwritten and deleted records, in buckets of consecutive revisions, oldest
+   * first.
+   */
   readonly #parts: Part[] = [];
   #bytes = 0;
 
@@ -37,7 +40,10 @@ export class HistoryBytes {
     this.#bytes += bytes;
   }
 
-  /** Returns the bytes that remain after a compaction at the revision `compacted`. */
+  /**
+   * Returns how many bytes of overwritten or deleted records remain after a compaction at the
+   * revision `compacted`.
+   */
   after(compacted: number): number {
     this.#release(compacted);
     return this.#bytes;

@@ -2,27 +2,30 @@ import { firstIndex } from "../../../utils/first-index.ts";
 import type { StringBounds } from "../rows/key-bounds.ts";
 
 /**
- * The count of a block that has not been counted yet. It is infinite, so that any sum that includes
- * it is unknown too.
+ * The key count of a block (a run of consecutive keys) that has not been counted yet. It is
+ * infinite, so that any sum that includes it is unknown too.
  */
 export const UNKNOWN: number = Number.POSITIVE_INFINITY;
 
 export interface KeyBlock extends StringBounds {
-  /** The number of rows in the block, or UNKNOWN. */
+  /**
+   * The number of stored keys in this block (a run of consecutive keys), or UNKNOWN if they are not
+   * counted yet.
+   */
   readonly count: number;
 }
 
-/** A block that a range overlaps. */
+/** A block (a run of consecutive keys) that overlaps a requested key range. */
 export interface BlockOfRange extends KeyBlock {
-  /** The intersection of the range and the block. */
+  /** The intersection of the requested key range and this block of consecutive keys. */
   readonly part: StringBounds;
-  /** True if the range contains the whole block. */
+  /** True if the requested key range contains this whole block of consecutive keys. */
   readonly isWhole: boolean;
 }
 
 /**
- * Empty blocks are normally kept separate. Above this many blocks, they are merged with any
- * neighbour, so that memory use is bounded.
+ * A block (a run of consecutive keys) that has become empty is normally not merged with a non-empty
+ * one. Above this many blocks, it is merged with any neighbour, so that memory use is bounded.
  */
 const SEPARATE_BLOCKS_MAX = 32_768;
 
@@ -33,7 +36,10 @@ const SEPARATE_BLOCKS_MAX = 32_768;
 export class KeyBlocks {
   static readonly UNCOUNTED: KeyBlocks = new KeyBlocks([""], [UNKNOWN]);
 
-  /** The first possible key of each block, as byte strings in order. Every key is in one block. */
+  /**
+   * The first possible key of each block (a run of consecutive keys), as byte strings in order.
+   * Every key is in one block.
+   */
   readonly starts: readonly string[];
   readonly counts: readonly number[];
 
@@ -50,12 +56,12 @@ export class KeyBlocks {
     };
   }
 
-  /** The index of the block that contains `key`. */
+  /** Returns the index of the block (a run of consecutive keys) that contains `key`. */
   indexOf(key: string): number {
     return firstIndex(this.starts, (start) => start > key) - 1;
   }
 
-  /** The blocks that overlap the range, in order. */
+  /** Yields the blocks (runs of consecutive keys) that overlap the key range, in order. */
   *within({ start, end }: StringBounds): Generator<BlockOfRange, void, void> {
     for (let index = this.indexOf(start); index < this.starts.length; index += 1) {
       const blockStart = this.starts[index] ?? "";
@@ -78,10 +84,10 @@ export class KeyBlocks {
   }
 
   /**
-   * Returns the blocks after all keys of a range were deleted. The range's blocks become empty but
-   * are kept, so that new keys in the range are found without reading all of it. A block that is
-   * only partly in the range is split at the range's boundary, and the part outside has to be
-   * counted again.
+   * Returns the blocks (runs of consecutive keys) after all keys of a range were deleted. The
+   * range's blocks become empty but are kept, so that new keys in the range are found without
+   * reading all of it. A block that is only partly in the range is split at the range's boundary,
+   * and the part outside has to be counted again.
    */
   cleared(range: StringBounds): KeyBlocks {
     const first = this.indexOf(range.start);
@@ -102,7 +108,8 @@ export class KeyBlocks {
   }
 
   /**
-   * Splits the block that contains `key` at that key, unless the block is counted or begins there.
+   * Splits the block (a run of consecutive keys) that contains `key` at that key, unless the
+   * block's keys are already counted or it begins there.
    */
   dividedAt(key: string): KeyBlocks {
     const index = this.indexOf(key);
@@ -116,8 +123,8 @@ export class KeyBlocks {
   }
 
   /**
-   * Merges adjacent blocks that deletions have left small, up to `countMax` rows each. Returns null
-   * unless that more than halves the number of blocks.
+   * Merges adjacent blocks (runs of consecutive keys) that deletions have left small, up to
+   * `countMax` rows each. Returns null unless that more than halves the number of blocks.
    */
   joined(countMax: number): KeyBlocks | null {
     const blocks = new KeyBlocksBuilder(this, 0);
@@ -135,7 +142,7 @@ export class KeyBlocksBuilder {
   readonly #starts: string[];
   readonly #counts: number[];
 
-  /** Starts the copy with the blocks of `source` before `index`. */
+  /** Starts a copy of the key space partition `source`, with its blocks before `index`. */
   constructor(source: KeyBlocks, index: number) {
     this.#source = source;
     this.#starts = source.starts.slice(0, index);
@@ -148,9 +155,10 @@ export class KeyBlocksBuilder {
   }
 
   /**
-   * Joins the new block to the last one if both together have at most `countMax` rows. An empty
-   * block stays apart from one with rows: it may be full of tombstones, which a reader of the
-   * neighbouring keys would have to cross, because blocks are read as a whole.
+   * Appends a block (a run of consecutive keys), or joins it to the last one if both together have
+   * at most `countMax` rows. An empty block stays apart from one with rows: it may be full of
+   * tombstones, which a reader of the neighbouring keys would have to cross, because blocks are
+   * read as a whole.
    */
   addOrJoin(
     start: string,
@@ -167,7 +175,10 @@ export class KeyBlocksBuilder {
     }
   }
 
-  /** Appends the source's blocks from `index` on, and returns the result. */
+  /**
+   * Appends the remaining blocks (runs of consecutive keys) of the `KeyBlocks` that is being
+   * copied, from `index` on, and returns the finished copy.
+   */
   finish(index: number): KeyBlocks {
     return new KeyBlocks(
       [...this.#starts, ...this.#source.starts.slice(index)],

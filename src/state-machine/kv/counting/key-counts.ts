@@ -13,14 +13,20 @@ import type { LocatedRecord } from "../rows/records-at.ts";
 import { BlockKeys, positionOf } from "./block-keys.ts";
 import { type BlockOfRange, KeyBlocks, KeyBlocksBuilder, UNKNOWN } from "./key-blocks.ts";
 
-/** The usual number of keys in a block. A block with more than twice as many is split. */
+/**
+ * Keys are counted in blocks of consecutive keys, and this is the usual number of keys in a block.
+ * A block with more than twice as many is split.
+ */
 export const BLOCK_KEYS = 512;
-/** Above this many blocks, the blocks are made larger, so that their memory use is bounded. */
+/**
+ * Keys are counted in blocks of consecutive keys. Above this many blocks, the blocks are made
+ * larger, so that their memory use is bounded.
+ */
 const BLOCKS_MAX = 16_384;
 
 /**
- * How many blocks' worth of rows one counting step reads. It is enough to keep pace with clients
- * that write new keys all the time.
+ * How many blocks (runs of consecutive keys of the usual size) one step of background key counting
+ * reads. It is enough to keep pace with clients that write new keys all the time.
  */
 const BLOCKS_PER_STEP = 2;
 const STEP_BYTES_MAX = 1024 * 1024;
@@ -45,7 +51,7 @@ export class KeyCounts {
   static readonly NONE: KeyCounts = new KeyCounts(KeyBlocks.UNCOUNTED);
 
   readonly #blocks: KeyBlocks;
-  /** The cached keys of some of the counted blocks. */
+  /** The cached keys of some of the counted blocks (runs of consecutive keys). */
   readonly #keys: BlockKeys;
 
   private constructor(blocks: KeyBlocks, keys: BlockKeys = new BlockKeys()) {
@@ -54,7 +60,7 @@ export class KeyCounts {
   }
 
   /**
-   * Returns the number of rows within `bounds` that is known from the block counts, and the
+   * Returns the number of keys within `bounds` that is known from the counts in memory, and the
    * remaining ranges, whose rows must be read to count them.
    */
   within(bounds: KeyBounds): { readonly counted: number; readonly left: readonly KeyBounds[] } {
@@ -72,8 +78,8 @@ export class KeyCounts {
   }
 
   /**
-   * Returns the number of rows in the part of a block that a range covers; null if the rows have to
-   * be read to find out.
+   * Returns the number of rows in the part of a block (a run of consecutive keys) that a range
+   * covers; null if the rows have to be read to find out.
    */
   #knownCount({ count, isWhole, part, start }: BlockOfRange): number | null {
     const isKnown = count === 0 || (isWhole && count !== UNKNOWN);
@@ -81,8 +87,9 @@ export class KeyCounts {
   }
 
   /**
-   * Returns the counted blocks that `bounds` cover only partly and whose keys have not been read
-   * yet. Read their keys and call `learn`, so that `within` can count those parts too.
+   * Returns the counted blocks (runs of consecutive keys) that `bounds` cover only partly and whose
+   * keys have not been read yet. Read their keys and call `learn`, so that `within` can count those
+   * parts too.
    */
   partsWithin(bounds: KeyBounds): readonly KeyBounds[] {
     const parts: KeyBounds[] = [];
@@ -94,15 +101,18 @@ export class KeyCounts {
     return parts;
   }
 
-  /** Caches the sorted keys of all rows of a block. This only makes later calls faster. */
+  /**
+   * Caches the sorted keys of a whole block (a run of consecutive keys). This only makes later
+   * calls faster.
+   */
   learn({ start }: KeyBounds, keys: readonly Uint8Array[]): void {
     this.#keys.learn(toByteString(start), keys.map(toByteString));
   }
 
   /**
-   * Returns up to `limit` cached keys from the start of the range, taken from its first block only.
-   * `keys` is null if that block's keys are not cached. `next` is the key at which to continue, or
-   * null at the end of the range.
+   * Returns up to `limit` cached keys from the start of the range, taken only from its first block
+   * (a run of consecutive keys that are cached together). `keys` is null if that block's keys are
+   * not cached. `next` is the key at which to continue, or null at the end of the range.
    */
   keysWithin(
     { start, end }: StringBounds,
@@ -123,8 +133,9 @@ export class KeyCounts {
   }
 
   /**
-   * Notes that a list needs the keys of the block that contains `start`. Returns the block if all
-   * its keys should be read now; then call `learn` or `dismiss`.
+   * Records that a list request needs the keys of the block (a run of consecutive keys) that
+   * contains `start`. Returns the block if all its keys should be read now; then call `learn` or
+   * `dismiss`.
    */
   requestBlock(start: string): KeyBounds | null {
     const block = this.#blocks.at(this.#blocks.indexOf(start));
@@ -133,15 +144,16 @@ export class KeyCounts {
   }
 
   /**
-   * Marks a block from `requestBlock` as too large to read, so that it is not requested again soon.
+   * Marks a key range that `requestBlock` returned as too large to cache, so that it is not
+   * returned again soon.
    */
   dismiss({ start }: KeyBounds): void {
     this.#keys.dismiss(toByteString(start));
   }
 
   /**
-   * Returns the parts of `bounds` that may have rows, leaving out blocks that are known to be
-   * empty.
+   * Returns the parts of `bounds` that may have rows, leaving out the key ranges that are known to
+   * be empty.
    */
   occupied(bounds: KeyBounds): readonly KeyBounds[] {
     const occupied: StringBounds[] = [];
@@ -153,7 +165,7 @@ export class KeyCounts {
     return occupied.map(toKeyBounds);
   }
 
-  /** The counts after all keys within `bounds` were deleted. */
+  /** Returns the key counts after all keys within `bounds` were deleted. */
   cleared(bounds: KeyBounds): KeyCounts {
     return new KeyCounts(this.#blocks.cleared(toStringBounds(bounds)));
   }
@@ -181,8 +193,8 @@ export class KeyCounts {
   }
 
   /**
-   * Does one step of background counting: counts or splits one block, or merges small blocks.
-   * Returns the new counts, or null if there is nothing left to do.
+   * Does one step of background key counting: counts or splits one block (a run of consecutive
+   * keys), or merges small blocks. Returns the new counts, or null if there is nothing left to do.
    *
    * @param state must be the state of the store that these counts describe.
    */
@@ -192,8 +204,8 @@ export class KeyCounts {
     if (index !== -1) {
       return this.#countFirstRows(state, { index, countMax, blockKeys });
     }
-    // Do not merge blocks while a range deletion is pending: its blocks count few keys but still
-    // have many rows.
+    // Do not merge blocks (runs of consecutive keys) while a deleted range is still being removed
+    // in the background: its blocks count few keys but still have many rows.
     const joined = state.deletions.ranges.length === 0 ? this.#blocks.joined(countMax) : null;
     return joined === null ? null : new KeyCounts(joined);
   }
@@ -216,8 +228,8 @@ export class KeyCounts {
   }
 
   /**
-   * Returns the number of rows up to which adjacent blocks are merged. A block with more than twice
-   * as many rows is split.
+   * Returns the number of rows up to which adjacent blocks (runs of consecutive keys) are merged. A
+   * block with more than twice as many rows is split.
    */
   #countMax(blockKeys: number): number {
     const { counts } = this.#blocks;
@@ -235,16 +247,19 @@ export class KeyCounts {
 }
 
 interface CountStep {
-  /** The index of the block to work on, which is either uncounted or too large. */
+  /**
+   * The index of the block (a run of consecutive keys) to work on, which is either uncounted or too
+   * large.
+   */
   readonly index: number;
   readonly countMax: number;
   readonly blockKeys: number;
 }
 
 /**
- * Reads the first rows of a block and splits them off, in parts of half the usual block size. Each
- * part joins the preceding block if there is room, or becomes a new block. If the whole block was
- * read, its last rows stay in it, and its count is then known.
+ * Reads the first rows of a block (a run of consecutive keys) and splits them off, in parts of half
+ * the usual block size. Each part joins the preceding block if there is room, or becomes a new
+ * block. If the whole block was read, its last rows stay in it, and its count is then known.
  */
 function countFirstRows(
   blocks: KeyBlocks,
@@ -261,8 +276,9 @@ function countFirstRows(
   for (let first = 0; first < movedRows; first += partRows) {
     const part = rows.slice(first, first + partRows);
     const partCount = countable(part, deletions);
-    // A part with deleted rows has more rows than its count says. It is not merged, because the
-    // merged block could take long to read.
+    // If some of these rows belong to deleted keys, there are more rows than `partCount` says. They
+    // are then not merged into the preceding block of keys, because the merged block could take
+    // long to read.
     if (partCount === part.length || blocks.counts.length > BLOCKS_MAX) {
       result.addOrJoin(start, { count: partCount, countMax });
     } else {
@@ -288,7 +304,7 @@ function readFirstRows(
   };
 }
 
-/** Joins `range` to the last one if it follows without a gap. */
+/** Appends `range` to `ranges`, or extends the last element if `range` follows it without a gap. */
 function appendRange(ranges: StringBounds[], range: StringBounds): void {
   const last = ranges.at(-1);
   if (last?.end === range.start) {
@@ -298,7 +314,10 @@ function appendRange(ranges: StringBounds[], range: StringBounds): void {
   }
 }
 
-/** The number of records that `KeyCounts` counts: those that were not deleted with their range. */
+/**
+ * Returns how many records of a page count as keys for `KeyCounts`: all except the leftover rows of
+ * a deleted range that is still being removed in the background.
+ */
 export function countable(page: readonly LocatedRecord[], deletions: LargeDeletions): number {
   return deletions.ranges.length === 0
     ? page.length

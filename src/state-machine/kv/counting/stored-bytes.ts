@@ -11,12 +11,13 @@ import { decodeHead } from "../rows/stored-record.ts";
 import { HistoryBytes } from "./history-bytes.ts";
 
 /**
- * The bytes charged for each record or deletion besides its key and value, so that empty records
- * count too.
+ * The bytes that count against a tenant's storage limit for each record or deletion besides its key
+ * and value, so that empty records count too.
  */
 export const STORED_OVERHEAD_BYTES = 64;
 /**
- * How many changes are counted in one step. Each may require reading the record that it replaced.
+ * How many past puts and deletions are read in one step of measuring the tenants' storage use. Each
+ * may require reading the record that it replaced.
  */
 const CHANGES_AT_ONCE = 64;
 
@@ -34,7 +35,10 @@ interface Account {
   readonly openedAt: number;
   /** The total size of the latest records of the tenant's keys before `nextKey`. */
   latestBytes: number;
-  /** The key at which counting continues; null once all keys are counted. */
+  /**
+   * The key at which measuring the size of the tenant's existing keys continues; null once all keys
+   * are measured.
+   */
   nextKey: string | null;
   /**
    * The bytes of the tenant's history: `earlier` up to the revision `openedAt`, and `later` after
@@ -42,7 +46,7 @@ interface Account {
    */
   earlier: HistoryBytes;
   later: HistoryBytes;
-  /** Changes up to this revision do not count as the tenant's history. */
+  /** Changes up to this revision do not count towards the tenant's storage use as history. */
   chargedAfter: number;
   isEarlierCounted: boolean;
 }
@@ -68,7 +72,7 @@ interface Pass {
  */
 export class StoredBytes {
   #tenants: ReadonlyMap<string, Tenant> | null = null;
-  /** One account for each tenant, sorted by prefix. */
+  /** The storage usage counters of each tenant, sorted by the tenant's key prefix. */
   #accounts: readonly Account[] = [];
   #pass: Pass | null = null;
 
@@ -84,8 +88,8 @@ export class StoredBytes {
   }
 
   /**
-   * Sets the tenants to count, as they exist at `revision`. All later changes must be passed to
-   * `take`.
+   * Sets the tenants whose storage use is measured, as they exist at `revision`. All later changes
+   * must be passed to `take`.
    */
   follow(tenants: ReadonlyMap<string, Tenant>, revision: number): void {
     if (tenants === this.#tenants) {
@@ -130,8 +134,9 @@ export class StoredBytes {
   }
 
   /**
-   * Counts one more page of the existing data, and returns false if everything is counted already.
-   * `view` must show the state after the last changes that were passed to `take`.
+   * Adds one more page of the existing data to the tenants' byte counts, and returns false if
+   * everything is counted already. `view` must show the state after the last changes that were
+   * passed to `take`.
    */
   countNext(view: KeyValueView, compacted: number): boolean {
     for (const account of this.#accounts) {

@@ -18,12 +18,16 @@ import {
 } from "../rows/record-rows.ts";
 import { decodeHead } from "../rows/stored-record.ts";
 
-/** A page of changes ends after the revision in which it reaches this count or the size below. */
+/**
+ * A page of changes ends after the revision in which it reaches this many changes, or
+ * `CHANGES_PAGE_BYTES_MAX` bytes.
+ */
 export const CHANGES_PAGE_MAX = 256;
 const CHANGES_PAGE_BYTES_MAX: number = 1024 * 1024;
 /**
- * The most changes of one revision in a page, which is more than any transaction can make. Only a
- * large deletion can exceed it, and its revision then continues on the next page.
+ * The most changes of one revision in a page, which is more than any transaction can make. Only the
+ * deletion of a very large range or lease can exceed it, and its revision then continues on the
+ * next page.
  */
 export const REVISION_CHANGES_MAX = 11_000;
 /**
@@ -68,8 +72,9 @@ export interface ChangeListener {
 }
 
 /**
- * The changes of the compacted revision. As in etcd, watches may still begin there, but sweeps
- * remove these changes too. So a member remembers them until it restarts.
+ * The changes of the compacted revision. As in etcd, watches may still begin there, but the cleanup
+ * after a compaction removes these changes from disk too. So a member remembers them until it
+ * restarts.
  */
 export interface CompactedChanges {
   readonly revision: number;
@@ -77,9 +82,9 @@ export interface CompactedChanges {
 }
 
 /**
- * Returns the changes of the compacted revision if the next sweep is the first to remove any of
- * them, so that they can be kept in memory for watches. Returns null otherwise, or if there are too
- * many. It must be called before the sweep.
+ * Returns the changes of the compacted revision if the next sweep (a command that removes compacted
+ * rows) is the first to remove any of them, so that they can be kept in memory for watches. Returns
+ * null otherwise, or if there are too many. It must be called before the sweep.
  */
 export function changesToRemember(
   view: KeyValueView,
@@ -166,8 +171,9 @@ export class ChangeReader {
   }
 
   /**
-   * Returns the changes with each reference in `previous` replaced by the whole record, or by null
-   * if a compaction has removed that record since.
+   * Returns the changes with each reference (a stub that points to a record stored elsewhere) in
+   * `previous` replaced by the whole record, or by null if a compaction has removed that record
+   * since.
    */
   follow(changes: readonly ChangeRecords[]): readonly ChangeRecords[] {
     const follow = followTogether(

@@ -9,14 +9,20 @@ import { latestRecords, latestRows, type LocatedRecord } from "../rows/records-a
 export interface LatestRecords {
   /** Returns the key's latest record; null if the key does not exist. */
   get(key: Uint8Array): Uint8Array | null;
-  /** Like `get`, for callers that need no value: the record may be only a reference. */
+  /**
+   * Like `get`, for callers that need no value: the record may be only a reference, which has the
+   * metadata and the location of the value.
+   */
   head(key: Uint8Array): Uint8Array | null;
   /**
    * Returns the records within `bounds` in key order, in pages. `expected` is a hint of how many
    * records the caller needs.
    */
   within(bounds: KeyBounds, expected?: number): Iterable<readonly LocatedRecord[]>;
-  /** Like `within`, for callers that need no value: a record may be only a reference. */
+  /**
+   * Like `within`, for callers that need no value: a record may be only a reference, which has the
+   * metadata and the location of the value.
+   */
   headsWithin(bounds: KeyBounds): Iterable<readonly LocatedRecord[]>;
   /**
    * Counts the keys of a range. The generator yields after each page of rows that it has to read.
@@ -56,8 +62,8 @@ function storedRows(
 }
 
 /**
- * Filters out the keys that a large deletion has deleted but that still have rows. Pages may become
- * empty.
+ * Filters out the keys that were deleted with a very large range or lease, but whose rows have not
+ * been removed yet. Pages may become empty.
  */
 export function* existing(
   pages: Iterable<readonly LocatedRecord[]>,
@@ -71,8 +77,8 @@ export function* existing(
 }
 
 /**
- * Reads the LATEST rows within `bounds`, skipping the blocks that a range deletion has emptied.
- * Some rows of deleted keys may still be returned.
+ * Reads the rows of the keys' current records within `bounds`, skipping the key ranges that a range
+ * deletion is known to have emptied. Some rows of deleted keys may still be returned.
  */
 function* occupiedRows(
   { deletions, counts }: CountedRecords,

@@ -34,8 +34,8 @@ export interface KvHead extends Pick<KvRecord, "key"> {
 }
 
 /**
- * The pages of a long range are combined into parts of up to this many pages, or of the size below.
- * A single page may exceed that size.
+ * The pages of a long range are combined into parts of up to this many pages, or of `JOINED_BYTES`
+ * bytes. A single page may exceed that size.
  */
 const JOINED_PAGES_MAX = 4;
 const JOINED_BYTES: number = 512 * 1024;
@@ -66,7 +66,10 @@ export type KeyUse = "read" | "counted" | "countedInPast";
 
 export interface RangeSource {
   readonly latest: LatestRecords;
-  /** Returns the source for reading older revisions. It is called only when one is read. */
+  /**
+   * Returns the store view and key counts for reading older revisions. It is called only when such
+   * a revision is read.
+   */
   readonly past: () => CountedRecords;
   /** The store's revision, to which `latest` belongs. */
   readonly revision: number;
@@ -74,12 +77,13 @@ export interface RangeSource {
   readonly compactedRevision: number;
   readonly resultBytesMax: number;
   /**
-   * Charges keys to the caller's budget, and returns false if that is exceeded. It is called for
-   * the keys that were read, and then for those that were only counted.
+   * Counts keys against the caller's limit on keys read, and returns false if that is exceeded. It
+   * is called for the keys that were read, and then for those that were only counted.
    */
   readonly charge?: (keys: number, use: KeyUse) => boolean;
   /**
-   * Returns the most keys that `charge` would still accept. Counting may stop beyond that number.
+   * Returns how many more keys the caller's limit (see `charge`) allows. Counting may stop beyond
+   * that number.
    */
   readonly countedMax?: (use: KeyUse) => number;
 }
@@ -325,9 +329,9 @@ class RangeCollector {
   }
 
   /**
-   * Adds records from a page until the result is complete, and returns how many it added. A
-   * transaction is charged for these records, so the total must not depend on page boundaries,
-   * which differ between members.
+   * Adds records from a page until the result is complete, and returns how many it added. These
+   * records count against a transaction's read limit, so the total must not depend on page
+   * boundaries, which differ between members.
    */
   add(page: readonly LocatedRecord[]): number {
     let added = 0;

@@ -5,10 +5,13 @@
 export type ReadSteps<Answer> = Generator<Promise<void> | void, Answer, void>;
 
 /**
- * The first steps of a read, up to this number, run without a pause. A short list needs no more.
+ * The first steps of a read, up to this number, run without yielding to the event loop. A short
+ * list request needs no more.
  */
 const STEPS_AT_FIRST = 4;
-/** How many pauses all reads together may skip in one iteration of the event loop. */
+/**
+ * How many steps all reads together may run without yielding, in one iteration of the event loop.
+ */
 const STEPS_PER_TURN = 32;
 
 /**

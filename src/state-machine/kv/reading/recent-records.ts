@@ -13,12 +13,15 @@ import { recordSize } from "../rows/stored-record.ts";
 import { type LatestRecords, storedRecords } from "./latest-records.ts";
 import type { RecordCache } from "./record-cache.ts";
 
-/** A block larger than this is not cached, because the list may need only a part of it. */
+/**
+ * A block (a run of consecutive keys) with more bytes than this is not cached, because the list
+ * request may need only a part of it.
+ */
 const BLOCK_BYTES_MAX: number = 4 * 1024 * 1024;
 
 export interface RecentRecordsSource extends CountedRecords {
   readonly cache: RecordCache;
-  /** Returns false once the cache has moved on to a later state than the view. */
+  /** Returns false once the record cache reflects a later state of the store than `view` does. */
   readonly isCurrent: () => boolean;
 }
 
@@ -36,7 +39,8 @@ export function recentRecords(source: RecentRecordsSource): LatestRecords {
 }
 
 /**
- * Goes through the range block by block. When clients list a range
+ * Lists the records of a range, one block (a run of consecutive keys) at a time. When clients list
+ * a range
  *
  * - for the first time, its rows are read from the store;
  * - for the second time, whole blocks are read: the keys are kept in `counts`, the records in the
@@ -60,7 +64,8 @@ function* listRecords(
     const part: StringBounds = { start, end: next ?? end };
     const block = keys === null ? counts.requestBlock(start) : null;
     if (block !== null) {
-      // Cache the block, and then list the same part again with its keys now known.
+      // Cache this block of consecutive keys, and then list the same part of the range again with
+      // its keys now known.
       yield* readBlock(block, source);
       continue;
     }
@@ -102,13 +107,15 @@ function* listKeys(
 }
 
 /**
- * Reads a block to cache its keys and records. It yields only empty pages, which let the caller
- * pause, because the list itself may need only a part of the block.
+ * Reads a block (a run of consecutive keys) to cache its keys and records. It yields only empty
+ * pages, which let the caller pause, because the list request itself may need only a part of the
+ * block.
  */
 function* readBlock(block: KeyBounds, source: RecentRecordsSource): RecordPages<void> {
   const pages: (readonly LocatedRecord[])[] = [];
   let bytes = 0;
-  // The rows show the sizes of their values, so no value is read if the block is too large.
+  // The rows show the sizes of their values, so no value is read if this key range is too large to
+  // cache.
   for (const rows of latestRows(source.view, block)) {
     pages.push(rows);
     for (const { key, record } of rows) {

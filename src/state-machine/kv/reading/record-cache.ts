@@ -4,14 +4,18 @@ import { PAGE_BYTES_MAX } from "../rows/pages.ts";
 import type { LocatedRecord } from "../rows/records-at.ts";
 import { isReference, referenceTo } from "../rows/stored-record.ts";
 
-/** A cache generation's hash table has one slot for this many bytes of entries. */
+/**
+ * The record cache has two halves (generations). The hash table of each has one slot for this many
+ * bytes of entries.
+ */
 const BYTES_PER_SLOT = 64;
 /**
  * The maximum load factor of the hash table. It is low, so that most keys are in their first slot.
  */
 const LOAD_MAX = 1 / 2;
 /**
- * The limit for linear probing. If a key finds no slot in this many tries, the generation is full.
+ * The limit for linear probing. If a key finds no slot in this many tries, the hash table counts as
+ * full.
  */
 const PROBES_MAX = 32;
 /** Each entry starts with the lengths of its key and record. */
@@ -54,7 +58,7 @@ export class RecordCache {
 
   /**
    * Returns copies of the cached records of `keys`, at most about a page. It stops at the first key
-   * that is not cached, or is cached only as a reference.
+   * that is not cached, or is cached without its value.
    */
   rows(keys: readonly string[]): readonly LocatedRecord[] {
     const rows: LocatedRecord[] = [];
@@ -117,9 +121,9 @@ export class RecordCache {
 }
 
 /**
- * Returns the form in which a record is cached. A large record is reduced to its reference: the
- * next write needs no more, a read finds the value through it, and the value would evict the
- * references of a hundred other records.
+ * Returns the form in which a record is cached. A large record is reduced to its reference (its
+ * metadata and the location of its value): the next write needs no more, a read finds the value
+ * through it, and the value would evict the references of a hundred other records.
  */
 export function cachedForm(record: Uint8Array): Uint8Array {
   return record.length < LARGE_VALUE_BYTES ? record : referenceTo(record);
@@ -144,7 +148,9 @@ class Generation {
     this.#entriesBytes = Math.floor(bytesMax) - this.#slotsCount * Uint32Array.BYTES_PER_ELEMENT;
   }
 
-  /** True if the entry would fit into an empty generation. */
+  /**
+   * Returns true if the entry would fit into this half (generation) of the cache when it is empty.
+   */
   fits(key: string, record: Uint8Array): boolean {
     return this.#slotsCount > 0 && entryBytes(key, record) <= this.#entriesBytes;
   }
@@ -169,7 +175,10 @@ class Generation {
     return copy;
   }
 
-  /** Adds or replaces an entry. Returns false if the generation has no space for it. */
+  /**
+   * Adds or replaces a cache entry. Returns false if this half (generation) of the cache has no
+   * space for it.
+   */
   set(key: string, hash: number, record: Uint8Array): boolean {
     this.#entries ??= this.#allocate();
     const entries = this.#entries;

@@ -12,7 +12,8 @@ export function* withTailsLater<Answer>(
   { request, view }: { readonly request: KvRangeRequest; readonly view: KeyValueView },
 ): ReadSteps<Answer> {
   const areNeeded = !request.countOnly && (!request.keysOnly || request.sortTarget === "value");
-  // A filtered or sorted range compares or copies values as it collects them, so it cannot wait.
+  // A filtered or sorted range compares or copies values as it collects them, so large values
+  // cannot be loaded asynchronously afterwards.
   if (areNeeded && (hasBounds(request) || !isInKeyOrder(request))) {
     return yield* steps;
   }

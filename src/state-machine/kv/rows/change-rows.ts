@@ -37,7 +37,9 @@ export interface ChangeRow extends Change {
    * was no such record, or if it is stored in the HISTORY table.
    */
   readonly replaced: ChangePosition | null;
-  /** False if HISTORY has no row for this change. */
+  /**
+   * False if the HISTORY table, which lists overwritten records by key, has no row for this change.
+   */
   readonly hasHistory: boolean;
 }
 
@@ -65,7 +67,10 @@ export function changeValue(kind: "put" | "delete", key: Uint8Array): Buffer {
   return value;
 }
 
-/** Encodes the value of a CHANGES row in the `RECORD_IN_CHANGE` layout, for a put or a deletion. */
+/**
+ * Encodes a put or a deletion as the value of a row in the CHANGES table, in the row layout that
+ * stores each value only once (`RECORD_IN_CHANGE`).
+ */
 export function changeRowValue(
   change: Pick<ChangeRow, "key" | "record" | "replaced" | "hasHistory">,
 ): Buffer {

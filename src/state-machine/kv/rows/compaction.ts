@@ -6,8 +6,8 @@ import type { ChangePosition } from "./change-rows.ts";
 import { KV_ROW_FORMAT_FIRST, rowReader } from "./layout.ts";
 
 /**
- * The progress of a compaction. Reads below `revision` fail at once; sweeps then remove the rows
- * that only such reads needed.
+ * The progress of a compaction. Reads below `revision` fail at once; cleanup commands (sweeps) then
+ * remove the rows that only such reads needed.
  */
 export interface Compaction {
   /**
@@ -15,7 +15,7 @@ export interface Compaction {
    * can be compacted once.
    */
   readonly revision: number;
-  /** The next change to sweep. */
+  /** The position in the revision history at which the removal of compacted rows continues. */
   readonly next: ChangePosition;
 }
 
@@ -43,7 +43,10 @@ export function whyNotCompact(
     : null;
 }
 
-/** True if sweeps have removed all rows that only reads below the compacted revision needed. */
+/**
+ * Returns true if the cleanup after a compaction has removed all rows that only reads below the
+ * compacted revision needed.
+ */
 export function isSwept({ revision, next }: Compaction): boolean {
   return next.revision > revision;
 }

@@ -14,13 +14,17 @@ export const GROUPS_MAX = 256;
 /** Only this many bytes of a deleted key are remembered. */
 const PREFIX_BYTES_MAX = 128;
 
-/** The format of the stored row. If a later release wrote another format, the row is ignored. */
+/**
+ * The format version of the row that stores the summary of compacted deletions. If a later release
+ * wrote another format, the row is ignored.
+ */
 const FORMAT = 1;
 
 /**
- * The key of the row that stores the forgotten deletions. It is that of a change at revision 0,
- * which no real change has. Change rows before the next one to sweep are left out of snapshots and
- * hashes, even by releases that do not know this row, so its content may differ between members.
+ * The key of the row that stores the summary of compacted deletions. It is the key of a change at
+ * revision 0, which no real change has. Change rows that the cleanup after compaction has already
+ * passed are left out of snapshots and hashes, even by releases that do not know this row, so its
+ * content may differ between members.
  */
 const ROW_KEY: Uint8Array = changeKey({ revision: 0, sub: 0 });
 const NO_BYTES = new Uint8Array(0);
@@ -33,16 +37,18 @@ export function deletedPrefix(key: Uint8Array): string {
 }
 
 /**
- * A summary, in bounded space, of the deletions whose rows sweeps have removed. It keeps only
- * common prefixes of the deleted keys, each with the revision of its last deletion. It may report a
- * deletion that never happened, but it misses none.
+ * A summary, in bounded space, of the deletions whose rows were removed by sweeps (the cleanup
+ * commands after a compaction). It keeps only common prefixes of the deleted keys, each with the
+ * revision of its last deletion. It may report a deletion that never happened, but it misses none.
  *
  * Each member has its own summary, which is not part of the state that members compare. The summary
  * does not cover sweeps from before it was started, such as before a snapshot was installed or
  * while an older release ran.
  */
 export class ForgottenDeletions {
-  /** The summary does not cover deletions up to and including this revision. */
+  /**
+   * This summary of compacted deletions does not cover deletions up to and including this revision.
+   */
   readonly #unknownThrough: number;
   readonly #prefixes: DeletedPrefixes;
 
@@ -80,7 +86,8 @@ export class ForgottenDeletions {
   }
 
   /**
-   * Returns the summary with the deletions of one more sweep, which are later than all known ones.
+   * Returns this summary of compacted deletions, extended by those that one more cleanup step
+   * (sweep) has removed. They are later than all known ones.
    */
   with(deleted: DeletedPrefixes): ForgottenDeletions {
     return deleted.size === 0
@@ -92,8 +99,9 @@ export class ForgottenDeletions {
   }
 
   /**
-   * Encodes the summary as a row. Store it only after a change has been swept, and only if the
-   * store already uses the layout `RECORD_IN_CHANGE`.
+   * Encodes this summary of compacted deletions as a row. Store it only after the cleanup of a
+   * compaction has removed a change, and only if the store already uses the row layout
+   * `RECORD_IN_CHANGE`.
    */
   toRow({ next }: Compaction): KeyValue {
     const writer = new ByteWriter()
@@ -110,7 +118,10 @@ export class ForgottenDeletions {
   }
 }
 
-/** Decodes the stored summary. Returns null if it does not cover all sweeps so far. */
+/**
+ * Decodes the stored summary of compacted deletions. Returns null if rows have been cleaned up
+ * after a compaction without the summary being updated.
+ */
 function decode(
   row: KeyValue,
   { next }: Compaction,
@@ -122,7 +133,8 @@ function decode(
   const revision = reader.varint("the revision of the next change");
   const sub = reader.varint("the number of the next change");
   if (revision !== next.revision || sub !== next.sub) {
-    // An older release, which does not update this row, has swept since the row was written.
+    // An older release, which does not update this row, has removed compacted rows since the row
+    // was written.
     return null;
   }
   const unknownThrough = reader.signedVarint("the last unknown revision");

@@ -12,7 +12,10 @@ import {
   UINT64_BYTES,
 } from "./layout.ts";
 
-/** A lease that ended with more keys than one entry may delete. */
+/**
+ * A lease that ended with more keys than one log entry may delete, so that later entries remove
+ * their rows.
+ */
 export interface EndedLease {
   readonly kind: "lease";
   readonly id: LeaseId;
@@ -20,29 +23,40 @@ export interface EndedLease {
   readonly revision: number;
   /** How many of the lease's keys have had their deletion written as a change so far. */
   readonly changes: number;
-  /** Sweeps have already handled all of the lease's keys below this key. */
+  /**
+   * The background removal of the ended lease's keys has already handled all keys below this key.
+   */
   readonly next: Uint8Array;
 }
 
-/** A range that was deleted with more keys than one entry may delete. */
+/**
+ * A range that was deleted with more keys than one log entry may delete, so that later entries
+ * remove their rows.
+ */
 export interface EndedRange {
   readonly kind: "range";
   readonly revision: number;
   /** How many of the range's keys have had their deletion written as a change so far. */
   readonly changes: number;
-  /** The start of the part that remains to be swept. No deleted key below it still has a row. */
+  /**
+   * The start of the part of the deleted range whose rows remain to be removed. No deleted key
+   * below it still has a row.
+   */
   readonly start: Uint8Array;
   /** The exclusive upper bound; null if there is none. */
   readonly end: Uint8Array | null;
 }
 
 /**
- * A deletion of more keys than one entry may delete. Readers treat all of its keys as deleted from
- * `revision` on, and sweeps write the deletion of each key later.
+ * A deletion of more keys than one log entry may delete. Readers treat all of its keys as deleted
+ * from `revision` on, and cleanup commands (sweeps) write the deletion of each key later.
  */
 export type LargeDeletion = EndedLease | EndedRange;
 
-/** The key of the row of a large deletion. */
+/**
+ * Returns the key of the row that tracks the progress of a large deletion (one that is spread over
+ * several log entries).
+ */
 export function largeDeletionKey({ kind, revision }: LargeDeletion): Buffer {
   const row = Buffer.allocUnsafe(1 + UINT64_BYTES);
   row[0] = kind === "lease" ? TABLE_ENDED_LEASES : TABLE_ENDED_RANGES;

@@ -13,20 +13,24 @@ import { scanPages } from "./pages.ts";
 import { decodeHead } from "./stored-record.ts";
 
 /**
- * How many keys of a large deletion one entry deletes, and about how many bytes of records. Like
- * the limits of a sweep, these are part of the command format.
+ * A deletion of very many keys is spread over several log entries. These limits say how many keys
+ * one entry deletes, and about how many bytes of records. Like the limits of the cleanup after a
+ * compaction, they are part of the command format.
  */
 export const LARGE_DELETION_KEYS_MAX = 2000;
 export const LARGE_DELETION_BYTES_MAX: number = 1024 * 1024;
 
 /**
- * The set of large deletions whose keys still have rows. Usually it is empty, and then it adds no
- * cost to reads.
+ * The set of large deletions (those spread over several log entries) whose keys still have rows.
+ * Usually it is empty, and then it adds no cost to reads.
  */
 export class LargeDeletions {
   static readonly NONE: LargeDeletions = new LargeDeletions([]);
 
-  /** All large deletions, sorted by revision. Each revision has at most one. */
+  /**
+   * All deletions whose rows are still being removed in the background, sorted by revision. Each
+   * revision has at most one.
+   */
   readonly all: readonly LargeDeletion[];
   readonly ranges: readonly EndedRange[];
   readonly leases: readonly EndedLease[];
@@ -80,7 +84,8 @@ export class LargeDeletions {
   }
 
   /**
-   * Returns the large deletion that has deleted the key with this latest record; null if none has.
+   * Returns the large deletion (one whose rows are still being removed in the background) that has
+   * deleted the key with this latest record; null if none has.
    */
   deletionOf(key: Uint8Array, record: Uint8Array): LargeDeletion | null {
     if (this.isEmpty) {
@@ -95,8 +100,8 @@ export class LargeDeletions {
   }
 
   /**
-   * Returns the ended lease that this record was attached to. Returns null if the record has no
-   * lease that ended as a large deletion and is still being swept.
+   * Returns the ended lease that this record was attached to, if that lease had so many keys that
+   * their rows are still being removed in the background. Otherwise returns null.
    */
   endOfLease(record: Uint8Array): EndedLease | null {
     if (this.leases.length === 0) {
