@@ -25,7 +25,10 @@ export class ReleaseOfAll {
   readonly #formats: () => FormatStatus | null;
   #hasStream = false;
 
-  /** `formats` returns the members' format versions, or null while this process is not a member. */
+  /**
+   * `formats` returns each member's format version (a number that tells which features its release
+   * supports), or null while this process is not a member.
+   */
   constructor(formats: () => FormatStatus | null) {
     this.#formats = formats;
   }

@@ -7,18 +7,22 @@ import type { RecoveryRequest } from "./process-control.ts";
 const CLUSTER_ID_LENGTH_MAX = 128;
 const CLUSTER_ID = /^[A-Za-z0-9][A-Za-z0-9._:/-]*$/;
 /**
- * The most abandoned cluster ids that a request may list. Each comes from a recovery that a person
- * started, so real lists are short.
+ * The most ids of abandoned clusters that a request may list. A cluster id is abandoned when a
+ * person starts a disaster recovery, which gives the cluster a new id, so real lists are short.
  */
 const ABANDONED_MAX = 1000;
 const PEER_ADDRESS_LENGTH_MAX = 300;
 /**
- * The longest allowed store id. Ours are UUIDs. Other tools may use longer ids, but the list of all
- * members (the member book) must still fit into one message.
+ * The longest allowed store id (the unique id of a member's data volume). Ours are UUIDs. Other
+ * tools may use longer ids, but the list of all members' addresses and store ids must still fit
+ * into one message.
  */
 const STORE_ID_LENGTH_MAX = 128;
 
-/** A checked request, from Bootstrap or Join, to give a volume its identity. */
+/**
+ * A validated Bootstrap or Join request, which assigns a cluster id and a node id to the data
+ * volume with the id `storeId`.
+ */
 export interface IdentityRequest {
   readonly clusterId: string;
   readonly nodeId: number;
@@ -50,8 +54,8 @@ export function checkRecoveryRequest(request: RecoveryRequest): RecoveryRequest 
 }
 
 /**
- * Validates and returns the ids of abandoned clusters in a request, or null if the request has no
- * such list.
+ * Validates and returns a request's list of abandoned cluster ids (ids that a disaster recovery has
+ * replaced), or null if the request has no such list.
  *
  * @throws RpcError INVALID_ARGUMENT naming the field.
  */
@@ -127,7 +131,10 @@ export function checkPeerAddress(address: string): string {
   return address;
 }
 
-/** @throws RpcError FAILED_PRECONDITION if the request is for another volume. */
+/**
+ * @throws RpcError FAILED_PRECONDITION if `meant`, the volume id in a request, is not the id of
+ * this member's data volume.
+ */
 export function checkVolume({ storeId }: StoreIdentity, meant: string): void {
   if (storeId !== meant) {
     throw new RpcError(
@@ -138,7 +145,8 @@ export function checkVolume({ storeId }: StoreIdentity, meant: string): void {
 }
 
 /**
- * Returns true if the volume has no identity yet, and false if it already has the requested one.
+ * Returns true if this member's data volume has no identity (cluster id and node id) yet, and false
+ * if it already has the requested one.
  *
  * @throws RpcError FAILED_PRECONDITION if the request is for another volume, ALREADY_EXISTS if this
  * volume has another identity.

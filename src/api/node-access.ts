@@ -5,7 +5,7 @@ import type { GrpcTransport } from "../transport/grpc-transport.ts";
 import type { NodeLeases } from "./lease/node-leases.ts";
 import type { ServedNode } from "./served-node.ts";
 
-/** The parts of the transport that services use. */
+/** The methods of the transport between Raft peers that the gRPC services use. */
 export type TransportPort = Pick<
   GrpcTransport,
   "serveMessages" | "serveSnapshot" | "introductions" | "volumeReports"
@@ -14,7 +14,7 @@ export type TransportPort = Pick<
 /** The parts of NodeLeases that services use. */
 export type LeasesPort = Pick<NodeLeases, "times" | "lessor" | "ttlMin" | "leasesMax">;
 
-/** A node that has an identity, with its state machine. */
+/** A Raft node that has been assigned a cluster id and a node id, with its state machine. */
 export interface RunningNode {
   readonly node: ServedNode;
   readonly stateMachine: StateMachine;
@@ -27,18 +27,22 @@ export interface RunningNode {
   readonly leases: LeasesPort | null;
 }
 
-/** How all services reach the node, which exists from Bootstrap or Join until the process stops. */
+/**
+ * How all gRPC services reach the Raft node, which exists from the Bootstrap or Join call until the
+ * process stops.
+ */
 export interface NodeAccess {
   /**
-   * Returns the running node.
+   * Returns the running Raft node.
    *
-   * @throws RpcError UNAVAILABLE while this process has no identity, is starting or is stopping.
+   * @throws RpcError UNAVAILABLE while this process belongs to no cluster yet, is starting or is
+   * stopping.
    */
   running(): RunningNode;
   /**
    * Returns the peer transport, which stays available while the process is stopping.
    *
-   * @throws RpcError UNAVAILABLE while this process has no identity or is starting.
+   * @throws RpcError UNAVAILABLE while this process belongs to no cluster yet or is starting.
    */
   transport(): TransportPort;
 }

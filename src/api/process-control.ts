@@ -16,7 +16,10 @@ export type ReadinessResult =
 
 /** The point at which a member's log or state differs from the majority's. */
 export interface MemberDivergence extends Pick<Divergence, "index" | "committed"> {
-  /** Set if the logs agree, but comparisons found that the states differ. */
+  /**
+   * Set if the members' logs agree, but a comparison of hashes found that their state machines'
+   * data differs.
+   */
   readonly stateDiffers?: true;
 }
 
@@ -24,7 +27,10 @@ export interface MemberDivergence extends Pick<Divergence, "index" | "committed"
 export interface ProcessStatus {
   readonly state: "unassigned" | "running" | "stopping";
   readonly identity: StoreIdentity;
-  /** The Raft node's status, or null while the process has no identity or the node is starting. */
+  /**
+   * The Raft node's status, or null while the process belongs to no cluster yet or the node is
+   * starting.
+   */
   readonly node: NodeStatus | null;
   readonly readiness: ReadinessResult;
   readonly diskBytes: number;
@@ -38,9 +44,14 @@ export interface ProcessStatus {
   readonly spareBytes: number | null;
   /** Null unless this member has other committed entries, or another state, than the majority. */
   readonly divergence: MemberDivergence | null;
-  /** The command that changes the size of this cluster; null if no operator has reported one. */
+  /**
+   * The command line that users should run to change the number of members; null if no Kubernetes
+   * operator has reported one.
+   */
   readonly scaleCommand: string | null;
-  /** How much history this node keeps while it leads. */
+  /**
+   * How much key-value history (old revisions) this node keeps uncompacted while it is the leader.
+   */
   readonly historyBounds: HistoryBounds;
   /** A sentence that says why this process should be restarted, or null if it need not be. */
   readonly restartReason: string | null;
@@ -55,8 +66,8 @@ export interface ProcessStatus {
   /** The authentication status. It is null with another state machine, or before the node runs. */
   readonly auth: AuthStatus | null;
   /**
-   * The ids of recovered clusters that this member will never start, because those recoveries were
-   * given up.
+   * The cluster ids that cancelled disaster recoveries would have created. This member will never
+   * start a cluster with one of these ids.
    */
   readonly givenUpClusterIds: readonly string[];
 }
@@ -76,10 +87,11 @@ export interface RecoveryRequest {
  */
 export interface ProcessControl {
   status(): ProcessStatus;
-  /** Tells the process the size of the volume claim that its volume was created for. */
+  /** Tells the process the size of the PersistentVolumeClaim that its volume was created for. */
   claimVolume(bytes: number): void;
   /**
-   * Sets the IP addresses at which members can be reached. Ignored until this node has an identity.
+   * Sets the IP addresses at which members can be reached. Ignored until this node belongs to a
+   * cluster.
    */
   setPeerPlaces(places: readonly PeerPlace[]): void;
   /**
@@ -87,11 +99,14 @@ export interface ProcessControl {
    * cluster.
    */
   setScaleCommand(command: string): void;
-  /** Sets how much history to keep. Without any bound, the process's own options apply. */
+  /**
+   * Sets how much key-value history (old revisions) to keep, by age and by number of revisions.
+   * Without any bound, the process's own options apply.
+   */
   setHistoryBounds(bounds: HistoryBounds, origin: { readonly areDefault: boolean }): void;
   /**
-   * Sets the ids of all clusters that a recovery has replaced. Members of those clusters stop
-   * serving.
+   * Sets the ids of all former clusters that a disaster recovery has replaced with a new cluster.
+   * Members of those clusters stop serving.
    */
   setAbandonedClusters(clusterIds: readonly string[]): void;
   /** Sets the TLS policy for connections. The policy takes effect once it has been stored. */
@@ -104,8 +119,8 @@ export interface ProcessControl {
    */
   recover(request: RecoveryRequest): Promise<void>;
   /**
-   * Cancels a recovery. Once this resolves, `recover` refuses the same request permanently. Rejects
-   * if `recover` has already accepted the request.
+   * Cancels a recovery from a loss of quorum. Once this resolves, `recover` refuses the same
+   * request permanently. Rejects if `recover` has already accepted the request.
    */
   giveUpRecovery(request: RecoveryRequest): Promise<void>;
   /** Starts a graceful restart if the status has a `restartReason`, and returns without waiting. */

@@ -32,13 +32,13 @@ export interface ServiceEnvironment extends NodeAccess {
   readonly keyBudget: RangeBudget;
   readonly rangeBudget: RangeBudget;
   /**
-   * The memory budget for long ranges, which are read while they are sent. It is separate so that
-   * short ranges do not wait for long ones.
+   * The memory budget for large range reads, which are read from the store while they are sent. It
+   * is separate so that small range reads do not wait for large ones.
    */
   readonly longRangeBudget: RangeBudget;
   /** The size of the largest response that holds the value of a single key. */
   readonly keyAnswerBytesMax: number;
-  /** The memory that one range may take while it is read. */
+  /** The memory that one key range may take while it is read. */
   readonly rangeReadBytesMax: number;
   readonly watchHubs: WatchHubs;
   readonly anonymousCalls: AnonymousCalls;
@@ -59,8 +59,8 @@ export interface ServiceRegistration {
    */
   readonly isEtcd?: true;
   /**
-   * Marks a service that the admin port serves too, so that the data of a member that was withdrawn
-   * from service can still be read.
+   * Marks a service that the admin port serves too, so that a member's data can still be read after
+   * the member has stopped serving its client port.
    */
   readonly readsWithdrawn?: true;
   readonly create: (environment: ServiceEnvironment) => RpcService;

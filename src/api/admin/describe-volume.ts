@@ -11,7 +11,10 @@ const DESCRIBE = clientMethod("raft.v1.Volumes", "Describe", {
 });
 const ANSWER_MS_MAX = 1000;
 
-/** What a member says about its volume. */
+/**
+ * What a member reports about its data volume: the volume's unique id, and the cluster that the
+ * volume belongs to.
+ */
 export interface VolumeDescription {
   readonly storeId: string;
   /** Null while the volume belongs to no cluster. */

@@ -5,7 +5,10 @@ import type { NodeAccess } from "../node-access.ts";
 
 const { v1 } = raft;
 
-/** `HashState` of `raft.v1.Admin`. */
+/**
+ * Creates the `HashState` method of `raft.v1.Admin`, which returns a hash of this member's state
+ * machine data.
+ */
 export function hashStateMethod({ access }: { readonly access: NodeAccess }): RpcMethod {
   let isHashing = false;
   const hashState = async (context: RpcContext): Promise<raft.v1.HashStateResponse.$Shape> => {

@@ -24,7 +24,10 @@ const MODES: Readonly<Record<AuthMode, raft.v1.AuthMode>> = {
   Require: v1.AuthMode.AUTH_MODE_REQUIRE,
 };
 
-/** `SetAuthMode` of `raft.v1.Admin`. */
+/**
+ * Creates the `SetAuthMode` method of `raft.v1.Admin`, which sets whether clients must
+ * authenticate.
+ */
 export function setAuthModeMethod({ access }: { readonly access: NodeAccess }): RpcMethod {
   const headers = new ResponseHeaders();
   return unaryMethod(
@@ -69,9 +72,9 @@ export function toAuthStatus(status: AuthStatus): raft.v1.AuthStatus.$Shape {
 }
 
 /**
- * Replaces a change to mode Require with `requireUsers` if the change would be refused, as it is
- * when no root user exists. `requireUsers` needs no root user, but fewer releases understand it, so
- * it is only the fallback.
+ * Replaces a change to the authentication mode Require with a `requireUsers` command if the change
+ * would be refused, as it is when no root user exists. That command also requires authentication
+ * and needs no root user, but fewer releases understand it, so it is only the fallback.
  */
 function withoutNeedOfRoot(change: AuthChange, state: AuthState): AuthChange | ManagedChange {
   const isRequired = change.type === "setMode" && change.mode === "Require";

@@ -90,7 +90,8 @@ export class Callers {
 /**
  * Identifies a caller by the name in its client certificate. A certificate authority for clients
  * can sign any name. So a certificate alone gives root permissions only if that user was created
- * without a password, or is a managed user that is declared to accept certificates.
+ * without a password, or is a managed user (one that the Kubernetes operator maintains) that is
+ * declared to accept certificates.
  */
 function byCertificate(
   { name, notBeforeSeconds }: { readonly name: string; readonly notBeforeSeconds: number },
@@ -114,7 +115,10 @@ function byCertificate(
 /** A caller's permissions, or the reason why the caller may do nothing at all. */
 type Authorization = Rights | (ProposalRefusal & { readonly kind: "refused" });
 
-/** Adds a `kind` to refusals, which `ProposalRefusal`, a public type, does not have. */
+/**
+ * Returns the caller's permissions, or a refusal tagged with `kind: "refused"`. The tag is added
+ * here because the public type `ProposalRefusal` has no `kind`.
+ */
 function authorizationOf(caller: Caller, auth: AuthState): Authorization {
   const rights = auth.rightsOf(caller);
   return "kind" in rights ? rights : { kind: "refused", ...rights };
@@ -125,7 +129,10 @@ function withTenant(user: Extract<Caller, { kind: "user" }>, auth: AuthState): C
   return tenant === null ? user : { ...user, tenant };
 }
 
-/** Why the caller may not call a method with this rule; null if it may. */
+/**
+ * Returns why the caller may not call a method that has the given access rule (such as "root
+ * only"), or null if it may.
+ */
 export function whyNotCall(rule: MethodRule, caller: Caller, auth: AuthState): RpcError | null {
   if (rule === "open" || rule === "watch") {
     return null;

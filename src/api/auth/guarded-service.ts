@@ -46,8 +46,8 @@ export function guardService(service: RpcService, dependencies: GuardDependencie
 }
 
 /**
- * Wraps a service so that every call runs with the cluster's own permissions. Use it only on a port
- * that requires the cluster's token.
+ * Wraps a service so that every call runs as the cluster itself, which has root permissions. Use it
+ * only on a port that requires the cluster's admin token.
  */
 export function actAsCluster(service: RpcService): RpcService {
   return {

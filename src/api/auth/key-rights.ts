@@ -10,7 +10,10 @@ import { rejectionError } from "../status.ts";
 import { checkStorage, type MeasuredMachine } from "../tenants/storage-limit.ts";
 import { whyNotCall } from "./callers.ts";
 
-/** The part of a call that says on whose behalf it is made. */
+/**
+ * The part of a gRPC call's context that identifies the caller. `caller` is null if authentication
+ * was off when the call began.
+ */
 export interface CalledBy {
   readonly caller: Caller | null;
 }

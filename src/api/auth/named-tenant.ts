@@ -4,9 +4,9 @@ import { type Caller, tenantOfCaller } from "../../model/caller.ts";
 import { whyNotCall } from "./callers.ts";
 
 /**
- * The request metadata with which root acts as a tenant. Its value is the tenant's user name or key
- * prefix. Older releases ignore this metadata, so the server confirms it with a response trailer of
- * the same name, which holds the prefix.
+ * The gRPC metadata key with which root acts as a tenant (a user that is confined to its own key
+ * prefix). Its value is the tenant's user name or key prefix. Older releases ignore this metadata,
+ * so the server confirms it with a response trailer of the same name, which holds the prefix.
  */
 export const TENANT_HEADER = "raft-tenant";
 

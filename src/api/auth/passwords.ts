@@ -72,7 +72,8 @@ export class Passwords {
       return true;
     }
     return await this.#inTurn(call, async (bcrypt) => {
-      // Another client of the same user may have passed the check while this one was queued.
+      // Another client of the same user may have had the same password verified while this check
+      // was queued.
       if (this.#checked.has(proof)) {
         return true;
       }

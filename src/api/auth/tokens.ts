@@ -12,7 +12,10 @@ const TOKEN_LENGTH_MAX = 4096;
 const HEADER: string = encode({ alg: "HS256", typ: "JWT" });
 
 export interface TokensDependencies {
-  /** Returns the signing secret: the cluster's token, which all members know and clients do not. */
+  /**
+   * Returns the secret that signs login tokens. It is the cluster's admin token, which all members
+   * know and clients do not.
+   */
   readonly secret: () => string;
   readonly clusterId: () => string;
   /** Returns milliseconds since 1970. Expiry uses wall time, the only clock that members share. */
@@ -32,8 +35,8 @@ export class Tokens {
   }
 
   /**
-   * Issues a login token. `revision` is the revision of the users and roles against which the
-   * password was checked.
+   * Issues a login token. `revision` is the version number that the stored users and roles had when
+   * the password was checked.
    */
   issue({ name, revision }: { readonly name: string; readonly revision: number }): string {
     const exp = Math.floor(this.#now() / 1000) + LIFETIME_S;

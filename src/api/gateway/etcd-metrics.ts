@@ -26,7 +26,7 @@ const RENAMINGS: readonly Renaming[] = [
   { name: "etcd_server_proposals_pending", source: "raft_proposals_pending" },
   { name: "etcd_server_quota_backend_bytes", source: "raft_storage_quota_bytes" },
   { name: "etcd_mvcc_db_total_size_in_bytes", source: "rocksdb_disk_bytes" },
-  // RocksDB deletes unused files, so all that exist are in use.
+  // RocksDB deletes unused files, so the database size "in use" equals the total size.
   { name: "etcd_mvcc_db_total_size_in_use_in_bytes", source: "rocksdb_disk_bytes" },
   // This is etcd's older name for the database size, which many dashboards still read.
   { name: "etcd_debugging_mvcc_db_total_size_in_bytes", source: "rocksdb_disk_bytes" },
@@ -111,7 +111,10 @@ class RenamedMetric extends Gauge {
     options: {
       readonly name: string;
       readonly labelNames: readonly string[];
-      /** Maps the labels of one value. Returning null leaves that value out. */
+      /**
+       * Maps the labels of one sample of the original metric. Returning null leaves that sample
+       * out.
+       */
       readonly relabel: (labels: Labels) => Labels | null;
     },
     { source }: { readonly source: Metric },

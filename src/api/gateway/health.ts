@@ -35,7 +35,10 @@ export const PAGE_CHECKS: Readonly<Record<string, readonly CheckName[]>> = {
   "/readyz": ["data_corruption", "serializable_read", "linearizable_read", "non_learner"],
 };
 
-/** Returns the health checks of the client port, which perform a real linearizable read. */
+/**
+ * Returns the health checks that the client port serves. Unlike the checks for Kubernetes probes,
+ * they perform a real linearizable read.
+ */
 export function clientChecks(access: HealthAccess): Checks {
   const { control, clock, requestTimeoutMs } = access;
   return {

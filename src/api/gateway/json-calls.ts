@@ -58,7 +58,8 @@ export class JsonCalls {
     try {
       using body = new RequestBody(requested);
       const request = messageFromJson(method.request, await this.#readBody(body));
-      // From here on, the request's memory is accounted to the gRPC call instead of the HTTP body.
+      // From here on, the gRPC call instead of the HTTP body counts this request against the
+      // memory budget that all requests share.
       call = openCall(requested);
       void call.send(request);
     } catch (error) {
@@ -142,15 +143,18 @@ async function answerOnce(
   }
 }
 
-/** Writes one piece of a long response and then yields, so that other calls are not delayed. */
+/**
+ * Writes one chunk of a long response and then yields to the event loop, so that other calls are
+ * not delayed.
+ */
 async function writePiece(exchange: HttpExchange, piece: string): Promise<void> {
   await exchange.write(piece);
   await yieldToIo();
 }
 
 /**
- * Writes a JSON response. A response of one piece is sent at once with its length, and a longer one
- * is streamed.
+ * Writes a JSON response that is given as chunks of text. A single chunk is sent at once with its
+ * Content-Length, and several chunks are streamed.
  */
 async function writeAnswer(exchange: HttpExchange, pieces: Iterable<string>): Promise<void> {
   const head = { status: 200, fields: JSON_FIELDS };

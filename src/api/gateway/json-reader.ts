@@ -33,7 +33,10 @@ export function messageFromJson(type: MessageType, text: string): Uint8Array {
   return encodeMessage(type, value, { path: "", depth: 0 });
 }
 
-/** Where a value is in the request. */
+/**
+ * The location of a value in a JSON request: its field path, for error messages, and its nesting
+ * depth.
+ */
 interface JsonPosition {
   readonly path: string;
   readonly depth: number;
@@ -122,7 +125,7 @@ function quoteLongIntegers(text: string): string {
   return parts.join("");
 }
 
-/** The position after the string that begins at `from`. */
+/** Returns the index after the closing quote of the JSON string that begins at index `from`. */
 function endOfText(text: string, from: number): number {
   for (let at = from + 1; ; at += 1) {
     at = text.indexOf('"', at);

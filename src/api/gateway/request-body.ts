@@ -20,7 +20,10 @@ export class RequestBody implements Arriving, Disposable {
   readonly #calls: LocalCalls;
   readonly #bytesMax: number;
   readonly #part = new Part();
-  /** The size of the received piece that is currently being split into JSON documents. */
+  /**
+   * The size of the received chunk of the HTTP body that is currently being split into JSON
+   * documents.
+   */
   #pieceBytes = 0;
   #heldBytes = 0;
   #isArriving = false;
@@ -97,8 +100,9 @@ export class RequestBody implements Arriving, Disposable {
   }
 
   /**
-   * Updates this body's share of the request memory. While a document is incomplete (`isArriving`),
-   * the body may be aborted to free its memory for other requests.
+   * Updates how much this body counts against the memory budget that all requests on this listening
+   * port share. While a JSON document is incomplete (`isArriving`), the body may be aborted to free
+   * its memory for other requests.
    *
    * @throws RpcError RESOURCE_EXHAUSTED.
    */
@@ -118,7 +122,7 @@ export class RequestBody implements Arriving, Disposable {
     this.#isArriving = isArriving;
   }
 
-  /** @throws RpcError RESOURCE_EXHAUSTED. */
+  /** @throws RpcError RESOURCE_EXHAUSTED if `bytes` exceeds the size limit of a request body. */
   #check(bytes: number): void {
     if (bytes > this.#bytesMax) {
       throw new RpcError(

@@ -6,7 +6,7 @@ import type { ValueVersion } from "../../state-machine/kv/rows/value-copies.ts";
 export const CHECK_INTERVAL_SECONDS_MIN = 60;
 export const CHECK_INTERVAL_SECONDS_MAX = 31_536_000;
 export const CHECK_BYTES_PER_SECOND_MIN: number = 1024 * 1024;
-/** The most values that one call may fetch from a peer. */
+/** The most stored values that one call may fetch from a peer to repair damaged local copies. */
 export const FETCHED_VALUES_MAX = 64;
 
 export interface CheckSchedule {
@@ -36,7 +36,7 @@ export interface Scrub {
 
 export interface MemberHash {
   readonly nodeId: NodeId;
-  /** The hash in hexadecimal. It is empty if the member gave none. */
+  /** The hash of the member's state, in hexadecimal. It is empty if the member returned no hash. */
   readonly hash: string;
   readonly problem: string;
 }
@@ -86,8 +86,8 @@ interface Call {
 }
 
 /**
- * The integrity calls that one member can make to another. A call that fails with UNAVAILABLE is
- * worth retrying.
+ * The calls that one member makes to another to repair damaged values and to compare the hashes of
+ * their states. A call that fails with UNAVAILABLE is worth retrying.
  */
 export interface MemberChecks {
   fetchValues(wanted: readonly WantedValue[], call: Call): Promise<readonly ValueCopy[]>;
@@ -95,16 +95,27 @@ export interface MemberChecks {
   report(report: ComparisonReport, call: Call): Promise<void>;
 }
 
-/** What the services can ask of the part of the process that checks its data. */
+/**
+ * The interface through which the gRPC services control this process's checks for corrupt data, and
+ * read their results.
+ */
 export interface IntegrityPort extends MemberChecks {
   status(): IntegrityStatus;
   /**
-   * Sets the schedule of regular checks. If `bytesPerSecond` is 0, the rate from the process's own
-   * options applies.
+   * Sets the schedule of regular data integrity checks. If `bytesPerSecond` is 0, the read rate
+   * from the process's own options applies.
    */
   setSchedule(schedule: CheckSchedule): void;
-  /** @throws RpcError if no node runs. */
+  /**
+   * Starts a scrub (a full check of this member's stored data).
+   *
+   * @throws RpcError if this process is not running a Raft node.
+   */
   startScrub(id: string): void;
-  /** @throws RpcError if no node runs. */
+  /**
+   * Starts a comparison of the hashes of all members' states.
+   *
+   * @throws RpcError if this process is not running a Raft node.
+   */
   startComparison(id: string): void;
 }

@@ -32,7 +32,10 @@ const REPORT_COMPARISON = clientMethod(SERVICE, "ReportComparison", {
 });
 
 const SHORT_CALL_MS = 5000;
-/** A hash may take hours, so its call ends only if the peer stops answering pings. */
+/**
+ * Hashing a peer's state may take hours, so that call has no deadline. It fails only if the peer
+ * answers no pings for this long.
+ */
 const SILENCE_MAX_MS = 60_000;
 /**
  * The largest accepted response from a peer. It exceeds the largest value that any member accepts.
@@ -52,8 +55,8 @@ export interface RemoteMember {
 }
 
 /**
- * Returns a client for the integrity calls of another member. These calls are rare, so each one
- * opens its own connection.
+ * Returns a gRPC client that fetches stored values and state hashes from another member, for data
+ * integrity checks. These calls are rare, so each one opens its own connection.
  */
 export function remoteChecks(member: RemoteMember): MemberChecks {
   const meant = { clusterId: member.clusterId, toNodeId: member.nodeId };

@@ -34,7 +34,7 @@ export class LimitedPages<Item> implements AsyncIterable<readonly Item[]> {
     this.#limit = options.limit;
   }
 
-  /** True if the limit leaves records out. */
+  /** True if the key range has more records than the request's limit allowed to return. */
   get more(): boolean {
     return this.#more;
   }

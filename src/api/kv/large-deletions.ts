@@ -23,14 +23,18 @@ export interface ProposalSteps {
   readonly machine: Pick<KvStateMachine, "rangeInTurns" | "revision" | "settledRevision">;
   /** Proposes one command, within the deadline of the call. */
   readonly propose: (command: KvCommand) => Promise<ProposedCommand>;
-  /** The client's call. Its `signal` is created lazily, so only slow steps should read it. */
+  /**
+   * The client's gRPC call. Its abort `signal` is created on first use, so only slow operations
+   * should read it.
+   */
   readonly call: { readonly signal: AbortSignal };
 }
 
 /**
- * Proposes a range deletion of any size. The ordinary command is tried first, because most
- * deletions are small and older members understand that command. If it is refused for having too
- * many keys, the deletion is proposed again as a large deletion.
+ * Proposes a range deletion of any size. The ordinary `deleteRange` command is tried first, because
+ * most deletions are small and members on older releases understand that command. If it is refused
+ * for having too many keys, the deletion is proposed again as `deleteLargeRange`, which removes the
+ * keys from storage in later steps.
  */
 export async function proposeDeletion(
   command: KvDeleteRangeCommand,
@@ -55,8 +59,9 @@ export async function proposeDeletion(
 }
 
 /**
- * Proposes a command. If the command is refused because its range overlaps a large deletion whose
- * keys are still being removed, waits for the removal to finish and proposes the command again.
+ * Proposes a command. If the command is refused because its range overlaps an earlier deletion of
+ * many keys, which are still being removed from storage in steps, waits for the removal to finish
+ * and proposes the command again.
  */
 export async function proposeBehindDeletions(
   command: KvCommand,
@@ -106,9 +111,10 @@ export async function proposeLargeDeletion(
 }
 
 /**
- * Finishes removing the keys of a large deletion. The leader would propose these sweeps anyway, but
- * proposing them here reveals when the removal is complete. If a sweep fails, for example at the
- * deadline, the original `refusal` is thrown.
+ * Finishes removing the keys of a large range deletion from storage, by proposing `sweep` commands
+ * that each remove a batch. The leader would propose them anyway, but proposing them here reveals
+ * when the removal is complete. If a sweep fails, for example at the deadline, the original
+ * `refusal` is thrown.
  */
 async function removeDeleted({
   machine,

@@ -14,10 +14,11 @@ export interface TxnSteps extends ProposalSteps {
 }
 
 /**
- * Proposes a writing transaction, in the first command form whose limits allow its size. Most
- * transactions fit the ordinary form, which older members understand. A large form makes a
- * downgrade to an older release impossible, so it is proposed only if it is likely to succeed.
- * Proposing again is safe, because a refused transaction has changed nothing.
+ * Proposes a writing transaction, using the first variant of the log command whose size limits it
+ * fits. Most transactions fit the ordinary variant, which members on older releases understand. The
+ * variant for large transactions makes a downgrade to an older release impossible, so it is
+ * proposed only if it is likely to succeed. Proposing again is safe, because a refused transaction
+ * has changed nothing.
  */
 export async function proposeTxn(command: KvTxnCommand, steps: TxnSteps): Promise<ProposedCommand> {
   const refusal = whyNotPropose(command);
@@ -44,8 +45,8 @@ export async function proposeTxn(command: KvTxnCommand, steps: TxnSteps): Promis
 }
 
 /**
- * Proposes a transaction in its large form. Throws `steps.refusal` if some member does not support
- * that form yet.
+ * Proposes a transaction with the variant of the log command that has higher size limits. Throws
+ * `steps.refusal` if some member does not support that variant yet.
  */
 async function proposeLarge(
   command: KvTxnCommand,

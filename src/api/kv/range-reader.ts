@@ -21,8 +21,8 @@ const WHOLE_BYTES_MAX: number = 4 * 1024 * 1024;
  */
 const LONG_RANGE_BYTES: number = 1024 * 1024;
 /**
- * How long a client may take to receive one page of a long range before it is disconnected. Other
- * reads may be waiting for that page's memory.
+ * How long a client may take to receive one page of a large range response before it is
+ * disconnected. Other reads may be waiting for that page's memory.
  */
 const TAKE_TIMEOUT_MS = 30_000;
 
@@ -87,9 +87,9 @@ export class RangeReader {
     const canDivide = call.canDivide && isList(query) && isInKeyOrder(query);
     const { rangeReadBytesMax } = this.#options;
     const bytesMax = canDivide ? Math.min(WHOLE_BYTES_MAX, rangeReadBytesMax) : rangeReadBytesMax;
-    // Detect long ranges up front. Otherwise many clients that list everything at once would all
-    // queue in the budget for short ranges, and each would first read a page of large values in
-    // vain.
+    // Detect up front whether the range is so large that it must be read while it is sent.
+    // Otherwise many clients that list everything at once would all queue for the memory budget of
+    // small ranges, and each would first read a page of large values in vain.
     if (canDivide && machine.isLongRange(query, { bytesMax })) {
       return await this.#open(query, call);
     }
@@ -116,8 +116,8 @@ export class RangeReader {
         throw rejectionError(result.code, result.message);
       }
     } catch (error) {
-      // Release now, because the caller may retry after a damaged value is repaired, and the retry
-      // must not wait for the memory of this attempt.
+      // Release the reserved memory now, because the caller may retry after a corrupt stored
+      // value is repaired, and the retry must not wait for the memory of this attempt.
       reservation?.release();
       throw error;
     }
@@ -181,8 +181,9 @@ export class RangeReader {
   }
 
   /**
-   * Yields the pages of a long range, and disconnects a client that takes too long to receive one.
-   * A page of large records enlarges the reservation, which delays other ranges.
+   * Yields the pages of a range that is read while it is sent, and disconnects a client that takes
+   * too long to receive a page. A page of large records enlarges the memory reservation, which
+   * delays other range reads.
    */
   async *#limited(
     pages: AsyncIterable<readonly KvRecord[]>,

@@ -33,7 +33,10 @@ export interface RangeAnswer {
   readonly count: number;
 }
 
-/** One message of a RangeStream. Only the last message has `end`, the response's other fields. */
+/**
+ * One message of a RangeStream response. Only the last message has `end`, which holds the
+ * response's `header`, `more` and `count`.
+ */
 export type RangePart = Pick<RangeAnswer, "kvs"> & {
   readonly end: Omit<RangeAnswer, "kvs"> | null;
 };
@@ -83,7 +86,10 @@ function encodePart(
   return writer.finish();
 }
 
-/** The length of what `encodeRecords` gives for the records with these heads. */
+/**
+ * Returns how many bytes `encodeRecords` would produce for some records, given only their heads
+ * (each record's key, metadata and value length).
+ */
 export function encodedRecordsBytes(heads: readonly KvHead[]): number {
   return kvsBytes(
     heads.map(

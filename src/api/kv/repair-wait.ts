@@ -5,12 +5,16 @@ import { createDeferred } from "../../utils/deferred.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
 
 /**
- * The longest that a read waits for a damaged value to be repaired. A repair normally takes
- * milliseconds, so after this time the client should try another member.
+ * The longest that a read waits for a corrupt stored value to be repaired from another member's
+ * copy. A repair normally takes milliseconds, so after this time the client should try another
+ * member.
  */
 const WAIT_MS_MAX = 2000;
 
-/** Lets one read wait for the repair of damaged values, so that its client rarely sees an error. */
+/**
+ * Lets one read wait until corrupt stored values are repaired from other members' copies, so that
+ * its client rarely sees an error.
+ */
 export class RepairWait {
   readonly #dependencies: { readonly access: NodeAccess; readonly clock: Clock };
   readonly #deadlineMs: number;
@@ -25,7 +29,8 @@ export class RepairWait {
   }
 
   /**
-   * Resolves when the read that has failed with `error` should be repeated.
+   * Resolves when the read that has failed with `error` should be repeated, because the corrupt
+   * value that caused the error has been repaired.
    *
    * @throws that error, if it has another cause or the value is not repaired in time.
    */

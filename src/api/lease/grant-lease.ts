@@ -17,8 +17,8 @@ const TTL_MAX = 9_000_000_000;
  */
 const CHOSEN_ID_MAX: number = 2 ** 47;
 /**
- * The fraction of the maximum number of leases that one tenant may have, so that it cannot use up
- * the leases of the others.
+ * The fraction of the maximum number of leases that one tenant (a user confined to its own key
+ * prefix) may have, so that it cannot use up the leases of the others.
  */
 const TENANT_SHARE = 0.1;
 

@@ -39,8 +39,9 @@ export function toLeftMs(times: readonly LeaseTime[]): number[] {
 }
 
 /**
- * Converts the leader's response to one result for each question, in the order of `questions`. The
- * response itself lists the renewed leases first.
+ * Converts the leader's response to one result for each of the `questions` (requests to renew a
+ * lease or to read its remaining time), in their order. The response itself lists the renewed
+ * leases first.
  */
 export function fromAnswer(
   questions: readonly LeaseQuestion[],

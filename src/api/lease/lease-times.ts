@@ -7,25 +7,38 @@ import { createDeferred } from "../../utils/deferred.ts";
 import { toError } from "../../utils/thrown.ts";
 import type { LeaseQuestion, LeaseTime } from "./lessor.ts";
 
-/** The most lease questions in one request to the leader. This limits the size of the response. */
+/**
+ * The most lease renewals and TTL lookups in one request to the leader. This limits the size of the
+ * response.
+ */
 const BATCH_MAX = 10_000;
-/** The most lease questions that may be queued. Further ones are refused. */
+/**
+ * The most lease renewals and TTL lookups that may be queued for the leader. Further ones are
+ * refused.
+ */
 const WAITING_MAX = 100_000;
-/** How many times, at most, the timeout is doubled while the same leader does not respond. */
+/**
+ * How many times, at most, the timeout of a lease request to the leader is doubled while the same
+ * leader does not respond.
+ */
 const DOUBLED_MAX = 3;
-/** The pause before asking again when no leader responds, or when a lease is about to expire. */
+/**
+ * The pause before a lease renewal or TTL lookup is retried when no leader responds, or when the
+ * lease is about to expire.
+ */
 const RETRY_MS = 50;
 /**
- * The longest that a lease question waits for others to join its batch. Batching pays off because
- * the leader must contact a majority for each request, which is the main cost of a renewal.
+ * The longest that a lease renewal or TTL lookup waits for others to join its batch. Batching pays
+ * off because the leader must contact a majority for each request, which is the main cost of a
+ * renewal.
  */
 const SHARED_MS = 5;
 /** How often a pending request checks whether the leader has changed. */
 const LOOK_INTERVAL_MS = 200;
 
 /**
- * Answers questions about the remaining time of leases. It is either this node's lessor or a
- * connection to another member's lessor.
+ * Renews leases and reports their remaining time. It is either this node's lessor (the component
+ * that tracks lease expiry on the leader) or a connection to another member's lessor.
  */
 export interface LeaseSource {
   answer(
@@ -50,15 +63,19 @@ interface Waiting {
 
 /**
  * Renews leases and queries their remaining time at the leader, whichever member that is. All
- * questions that arrive during one request are batched into the next, so one request at a time
- * keeps any number of leases alive. After a leader change, open questions go to the new leader.
+ * renewals and lookups that arrive during one request are batched into the next, so one request at
+ * a time keeps any number of leases alive. After a leader change, the unanswered ones go to the new
+ * leader.
  */
 export class LeaseTimes implements Disposable {
   /**
    * The timeout of the first attempt to ask a leader. After it, another member may be the leader.
    */
   readonly #attemptMs: number;
-  /** The number of attempts since the last response, and the leader to which they were sent. */
+  /**
+   * The number of lease requests sent since the last response, and the leader to which they were
+   * sent.
+   */
   #failed: { readonly leader: NodeId; readonly count: number } | null = null;
   readonly #dependencies: LeaseTimesDependencies;
   #waiting: Waiting[] = [];
@@ -74,7 +91,7 @@ export class LeaseTimes implements Disposable {
     this.#dependencies = dependencies;
   }
 
-  /** Fails all open and future lease questions with STOPPED. */
+  /** Fails all pending and future lease renewals and TTL lookups with STOPPED. */
   [Symbol.dispose](): void {
     this.#isClosed = true;
     fail(this.#waiting, stopped());
@@ -132,15 +149,19 @@ export class LeaseTimes implements Disposable {
         this.#waiting.push(...left);
         await this.#pause();
       } else {
-        // The clients that were just answered will ask again soon. Wait for only half of them, so
-        // that one half can be answered while the other half prepares its next requests.
+        // The clients that were just answered will renew their leases again soon. Wait for only
+        // half of them, so that one half can be answered while the other half prepares its next
+        // requests.
         await this.#gather(Math.floor(batch.length / 2));
       }
     }
     this.#isAsking = false;
   }
 
-  /** Sends one batch of questions to the leader. Returns the questions that must be asked again. */
+  /**
+   * Sends one batch of lease renewals and TTL lookups to the leader. Returns those that must be
+   * sent again.
+   */
   async #askLeader(batch: readonly Waiting[]): Promise<readonly Waiting[]> {
     const { node, clock, lessor, member } = this.#dependencies;
     const { leader, nodeId } = node.status();
@@ -161,8 +182,8 @@ export class LeaseTimes implements Disposable {
       const times = await this.#whileLeading(leader, answer);
       this.#failed = null;
       const tookMs = clock.now() - askedMs;
-      // A delay of up to one election timeout is ignored, because a new leader extends every lease
-      // by that much.
+      // A response delay of up to one election timeout is not subtracted from the reported TTLs,
+      // because a new leader extends every lease by that much.
       const lateMs = tookMs > this.#attemptMs ? tookMs : 0;
       const unanswered = batch.filter((waiting, at) => {
         const leftMs = leftOf(times[at] ?? "unknown", lateMs);
@@ -195,7 +216,10 @@ export class LeaseTimes implements Disposable {
     return await Promise.race([answer, deposed]);
   }
 
-  /** Rejects the questions whose deadline has passed, and returns the others. */
+  /**
+   * Rejects the waiting lease renewals and TTL lookups whose deadline has passed, and returns the
+   * others.
+   */
   #failLate(
     waiting: readonly Waiting[],
     { leader, cause }: { readonly leader: NodeId | null; readonly cause: Error },
@@ -212,7 +236,9 @@ export class LeaseTimes implements Disposable {
     return waiting.filter(({ deadlineMs }) => deadlineMs > nowMs);
   }
 
-  /** Waits until `count` questions are queued, but no longer than `SHARED_MS`. */
+  /**
+   * Waits until `count` lease renewals or TTL lookups are queued, but no longer than `SHARED_MS`.
+   */
   async #gather(count: number): Promise<void> {
     if (this.#waiting.length < count) {
       const { promise, resolve } = createDeferred<void>();

@@ -86,7 +86,8 @@ export class Lessor implements Disposable {
   }
 
   /**
-   * Renews or looks up each lease, and returns the remaining times in the order of the questions.
+   * Renews or looks up each lease in `questions`, and returns the remaining times in the same
+   * order.
    *
    * @throws RaftError NOT_LEADER if this node cannot confirm that it leads, and what `read` throws.
    */
@@ -254,8 +255,8 @@ class Reign {
   }
 
   /**
-   * Returns the next expired leases to revoke. Leases whose expiry entry has an unknown outcome are
-   * returned again before any others.
+   * Returns the next expired leases to revoke. Leases whose revocation was already proposed, with
+   * an unknown outcome, are returned again before any others.
    */
   nextExpired(nowMs: number): readonly NumberedLease[] {
     if (this.#ending.size === 0) {
@@ -275,8 +276,8 @@ class Reign {
   }
 
   /**
-   * Called once the outcome of an expiry entry is known. Puts the leases that the entry did not
-   * revoke back into the queue.
+   * Called once the outcome of a log entry that revokes expired leases is known. Puts the leases
+   * that the entry did not revoke back into the expiry queue.
    */
   keepOthers(): void {
     for (const timer of this.#ending.values()) {

@@ -13,7 +13,10 @@ const LEASES_HEAP_SHARE = 0.2;
 /** A node's access to the remaining time of leases. It works on the leader and on followers. */
 export interface NodeLeases extends Disposable {
   readonly times: Pick<LeaseTimes, "renew" | "left">;
-  /** Answers the lease questions of other members while this node is the leader. */
+  /**
+   * Answers other members' requests to renew leases or to read their remaining time, while this
+   * node is the leader.
+   */
   readonly lessor: Pick<Lessor, "answer">;
   /**
    * The minimum TTL in seconds. A shorter lease could expire even though its client kept renewing

@@ -17,8 +17,8 @@ const LOOK_INTERVAL_MS = 250;
  */
 export class ClientLimit {
   /**
-   * No deadline is needed here. When the client's deadline passes, the server resets the call,
-   * which aborts `signal`.
+   * This limit needs no deadline of its own. When the client's deadline passes, the server resets
+   * the call, which aborts `signal`.
    */
   readonly deadlineMs: number = Number.POSITIVE_INFINITY;
   readonly #call: RpcContext;

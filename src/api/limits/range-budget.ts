@@ -48,7 +48,10 @@ export interface RangeReservation {
    * call has no effect after `release`.
    */
   resize(bytes: number): void;
-  /** Returns the memory to the budget. Calling it again has no effect. */
+  /**
+   * Returns the reserved memory to the budget that all responses share. Calling it again has no
+   * effect.
+   */
   release(): void;
 }
 
@@ -66,7 +69,7 @@ export class RangeBudget {
   readonly #clock: Clock;
   readonly #metrics: RangeBudgetDependencies["metrics"];
   readonly #timers: DeadlineTimers;
-  /** The reads that wait for memory, in order of arrival. */
+  /** The reads that wait for memory for their responses, in order of arrival. */
   readonly #waiters = new NumberMap<Waiter>();
   #bytes = 0;
 

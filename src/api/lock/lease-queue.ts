@@ -72,8 +72,9 @@ export interface QueueEntry {
 /**
  * Implements the queues behind locks and elections. A queue consists of the keys `NAME/LEASE`, and
  * the key that was created first is at its head. etcd's client library uses the same layout, so its
- * users and the clients of these services can share a lock. All names, keys and leases here are in
- * stored form, already translated for tenants.
+ * users and the clients of these services can share a lock. All names, keys and lease ids here are
+ * as they are stored: a tenant's names and keys already have its key prefix, and its lease ids are
+ * already translated.
  */
 export class LeaseQueue {
   readonly #options: QueueOptions;
@@ -85,7 +86,10 @@ export class LeaseQueue {
     this.#dependencies = dependencies;
   }
 
-  /** Adds a queue entry for the lease, or returns the lease's existing entry. */
+  /**
+   * Adds a key for the lease to the queue of a lock or election, or returns the lease's existing
+   * entry in that queue.
+   */
   async join(
     request: { readonly name: Uint8Array; readonly lease: LeaseId; readonly value: Uint8Array },
     call: QueueCall,
@@ -112,7 +116,10 @@ export class LeaseQueue {
     return { key, revision: createRevision, lease, valueBefore: value, header };
   }
 
-  /** Returns `lease` unchanged, or grants a new lease and returns its stored id if `lease` is 0. */
+  /**
+   * Returns `lease` unchanged, or grants a new lease if `lease` is 0. The new id is returned as it
+   * is stored, which differs from the id that a tenant sees.
+   */
   async leaseFor(lease: LeaseId, call: QueueCall): Promise<LeaseId> {
     if (lease !== 0) {
       return lease;
@@ -125,8 +132,9 @@ export class LeaseQueue {
   }
 
   /**
-   * Waits until the entry is at the head of its queue. Resolves with the entry's own header if
-   * there was no wait, and otherwise with a header for the revision at which the entry was first.
+   * Waits until the entry is at the head of its lock or election queue. Resolves with the entry's
+   * own response header if there was no wait, and otherwise with a header for the revision at which
+   * the entry was first.
    *
    * @throws RpcError with the message `gone` if the entry's key was deleted meanwhile; the signal's
    * abort reason.
@@ -139,8 +147,8 @@ export class LeaseQueue {
     const { signal } = call;
     for (let isFirstLook = true; ; isFirstLook = false) {
       const { node, machine } = runningKv(access);
-      // A stale read is safe here, because keys ahead of this entry can only be deleted, never
-      // added.
+      // A stale read is safe here, because keys ahead of this entry in the lock's queue can only be
+      // deleted, never added.
       const { kvs, revision } = await this.#read(
         {
           ...withPrefix(prefixOfKey(entry.key)),
@@ -171,7 +179,8 @@ export class LeaseQueue {
   }
 
   /**
-   * Like `untilFirst`, but deletes the entry if the wait fails, so that it does not block others.
+   * Waits until the entry is at the head of its lock or election queue, like `untilFirst`, but
+   * deletes the entry if the wait fails, so that it does not block others.
    */
   async untilFirstOrLeave(
     entry: QueueEntry,
@@ -180,9 +189,10 @@ export class LeaseQueue {
     try {
       return await this.untilFirst(entry, wait);
     } catch (error) {
-      // The client's call has ended, so the deletion gets its own signal and deadline. It runs as
-      // the cluster, because the user may have lost its permissions meanwhile. If the deletion
-      // fails too, the key disappears when its lease ends.
+      // The client's call has ended, so the deletion of its queue key gets its own signal and
+      // deadline. It runs with the cluster's own root permissions, because the user may have lost
+      // its permissions meanwhile. If the deletion fails too, the key disappears when its lease
+      // ends.
       const { signal } = new AbortController();
       const caller = wait.call.caller === null ? null : CLUSTER;
       const call = { deadlineMs: Number.POSITIVE_INFINITY, signal, caller };
@@ -191,7 +201,10 @@ export class LeaseQueue {
     }
   }
 
-  /** Changes the value of a queue entry. Returns null if the entry no longer exists. */
+  /**
+   * Changes the value of a client's key in an election's queue. Returns null if that key no longer
+   * exists.
+   */
   async replace(
     entry: Pick<QueueEntry, "key" | "revision" | "lease">,
     { value, call }: { readonly value: Uint8Array; readonly call: QueueCall },
@@ -205,7 +218,7 @@ export class LeaseQueue {
     return succeeded ? header : null;
   }
 
-  /** Deletes the entry, if it still exists. */
+  /** Deletes a client's key from the queue of a lock or election, if the key still exists. */
   async leave(
     entry: Pick<QueueEntry, "key" | "revision">,
     call: QueueCall,
@@ -228,7 +241,8 @@ export class LeaseQueue {
   }
 
   /**
-   * Returns the record at the head of a queue (null if it is empty), with the revision of the read.
+   * Returns the record at the head of a lock or election queue (null if it is empty), with the
+   * revision of the read.
    */
   async first(
     name: Uint8Array,
@@ -246,8 +260,8 @@ export class LeaseQueue {
   }
 
   /**
-   * Waits for the first put into the queue after `since.revision` and returns its record. Returns
-   * null if that part of the history has been compacted.
+   * Waits for the first put into an election's queue of candidates after `since.revision` and
+   * returns its record. Returns null if that part of the history has been compacted.
    */
   async untilPut(name: Uint8Array, since: Since & CalledBy): Promise<mvccpb.KeyValue | null> {
     const { key, rangeEnd } = withPrefix(prefixOf(name));
@@ -350,7 +364,10 @@ export class LeaseQueue {
   }
 }
 
-/** Translates the name and lease of a Lock or Election request to their stored form. */
+/**
+ * Translates the name and lease id of a Lock or Election request to the form in which they are
+ * stored. For a tenant, this adds its key prefix and maps its lease id.
+ */
 export function storedRequest(
   { name, lease = 0 }: { readonly name: Uint8Array; readonly lease?: LeaseId },
   call: CalledBy,
@@ -364,7 +381,8 @@ function prefixOf(name: Uint8Array): Buffer {
 }
 
 /**
- * Returns the `NAME/` part of a queue key. The last slash ends it, because lease ids contain none.
+ * Returns the `NAME/` part of a lock or election key, `NAME/LEASE`. The last slash ends it, because
+ * lease ids contain none.
  */
 function prefixOfKey(key: Uint8Array): Uint8Array {
   return key.subarray(0, key.lastIndexOf(SLASH) + 1);

@@ -21,7 +21,8 @@ export function shortMembers(facts: {
       volumes.flatMap(({ nodeId, isShort }) => (isShort ? [nodeId] : [])),
     ),
   );
-  // This member knows its own volume best.
+  // For this member's own volume, its current free-space check overrides what other members have
+  // reported.
   if (spaceShortage === null) {
     short.delete(status.nodeId);
   } else {

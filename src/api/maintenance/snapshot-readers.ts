@@ -8,8 +8,8 @@ import type { RpcContext } from "../../grpc/rpc.ts";
  */
 const READERS_MAX = 2;
 /**
- * Extra snapshot slots, reserved for clients with the cluster's token, such as the operator's
- * backups.
+ * Extra slots for concurrent snapshot downloads, reserved for clients with the cluster's admin
+ * token, such as the operator's backups.
  */
 const PROVEN_MAX = 1;
 /** How long a client may read nothing of its snapshot before it is disconnected. */
@@ -41,7 +41,8 @@ export class SnapshotReaders {
   }
 
   /**
-   * Yields the pieces of a snapshot while holding one of the limited slots.
+   * Yields the chunks of a snapshot while holding one of the limited slots for concurrent
+   * downloads.
    *
    * @throws RpcError RESOURCE_EXHAUSTED if too many snapshots are being sent.
    */
@@ -49,7 +50,7 @@ export class SnapshotReaders {
     pieces: AsyncIterable<Piece>,
     options: {
       readonly call: Pick<RpcContext, "destroyConnection">;
-      /** The client has shown the cluster's token. */
+      /** True if the client has authenticated with the cluster's admin token. */
       readonly isProven: boolean;
       readonly bytesOf: (piece: Piece) => number;
     },
@@ -75,7 +76,8 @@ export class SnapshotReaders {
     const readers = [...this.#readers];
     const others = readers.filter(({ isProven }) => !isProven).length;
     const proven = readers.length - others;
-    // A client without the cluster's token never takes the reserved slot.
+    // A client without the cluster's admin token never takes the download slot that is reserved for
+    // backups.
     const isFree = reader.isProven
       ? readers.length < READERS_MAX + PROVEN_MAX
       : others + Math.max(0, proven - PROVEN_MAX) < READERS_MAX;

@@ -40,7 +40,9 @@ export interface AdminServiceOptions {
   readonly advertisePeerAddress: string | null;
 }
 
-/** The smallest accepted size of a volume claim. `--disk-limit-mb` has the same minimum. */
+/**
+ * The smallest accepted size of a PersistentVolumeClaim. `--disk-limit-mb` has the same minimum.
+ */
 const CLAIM_BYTES_MIN = 64 * 1024 * 1024;
 /** The most peer addresses that a Status request may list. No cluster has this many members. */
 const PLACES_MAX = 64;
@@ -292,7 +294,10 @@ function toNodeFields(node: NodeStatus): raft.v1.StatusResponse.$Shape {
   };
 }
 
-/** Lists the members of the committed configuration, with their addresses from the member book. */
+/**
+ * Lists the members of the committed Raft configuration, each with its peer address, volume id and
+ * replication progress.
+ */
 function toMembers(node: NodeStatus): raft.v1.Member.$Shape[] {
   const { confState, memberBook, progress, formats } = node;
   const ids = new Set([

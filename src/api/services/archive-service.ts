@@ -60,8 +60,9 @@ async function observe(
   });
   const isKnown = version === request.usersVersion;
   if (!isKnown) {
-    // The users may come from a batch that is not yet reported as applied and that is the first to
-    // use a new format version. Wait for that batch, so that the reported format covers it.
+    // The users may come from a batch of log entries that is not yet reported as applied and that
+    // is the first to use a newer data format version. Wait for that batch, so that the format
+    // version in the response covers it.
     await node.read({ deadlineMs });
   }
   const { clusterId, formats } = node.status();
@@ -95,7 +96,8 @@ interface UserRows {
 }
 
 /**
- * Caches the encoded users, because an archive asks several times a second and users rarely change.
+ * Caches the encoded users, because a continuous backup asks for them several times a second and
+ * users rarely change.
  */
 const USER_ROWS = new WeakMap<AuthState, UserRows>();
 

@@ -186,8 +186,8 @@ class AuthService {
 
   async status(context: RpcContext): Promise<etcdserverpb.AuthStatusResponse.$Shape> {
     const { header, auth } = await this.read(context);
-    // If there are tenants, only root sees the auth revision, because it would reveal when other
-    // tenants are added or removed.
+    // If there are tenants, only root sees the auth revision (the counter of changes to users and
+    // roles), because it would reveal when other tenants are added or removed.
     const isHidden =
       auth.tenants.size > 0 &&
       whyNotCall("root", this.#dependencies.callers.identify(context, auth), auth) !== null;
@@ -218,8 +218,9 @@ class AuthService {
     if (!isRight) {
       throw refusal(AUTH_FAILED);
     }
-    // Clients can decode their tokens. A managed user's token therefore omits the current auth
-    // revision, which would reveal changes to other users.
+    // Clients can decode their tokens. The token of a user that the Kubernetes operator manages
+    // therefore omits the current auth revision (the counter of changes to users and roles), which
+    // would reveal changes to other users.
     const { settings } = auth;
     const revision = managed === undefined ? settings.revision : Math.max(since, settings.since);
     return { header, token: tokens.issue({ name, revision }) };

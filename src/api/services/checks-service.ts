@@ -12,7 +12,10 @@ export const registration: ServiceRegistration = {
   create: (environment) => createChecksService(environment.integrity),
 };
 
-/** `raft.v1.Checks`: starts a scrub or a comparison. */
+/**
+ * Creates `raft.v1.Checks`, which starts a scrub (a full check of this member's stored data) or a
+ * comparison of all members' state hashes.
+ */
 function createChecksService(integrity: IntegrityPort): RpcService {
   return {
     name: "raft.v1.Checks",

@@ -68,7 +68,10 @@ export const registration: ServiceRegistration = {
     }),
 };
 
-/** `raft.v1.Client`: passes bytes to any state machine. */
+/**
+ * Creates `raft.v1.Client`, which passes clients' commands and queries, as opaque bytes, to
+ * whichever state machine the node runs.
+ */
 export function createClientService(
   options: ClientServiceOptions,
   dependencies: ClientServiceDependencies,
@@ -102,8 +105,9 @@ export function createClientService(
 }
 
 /**
- * Opens a client session. Each call opens a new one, so after an unknown outcome the client can
- * simply call again, at the cost of one unused session.
+ * Opens a client session, which lets the cluster deduplicate retried proposals. Each call opens a
+ * new one, so after an unknown outcome the client can simply call again, at the cost of one unused
+ * session.
  */
 async function openSession(
   deadlineMs: number,

@@ -56,10 +56,10 @@ export function createClusterService(dependencies: ClusterServiceDependencies): 
 }
 
 /**
- * Returns a method that always refuses a membership change on the client port. An operator would
- * undo such a change, or treat it as a failure. Without an operator, every client could remove
- * members, because this port requires no token. Also, etcd's requests do not name the volume of a
- * new member, so an emptied volume could return as the old member.
+ * Returns a method that always refuses a membership change on the client port. The Kubernetes
+ * operator would undo such a change, or treat it as a failure. Without an operator, every client
+ * could remove members, because this port requires no token. Also, etcd's requests do not name the
+ * data volume of a new member, so a node whose volume was wiped could return as the old member.
  */
 function refusal(name: string, control: Pick<ProcessControl, "status">): RpcMethod {
   return {
