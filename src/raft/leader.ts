@@ -94,8 +94,8 @@ export function broadcastAppend(raft: Raft, role?: LeaderRole, options?: SendOpt
 }
 
 /**
- * Sends a heartbeat to every peer. Heartbeats carry the number of the newest waiting read, so that
- * the responses confirm all waiting reads.
+ * Sends a heartbeat to every peer. Heartbeats carry the sequence number of the newest waiting
+ * linearizable read, so that the responses confirm all waiting reads.
  */
 export function broadcastHeartbeat(
   raft: Raft,
@@ -124,7 +124,10 @@ export function broadcastHeartbeat(
   }
 }
 
-/** Called before messages are handed out, to send one round of heartbeats for all new reads. */
+/**
+ * Called before a Ready collects the outgoing messages, to send one round of heartbeats that
+ * confirms all new linearizable reads.
+ */
 export function sendWaitingReads(raft: Raft, role: LeaderRole): void {
   if (role.reads.newestSequence() > role.reads.sentSequence) {
     broadcastHeartbeat(raft, role, { isForReads: true });
@@ -352,8 +355,8 @@ function receiveRejection(
     }
     return;
   }
-  // The peer has no entry with a later term than the hint's, so skip all of the leader's entries
-  // with later terms (Raft section 5.3).
+  // The peer has no entry with a later term than the one in its rejection (`logTerm`), so skip all
+  // of the leader's entries with later terms (Raft section 5.3).
   const probe =
     message.logTerm > 0
       ? raft.log.findConflictByTerm(message.rejectHint, message.logTerm).index
@@ -402,7 +405,8 @@ function receiveAcknowledgement(
   }
   // The window of unacknowledged messages has space again, so fill it.
   while (sendAppend(raft, from, progress, { evenIfEmpty: false })) {
-    // Each iteration sends one message, until nothing is left or the window is full.
+    // Each iteration sends one append message, until no entries are left or the limit on
+    // unacknowledged messages is reached.
   }
   if (from === role.transferee && progress.match === raft.log.lastIndex()) {
     raft.logger.info(

@@ -18,7 +18,10 @@ export type ProgressState =
    * while one is unacknowledged.
    */
   | { readonly name: "probe"; isPaused: boolean }
-  /** Appends are sent without waiting for acknowledgements. `isPaused` when the window is full. */
+  /**
+   * Appends are sent without waiting for acknowledgements. `isPaused` is true when the limit on
+   * unacknowledged appends is reached.
+   */
   | { readonly name: "replicate"; isPaused: boolean }
   /** A snapshot is being sent to the peer, and it gets no appends meanwhile. */
   | { readonly name: "snapshot"; readonly pendingIndex: LogIndex };
@@ -43,7 +46,10 @@ export class Progress {
   /** True if the peer has responded since the last quorum check. */
   recentActive: boolean;
   state: ProgressState = { name: "probe", isPaused: false };
-  /** The highest read sequence number that the peer has confirmed. */
+  /**
+   * The highest sequence number of a linearizable read that the peer has confirmed with a heartbeat
+   * response.
+   */
   ackedRead = 0;
   /**
    * True if the peer was part of the quorum that confirmed the last reads. Heartbeats for reads to
@@ -56,8 +62,9 @@ export class Progress {
    */
   requestedSnapshot: LogIndex = 0;
   /**
-   * The newest append message, if it can still be extended. Reset when the state changes, because
-   * the window then no longer contains it.
+   * The newest append message, if it is unsent and can still be extended. Reset when the
+   * replication state changes, because `inflights` (the unacknowledged appends) then no longer
+   * contains it.
    */
   openAppend: OpenAppend | null = null;
   readonly inflights: Inflights;
@@ -132,8 +139,8 @@ export class Progress {
           this.next += count;
           this.inflights.add(this.next - 1, bytes);
         }
-        // A message that fills the window, or is sent while it is full, acts as a probe: wait for
-        // its response or for that of a heartbeat.
+        // A message that reaches the limit on unacknowledged appends, or is sent while it is
+        // reached, acts as a probe: wait for its response or for that of a heartbeat.
         state.isPaused = this.inflights.isFull();
         return;
       case "probe":

@@ -8,13 +8,16 @@ import { UnstableLog } from "./unstable-log.ts";
 export interface RaftLogOptions {
   readonly applied: LogIndex;
   readonly commit: LogIndex;
-  /** The most bytes of committed entries that may be handed to the host and not yet applied. */
+  /**
+   * The most bytes of committed entries that may be handed to the application in Readies and not
+   * yet applied.
+   */
   readonly maxApplyingBytes: number;
 }
 
 const NO_ENTRIES: readonly Entry[] = [];
 
-/** A batch of committed entries that was handed to the host to be applied. */
+/** A batch of committed entries that a Ready has handed to the application to be applied. */
 interface Page {
   readonly lastIndex: LogIndex;
   readonly bytes: number;
@@ -30,12 +33,12 @@ interface Page {
 export class RaftLog {
   readonly unstable: UnstableLog;
   committed: LogIndex;
-  /** The last index that was handed to the host to be applied. */
+  /** The last index that a Ready has handed to the application to be applied. */
   applying: LogIndex;
   applied: LogIndex;
   /**
-   * True if the state that entries are applied to is missing. No entries are handed out for
-   * applying until a snapshot has replaced it.
+   * True if this node has deleted its applied state to make space for a snapshot. No entries are
+   * handed out for applying until that snapshot is installed.
    */
   isStateMissing = false;
   readonly #storage: RaftStorage;
@@ -44,8 +47,8 @@ export class RaftLog {
   readonly #pages: Page[] = [];
   #applyingBytes = 0;
   /**
-   * True while no further entries are handed out for applying, because the last page could not hold
-   * all committed entries or the limit on bytes is reached.
+   * True while no further entries are handed out for applying, because the last batch could not
+   * hold all committed entries or the limit on bytes is reached.
    */
   #isApplyingPaused = false;
   /** True while the next entry to apply is damaged on disk and waits to be repaired. */
@@ -255,8 +258,8 @@ export class RaftLog {
   }
 
   /**
-   * The next page of entries to apply. Entries that are not durable yet are included only with
-   * `allowUnstable`.
+   * Returns the next batch of committed entries to apply. Entries that are not durable yet are
+   * included only with `allowUnstable`.
    */
   nextCommittedEntries(allowUnstable: boolean): readonly Entry[] {
     if (!this.hasNextCommittedEntries(allowUnstable)) {
@@ -290,7 +293,7 @@ export class RaftLog {
     return allowUnstable ? this.committed : Math.min(this.committed, this.unstable.offset - 1);
   }
 
-  /** Records that `entries` were handed to the host to be applied. */
+  /** Records that a Ready has handed `entries` to the application to be applied. */
   acceptApplying(entries: readonly Entry[], allowUnstable: boolean): void {
     const last = entries.at(-1);
     if (last === undefined) {
@@ -310,8 +313,8 @@ export class RaftLog {
   }
 
   /**
-   * Records that the entries up to `index` are applied. Returns the payload bytes of the pages that
-   * are now completely applied.
+   * Records that the entries up to `index` are applied. Returns the payload bytes of the batches of
+   * committed entries that are now completely applied.
    */
   appliedTo(index: LogIndex): number {
     assert(
@@ -385,8 +388,8 @@ export class RaftLog {
       readEnd,
       read.kind,
     );
-    // Sizes are checked here too, because a storage that returns more must not make pages or
-    // messages larger.
+    // Sizes are checked here too, because a storage that returns more than `maxBytes` must not make
+    // append messages or batches of committed entries larger.
     const stored = limitBytes(read.entries, maxBytes);
     if (storedEnd === high || low + stored.length < storedEnd) {
       return stored;

@@ -50,8 +50,8 @@ import {
 
 const NO_READ_STATES: readonly ReadState[] = [];
 /**
- * A node whose applied state is missing waits this many times as long as usual before it starts an
- * election, so that another node wins if it can.
+ * A node that has deleted its applied state to make space for a snapshot waits this many times as
+ * long as usual before it starts an election, so that another node wins if it can.
  */
 const PATIENCE_WITHOUT_STATE = 4;
 
@@ -96,15 +96,15 @@ export class Raft {
   /** The sequence number of the newest linearizable read. It keeps growing across terms. */
   readSequence = 0;
   /**
-   * On a node whose applied state is missing, `confState` includes the committed changes up to this
-   * index, although they are not applied.
+   * On a node that has deleted its applied state and waits for a snapshot, `confState` includes the
+   * committed configuration changes up to this index, although they are not applied.
    */
   followedTo: LogIndex = 0;
   readonly #random: (bound: number) => number;
   readonly #calendarTerm: () => Term;
   /**
-   * The bound on the terms that the first election after a start skips. It becomes 0 once this node
-   * has been a candidate.
+   * The bound on the random number of terms that the first election after a start skips, in case
+   * the volume was restored from an old copy. It becomes 0 once this node has been a candidate.
    */
   #termsSkippedMax: number;
 
@@ -123,7 +123,8 @@ export class Raft {
       },
       dependencies,
     );
-    // No terms are skipped with an empty log, because it cannot come from an old copy of a volume.
+    // The first election after a start skips terms in case the volume was restored from an old
+    // copy. An empty log cannot come from such a copy, so no terms are skipped then.
     this.#termsSkippedMax =
       this.log.lastIndex() < this.log.firstIndex() ? 0 : config.termsSkippedMax;
     this.confState = normalizeConfState(confState);
@@ -217,9 +218,9 @@ export class Raft {
   }
 
   /**
-   * The ticks without a leader after which this node starts an election. A node whose applied state
-   * is missing waits longer, so that it leads only if nobody else can. That may be necessary,
-   * because its log may hold committed entries that the others lack.
+   * The ticks without a leader after which this node starts an election. A node that has deleted
+   * its applied state and waits for a snapshot waits longer, so that it leads only if nobody else
+   * can. That may be necessary, because its log may hold committed entries that the others lack.
    */
   get #campaignTicks(): number {
     return this.randomizedElectionTicks * (this.log.isStateMissing ? PATIENCE_WITHOUT_STATE : 1);
@@ -232,7 +233,8 @@ export class Raft {
       if (this.config.checkQuorum) {
         checkQuorum(this, role);
       }
-      // A transfer is given up after an election timeout, or proposals would be refused for ever.
+      // A leadership transfer is given up after an election timeout, or proposals would be refused
+      // for ever.
       role.transferee = null;
     }
     if (this.role.name === "leader" && this.heartbeatElapsed >= this.config.heartbeatTicks) {
@@ -325,9 +327,9 @@ export class Raft {
     const { electionElapsed } = this;
     this.becomeFollower(message.term, isFromLeader ? message.from : null);
     if (message.type === "requestVote" && this.log.isStateMissing) {
-      // A node whose state is missing has the longest election timeout, so keep its timer running.
-      // Without pre-vote, candidates that can never win would restart it for ever. Granting a vote
-      // still restarts it.
+      // A node that has deleted its applied state and waits for a snapshot has the longest election
+      // timeout, so keep its timer running. Without pre-vote, candidates that can never win would
+      // restart it for ever. Granting a vote still restarts it.
       this.electionElapsed = electionElapsed;
     }
     return null;
@@ -482,7 +484,7 @@ export class Raft {
       newest.to === this.id &&
       newest.term === this.term
     ) {
-      // The new acknowledgement includes the previous one.
+      // The leader's new acknowledgement to itself covers the previous one, which can be dropped.
       this.messagesAfterAppend.pop();
     }
     this.acknowledgeAppend(this.id, index);

@@ -33,8 +33,8 @@ export interface Proposal {
 }
 
 /**
- * What must be remembered of a Ready that was handed to the host, until the host reports it as
- * durable.
+ * What must be remembered of a Ready that was handed to the application, until the application
+ * reports it as durable.
  */
 interface OutstandingReady {
   readonly number: number;
@@ -95,7 +95,7 @@ export class RawNode {
   #readyNumber = 0;
   #outstanding: OutstandingReady | null = null;
   #softState: SoftState;
-  /** The hard state as it was last handed to the host. */
+  /** The hard state as it was last handed to the application in a Ready. */
   #hardState: HardState;
   /** The highest term that is durable. No message of a later term may be sent yet. */
   #durableTerm: Term;
@@ -196,11 +196,11 @@ export class RawNode {
   }
 
   /**
-   * Tells the algorithm that the host has deleted the state that entries are applied to, or is
-   * about to. Until a snapshot replaces the state, this node votes and appends, but gets nothing to
-   * apply. The host must call `requestSnapshot` repeatedly. If the node has to lead because nobody
-   * else can, it must transfer leadership, since it has no snapshot for others. The call is ignored
-   * unless this node is a follower.
+   * Tells the algorithm that the application has deleted the state that entries are applied to, or
+   * is about to. Until a snapshot replaces the state, this node votes and appends, but gets nothing
+   * to apply. The application must call `requestSnapshot` repeatedly. If the node has to lead
+   * because nobody else can, it must transfer leadership, since it has no snapshot for others. The
+   * call is ignored unless this node is a follower.
    */
   giveUpState(): StepResult {
     const { role, log } = this.#raft;
@@ -233,7 +233,8 @@ export class RawNode {
   }
 
   /**
-   * For scripts and simulations: sets the election timeout until the next change of role or term.
+   * For test scripts and simulations: sets the election timeout until the next change of role or
+   * term.
    */
   setRandomizedElectionTicks(ticks: number): void {
     this.#raft.randomizedElectionTicks = ticks;
@@ -323,7 +324,7 @@ export class RawNode {
 
   /**
    * Reports that `ready` is durable, its snapshot installed and its committed entries applied.
-   * Entries that the returned light Ready commits need their own `advanceApply`.
+   * Entries that the returned LightReady commits need their own `advanceApply`.
    */
   advance(ready: Ready): LightReady {
     const lastCommitted = this.#outstanding?.lastCommitted ?? null;

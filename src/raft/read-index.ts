@@ -145,7 +145,10 @@ export function releaseConfirmedReads(raft: Raft, role: LeaderRole): void {
   }
 }
 
-/** Encodes a read number as the context of a heartbeat; empty for 0. */
+/**
+ * Encodes the sequence number of a linearizable read as the `context` field of a heartbeat; empty
+ * for 0.
+ */
 export function encodeReadSequence(sequence: number): Uint8Array {
   if (sequence === 0) {
     return EMPTY_BYTES;

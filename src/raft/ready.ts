@@ -17,10 +17,10 @@ export interface ReadState {
 }
 
 /**
- * The work that the algorithm asks its host to do, in raft-rs's terms. The order is: send
- * `messages`; install `snapshot`; persist `snapshot`'s metadata, `entries` and `hardState` in one
- * atomic batch, synced if `mustSync`; send `persistedMessages`; apply `committedEntries`. Nothing
- * may step the node between `ready()` and the last `advanceApply`.
+ * The work that the Raft algorithm asks the application to do, in raft-rs's terms. The order is:
+ * send `messages`; install `snapshot`; persist `snapshot`'s metadata, `entries` and `hardState` in
+ * one atomic batch, synced if `mustSync`; send `persistedMessages`; apply `committedEntries`.
+ * Nothing may step the node between `ready()` and the last `advanceApply`.
  */
 export type Ready = LeadingReady | WaitingReady;
 

@@ -67,8 +67,8 @@ export function sendAppend(
   if (previousTerm === null || progress.requestedSnapshot !== 0) {
     return sendSnapshot(raft, to, progress);
   }
-  // An empty message is sent even if the window is full. Otherwise replication to the peer would
-  // stop for ever if the messages in the window were lost.
+  // An empty append is sent even if the limit on unacknowledged appends is reached. Otherwise
+  // replication to the peer would stop for ever if those appends were lost.
   const isFull = progress.state.name === "replicate" && progress.inflights.isFull();
   const entries = isFull ? [] : log.entriesFrom(progress.next, config.maxAppendBytes);
   if (entries === null) {
@@ -78,8 +78,9 @@ export function sendAppend(
     return false;
   }
   const bytes = entryBytesOfAll(entries);
-  // Never send a quiet append to a peer that is being probed or whose window is full, because it
-  // gets more entries only after it has responded.
+  // A quiet append (one that needs no acknowledgement) is never sent to a peer that is being probed
+  // or has reached the limit on unacknowledged appends, because such a peer gets more entries only
+  // after it has responded.
   const isQuiet =
     config.quietCommits &&
     options.tellsCommit === true &&

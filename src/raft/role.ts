@@ -19,7 +19,10 @@ export interface FollowerRole {
    * none.
    */
   contradictedAt: LogIndex | null;
-  /** The number of heartbeats received since `contradictedAt` was first set. */
+  /**
+   * The number of heartbeats received since this follower found that its committed entries differ
+   * from the leader's log.
+   */
   heartbeatsContradicted: number;
 }
 

@@ -53,7 +53,7 @@ export class UnstableLog {
     return this.#entries[index - this.offset]?.term ?? null;
   }
 
-  /** Returns the entries that were not yet handed to the host for writing. */
+  /** Returns the entries that no Ready has yet handed to the application for writing. */
   nextEntries(): readonly Entry[] {
     return this.hasNextEntries()
       ? this.#entries.slice(this.offsetInProgress - this.offset)
@@ -69,7 +69,8 @@ export class UnstableLog {
   }
 
   /**
-   * Records that all unstable entries and the snapshot have been handed to the host for writing.
+   * Records that a Ready has handed all unstable entries and the snapshot to the application for
+   * writing.
    */
   acceptInProgress(): void {
     this.offsetInProgress = this.offset + this.#entries.length;

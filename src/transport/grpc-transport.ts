@@ -34,7 +34,7 @@ import {
  * members.
  */
 const INCOMING_STREAMS_MAX = 64;
-/** The version of the state machine's rules that is assumed for a peer that reports none. */
+/** The version of the user's state machine code that is assumed for a peer that reports none. */
 const RULES_VERSION_FIRST = 1;
 const BACKOFF_BASE_MS = 50;
 const BACKOFF_MAX_MS = 2000;
@@ -52,19 +52,20 @@ export interface GrpcTransportOptions {
    */
   readonly self: PeerAddress;
   readonly versions: VersionRange;
-  /** The newest version of the state machine's rules that this node knows. Default 1. */
+  /** The newest version of the user's state machine code that this node knows. Default 1. */
   readonly rulesVersion?: number;
   readonly tickMs: number;
   readonly electionTimeoutMs: number;
   /**
-   * The most messages that may wait for one peer, in each of the two lanes of its queue (entries
-   * and control messages).
+   * The most messages that may wait for one peer. The limit applies separately to messages with log
+   * entries and to control messages.
    */
   readonly queueMessagesMax: number;
   readonly queueBytesMax: number;
   /**
-   * The first stream epoch of this run: the wall clock in microseconds, which is practically always
-   * above the epochs of earlier runs.
+   * The first stream epoch (a number that tells a sender's newer streams from its older ones) of
+   * this process: the wall clock in microseconds, which is practically always above the epochs used
+   * before a restart.
    */
   readonly epochStart: number;
   /**
@@ -84,13 +85,13 @@ export interface GrpcTransportDependencies {
    */
   readonly introduction?: () => Introduction;
   /**
-   * Returns true if a recovery has replaced the given cluster by a new one. By default no cluster
-   * counts as replaced.
+   * Returns true if a disaster recovery has replaced the given cluster by a new one. By default no
+   * cluster counts as replaced.
    */
   readonly isAbandoned?: (clusterId: string) => boolean;
   /**
-   * Called when a member of another cluster reports that a recovery has replaced this node's
-   * cluster.
+   * Called when a member of another cluster reports that a disaster recovery has replaced this
+   * node's cluster.
    */
   readonly abandoned?: () => void;
   readonly clock: Clock;
@@ -109,7 +110,8 @@ interface Timings {
  * The transport between processes, over the gRPC service `raft.v1.Transport`. Outgoing messages use
  * one stream to each peer, which this side opens. Incoming messages arrive on one stream from each
  * peer, which the server passes to `serveMessages`. Snapshots have streams of their own. Every
- * stream begins with a hello, and is refused if the identities do not match.
+ * stream begins with a handshake message (`Hello`), and is refused if the identities in it do not
+ * match.
  */
 export class GrpcTransport implements Transport {
   readonly #options: GrpcTransportOptions;
@@ -119,7 +121,7 @@ export class GrpcTransport implements Transport {
   readonly #metrics = new Map<NodeId, PeerMetrics>();
   /**
    * The IP address and port at which each peer was last reported to be, keyed by its address in the
-   * member book.
+   * cluster's member list.
    */
   #places: ReadonlyMap<string, string> = new Map();
   /**
@@ -248,7 +250,7 @@ export class GrpcTransport implements Transport {
 
   /**
    * Sets the IP addresses at which peers are currently found, replacing all that were reported
-   * before. Peers that are not listed are reached by their address in the member book.
+   * before. Peers that are not listed are reached by their address in the cluster's member list.
    */
   setPeerPlaces(places: readonly PeerPlace[]): void {
     const before = this.#places;
