@@ -20,7 +20,10 @@ import { newPartPath, removeAbandonedParts } from "./part-files.ts";
 
 /** The suffix of files that are still being written. */
 const PART = ".part";
-/** The folder with the change files of an archive. */
+/**
+ * The subfolder in which continuous backup stores its change files (the writes made after each
+ * snapshot).
+ */
 const CHANGES = "changes";
 /** The error codes by which file systems such as SMB report that they have no hard links. */
 const NO_LINKS: ReadonlySet<unknown> = new Set(["EPERM", "ENOTSUP", "EOPNOTSUPP", "ENOSYS"]);

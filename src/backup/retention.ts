@@ -61,7 +61,8 @@ export async function pruneFolder(
       continue;
     }
     try {
-      // If the snapshot has a compressed copy, that copy still needs the hash and marker files.
+      // If the snapshot has a compressed copy, that copy still needs the `.hash` and `.rewound`
+      // files beside it.
       const names = compressed.has(old)
         ? [old]
         : [`${old}${HASH_SUFFIX}`, old, `${old}${REWOUND_SUFFIX}`];
@@ -84,12 +85,14 @@ export async function pruneFolder(
 }
 
 /**
- * Returns the names of the snapshots that archived changes continue. The later ones are needed as
- * well as the first, because an archiver can only delete the changes before one of them.
+ * Returns the names of the snapshots on top of which a continuous backup's archived changes can be
+ * restored. The later ones are needed as well as the first, because an archiver can only delete the
+ * changes before one of them.
  */
 function snapshotsOfArchive(names: readonly string[]): ReadonlySet<string> {
   const { snapshots, files, markers } = archiveIndexOf([...storedNames(names).keys()]);
-  // Release 0.3.0 writes no markers, and its next file may still be on its way.
+  // Release 0.3.0 writes no marker files that link snapshots to archived changes, so its snapshots
+  // are recognized by time. Its next change file may not be uploaded yet.
   const unmarkedUntilMs = files
     .filter(({ place }) => place.run === UNPLACED_RUN)
     .reduce((last, { untilMs }) => Math.max(last, untilMs + UNPLACED_APART_MAX_MS), -Infinity);

@@ -1,23 +1,23 @@
 const NAME = /^(\d{8}T\d{6})Z-(\d+)\.snapshot$/;
 
 /**
- * Appended to a snapshot's name, this gives the file with the hash that the cluster had at the
+ * Appended to a snapshot's name, this gives the file with the cluster's `HashKV` result at the
  * snapshot's revision.
  */
 export const HASH_SUFFIX = ".hash";
 
 /**
- * Appended to a snapshot's name, this gives a marker file which says that the folder already had a
- * higher revision than the cluster. The earlier backups are then from another history, however high
- * their revisions are.
+ * Appended to a snapshot's name, this gives a marker file which says that the backup folder already
+ * held a higher revision than the cluster, as happens after a rollback. The earlier backups are
+ * then from another history, however high their revisions are.
  */
 export const REWOUND_SUFFIX = ".rewound";
 
 const BASE_MARKER = /^changes\/([^/]+\.snapshot)\.([0-9A-Za-z]+)\.base$/;
 
 /**
- * Returns the name of the marker file which says that a restore may apply the changes of an
- * archiver's `run` on top of `snapshot`.
+ * Returns the name of the marker file which says that a restore may apply the change files of `run`
+ * (the sequence that one archiver process has written) on top of `snapshot`.
  */
 export function baseMarkerName(snapshot: string, run: string): string {
   return `changes/${snapshot}.${run}.base`;

@@ -40,7 +40,7 @@ const PEER_QUEUE_BYTES_MAX = 16 * MIB;
 const LOG_VOLUME_SHARE = 1 / 64;
 /**
  * The share of the memory limit for pending proposals. They wait in buffers outside the heap, in
- * the 30 % that the memory plan leaves free.
+ * the 30 % of the limit that is not assigned to anything else.
  */
 const PROPOSALS_MEMORY_SHARE = 0.1;
 
@@ -56,26 +56,35 @@ export interface AssignedNodeDependencies {
   readonly introduction: () => Introduction;
   /** How much history of the key-value store is kept. */
   readonly historyBounds: () => HistoryBounds;
-  /** Returns true if the given cluster was replaced by a new one in a recovery. */
+  /**
+   * Returns true if the given cluster has lost its quorum and was replaced by a new one in a
+   * disaster recovery.
+   */
   readonly isAbandoned: (clusterId: string) => boolean;
-  /** Called when a member of another cluster reports that this node's cluster was replaced. */
+  /**
+   * Called when a member of another cluster reports that this node's cluster was replaced in a
+   * disaster recovery.
+   */
   readonly abandoned: () => void;
   /** The `authorization` header for calls to peers. */
   readonly authorization: () => string;
   /** Whether calls to peers use TLS. */
   readonly security: () => OutgoingSecurity;
   readonly crashPoint: (name: string) => void;
-  /** Called when the configuration that this node has applied may have changed. */
+  /** Called when the cluster membership that this node has applied may have changed. */
   readonly peersChanged: () => void;
-  /** Repairs damaged values. It is null if the store has no values that can be damaged. */
+  /**
+   * Repairs damaged stored values with copies from other members. It is null if the store has no
+   * values that can be damaged.
+   */
   readonly repairs: ValueRepairs | null;
   /** Called when a read of the store has failed for a reason that no repair can remove. */
   readonly failed: (error: unknown) => void;
 }
 
 /**
- * The part of a node process that exists only once its volume has an identity: state machine,
- * transport and RaftNode.
+ * The part of a node process that exists only once its volume has been given a cluster id and a
+ * node id: state machine, transport and RaftNode.
  */
 export class AssignedNode {
   readonly node: RaftNode;
@@ -105,8 +114,8 @@ export class AssignedNode {
   }
 
   /**
-   * Creates the state machine, the transport and the RaftNode on a store that has an identity. The
-   * Raft node does not run until `run` is called.
+   * Creates the state machine, the transport and the RaftNode on a store that has a cluster id and
+   * a node id. The Raft node does not run until `run` is called.
    *
    * @throws ConfigurationError if a state machine's module cannot be used, and whatever the state
    * machine throws while it reads its rows or the log.

@@ -33,8 +33,8 @@ export interface EncryptionSettings {
 export class BackupEncryption {
   readonly #settings: EncryptionSettings;
   /**
-   * The keys of recently written files, by name. They let a writer verify its own files, even
-   * without a private key or after a key rotation.
+   * The random per-file encryption keys of recently written files, by file name. They let a writer
+   * verify its own files, even without a private key or after a key rotation.
    */
   readonly #fileKeys = new Map<string, Uint8Array>();
   #keysFromPipe: Keys | null = null;
@@ -74,8 +74,8 @@ export class BackupEncryption {
   }
 
   /**
-   * Returns the pieces unchanged if encryption is off. Otherwise the keys are read first, so that
-   * nothing is written if they are unusable.
+   * Encrypts a stream, or returns it unchanged if encryption is off. The keys are read first, so
+   * that nothing is written if they are unusable.
    *
    * @throws BackupError REFUSED
    */

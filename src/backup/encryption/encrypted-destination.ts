@@ -21,7 +21,10 @@ const BACKUP_NAMES = [
 export class EncryptedDestination implements BackupDestination, Disposable {
   readonly #stored: BackupDestination;
   readonly #encryption: BackupEncryption;
-  /** The folder that must be checked before the first plaintext is written, if any. */
+  /**
+   * The folder that must be checked for encrypted backups before the first plaintext is written to
+   * it, if any.
+   */
   #uncheckedFolder: string | null;
 
   /** `folder` is the key of the folder of backups, or null if a single object is used. */
@@ -52,9 +55,9 @@ export class EncryptedDestination implements BackupDestination, Disposable {
       this.#encryption.forget(name);
       throw error;
     }
-    // The folder needs no further check. This write has succeeded, so if the check could not read
-    // the earlier backups, the account lacks that permission and did not just have wrong
-    // credentials.
+    // The folder need not be checked for encrypted backups again. This write has succeeded, so if
+    // the check could not read the earlier backups, the account lacks that permission and did not
+    // just have wrong credentials.
     this.#uncheckedFolder = null;
   }
 

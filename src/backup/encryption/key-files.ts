@@ -14,9 +14,9 @@ const FILE_BYTES_MAX = 1024 * 1024;
 
 /** In age, an identity is a private key, and a recipient is a public key. */
 export interface Keys {
-  /** All identities that may decrypt a file, including old ones. */
+  /** All private keys (age identities) that may decrypt a file, including old ones. */
   readonly identities: readonly string[];
-  /** The recipients that new files are encrypted to. */
+  /** The public keys (age recipients) that new files are encrypted to. */
   readonly recipients: readonly string[];
   /** Why these keys must not be used for new files, or null if they may. */
   readonly unfitForWriting: string | null;
@@ -61,7 +61,7 @@ export async function readKeys(path: string): Promise<Keys> {
 }
 
 /**
- * Returns the recipient if files can be encrypted to it.
+ * Returns the given public key (an age recipient) if files can be encrypted to it.
  *
  * @throws BackupError REFUSED
  */
@@ -122,8 +122,8 @@ async function readIdentityFile(path: string): Promise<Pick<Keys, "identities" |
 }
 
 /**
- * Reads the identities in one entry of a key folder. An entry without identities, such as a note or
- * a bucket's credentials, is ignored.
+ * Reads the private keys (age identities) in one file of a key folder. A file without any, such as
+ * a text note or a bucket's credentials, is ignored.
  */
 async function readOldIdentities(path: string): Promise<readonly string[]> {
   let lines: readonly Line[];

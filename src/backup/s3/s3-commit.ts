@@ -59,7 +59,8 @@ export async function commitObject(client: S3Client, wanted: NewObject): Promise
     }
     const status = statusOf(failure);
     if (status === NOT_IMPLEMENTED && isConditional) {
-      // This server does not know the condition, and the HEAD request has just checked it.
+      // This server does not support `If-None-Match`. The HEAD request has just shown that the key
+      // is free, so the write is repeated without that header.
       isConditional = false;
     } else if (CONFLICTS.has(status) && attempt < ATTEMPTS_MAX) {
       await pause(exponentialMs(RETRY, attempt - 1));
@@ -96,7 +97,7 @@ async function isStored(client: S3Client, wanted: NewObject, failure: unknown): 
     throw new BackupError("EXISTS", message, { cause: failure });
   }
   if (found.ContentLength !== bytes) {
-    // If the fragment stayed, the next attempt would take it for the complete object.
+    // The truncated object is deleted, because the next attempt would take it for the complete one.
     await client.send(new DeleteObjectCommand(object));
     throw notStored(object, `was cut off after ${found.ContentLength} of ${bytes} bytes`);
   }

@@ -66,7 +66,8 @@ export class S3Destination implements BackupDestination, Disposable {
         ? {}
         : { credentials: () => readCredentialFiles(credentialsFolder, process.env) }),
       forcePathStyle: isPathStyle,
-      // Some servers refuse the checksums that would be added otherwise. Each part has its own.
+      // Some servers refuse the checksums that the SDK would add by default. Each uploaded part
+      // gets an explicit checksum instead.
       requestChecksumCalculation: "WHEN_REQUIRED",
       responseChecksumValidation: "WHEN_REQUIRED",
       requestHandler: { connectionTimeout: CONNECT_MAX_MS, socketTimeout: SILENCE_MAX_MS },
@@ -101,7 +102,8 @@ export class S3Destination implements BackupDestination, Disposable {
   async list(folder: string, onCold?: (key: string) => void): Promise<readonly string[]> {
     let listed = await this.#list(folder, {});
     if (onCold !== undefined && listed.cold.length > 0) {
-      // Not every server knows this attribute, so it is only requested where it matters.
+      // Not every S3 server knows the `RestoreStatus` attribute, so it is only requested if some
+      // objects are in cold storage.
       listed = await this.#list(folder, { OptionalObjectAttributes: ["RestoreStatus"] });
       listed.cold.forEach((key) => onCold(key));
     }

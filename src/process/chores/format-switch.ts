@@ -5,7 +5,10 @@ import type { Logger } from "../../utils/logger.ts";
 import { type ChoreProposal, LeaderChore } from "./leader-chore.ts";
 
 const POLL_INTERVAL_MS = 1000;
-/** How long to wait after the switch was refused, for example because a member is not connected. */
+/**
+ * How long to wait after the switch to a new storage format was refused, for example because a
+ * member is not connected.
+ */
 const PAUSE_MS = 30_000;
 
 export interface FormatSwitchDependencies {
@@ -26,7 +29,10 @@ export class FormatSwitch implements Disposable {
   readonly #delayMs: number;
   readonly #dependencies: FormatSwitchDependencies;
   readonly #chore: LeaderChore;
-  /** When a member that lacks the new version was last seen, or else when this process started. */
+  /**
+   * When a member that does not support the new storage format was last seen, or else when this
+   * process started.
+   */
   #seenOlderAtMs: number;
 
   constructor(
@@ -54,8 +60,9 @@ export class FormatSwitch implements Disposable {
 
   #poll(atMs: number): ChoreProposal | null {
     const { used, known } = this.#dependencies.node.status().formats;
-    // The version of a disconnected member is unknown (null) and does not restart the delay. That
-    // member is asked again before the new version is used.
+    // The newest storage format that a disconnected member supports is unknown (null), which does
+    // not restart the delay before the switch. That member is asked again before the new format is
+    // used.
     if ([...known.values()].some((version) => version !== null && version < this.#version)) {
       this.#seenOlderAtMs = atMs;
     }

@@ -3,8 +3,8 @@ import { type HistoryBounds, isBounded } from "../../state-machine/kv/history-wi
 import type { Logger } from "../../utils/logger.ts";
 
 /**
- * The default age limit of the history in a cluster with tenants. A kube-apiserver compacts its own
- * etcd at the same age.
+ * The default age after which old revisions are compacted in a cluster with tenants. A
+ * kube-apiserver compacts its own etcd at the same age.
  */
 const TENANTS_AGE_SECONDS = 300;
 
@@ -22,8 +22,8 @@ export class HistorySetting {
   readonly #dependencies: HistorySettingDependencies;
   #bounds: HistoryBounds;
   /**
-   * True if the operator has said that the limits are defaults and not a user's choice. It is false
-   * after a start, because a user may have chosen a longer history.
+   * True if the operator has said that the limits on the key history are defaults and not a user's
+   * choice. It is false after a start, because a user may have chosen a longer history.
    */
   #areDefault = false;
 
@@ -34,8 +34,9 @@ export class HistorySetting {
   }
 
   /**
-   * Returns the limits in force. Default limits are shortened if there are tenants, because history
-   * counts against a tenant's storage limit and tenants cannot compact it.
+   * Returns the limits in force for keeping old revisions. Default limits are shortened if there
+   * are tenants, because history counts against a tenant's storage limit and tenants cannot compact
+   * it.
    */
   get bounds(): HistoryBounds {
     const { maxAgeSeconds, maxRevisions } = this.#bounds;

@@ -2,7 +2,10 @@ import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts"
 import { StorageError } from "../../storage/types.ts";
 import type { Clock } from "../../utils/clock.ts";
 
-/** How often the counter polls for work, which arises at the start and after a snapshot. */
+/**
+ * How often to check whether the keys need counting, which they do at the start and after a
+ * snapshot is installed.
+ */
 const POLL_INTERVAL_MS = 500;
 const RETRY_MS = 5000;
 const PAUSE_MS_MIN = 1;

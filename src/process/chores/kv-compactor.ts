@@ -24,7 +24,10 @@ const STEP_REVISIONS_MAX = 200_000;
 export interface KvCompactorDependencies {
   readonly node: Pick<RaftNode, "isLeader" | "propose">;
   readonly machine: Pick<KvStateMachine, "auth" | "compaction" | "settledRevision">;
-  /** Returns the limits on the history. It is a function because they can change at run time. */
+  /**
+   * Returns the limits on how many old revisions are kept, and for how long. It is a function
+   * because they can change at run time.
+   */
   readonly bounds: () => HistoryBounds;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -39,7 +42,10 @@ export class KvCompactor implements Disposable {
   readonly #dependencies: KvCompactorDependencies;
   readonly #window = new HistoryWindow();
   readonly #chore: LeaderChore;
-  /** The message of the last refusal that was logged, so that a repeated refusal is logged once. */
+  /**
+   * The message of the last refused compaction that was logged, so that a repeated refusal is
+   * logged once.
+   */
   #loggedRefusal: string | null = null;
 
   constructor(dependencies: KvCompactorDependencies) {
@@ -71,7 +77,8 @@ export class KvCompactor implements Disposable {
 
   async #compact(revision: number, call: { readonly deadlineMs: number }): Promise<void> {
     const { node, machine, logger } = this.#dependencies;
-    // With authentication on, Compact needs a caller, so it is proposed as the cluster.
+    // With authentication on, a Compact command must name its caller, so it is proposed under the
+    // cluster's own internal identity.
     const caller = machine.auth.state.mode === "Off" ? ANONYMOUS : CLUSTER;
     await node.propose(encodeCalled(caller, encodeKvCommand({ type: "compact", revision })), call);
     logger.debug("old history is compacted", { revision });

@@ -6,13 +6,16 @@ import { SWEEP_CHANGES_MAX } from "../../state-machine/kv/writing/sweep.ts";
 import type { Clock } from "../../utils/clock.ts";
 import type { Logger } from "../../utils/logger.ts";
 
-/** How often the sweeper polls for work, which arises after a compaction or a change of leader. */
+/**
+ * How often to check for old rows that must be removed. Such work arises after a compaction or a
+ * change of leader.
+ */
 const POLL_INTERVAL_MS = 500;
 const SWEEP_TIMEOUT_MS = 10_000;
 /**
- * While clients write, each sweep of old rows waits for this many changes by clients, because
- * sweeps without a pause took two fifths of the clients' throughput. A sweep removes twice as many
- * changes, so the history still shrinks.
+ * While clients write, each sweep (a log entry that removes a batch of old rows) waits for this
+ * many changes by clients, because sweeps without a pause took two fifths of the clients'
+ * throughput. A sweep removes twice as many changes, so the history still shrinks.
  */
 const PAUSE_CHANGES: number = SWEEP_CHANGES_MAX / 2;
 const PAUSE_MAX_MS = 1000;
@@ -30,9 +33,9 @@ export interface KvSweeperDependencies {
 
 /**
  * Removes old revisions after a compaction, and the keys of large deletions, on all members. While
- * this node leads, it proposes one sweep after another; each is a small entry that queues with the
- * clients' entries. The progress is part of the state, so a new leader continues where the last one
- * stopped.
+ * this node leads, it proposes one sweep after another. A sweep is a small log entry that removes
+ * one batch of rows and queues with the clients' entries. The progress is part of the state, so a
+ * new leader continues where the last one stopped.
  */
 export class KvSweeper implements Disposable {
   readonly #dependencies: KvSweeperDependencies;
@@ -46,7 +49,8 @@ export class KvSweeper implements Disposable {
     this.#dependencies = dependencies;
     const { clock, machine } = dependencies;
     this.#timer = clock.every(POLL_INTERVAL_MS, () => this.#poll());
-    // Watches wait until all deletions of a large delete are written, so the sweep begins at once.
+    // A large range delete is carried out in background batches, and watches wait until all are
+    // written, so that work begins at once.
     this.#listening = machine.observeDeletions(() => this.#poll());
   }
 
@@ -69,7 +73,8 @@ export class KvSweeper implements Disposable {
   }
 
   /**
-   * True while a large deletion is unfinished. Watches wait for its sweeps, so they must not pause.
+   * True while a large range delete is still being carried out in batches. Watches wait for these
+   * batches, so there must be no pause between them.
    */
   get #isUrgent(): boolean {
     const { machine } = this.#dependencies;
@@ -77,8 +82,9 @@ export class KvSweeper implements Disposable {
   }
 
   /**
-   * Delays the next sweep until clients have made enough changes, or the longest pause is over.
-   * `changeCount` is the state machine's count from before the last sweep.
+   * Delays the next sweep (the removal of one batch of old rows) until clients have made enough
+   * changes, or the longest pause is over. `changeCount` is the state machine's count from before
+   * the last sweep.
    */
   #beginPause(changeCount: number): void {
     const { machine, clock } = this.#dependencies;

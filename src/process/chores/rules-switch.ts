@@ -10,16 +10,19 @@ const POLL_INTERVAL_MS = 250;
 export interface RulesSwitchDependencies {
   readonly node: Pick<RaftNode, "isLeader" | "propose" | "status">;
   readonly rules: RulesVersions;
-  /** Returns the newest rules version that a peer supports, or null if it is not connected. */
+  /**
+   * Returns the newest version of the user's state machine code that a peer supports, or null if
+   * the peer is not connected.
+   */
   readonly knownBy: (nodeId: NodeId) => number | null;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
 /**
- * Switches a custom state machine to the newest version of its rules that all members support,
- * including learners. The leader proposes the switch. It waits for disconnected members, because
- * they may return with older code.
+ * Switches the cluster to the newest version of the user's state machine code that all members
+ * support, including learners. The leader proposes the switch. It waits for disconnected members,
+ * because they may return with older code.
  */
 export class RulesSwitch implements Disposable {
   readonly #dependencies: RulesSwitchDependencies;

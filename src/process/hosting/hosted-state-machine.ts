@@ -12,13 +12,13 @@ import { createStateMachine, loadStateMachine } from "./state-machine-module.ts"
 
 export interface HostedStateMachine {
   /**
-   * The state machine that the node applies entries to: the chosen one wrapped in client sessions,
-   * or unwrapped if it keeps its own store.
+   * The state machine that the node applies entries to. It is the configured one, wrapped in a
+   * layer that deduplicates retried commands (client sessions) unless it keeps its own store.
    */
   readonly stateMachine: StateMachine;
-  /** The inner state machine if it is kv, else null. */
+  /** The built-in key-value state machine, or null if the node runs a custom one. */
   readonly kv: KvStateMachine | null;
-  /** Null if the rules of the state machine never change. */
+  /** The versions of the user's state machine code, or null if that code is not versioned. */
   readonly rulesVersions: RulesVersions | null;
 }
 
@@ -35,7 +35,7 @@ export async function createHostedStateMachine(
   dependencies: {
     readonly store: StateStore;
     readonly memory: Pick<MemoryPlan, "recordCacheBytes" | "rangeBytes">;
-    /** The newest format version that the cluster uses. */
+    /** Returns the newest storage format version that the cluster uses. */
     readonly formatUsed: () => number;
     readonly sessionMetrics: SessionMetrics;
     readonly repairs?: ValueRepairs | null;

@@ -6,16 +6,21 @@ import type { Logger } from "../../utils/logger.ts";
 import { errorCode, errorText } from "../../utils/thrown.ts";
 
 /**
- * The file that lists the ids of abandoned clusters. It is in the folder of the admin token,
- * because in Kubernetes both files are keys of the Secret that every pod mounts.
+ * The file that lists the ids of abandoned clusters (those replaced by a new cluster after losing
+ * their quorum). It is in the folder of the admin token, because in Kubernetes both files are keys
+ * of the Secret that every pod mounts.
  */
 const LISTED_FILE = "abandoned-clusters";
 /**
- * The file in the data folder in which the node remembers abandoned clusters. RocksDB ignores files
- * with unknown names, and so does every release of this program.
+ * The file in the data folder in which the node remembers which clusters were replaced in a
+ * disaster recovery. RocksDB ignores files with unknown names, and so does every release of this
+ * program.
  */
 const NOTED_FILE = "abandoned-clusters.json";
-/** The list of abandoned clusters is read again when the last read is this old. */
+/**
+ * The file that lists clusters replaced in a disaster recovery is read again when the last read is
+ * this old.
+ */
 const RECHECK_MS = 1000;
 /**
  * How many cancelled recoveries are remembered. A delayed Recover request can only belong to one of
@@ -24,16 +29,19 @@ const RECHECK_MS = 1000;
 const GIVEN_UP_MAX = 16;
 
 /**
- * The cluster ids that this node remembers, grouped by how it learned of them. The field names are
- * also those of the file on the volume.
+ * The cluster ids that this node remembers from disaster recoveries, grouped by how it learned of
+ * them. The field names are also those of the file on the volume.
  */
 interface Notes {
   /**
-   * Abandoned clusters that the operator has reported. It takes an id back if the recovery is given
-   * up.
+   * The clusters that the operator has reported as replaced in a disaster recovery. It takes an id
+   * back if the recovery is cancelled.
    */
   readonly told: readonly string[];
-  /** Abandoned clusters that a member of the new cluster has reported. Such a report is final. */
+  /**
+   * The clusters that a member of their successor has reported as replaced in a disaster recovery.
+   * Such a report is final.
+   */
   readonly heard: readonly string[];
   /** The clusters that this node has left for a new one in a recovery. */
   readonly left: readonly string[];
@@ -47,7 +55,10 @@ interface Notes {
 const NOTHING: Notes = { told: [], heard: [], left: [], givenUp: [] };
 
 export interface AbandonedClustersOptions {
-  /** The list of abandoned clusters is in this file's folder. Null means that there is no list. */
+  /**
+   * The file that lists clusters replaced in a disaster recovery is in the same folder as this
+   * file. Null means that there is no such list.
+   */
   readonly adminTokenFile: string | null;
   readonly dataDir: string;
 }
@@ -82,7 +93,10 @@ export class AbandonedClusters {
     this.#notes = this.#readNotes();
   }
 
-  /** Returns true if the given cluster is abandoned, so that its members must not serve. */
+  /**
+   * Returns true if the given cluster was replaced in a disaster recovery, so that its members must
+   * not serve.
+   */
   has(clusterId: string): boolean {
     const { told, heard } = this.#notes;
     return this.#isListed(clusterId) || told.includes(clusterId) || heard.includes(clusterId);
@@ -96,7 +110,10 @@ export class AbandonedClusters {
     return this.has(clusterId) || this.#notes.left.includes(clusterId);
   }
 
-  /** Replaces the ids of abandoned clusters that the operator has reported. */
+  /**
+   * Sets the ids of the clusters that the operator reports as replaced in a disaster recovery. Its
+   * earlier report is discarded.
+   */
   set(clusterIds: readonly string[]): void {
     const { told } = this.#notes;
     const isKnown =
@@ -107,7 +124,10 @@ export class AbandonedClusters {
     }
   }
 
-  /** Records that a member of the new cluster has reported the given cluster as abandoned. */
+  /**
+   * Records that the given cluster was replaced in a disaster recovery, as a member of the new
+   * cluster has reported.
+   */
   add(clusterId: string): void {
     if (!this.#notes.heard.includes(clusterId)) {
       this.#note({ ...this.#notes, heard: [...this.#notes.heard, clusterId] });
@@ -145,8 +165,8 @@ export class AbandonedClusters {
   }
 
   /**
-   * Puts new notes into effect at once, and stores them in the background. If storing fails, the
-   * node has to learn the same facts again after its next start.
+   * Puts the given lists of cluster ids into effect at once, and writes them to the volume in the
+   * background. If the write fails, the node has to learn these ids again after its next start.
    */
   #note(notes: Notes): void {
     this.#notes = notes;
@@ -178,7 +198,10 @@ export class AbandonedClusters {
     return this.#listed.has(clusterId);
   }
 
-  /** Reads the listed cluster ids. If the file cannot be read, the previous list stays in force. */
+  /**
+   * Reads the file that lists the ids of clusters replaced in a disaster recovery. If it cannot be
+   * read, the previous list stays in force.
+   */
   #readList(path: string): ReadonlySet<string> {
     const text = this.#readIfThere(path);
     return text === null ? this.#listed : new Set(text.split(/\s+/));
@@ -191,7 +214,8 @@ export class AbandonedClusters {
     }
     const { told, heard, left, givenUp } = parseNotes(text);
     if (told === null || heard === null || left === null) {
-      // The node can learn the ids again from the other members, the list file and the operator.
+      // The node can learn the ids of replaced clusters again from the other members, the mounted
+      // Secret and the operator.
       this.#logger.error("the file of abandoned clusters is damaged, so they are learned again", {
         path: this.#notesPath,
       });

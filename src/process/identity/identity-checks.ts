@@ -5,7 +5,8 @@ import type { Storage } from "../../storage/types.ts";
 export type IdentityStep = "bootstrap" | "join";
 
 /**
- * Returns why a volume with a restored snapshot cannot be used for this step, or null if it can.
+ * Returns why a volume with a restored snapshot cannot be used to bootstrap or join a cluster
+ * (`step`), or null if it can.
  */
 export function whyNotStartRestored(
   step: IdentityStep,
@@ -20,9 +21,9 @@ export function whyNotStartRestored(
 }
 
 /**
- * Throws an RpcError FAILED_PRECONDITION if Bootstrap is called for a volume that got its identity
- * from Join. Such a volume has no configuration until its leader sends one, and bootstrapping it
- * would create a second cluster with the same name.
+ * Throws an RpcError FAILED_PRECONDITION if Bootstrap is called for a volume that got its cluster
+ * id and node id from Join. Such a volume has no Raft configuration until its leader sends one, and
+ * bootstrapping it would create a second cluster with the same name.
  */
 export function checkSameOrigin(
   request: IdentityRequest,

@@ -11,7 +11,7 @@ export const ABANDONED: string = `the cluster of this member ${REPLACED_CLUSTER}
 export interface RecoveryFacts {
   /** True if the member's cluster was replaced by a new one, so it certainly does not continue. */
   readonly isAbandoned: boolean;
-  /** Why the member is withdrawn from service; null if it is not. */
+  /** Why the member has stopped serving clients, or null if it has not. */
   readonly withdrawn: string | null;
   /** The time since a leader was last known, or since the start. */
   readonly leaderlessMs: number;
@@ -49,7 +49,8 @@ export function whyNotRecovered(
 }
 
 /**
- * Checks that a recovery can still be given up on this member.
+ * Checks that a disaster recovery can still be cancelled on this member, which is the case until it
+ * has begun the new cluster.
  *
  * @throws RpcError FAILED_PRECONDITION if this member cannot promise to stay in its cluster.
  */

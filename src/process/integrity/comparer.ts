@@ -19,17 +19,20 @@ import type { HashCall } from "./state-hasher.ts";
 import { outcomeOf, outvotedInBoth, type Round } from "./verdict.ts";
 
 /**
- * The most attempts to choose a log index for a comparison. No member may have applied that index
- * yet, and the log must reach it.
+ * The most attempts to choose the log index at which all members hash their state for comparison.
+ * No member may have applied that index yet, and the log must reach it.
  */
 const INDEX_ATTEMPTS_MAX = 12;
 /**
- * If the log does not reach the index chosen for a comparison in this time, the writes have
- * stopped, and the current last index is chosen instead.
+ * If the log does not reach the index chosen for comparing the members' state hashes in this time,
+ * the writes have stopped, and the current last index is chosen instead.
  */
 const INDEX_WAIT_MS = 2000;
 const LEAD_ENTRIES_MIN = 8;
-/** The most attempts to get a hash from every member, and to send a member the result. */
+/**
+ * The most attempts to get a state hash from every member, and to send a member the result of
+ * comparing the hashes.
+ */
 const ATTEMPTS_MAX = 3;
 const RETRY_MS = 2000;
 
@@ -37,11 +40,15 @@ export interface ComparerDependencies {
   readonly status: () => Pick<NodeStatus, "nodeId" | "lastIndex" | "confState">;
   readonly peers: () => ReadonlyMap<NodeId, Pick<MemberChecks, "hashAt" | "report">>;
   readonly hashAt: (index: LogIndex, call: HashCall) => Promise<HashAnswer>;
-  /** Delivers the result to this member. It is called after the other members were told. */
+  /**
+   * Delivers the result of comparing the members' state hashes to this member. It is called after
+   * the other members were told.
+   */
   readonly report: (report: ComparisonReport) => Promise<void>;
   /**
-   * A comparison waits for the running scrub, whose repairs may be needed to read the state. It
-   * does not wait for a scrub that is requested later, because such requests may never stop.
+   * A comparison of the members' states waits for the running scrub (a full check of the stored
+   * data), whose repairs may be needed to read the state. It does not wait for a scrub that is
+   * requested later, because such requests may never stop.
    */
   readonly whenScrubEnds: () => Promise<void>;
   readonly failed: (error: unknown) => void;
@@ -79,7 +86,10 @@ export class Comparer {
     return ids === null ? null : { ids, ...this.#progress };
   }
 
-  /** Starts a comparison. `id` identifies the request, and is null for a scheduled comparison. */
+  /**
+   * Starts comparing the state hashes of all members. `id` identifies the request, and is null for
+   * a scheduled comparison.
+   */
   start(id: string | null): void {
     this.#runs.start(id);
   }
@@ -99,7 +109,8 @@ export class Comparer {
       this.#progress = { round: 2, bytesHashed: 0 };
       const second = await this.#round(signal);
       outvotedNodeIds = outvotedInBoth(first, second);
-      // A second round that lacks a member does not disprove the difference.
+      // If a member returns no hash in the second round, that round does not disprove the
+      // difference found in the first.
       last = outcomeOf(second) === "incomplete" ? first : second;
     }
     const { index, members } = last;
@@ -187,8 +198,8 @@ export class Comparer {
   }
 
   /**
-   * Sends the result of a comparison to a peer. If that fails, the peer is judged again by the next
-   * comparison.
+   * Sends the result of comparing the members' state hashes to a peer. If that fails, the next
+   * comparison checks the peer's state again.
    */
   async #tell(nodeId: NodeId, report: ComparisonReport, signal: AbortSignal): Promise<void> {
     const { peers, clock, logger } = this.#dependencies;

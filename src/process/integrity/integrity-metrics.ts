@@ -5,7 +5,10 @@ export interface IntegrityFigures extends IntegrityStatus {
   readonly scrubOverdueSeconds: number;
 }
 
-/** The metrics of scrubs, repairs and comparisons. */
+/**
+ * The metrics of scrubs (full checks of the stored data), of repairs of damaged values, and of
+ * comparisons of the members' states.
+ */
 export class IntegrityMetrics {
   readonly valuesRepairedTotal: Counter;
   readonly scrubBytesTotal: Counter;

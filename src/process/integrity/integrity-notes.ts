@@ -26,10 +26,16 @@ export interface NotedMember {
 /** What a member remembers about the integrity of its data. Times are in seconds since 1970. */
 export interface Notes {
   readonly member: NotedMember | null;
-  /** Until a first scrub or comparison has run, it is due one check interval after this time. */
+  /**
+   * Until the first scrub (a full check of the stored data) or comparison of the members' states
+   * has run, it is due one check interval after this time.
+   */
   readonly scheduledFrom: number | null;
   readonly permanent: { readonly sentence: string; readonly foundAt: number } | null;
-  /** The value files in which damage was found and is not repaired. */
+  /**
+   * The numbers of the value files (which hold large values outside RocksDB) that have unrepaired
+   * damage.
+   */
   readonly damagedFiles: readonly number[];
   readonly repairedValues: number;
   readonly lastScrub: Scrub | null;
@@ -67,8 +73,9 @@ export class IntegrityNotes {
   }
 
   /**
-   * Changes the notes at once in memory, and stores them in the background. If storing fails, for
-   * example on a full volume, the next call tries again, even if it changes nothing.
+   * Changes the recorded results of integrity checks at once in memory, and writes them to disk in
+   * the background. If the write fails, for example on a full volume, the next call tries again,
+   * even if it changes nothing.
    */
   update(change: Partial<Notes>): void {
     this.#notes = { ...this.#notes, ...change };
@@ -76,9 +83,10 @@ export class IntegrityNotes {
   }
 
   /**
-   * Like `update`, for a verdict that ends this member's service. It is stored before this returns,
-   * so a member that is killed right after it has reported the verdict still remembers it. This
-   * blocks the thread, which is acceptable because it happens at most once for each verdict.
+   * Like `update`, for a verdict that ends this member's service: permanent damage, or a state that
+   * differs from the majority's. It is stored before this returns, so a member that is killed right
+   * after it has reported the verdict still remembers it. This blocks the thread, which is
+   * acceptable because it happens at most once for each verdict.
    */
   recordVerdict(verdict: Pick<Notes, "permanent"> | Pick<Notes, "outvotedAt">): void {
     this.#verdictCount += 1;
@@ -95,7 +103,7 @@ export class IntegrityNotes {
     }
   }
 
-  /** Resolves once all pending writes of the notes have succeeded or failed. */
+  /** Resolves once all pending writes of the integrity check results have succeeded or failed. */
   async settled(): Promise<void> {
     await this.#writing;
   }
@@ -110,7 +118,8 @@ export class IntegrityNotes {
     try {
       await writeFile(temporary, `${text}\n`, { mode: FILE_MODE });
       await syncFile(temporary);
-      // The rename is synchronous, so that older notes can never replace a verdict.
+      // The rename is synchronous, so that older contents can never overwrite what `recordVerdict`
+      // has written meanwhile.
       if (verdictCount === this.#verdictCount) {
         renameSync(temporary, this.#path);
         await syncFolder(dirname(this.#path));
@@ -128,7 +137,10 @@ export class IntegrityNotes {
     });
   }
 
-  /** Reads the notes. Unreadable notes are dropped, since the next checks find the same damage. */
+  /**
+   * Reads the stored results of integrity checks. Unreadable results are dropped, since the next
+   * checks find the same damage.
+   */
   #read(): Notes {
     try {
       return notesFrom(JSON.parse(readFileSync(this.#path, "utf8")));
