@@ -11,8 +11,9 @@ import { type MemberBook, StorageError, type StoreIdentity } from "./types.ts";
  */
 export const RECORD_VERSION = 1;
 /**
- * The record version of a member book that also stores the cluster's format version. It keeps older
- * programs, which do not know that field, from opening the volume.
+ * The record version of a member book (the stored list of members' addresses and volumes) that also
+ * stores the cluster's format version. It keeps older programs, which do not know that field, from
+ * opening the volume.
  */
 const MEMBER_BOOK_VERSION = 2;
 /**
@@ -82,7 +83,7 @@ export function createNewerFormat(what: string, found: number, supported: number
 }
 
 /**
- * Checks the envelope, then decodes the payload.
+ * Checks a stored record's checksum, version and kind, then decodes the payload.
  *
  * @throws StorageError CORRUPTION, or NEWER_FORMAT for an intact record.
  */
@@ -180,8 +181,9 @@ export function decodeHardState(bytes: Uint8Array): HardState {
 }
 
 /**
- * A position in the value files. The `valuesSynced` record stores one, to say that all data of log
- * entries before it was durable when the record was written.
+ * A position in the value files, which hold the data of large log entries outside RocksDB. The
+ * `valuesSynced` record stores one, to say that all data of log entries before it was durable when
+ * the record was written.
  */
 export interface LogPlace {
   readonly file: number;
@@ -265,8 +267,9 @@ export function decodeConfState(bytes: Uint8Array): ConfState {
 }
 
 /**
- * Encodes the member book in the lowest record version that can hold its contents, so that older
- * programs can open the volume while nothing newer is in use.
+ * Encodes the member book (the list of members' addresses and volumes) in the lowest record version
+ * that can hold its contents, so that older programs can open the volume while nothing newer is in
+ * use.
  */
 export function encodeMemberBook(book: MemberBook): Uint8Array {
   const { formatVersion = FORMAT_VERSIONS.min } = book;
@@ -289,7 +292,7 @@ export function encodeMemberBook(book: MemberBook): Uint8Array {
 }
 
 /**
- * Decodes the stored member book.
+ * Decodes the stored member book (the list of members' addresses and volumes).
  *
  * @throws StorageError CORRUPTION or NEWER_FORMAT. The latter is also thrown if the cluster uses a
  * format version that this program does not know.

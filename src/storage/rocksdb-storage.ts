@@ -75,15 +75,15 @@ import { rowOperations, wholeRows } from "./values/split-row.ts";
 import { WriteLatch } from "./write-latch.ts";
 
 /**
- * How long the frozen rows behind `stateView` are reused for new views while nothing is written.
- * The time is limited because they keep table files on disk that have since been merged, and a full
- * volume would wait for that space.
+ * How long the database snapshot behind `stateView` is reused for new views while nothing is
+ * written. The time is limited because it keeps SST files on disk that have since been compacted,
+ * and a full volume would wait for that space.
  */
 const FROZEN_KEPT_MS = 1000;
 
 /**
- * The durable Storage, on one RocksDB database. Almost everything that the algorithm reads is in
- * memory (bounds, terms, the newest entries); older entries are read from the database,
+ * The durable Storage, on one RocksDB database. Almost everything that the Raft algorithm reads is
+ * in memory (the log's bounds, terms and newest entries); older entries are read from the database,
  * synchronously.
  */
 export class RocksDbStorage implements Storage {
@@ -109,7 +109,7 @@ export class RocksDbStorage implements Storage {
    * ahead of what reads return.
    */
   #truncating: LogIndex | null = null;
-  /** The state that `stateView` returns to all callers until the rows change. */
+  /** The database snapshot that `stateView` returns to all callers until the rows change. */
   #frozen: FrozenState | null = null;
   #frozenAtMs = -Infinity;
   /** True if rows have been deleted since the last `reclaim`. */
@@ -246,8 +246,9 @@ export class RocksDbStorage implements Storage {
   }
 
   /**
-   * Makes staged rows the state of a volume that belongs to no cluster yet: a cluster created on it
-   * begins with them. Durable when it resolves; before that the volume is empty.
+   * Makes rows that were written in advance through `stage` the state of a volume that belongs to
+   * no cluster yet: a cluster created on it begins with them. Durable when it resolves; before that
+   * the volume is empty.
    */
   async fillWith(filling: Filling): Promise<void> {
     this.#checkOpen();
@@ -286,8 +287,8 @@ export class RocksDbStorage implements Storage {
       const { snapshot, entries } = operations;
       const before = this.#state;
       const next = statePersisted(before, operations);
-      // With a snapshot nothing is truncated, because the old log is deleted with its whole
-      // generation.
+      // When a snapshot is installed nothing is truncated, because the whole old log is deleted
+      // anyway.
       const truncated = snapshot === null ? truncatedFrom(before.log, entries) : null;
       const marks = snapshot === null ? [] : await this.#prepareInstall(snapshot);
       const appended = this.#usesValueFiles(before.applied.memberBook)
@@ -323,8 +324,8 @@ export class RocksDbStorage implements Storage {
       if (snapshot !== null) {
         this.#generationHighest = Math.max(this.#generationHighest, snapshot.generation);
         this.#values.readers.rowsReplaced();
-        // The old rows are deleted before the value files that they refer to, because open views
-        // still look some of them up.
+        // The old rows are deleted before the files that hold their large values, because open
+        // views still look some of them up.
         await this.#deleteRanges(
           generationRanges(before.log.generation, before.log.generation + 1),
         );
@@ -364,7 +365,8 @@ export class RocksDbStorage implements Storage {
     const generation = this.#generationHighest;
     const values = this.#usesValueFiles(options) ? this.#values.stage(generation) : null;
     let isDiscarded = false;
-    // A later stage may have been installed meanwhile; that does not matter here.
+    // Another incoming snapshot, begun after this one, may have been installed meanwhile; that does
+    // not matter here.
     const checkStaged = (): void => {
       this.#checkOpen();
       assert(
@@ -403,8 +405,8 @@ export class RocksDbStorage implements Storage {
     await this.#latch.exclusive("giveUpState", async () => {
       const next = stateGivenUp(this.#state);
       this.#crashPoint("before-give-up");
-      // The rows are deleted only once this is durable. If a crash leaves some, the next open
-      // deletes them.
+      // The state machine's rows are deleted only once the record that marks them as discarded is
+      // durable. If a crash leaves some, the next open deletes them.
       await this.#write(recordOperations(this.#state, next), { sync: true });
       this.#crashPoint("after-give-up");
       this.#become(next);
@@ -426,8 +428,8 @@ export class RocksDbStorage implements Storage {
         return;
       }
       const next = stateCompacted(this.#state, { index, term: this.#termOf(index) });
-      // The bounds are written before the entries are deleted. A crash between the two leaves
-      // entries below the first index, which the next open deletes.
+      // The log's new first index is written before the entries are deleted. A crash between the
+      // two leaves entries below the first index, which the next open deletes.
       await this.#write(recordOperations(this.#state, next), { sync: false });
       this.#termRuns.compact(next.log.firstIndex);
       this.#window.compact(next.log.firstIndex);
@@ -586,8 +588,8 @@ export class RocksDbStorage implements Storage {
   }
 
   /**
-   * Writes a batch while the data of its large entries is written to a value file and synced, and
-   * waits for both.
+   * Writes a batch to RocksDB while the data of its large entries is written to a separate file and
+   * synced, and waits for both.
    */
   async #persistWithValues(
     operations: readonly WriteOperation[],
@@ -607,7 +609,8 @@ export class RocksDbStorage implements Storage {
       await this.#write(operations, { sync: false });
       if (unused !== null) {
         await this.#deleteRanges([unused.range]);
-        // The rows' references to the copies must be durable before the old file is deleted.
+        // The values still in use were copied to another file. The rows' references to those copies
+        // must be durable before the old file is deleted.
         await this.#write([], { sync: true });
         this.#values.remove(unused.file);
         this.#values.readers.renewCurrent();
@@ -645,8 +648,8 @@ export class RocksDbStorage implements Storage {
   }
 
   /**
-   * Makes RocksDB flush the column's memory soon, and delete the write-ahead log that was kept for
-   * it.
+   * Makes RocksDB flush a column family's memtables soon, and delete the write-ahead log that was
+   * kept for them.
    */
   async #flush(column: ColumnName): Promise<void> {
     for (const batch of this.#heldLogs.flushBatches(column)) {
@@ -656,8 +659,8 @@ export class RocksDbStorage implements Storage {
   }
 
   /**
-   * Flushes all columns, since the write-ahead log shrinks only once no column needs it. Each batch
-   * writes to the default column, so that column comes last.
+   * Flushes all column families, since the write-ahead log shrinks only once none of them needs it.
+   * Each batch writes to the default column family, so that one comes last.
    */
   async #flushAll(): Promise<void> {
     for (const column of COLUMN_NAMES.toReversed()) {
@@ -671,7 +674,9 @@ export class RocksDbStorage implements Storage {
     }
   }
 
-  /** Flushes all columns without waiting. If that fails, the next write reports the error. */
+  /**
+   * Flushes all column families without waiting. If that fails, the next write reports the error.
+   */
   #flushInBackground(): void {
     void this.#flushAll().catch((error: unknown) => {
       this.#logger.error("cannot free the space of the state that a snapshot replaced", { error });
@@ -679,8 +684,9 @@ export class RocksDbStorage implements Storage {
   }
 
   /**
-   * Deletes a generation's log and rows, and flushes so that the space is freed soon. Without the
-   * flush, the deletions would stay in memory and free space only after many other writes, if ever.
+   * Deletes the log and rows stored under one generation (the key prefix that each incoming
+   * snapshot gets), and flushes so that the space is freed soon. Without the flush, the deletions
+   * would stay in memory and free space only after many other writes, if ever.
    */
   async #deleteGeneration(generation: number): Promise<void> {
     await this.#deleteRanges(generationRanges(generation, generation + 1));

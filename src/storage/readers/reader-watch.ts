@@ -7,20 +7,30 @@ import { TableFiles, type Tables } from "./table-files.ts";
 
 const LOOK_EVERY_MS = 1000;
 /**
- * How long the collector of value files gets to free space by itself before readers are ended. The
- * same pause applies again after readers were ended.
+ * On a nearly full volume, how long the garbage collector of large values gets to free space by
+ * itself before long-running reads are aborted. The same pause applies again after reads were
+ * aborted.
  */
 const PATIENCE_MS = 2000;
 /**
- * The longest time that writes stay refused for the sake of a reader that is about to finish, such
- * as a backup.
+ * The longest time that a nearly full volume keeps refusing writes for the sake of a read that
+ * holds disk space but is about to finish, such as a backup.
  */
 const SPARED_MS_MAX = 120_000;
-/** A reader's speed is not judged until it has been open this long, since it says little before. */
+/**
+ * The speed of a long-running read is not judged until it has been open this long, since it says
+ * little before.
+ */
 const JUDGED_AFTER_MS = 5000;
-/** The number of recent samples, one per second, over which a reader's speed is measured. */
+/**
+ * The number of recent samples, one per second, over which the speed of a long-running read is
+ * measured.
+ */
 const SPEED_LOOKS = 10;
-/** Decisions to end readers use the highest free space among this many recent samples. */
+/**
+ * The decision to abort reads that hold disk space uses the highest free space among this many
+ * recent samples.
+ */
 const FREE_SPACE_LOOKS = 10;
 
 interface Progress {
@@ -43,14 +53,17 @@ interface Watched {
 export interface ReaderWatchDependencies {
   readonly readers: OpenReaders;
   /**
-   * Returns the unused space in value files that the collector cannot free yet, because readers
-   * still need those files.
+   * Returns the unused space in files of large values that garbage collection cannot free yet,
+   * because open read snapshots still need those files.
    */
   readonly postponed: () => readonly HeldSpace<Reader>[];
   readonly logger: Logger;
 }
 
-/** Ends the readers that hold back the space which a nearly full volume needs to accept writes. */
+/**
+ * Aborts the readers (open read snapshots) that hold back the disk space which a nearly full volume
+ * needs to accept writes.
+ */
 export class ReaderWatch {
   readonly #dependencies: ReaderWatchDependencies;
   readonly #tableFiles: TableFiles;
@@ -59,7 +72,10 @@ export class ReaderWatch {
   #readingTables: Promise<void> | null = null;
   #hasWarned = false;
   #lookedAtMs = -Infinity;
-  /** The time since which writes have been refused although ending readers would help. */
+  /**
+   * The time since which writes have been refused for lack of disk space although aborting
+   * long-running reads would help.
+   */
   #blockedSinceMs: number | null = null;
   #endedAtMs = -Infinity;
   /** The most recent samples of the free space since the volume became short of space. */
@@ -102,8 +118,8 @@ export class ReaderWatch {
   }
 
   /**
-   * Replaces the free space by the highest recent sample. Flushing memtables takes much of the
-   * safety margin for a moment, which must not cause a reader to be ended.
+   * Replaces the free disk space by the highest recent sample. Flushing memtables takes much of the
+   * remaining space for a moment, which must not cause a read to be aborted.
    */
   #withoutDips(space: StorageSpace): StorageSpace {
     const recent = [...this.#recentFreeBytes, space.freeBytes].slice(-FREE_SPACE_LOOKS);
@@ -135,8 +151,8 @@ export class ReaderWatch {
     try {
       const { live, obsolete } = await this.#tableFiles.read();
       const all = [...this.#watched.values()];
-      // An obsolete file that no older reader keeps is attributed to the new readers. It was merged
-      // before they were first sampled.
+      // An obsolete SST file that no older read snapshot keeps is attributed to the new snapshots.
+      // RocksDB compacted it before they were first sampled.
       const unexplained = [...obsolete.keys()].filter(
         (table) => !all.some(({ tables }) => tables?.has(table) === true),
       );
@@ -146,7 +162,8 @@ export class ReaderWatch {
       }
       this.#obsolete = obsolete;
     } catch (error) {
-      // The store works without these figures, and a broken disk fails its own writes.
+      // The store works without knowing which SST files its readers keep, and a broken disk fails
+      // the store's own writes.
       if (!this.#hasWarned) {
         this.#hasWarned = true;
         this.#dependencies.logger.warn("the table files that readers keep cannot be found", {

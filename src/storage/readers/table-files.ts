@@ -30,13 +30,14 @@ export interface Tables {
 }
 
 /**
- * Finds the table files that only open iterators keep on disk. The binding cannot list the live
- * files of a column, so this follows RocksDB's manifest, which records each new and deleted file.
+ * Finds the table (SST) files that only open iterators keep on disk. The Node.js binding cannot
+ * list the live files of a column family, so this follows RocksDB's manifest, which records each
+ * new and deleted file.
  */
 export class TableFiles {
   readonly #path: string;
   #manifest = "";
-  /** The offset after the last complete edit that was read. */
+  /** The offset in RocksDB's manifest after the last complete version edit that was read. */
   #offset = 0;
   readonly #live = new Map<number, number>();
   readonly #obsolete = new Map<number, number>();
@@ -62,7 +63,8 @@ export class TableFiles {
       this.#manifest = manifest;
       this.#offset = 0;
     }
-    // The folder is listed after this, so that it has every file that the edits up to here name.
+    // The folder is listed after the manifest's size is read, so that the listing has every file
+    // that the manifest names up to that size.
     const { size } = await stat(join(this.#path, manifest));
     const names = await readdir(this.#path);
     const onDisk = new Set(names.map((name) => Number(TABLE_FILE.exec(name)?.[1])));

@@ -51,16 +51,19 @@ export interface Gap extends Span {
   readonly crossingMs: number;
   readonly foundAtMs: number;
   /**
-   * Which part of the gap is kept when a key inside it is put. Only the first put divides a gap
-   * into two ("both"). Later puts keep only the wider part, because a series of puts would
-   * otherwise displace all other gaps. "start" or "end" is the part to prefer if neither is wider.
+   * Which part of this run of tombstones (a gap) stays remembered when a key inside it is put. Only
+   * the first put divides a gap into two ("both"). Later puts keep only the wider part, because a
+   * series of puts would otherwise displace all other gaps. "start" or "end" is the part to prefer
+   * if neither is wider.
    */
   readonly keeps: "both" | "start" | "end";
-  /** True if an iterator without bounds has run into the gap from a range before it. */
+  /**
+   * True if an iterator without bounds has run into these tombstones from a key range before them.
+   */
   readonly wasOverrun: boolean;
   /**
-   * The state of the write journal when a row was last known to lie directly before the gap, or
-   * null if that was never known.
+   * The state of the WriteJournal (the in-memory record of recently written keys) when a row was
+   * last known to lie directly before these tombstones, or null if that was never known.
    */
   readonly anchored: { readonly position: number; readonly deletions: number } | null;
 }
@@ -69,7 +72,7 @@ export interface Gap extends Span {
 export class Gaps {
   static readonly NONE: Gaps = new Gaps([]);
 
-  /** The gaps in key order. They do not overlap. */
+  /** The known runs of tombstones, in key order. They do not overlap. */
   readonly all: readonly Gap[];
 
   private constructor(all: readonly Gap[]) {
@@ -77,8 +80,8 @@ export class Gaps {
   }
 
   /**
-   * Returns a set with `gap` added and merged with the gaps that it touches. If the set is full,
-   * the gaps that are fastest to cross are dropped.
+   * Returns a set with `gap` (a long run of tombstones) added and merged with the gaps that it
+   * touches. If the set is full, the gaps that an iterator crosses fastest are dropped.
    */
   with(gap: Gap): Gaps {
     if (!isKeepable(gap)) {
@@ -108,7 +111,7 @@ export class Gaps {
     return new Gaps(all.sort((left, right) => (left.start < right.start ? -1 : 1)));
   }
 
-  /** The gaps that remain after these keys were put. */
+  /** Returns the runs of tombstones that remain after these keys were put. */
   afterPuts(keys: readonly string[]): Gaps {
     let { all } = this;
     for (const key of keys) {
@@ -154,7 +157,10 @@ export class Gaps {
 export class LatestGaps {
   readonly #journal: WriteJournal;
   #gaps = Gaps.NONE;
-  /** The gaps take account of all puts up to this position of the journal. */
+  /**
+   * The known runs of tombstones take account of all puts up to this position of the WriteJournal
+   * (the in-memory record of recently written keys).
+   */
   #position = 0;
   /** How many of the next scans should use an iterator with bounds, to avoid unknown tombstones. */
   #boundedScans = 0;
@@ -165,7 +171,10 @@ export class LatestGaps {
     this.#journal = journal;
   }
 
-  /** Returns gaps that are valid for an iterator that was created just before this call. */
+  /**
+   * Returns the known runs of tombstones, valid for an iterator that was created just before this
+   * call.
+   */
   current(): Gaps {
     if (this.#gaps.all.length > 0) {
       this.#catchUp();
@@ -175,9 +184,9 @@ export class LatestGaps {
   }
 
   /**
-   * Extends each overrun gap within `rows` down to the row before it. An iterator without bounds
-   * that starts below the gap then finds that row, instead of running into the gap again. This is
-   * repeated whenever that row is deleted.
+   * Extends each gap (a long run of tombstones) within `rows` that an iterator has run into, down
+   * to the row before it. An iterator without bounds that starts below the gap then finds that row,
+   * instead of running into the gap again. This is repeated whenever that row is deleted.
    *
    * Nothing is extended if the database has changed since `position`.
    */
@@ -186,7 +195,8 @@ export class LatestGaps {
     lastKeyWithin: (span: Span) => string | null,
   ): void {
     this.#catchUp();
-    // An extended gap may join the one before it, so the later ones come first.
+    // An extended run of tombstones may join the one before it, so the later runs are processed
+    // first.
     for (let at = this.#gaps.all.length - 1; at >= 0; at -= 1) {
       const { [at]: gap, [at - 1]: before } = this.#gaps.all;
       if (
@@ -224,8 +234,8 @@ export class LatestGaps {
   }
 
   /**
-   * Applies recent puts to the gaps before the write journal's ring buffer overwrites them.
-   * Otherwise all gaps would have to be forgotten.
+   * Updates the known runs of tombstones with recent puts, before the ring buffer of recently
+   * written keys overwrites those puts. Otherwise all runs would have to be forgotten.
    */
   keepUp(): void {
     if (this.#gaps.all.length > 0 && this.#journal.isFarBehind(this.#position)) {
@@ -234,10 +244,11 @@ export class LatestGaps {
   }
 
   /**
-   * Decides whether the next scan should protect itself from unknown gaps by an iterator with
-   * bounds. Scans do so after rows were deleted or a gap was found, for a number of times that is
-   * proportional to the cost of crossing the tombstones. If a scan crosses them afterwards, that
-   * adds only a constant to the average scan, and a store without deletions never pays for bounds.
+   * Decides whether the next scan should use an iterator with bounds, to protect itself from
+   * unknown runs of tombstones. Scans do so after rows were deleted or such a run was found, for a
+   * number of times that is proportional to the cost of crossing the tombstones. If a scan crosses
+   * them afterwards, that adds only a constant to the average scan, and a store without deletions
+   * never pays for bounds.
    */
   takeBoundedScan(): boolean {
     const { deletions } = this.#journal;
@@ -248,20 +259,20 @@ export class LatestGaps {
     return scans >= 1;
   }
 
-  /** Decides whether a slow read should be repeated to search for a gap. */
+  /** Decides whether a slow read should be repeated to search for a long run of tombstones. */
   shouldExamine(elapsedMs: number): boolean {
     if (this.#readsToIgnore > 0 && elapsedMs < IGNORED_READ_MS_MAX) {
       this.#readsToIgnore -= 1;
       return false;
     }
-    // This assumes that no gap will be found. If one is, `add` resets the counter.
+    // This assumes that no run of tombstones will be found. If one is, `add` resets the counter.
     this.#readsToIgnore = READS_IGNORED_AFTER_FAILURE;
     return true;
   }
 
   /**
-   * Adds a gap that was found in a view with all writes up to the journal's `position`. The parts
-   * of the gap into which keys have been put since are left out.
+   * Adds a gap (a long run of tombstones) that was found in a view with all writes up to `position`
+   * in the WriteJournal. The parts of the gap into which keys have been put since are left out.
    */
   add(gap: Gap, position: number): void {
     this.#readsToIgnore = 0;
@@ -293,7 +304,8 @@ function partsAround(gap: Gap, key: string): readonly Gap[] {
   if (gap.keeps === "both") {
     return [before, after].filter(isKeepable);
   }
-  // The part whose bounds have less in common has room for more tombstones.
+  // Of the two key ranges, the one whose start and end keys share a shorter prefix has room for
+  // more tombstones.
   const narrowerBefore = sharedLength(gap.start, key) - sharedLength(key, gap.end);
   const keepsAfter = narrowerBefore === 0 ? gap.keeps === "end" : narrowerBefore > 0;
   return [keepsAfter ? after : before].filter(isKeepable);

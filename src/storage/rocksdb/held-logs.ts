@@ -2,18 +2,19 @@ import { COLUMN_NAMES, type ColumnName, paddingKey } from "../key-layout.ts";
 import { type ColumnMemory, MEMTABLES_PER_COLUMN, type WriteOperation } from "./rocksdb-binding.ts";
 import { MIB } from "../../utils/byte-units.ts";
 
-/** RocksDB flushes at least this many memtables of a column together. */
+/** RocksDB flushes at least this many memtables of a column family together. */
 const MEMTABLES_PER_FLUSH = 2;
 /**
- * The size of a padding row relative to a memtable. A memtable counts as full slightly above its
- * nominal size, by up to 0.6 of one of its eight blocks.
+ * The size, relative to a memtable, of the dummy row that is written to fill the memtable and force
+ * a flush. A memtable counts as full slightly above its nominal size, by up to 0.6 of one of its
+ * eight blocks.
  */
 const PADDING_FACTOR = 1.1;
 /**
- * A column is flushed by force, with padding, once all columns together have written this many
- * times its memtable size. The padding then adds at most an eighth to the writes. For the log it
- * adds a fifth, because its large memtables would otherwise keep too much of the write-ahead log
- * while a snapshot arrives.
+ * A column family is flushed by force, by filling its memtables with padding, once all column
+ * families together have written this many times its memtable size. The padding then adds at most
+ * an eighth to the writes. For the Raft log it adds a fifth, because its large memtables would
+ * otherwise keep too much of the write-ahead log while a snapshot arrives.
  */
 const HELD_MEMTABLES_MAX: Readonly<Record<ColumnName, number>> = {
   default: 16,
@@ -21,8 +22,8 @@ const HELD_MEMTABLES_MAX: Readonly<Record<ColumnName, number>> = {
   state: 16,
 };
 /**
- * The least number of bytes written between two forced flushes of a column. With a lower limit, a
- * column with small memtables would write files all the time.
+ * The least number of bytes written between two forced flushes of a column family. With a lower
+ * limit, one with small memtables would write files all the time.
  */
 const HELD_BYTES_MIN = 16 * MIB;
 
@@ -37,8 +38,8 @@ const HELD_BYTES_MIN = 16 * MIB;
 export class HeldLogs {
   readonly #columns: Readonly<Record<ColumnName, ColumnMemory>>;
   /**
-   * Bytes written to each column, and to all columns, since this column was last known to be
-   * flushed.
+   * For each RocksDB column family, the bytes written to it (`own`) and to all column families
+   * (`all`) since it was last known to be flushed.
    */
   readonly #written: Record<ColumnName, { own: number; all: number }> = {
     default: { own: 0, all: 0 },
@@ -51,8 +52,8 @@ export class HeldLogs {
   }
 
   /**
-   * Counts a batch. Returns the columns that keep too much of the write-ahead log; write
-   * `flushBatches` for each of them.
+   * Counts the bytes of a write batch. Returns the column families that keep too much of the
+   * write-ahead log on disk; write `flushBatches` for each of them.
    */
   wrote(operations: readonly WriteOperation[]): readonly ColumnName[] {
     let bytes = 0;

@@ -14,7 +14,8 @@ export const MEMORY_BUDGET_BYTES_MIN: number = 8 * MIB;
 const LOG_SHARE = 1.4;
 const ROWS_SHARE = 0.7;
 /**
- * Share of the volume for one memtable of rows; the write-ahead log takes several times as much.
+ * The share of the volume for one memtable of the state machine's rows; the write-ahead log takes
+ * several times as much.
  */
 const ROWS_VOLUME_SHARE = 1 / 256;
 /**
@@ -35,8 +36,8 @@ const RAFT_STATE_MEMTABLE_BYTES_MAX = MIB;
 /**
  * Divides the store's memory. Memtables get most of it, because data that does not fit into them is
  * rewritten to files many times. Their data is in the write-ahead log too, so a small volume gets
- * small ones. Only the state machine's rows get a real cache: the Raft state is a few records, and
- * the log is read from the entry window.
+ * small ones. Only the state machine's rows get a real block cache: the Raft state is a few
+ * records, and the log is read from our own cache of recent entries.
  */
 export function shareMemory(
   budgetBytes: number,

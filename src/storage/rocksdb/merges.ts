@@ -8,7 +8,8 @@ import { type ColumnMemory, MEMTABLES_PER_COLUMN } from "./rocksdb-binding.ts";
  */
 const MEMTABLES_PER_MERGE = 12.5;
 /**
- * The share of the volume's safety margin that concurrent merges of table files may use together.
+ * The share of the volume's safety margin (the disk space kept free of new data) that concurrent
+ * RocksDB compactions may use together.
  */
 const MERGES_SHARE = 1 / 2;
 

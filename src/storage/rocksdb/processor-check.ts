@@ -28,7 +28,8 @@ function readFirstProcessor(): string {
     const bytes = Buffer.alloc(FIRST_PROCESSOR_BYTES);
     return bytes.toString("latin1", 0, readSync(file, bytes));
   } catch {
-    // A container may hide the file. Then the check is skipped and the binding is tried.
+    // A container may hide /proc/cpuinfo. Then the CPU check is skipped, and the RocksDB binding is
+    // loaded anyway.
     return "";
   } finally {
     if (file !== null) {
@@ -38,8 +39,8 @@ function readFirstProcessor(): string {
 }
 
 /**
- * Returns true if the binding was compiled on this machine, in which case it may not need the CPU
- * features of the prebuilt one.
+ * Returns true if the native RocksDB binding was compiled on this machine, in which case it may not
+ * need the CPU features of the prebuilt one.
  */
 function isBuiltHere(bindingSpecifier: string): boolean {
   const folder = dirname(createRequire(import.meta.url).resolve(bindingSpecifier));

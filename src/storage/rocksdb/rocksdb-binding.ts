@@ -21,9 +21,9 @@ const NO_SPACE = /No space left on device|Disk quota exceeded/;
 const DATA_FILE = /\S*(?:\d+\.(?:sst|log)|MANIFEST-\d+|CURRENT)/;
 
 /**
- * Converts an error of the binding to a StorageError. The binding has no code for a full disk and
- * does not name the damaged file, so both are parsed from the message of the pinned RocksDB
- * version. No other code depends on those messages.
+ * Converts an error of the native RocksDB binding to a StorageError. The binding has no code for a
+ * full disk and does not name the damaged file, so both are parsed from the message of the pinned
+ * RocksDB version. No other code depends on those messages.
  */
 function translate(
   error: unknown,
@@ -110,7 +110,10 @@ export interface RocksDbOptions {
   readonly parallelism?: number;
 }
 
-/** The binding allows six memtables, each a quarter of its "budget". */
+/**
+ * The native RocksDB binding allows six memtables for each column family, each a quarter of its
+ * `memtableMemoryBudget` option.
+ */
 export const MEMTABLES_PER_COLUMN = 6;
 const MEMTABLE_BUDGET_SHARE: number = 4 / MEMTABLES_PER_COLUMN;
 
@@ -121,36 +124,42 @@ const MEMTABLE_BUDGET_SHARE: number = 4 / MEMTABLES_PER_COLUMN;
  */
 const BLOCK_BYTES: number = 16 * 1024;
 
-/** The highest value that the binding accepts for its own limits. */
+/** The highest value that the native RocksDB binding accepts for its size and count limits. */
 const INT32_MAX = 2 ** 31 - 1;
 
 /** About how many bytes one `next` of a cursor copies; the last row may exceed it. */
 const CURSOR_BYTES_MAX = 1024 * 1024;
 
 /**
- * The offset of the write journal in the memory that the threads share. The last synced sequence
- * number is stored before it.
+ * The offset of the WriteJournal (the record of recently written keys) in the memory that the main
+ * and writer threads share. The last synced RocksDB sequence number is stored before it.
  */
 const JOURNAL_OFFSET: number = Float64Array.BYTES_PER_ELEMENT;
 
-/** The binding's options for a write to the default column, which needs none. */
+/**
+ * The options that the RocksDB binding gets for a write to the default column family, which needs
+ * none.
+ */
 const DEFAULT_COLUMN = {};
 
 /**
- * An open database, and the only user of the binding: returned values are checked or copied here,
- * and errors are converted to StorageErrors. Everything except open and close is synchronous. Every
- * method throws StorageError.
+ * An open database, and the only user of the native RocksDB binding: returned values are checked or
+ * copied here, and errors are converted to StorageErrors. Everything except open and close is
+ * synchronous. Every method throws StorageError.
  */
 export class RocksDb {
-  /** The recent writes to the state column, by either thread. */
+  /**
+   * The recent writes to the state machine's column family, by the main thread or the writer
+   * thread.
+   */
   readonly journal: WriteJournal;
-  /** The long runs of tombstones that readers have found in the state column. */
+  /** The long runs of tombstones that reads have found in the state machine's column family. */
   readonly gaps: LatestGaps;
   readonly #binding: NativeBinding;
   readonly #db: Native;
   /**
-   * For each column, the options that select it in a call of the binding. They are created once,
-   * because every written row needs them.
+   * For each column family, the options that select it in a call of the RocksDB binding. They are
+   * created once, because every written row needs them.
    */
   readonly #columns: Readonly<Record<string, { readonly column: Native }>>;
   readonly #path: string;
@@ -236,7 +245,7 @@ export class RocksDb {
         db,
         {
           createIfMissing: true,
-          // The check of the write-ahead log needs uncompressed records.
+          // Our own corruption check of RocksDB's write-ahead log needs uncompressed records.
           walCompression: false,
           cacheSize: 0,
           ...(parallelism === undefined ? {} : { parallelism }),
@@ -289,7 +298,7 @@ export class RocksDb {
     return this.#binding.db_get_handle(this.#db);
   }
 
-  /** The memory that both threads share, to be passed to `attach`. */
+  /** The memory that the main thread and the writer thread share, to be passed to `attach`. */
   get synced(): SharedArrayBuffer {
     return this.#synced.shared;
   }
@@ -358,7 +367,8 @@ export class RocksDb {
 
   /**
    * Deletes all keys of the range by one small write, however many there are; not synced. That
-   * write cannot carry a sync mark, so one is written before it.
+   * write cannot carry a sync mark (our record of how far the write-ahead log is synced), so one is
+   * written before it.
    */
   deleteRange({ column, start, end }: KeyRange): void {
     this.write([], { sync: false });

@@ -32,7 +32,7 @@ const NATIVE_FUNCTIONS = [
   "batch_write",
 ] as const;
 
-/** An object that only the binding can interpret. */
+/** An opaque handle that only the native RocksDB binding can interpret. */
 export type Native = object;
 export type NativeRow = Uint8Array | null | undefined;
 
@@ -75,7 +75,7 @@ export interface NativeBinding {
   batch_write(db: Native, batch: Native, options: { readonly sync: boolean }): void;
 }
 
-/** Loads the binding's module. Tests replace it to simulate platforms without one. */
+/** Loads the native RocksDB module. Tests replace it to simulate platforms without one. */
 export type ImportBinding = () => Promise<unknown>;
 
 /**

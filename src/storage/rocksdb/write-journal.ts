@@ -4,7 +4,7 @@ import { generationKey, rowsEnd } from "../key-layout.ts";
 
 /**
  * The size of the ring buffer, which holds the keys of roughly the last 10,000 puts. This size and
- * MARKS must be powers of two.
+ * MARKS, the size of the hash table of written key prefixes, must be powers of two.
  */
 const RING_BYTES: number = 512 * 1024;
 const MARKS: number = 64 * 1024;
@@ -15,11 +15,20 @@ const MARKS: number = 64 * 1024;
 const MARKED_BYTES_MAX = 128;
 const LENGTH_BYTES = 4;
 
-/** The slot for the position up to which the writer may be overwriting the ring buffer. */
+/**
+ * The index in `#positions` of the byte position up to which the writing thread may be overwriting
+ * the ring buffer of recently put keys.
+ */
 const RESERVED = 0;
-/** The slot for the position up to which the ring buffer has the keys of all begun batches. */
+/**
+ * The index in `#positions` of the byte position up to which the ring buffer has the keys of all
+ * write batches that have begun.
+ */
 const RECORDED = 1;
-/** The slot for the position up to which all batches are in the database. */
+/**
+ * The index in `#positions` of the journal position up to which all write batches are in the
+ * database.
+ */
 const SETTLED = 2;
 const POSITIONS = 3;
 
@@ -97,8 +106,8 @@ export class WriteJournal {
   /** Records that a range is about to be deleted. Call `settle` afterwards. */
   recordDeletion({ start, end }: Bounds): void {
     this.record([]);
-    // The collector often deletes ranges of the value files' index, which lie after the rows. No
-    // view reads those, so such a deletion does not count as a write.
+    // The garbage collector often deletes ranges of the index of large values, whose keys lie after
+    // the state machine's rows. No view reads those, so such a deletion does not count as a write.
     const generation = readUint32(start, 0);
     if (
       Buffer.compare(start, rowsEnd(generation)) < 0 ||
@@ -122,14 +131,17 @@ export class WriteJournal {
     return this.#isMarked(bounds.start, sharedLength(bounds), position);
   }
 
-  /** True if the keys that were put after `position` will soon be overwritten in the ring. */
+  /**
+   * True if the keys that were put after `position` will soon be overwritten in the ring buffer of
+   * recently put keys.
+   */
   isFarBehind(position: number): boolean {
     return this.recorded - position > RING_BYTES / 4;
   }
 
   /**
-   * Returns the keys that were put between two positions, with one character for each byte, or
-   * null if the ring no longer has all of them.
+   * Returns the keys that were put between two journal positions, with one character for each byte,
+   * or null if the ring buffer has already overwritten some of them.
    */
   putsBetween(from: number, to: number): readonly string[] | null {
     if (to - from > RING_BYTES) {

@@ -1,18 +1,18 @@
 import type { StorageSpace } from "../types.ts";
 
 /**
- * The least time between two forced flushes that reclaim space. Each one writes two memtables of
- * padding for every column.
+ * The least time between two forced RocksDB flushes that reclaim disk space. To force a flush, two
+ * memtables of every column family are filled with padding.
  */
 export const RECLAIM_PAUSE_MS = 3000;
 /**
- * How many times a forced flush needs the size of the memtables on disk: once for the padding in
- * the write-ahead log, and once for their data in new files.
+ * How many times a forced flush needs the size of the memtables on disk: once in the write-ahead
+ * log, for the padding that fills them, and once for their data in new files.
  */
 const COPIES = 2;
 /**
- * The share of the safety margin that must stay free during a forced flush, because the next start
- * may need it.
+ * The share of the volume's safety margin (the disk space kept free of new data) that must stay
+ * free during a forced flush, because the next start may need it.
  */
 const LEFT_SHARE = 1 / 16;
 
@@ -30,7 +30,8 @@ export function isReclaimWorthIt(facts: {
   const { paddingBytes, writeAheadLogBytes, hasDeleted } = facts;
   const { isShort, usedBytes, freeBytes, marginBytes } = facts.space;
   const neededBytes = COPIES * paddingBytes;
-  // For a small store, the padding would be larger than all the files that it could free.
+  // For a small store, the padding that is written to force a flush would be larger than all the
+  // files that the flush could free.
   const isLarge = isShort || usedBytes > paddingBytes;
   return (
     isLarge &&

@@ -13,7 +13,7 @@ const PIECE_BYTES = 1024 * 1024;
 
 /** A file that reserves disk space, which can be given back when the rest of the disk is full. */
 export class SpaceReserve {
-  /** The size of the reserve, whether it exists or not. */
+  /** The size of the placeholder file that reserves disk space, whether it exists now or not. */
   readonly bytes: number;
   readonly #file: string;
   #isHeld: boolean;

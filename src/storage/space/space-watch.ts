@@ -16,24 +16,30 @@ import { MIB } from "../../utils/byte-units.ts";
  */
 const MARGIN_SHARE = 1 / 8;
 /**
- * The smallest safety margin. RocksDB preallocates 4 MiB for each new manifest, and some space for
- * each write-ahead log. The last value that is accepted takes up to 6 MiB with all its copies.
+ * The smallest safety margin (disk space kept free of new data). RocksDB preallocates 4 MiB for
+ * each new manifest, and some space for each write-ahead log. The last value that is accepted takes
+ * up to 6 MiB with all its copies.
  */
 const MARGIN_BYTES_MIN = 16 * MIB;
 /**
- * The largest safety margin. RocksDB merges at most 1.6 GiB at a time, however large the volume is.
+ * The largest safety margin (disk space kept free of new data). RocksDB compacts at most 1.6 GiB at
+ * a time, however large the volume is.
  */
 const MARGIN_BYTES_MAX = 2048 * MIB;
 /**
- * The safety margin never takes more than this share of a volume. Tiny volumes would otherwise have
- * no usable space.
+ * The safety margin (disk space kept free of new data) never takes more than this share of a
+ * volume. Tiny volumes would otherwise have no usable space.
  */
 const MARGIN_SHARE_MAX = 1 / 4;
 /**
- * The share of the safety margin that a placeholder file reserves until little other space is left.
+ * The share of the safety margin (disk space kept free of new data) that a placeholder file
+ * reserves until little other space is left.
  */
 const RESERVE_SHARE = 1 / 4;
-/** The smallest useful reserve, because a database cannot be opened with less free space. */
+/**
+ * The smallest useful size of the placeholder file that reserves disk space, because a database
+ * cannot be opened with less free space.
+ */
 const RESERVE_BYTES_MIN = 10 * MIB;
 const RESERVE_BYTES_MAX = 64 * MIB;
 /**
@@ -42,8 +48,9 @@ const RESERVE_BYTES_MAX = 64 * MIB;
  */
 const RESERVE_BELOW_BYTES = 8192 * MIB;
 /**
- * Writes are accepted again once the free space exceeds the safety margin by this share of it.
- * Otherwise writes would be refused and accepted in quick succession.
+ * Writes are accepted again once the free disk space exceeds the safety margin (below which they
+ * are refused) by this share of it. Otherwise writes would be refused and accepted in quick
+ * succession.
  */
 const RESUME_SHARE = 1 / 4;
 /** Asking for the free space starts a new measurement if the last one is older than this. */
@@ -56,8 +63,9 @@ const WRITE_COPIES = 2;
 const WRITE_AHEAD_LOG_SUFFIX = ".log";
 const MANIFEST_PREFIX = "MANIFEST-";
 /**
- * RocksDB begins a new manifest only at a start or at 1 GiB, and the binding cannot change that.
- * A warning asks for a restart once the manifest takes this share of the margin.
+ * RocksDB begins a new manifest only at a start or at 1 GiB, and its Node.js binding cannot change
+ * that. A warning asks for a restart once the manifest takes this share of the safety margin (the
+ * disk space kept free of new data).
  */
 const MANIFEST_SHARE_MAX = 1 / 2;
 
@@ -92,7 +100,10 @@ export class SpaceWatch {
   readonly #logger: Logger;
   readonly #reserve: SpaceReserve;
   #claimBytes: number | null;
-  /** The size of a claim that is ignored, because the volume already contained too much for it. */
+  /**
+   * The size of a PersistentVolumeClaim that is ignored as a limit, because the volume already
+   * contained too much for it.
+   */
   #claimIgnored: number | null = null;
   #marginBytes: number;
   #measured: Measurement;
@@ -146,8 +157,9 @@ export class SpaceWatch {
   }
 
   /**
-   * The latest figures, without waiting. If they are too old, a new measurement starts in the
-   * background. `isSettling` is always false, because this class does not know about merges.
+   * The latest figures of used and free disk space, without waiting. If they are too old, a new
+   * measurement starts in the background. `isSettling` is always false, because this class does not
+   * know about RocksDB's compactions.
    */
   get space(): StorageSpace {
     if (performance.now() - this.#measuredAtMs > MEASURE_AFTER_MS) {
@@ -213,7 +225,10 @@ export class SpaceWatch {
     await this.#measuring;
   }
 
-  /** Waits for the current disk operation, but not for a reserve to be completed. */
+  /**
+   * Waits for the current disk operation, but not until the placeholder file that reserves space is
+   * fully written.
+   */
   async close(): Promise<void> {
     this.#closing.abort();
     await this.#measuring;

@@ -2,8 +2,8 @@ import { readFile, rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 
 /**
- * The name of the file that stores the size of the volume's claim. RocksDB ignores files with
- * unknown names, and so does every version of this store.
+ * The name of the file that stores the size of the volume's PersistentVolumeClaim. RocksDB ignores
+ * files with unknown names, and so does every version of this store.
  */
 const FILE_NAME = "claim";
 
@@ -19,8 +19,8 @@ export async function readClaim(path: string): Promise<number | null> {
 }
 
 /**
- * Stores the size of the volume's claim, without a sync. If a crash loses it, it will be reported
- * again.
+ * Stores the size of the volume's PersistentVolumeClaim, without a sync. If a crash loses it, it
+ * will be reported again.
  */
 export async function writeClaim(path: string, bytes: number): Promise<void> {
   const file = join(path, FILE_NAME);

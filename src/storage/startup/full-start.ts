@@ -15,18 +15,19 @@ import { StorageError } from "../types.ts";
 import { rangeOfFile, rowsInUse } from "../values/referring-rows.ts";
 import { ValueFiles } from "../values/value-files.ts";
 
-// RocksDB needs space to open a database, but only the database knows which value files are unused.
-// The binding has no read-only mode. So on a full volume, the database is first opened in a scratch
-// folder of symbolic links. All files that RocksDB creates or deletes are then in that folder.
+// RocksDB needs space to open a database, but only the database knows which files of large values
+// are unused. The RocksDB binding has no read-only mode. So on a full volume, the database is first
+// opened in a scratch folder of symbolic links. All files that RocksDB creates or deletes are then
+// in that folder.
 
 /**
- * The fallback location for the scratch folder. A pod can write here even if its root file system
- * is read-only.
+ * The fallback location for the temporary folder in which the database of a full volume is first
+ * opened. A pod can write here even if its root file system is read-only.
  */
 const SHARED_MEMORY = "/dev/shm";
 /**
- * The files that are linked into the scratch folder instead of copied, since RocksDB only reads
- * them. Linking the lock file keeps other processes out of the volume.
+ * The database files that are symlinked into a temporary folder instead of copied, since RocksDB
+ * only reads them. Linking the lock file keeps other processes out of the volume.
  */
 const LINKED = /^(?:\d+\.(?:sst|log)|MANIFEST-\d+|LOCK)$/;
 const COPIED = /^(?:CURRENT|IDENTITY)$/;
@@ -40,9 +41,9 @@ interface Dependencies {
 }
 
 /**
- * If the volume is short of space, deletes the value files that neither a row nor the log refers
- * to, and returns their numbers. It must be called before the database is opened. A failure is only
- * logged: the database may open anyway, and otherwise that attempt reports what is wrong.
+ * If the volume is short of space, deletes the files of large values that neither a row nor the log
+ * refers to, and returns their numbers. It must be called before the database is opened. A failure
+ * is only logged: the database may open anyway, and otherwise that attempt reports what is wrong.
  */
 export async function makeRoomToOpen(
   options: RocksDbOptions,

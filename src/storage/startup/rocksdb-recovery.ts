@@ -27,9 +27,10 @@ export function createStore(db: RocksDb): StoreState {
 }
 
 /**
- * Truncates the log where a power failure has torn the data of its last entries, which were never
- * acknowledged. After a mere process crash, their data may be intact in the page cache without
- * being on disk, so it is written and synced again before they can be acknowledged.
+ * Truncates the log where a power failure left the data of its last entries partly written (a torn
+ * write). Those entries were never acknowledged. After a mere process crash, their data may be
+ * intact in the page cache without being on disk, so it is written and synced again before they can
+ * be acknowledged.
  */
 export async function cutTornEntries(
   store: LogStore,
@@ -59,8 +60,8 @@ export async function cutTornEntries(
 }
 
 /**
- * Reads and checks the whole log once. Keeps its terms and sizes, and the newest entries in the
- * window.
+ * Reads and checks the whole Raft log once. Keeps its terms and sizes in memory, and caches the
+ * newest entries in `window`.
  */
 export function readLog(
   store: LogStore,
@@ -98,8 +99,9 @@ export function readLog(
 }
 
 /**
- * Deletes rows and entries of other generations, rows that were given up, and entries that an
- * interrupted compaction has left. Returns the columns that should be flushed to free the space.
+ * Deletes the rows and entries of replaced or never installed snapshots, rows that were discarded
+ * to make space for a snapshot, and entries that an interrupted compaction has left. Returns the
+ * column families that should be flushed to free the space.
  */
 export function deleteLeftovers(
   db: RocksDb,
@@ -128,7 +130,10 @@ export function deleteLeftovers(
   return columns;
 }
 
-/** All keys of the generations from `first` to `end` (exclusive). */
+/**
+ * Returns the ranges of all log and state keys whose generation (the key prefix that each incoming
+ * snapshot gets) is from `first` to `end` (exclusive).
+ */
 export function generationRanges(first: number, end: number): readonly KeyRange[] {
   const range = { start: generationKey(first), end: generationKey(end) };
   return [

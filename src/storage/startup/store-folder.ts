@@ -84,8 +84,8 @@ async function recoverWriteAheadLog(
   const { logger } = dependencies;
   let { torn, hole } = await checkWriteAheadLog(path);
   if (hole !== null) {
-    // The files of a running process may also seem to have a hole, so they are read again once no
-    // process has the database open.
+    // The write-ahead log of a running process may also seem to have a hole (unreadable data before
+    // valid records), so it is read again once no process has the database open.
     await RocksDb.checkUnlocked(path, dependencies);
     ({ torn, hole } = await checkWriteAheadLog(path));
   }

@@ -24,8 +24,8 @@ const ROWS_PER_READ_MAX = 256;
 /**
  * RocksDB does not report how many tombstones a read has crossed, so that is inferred from its
  * duration. A read counts as slow if, beyond the time for its rows, it takes this long, which is
- * about the time to cross 1,000 tombstones. Timing only decides which gaps are remembered, never
- * what a read returns.
+ * about the time to cross 1,000 tombstones. Timing only decides which runs of tombstones are
+ * remembered, never what a read returns.
  */
 const SLOW_READ_MS = 0.25;
 const ROW_MS = 0.004;
@@ -64,7 +64,10 @@ export class FrozenRows {
   readonly appliedIndex: LogIndex;
   readonly #db: RocksDb;
   readonly #generation: number;
-  /** The frozen iterator has all writes up to this position of the journal, and perhaps more. */
+  /**
+   * The iterator that serves as the snapshot sees all writes up to this position of the
+   * WriteJournal (the record of recently written keys), and perhaps more.
+   */
   readonly #position: number;
   /**
    * The iterator that acts as the snapshot. It only goes forward, because opening a reverse one
@@ -172,7 +175,7 @@ export class FrozenRows {
     return gaps.current();
   }
 
-  /** The parts of the range that are outside the known gaps. */
+  /** Returns the parts of the range that are outside the known long runs of tombstones. */
   #partsOf(range: KeyRange): readonly KeyRange[] {
     if (this.#gaps.all.length === 0) {
       return Buffer.compare(range.start, range.end) < 0 ? [range] : [];
@@ -206,7 +209,10 @@ export class FrozenRows {
     return this.#gaps.all.length > 0 && this.#gaps.hasLongOneAfter(toText(start));
   }
 
-  /** A new cursor over just this range, or null if the range may differ from the frozen rows. */
+  /**
+   * Returns a new cursor over just this range, or null if the range may have changed since this
+   * snapshot was taken.
+   */
   #openIfUnchanged(range: KeyRange, options: { readonly reverse: boolean }): RocksDbCursor | null {
     const { journal } = this.#db;
     if (journal.mayHaveWrittenWithin(range, this.#position)) {
@@ -222,8 +228,8 @@ export class FrozenRows {
   }
 
   /**
-   * Passes the rows of `part` to `sink` in ascending order. `cursor` is either the frozen one, or a
-   * new one that was opened at `openedAtMs`.
+   * Passes the rows of `part` to `sink` in ascending order. `cursor` is either the one that serves
+   * as this snapshot, or a new one that was opened at `openedAtMs`.
    */
   #readForward(
     cursor: RocksDbCursor,
@@ -232,7 +238,8 @@ export class FrozenRows {
     openedAtMs: number = performance.now(),
   ): void {
     const isFrozen = cursor === this.#frozen;
-    // The frozen cursor can only be stopped before a gap if it is moved one row at a time.
+    // The snapshot's cursor can only be stopped before a long run of tombstones if it is moved one
+    // row at a time.
     const countMax = isFrozen && this.#hasLongGapAfter(part) ? 1 : ROWS_PER_READ_MAX;
     if (isFrozen) {
       cursor.seek(part.start);
