@@ -157,9 +157,9 @@ export class LocalOperator {
   }
 
   /**
-   * Sleeps until the delay has passed, the host reports a change, or the signal aborts. A change
-   * that was reported right before the call ends the sleep at once. The timer keeps the process
-   * alive on purpose, because the process exists to run the cluster.
+   * Sleeps until the delay has passed, a change to the local cluster is reported, or the signal
+   * aborts. A change that was reported right before the call ends the sleep at once. The timer
+   * keeps the process alive on purpose, because the process exists to run the cluster.
    */
   #sleep(delayMs: number, signal: AbortSignal): Promise<void> {
     if (this.#isRung || signal.aborted) {

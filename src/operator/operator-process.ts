@@ -70,7 +70,7 @@ export interface OperatorProcessDependencies {
 }
 
 const CLUSTERS_MAX = 10_000;
-/** Time for writing the last events when the process stops. */
+/** How long the operator may take to write its last Kubernetes events when the process stops. */
 const EVENTS_DRAIN_MS = 3_000;
 
 /** Creates and connects all parts of the operator in one process. */

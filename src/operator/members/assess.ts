@@ -29,7 +29,7 @@ export interface Assessment {
   readonly quorum: Quorum;
   /**
    * The pod names of the voters whose node does not respond or reports itself unhealthy. This does
-   * not include a pod whose node is healthy but that the host does not report as ready yet, or a
+   * not include a pod whose node is healthy but that has not passed its readiness probe yet, or a
    * node that has only just lost its leader.
    */
   readonly unhealthy: readonly string[];
@@ -119,8 +119,9 @@ function membersOf(facts: {
 }
 
 /**
- * Returns a member's last scrub time and its count of repaired values for the status. A member that
- * does not respond keeps the values that it reported last.
+ * Returns, for the status, when a member last finished a scrub (a full check of its stored data)
+ * and how many damaged values it has repaired. A member that does not respond keeps the values that
+ * it reported last.
  */
 function checksOf(
   integrity: NodeIntegrity | undefined,
@@ -166,8 +167,9 @@ function podOf(facts: {
 }
 
 /**
- * Whether a member is healthy: its node has responded, has the store that the cluster's member list
- * records for it, is in the leader's term, and reports itself ready.
+ * Whether a member is healthy: its node has responded, has the store id (the id of its volume's
+ * data) that the cluster's member list records for it, is in the leader's term, and reports itself
+ * ready.
  */
 export function isHealthy(
   member: Pick<MemberStatus, "nodeID" | "storeID">,
@@ -178,7 +180,8 @@ export function isHealthy(
 }
 
 /**
- * Whether the node is this member, has the member's store, and reports itself ready for clients.
+ * Whether the node has this member's node id and store id (the id of its volume's data), and
+ * reports itself ready for clients.
  */
 function isWell(
   node: AssignedPod["node"],

@@ -2,8 +2,9 @@ import { type Blocked, blockedBy } from "./decision.ts";
 import { majorityOf, type MembershipView, namesOf, type ViewMember } from "./membership-view.ts";
 
 /**
- * Returns why a voter with permanent damage must not be replaced now, or null if it can be replaced
- * once the other voters have passed a scrub. The reason is MemberDamaged if a person has to act.
+ * Returns why a voter with permanently damaged data must not be replaced now, or null if it can be
+ * replaced once the other voters have passed a scrub (a full check of their stored data). The
+ * reason is MemberDamaged if a person has to act.
  *
  * `isSurplus` is true if scaling in removes this member anyway.
  */
@@ -58,7 +59,8 @@ export function obstacleToReplacing(
 
 interface Risk {
   /**
-   * If the risk ends by itself, this text says what to wait for. Otherwise it describes the risk.
+   * Describes the risk of deleting the last good copy of some data or, if that risk ends by itself,
+   * says what to wait for.
    */
   readonly why: string;
   readonly endsByItself: boolean;

@@ -23,7 +23,7 @@ export function answerOf(
   );
 }
 
-/** The members that report damage of any kind. */
+/** Returns the members that report any kind of damage to their stored data. */
 export function damagedMembers(
   observation: ClusterObservation,
   members: readonly MemberStatus[],

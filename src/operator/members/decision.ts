@@ -19,12 +19,12 @@ export type MembershipDecision =
   | {
       readonly kind: "act";
       /**
-       * The phase of the membership change, or null if the change is not recorded in the status
-       * yet.
+       * The phase of the membership change, or null if the change is not recorded in the resource's
+       * status yet.
        */
       readonly phase: OperationPhase | null;
       readonly intent: MembershipIntent;
-      /** A sentence that describes what is being done. */
+      /** A sentence for the user that describes the next action of the membership change. */
       readonly message: string;
     }
   | {

@@ -27,9 +27,9 @@ export function divergedSentence(observation: ClusterObservation): string {
 }
 
 /**
- * Whether a member had diverged when the deletion began; nodes are not asked any more by then. If
- * so, all volumes are kept whatever the policy says, because only the user can tell which one holds
- * data that no other has.
+ * Whether a member's data had diverged from the majority's when the deletion of the cluster began;
+ * nodes are not asked any more by then. If so, all volumes are kept whatever the retention policy
+ * says, because only the user can tell which one holds data that no other has.
  */
 export function hadDiverged({ status }: RaftCluster): boolean {
   return (

@@ -5,9 +5,10 @@ import type { PodObservation } from "../facts/host.ts";
 import type { ClusterObservation, ObservedPod } from "../facts/ask.ts";
 
 /**
- * The operator only inspects volumes with a lower ordinal than this. Members stay below it even
- * after the largest cluster has moved past the abandoned volumes of three recoveries. A volume with
- * a higher number is a copy that somebody keeps, such as `data-demo-20260131`.
+ * The operator only inspects volumes with a lower pod ordinal than this. Each recovery from quorum
+ * loss leaves old volumes whose ordinals are skipped, but even the largest cluster stays below this
+ * limit after three recoveries. A volume with a higher number is a copy that somebody keeps, such
+ * as `data-demo-20260131`.
  */
 const DISCOVERED_ORDINALS_MAX = 4 * MEMBERS_MAX;
 
@@ -33,8 +34,8 @@ export type Identity =
   | { readonly kind: "adoptable"; readonly leader: AssignedPod | null; readonly clusterId: string }
   | { readonly kind: "mismatch"; readonly message: string }
   /**
-   * The status has reserved the ids for a new cluster, but the first pod's node has not been
-   * bootstrapped with them yet.
+   * The ids for a new cluster are recorded in the resource's status, but the first pod's node has
+   * not been bootstrapped with them yet.
    */
   | {
       readonly kind: "bootstrapDue";
@@ -61,8 +62,8 @@ export function identify(observation: ClusterObservation): Identity {
 }
 
 /**
- * How many pods must exist so that every volume's state is known before a cluster is created or
- * adopted.
+ * How many pods must exist so that every volume's contents are known before the operator creates a
+ * cluster or takes over one that it finds on the volumes.
  */
 export function discoverySize({ workload, volumes }: ClusterObservation): number {
   const sizes = volumes
@@ -72,8 +73,8 @@ export function discoverySize({ workload, volumes }: ClusterObservation): number
 }
 
 /**
- * Returns the pods whose nodes have responded and have a cluster id and node id. Members of
- * abandoned clusters, which a recovery has replaced, are left out.
+ * Returns the pods whose nodes have responded and have a cluster id and node id. Members of earlier
+ * clusters that were replaced after losing their quorum are left out.
  */
 export function assignedPods(observation: ClusterObservation): readonly AssignedPod[] {
   const { clusterIDs: abandoned = [] } = observation.cluster.status?.abandoned ?? {};
@@ -109,9 +110,9 @@ function identifyNew(observation: ClusterObservation): Identity {
         message: `the volumes belong to different clusters (${whose}): remove the volumes that do not belong here, the operator changes no node until then`,
       };
     }
-    // An abandoned cluster can still have a leader if its members have not seen the list of
-    // abandoned clusters yet. It must not be adopted, because once its id is in the status, the id
-    // would be taken off that list.
+    // An abandoned cluster (one replaced after losing its quorum) can still have a leader if its
+    // members have not seen the list of abandoned clusters yet. The operator must not take it over,
+    // because once its id is in the status, the id would be taken off that list.
     if (observation.abandonedClusterIds?.includes(clusterId) === true) {
       const whose = assigned.map(({ pod }) => pod.name).join(", ");
       return {
@@ -145,8 +146,8 @@ function identifyNew(observation: ClusterObservation): Identity {
 }
 
 /**
- * Returns an explanation if a node uses a member's id on a different store than the leader's
- * configuration records for that member. Returns null if all nodes match.
+ * Returns an explanation if a node uses a member's id on a different volume (store id) than the
+ * leader's configuration records for that member. Returns null if all nodes match.
  */
 function strangerTo(leader: AssignedPod, assigned: readonly AssignedPod[]): string | null {
   const book = new Map(leader.node.members.map((member) => [member.nodeId, member]));
@@ -220,8 +221,8 @@ function identifyKnown(
 }
 
 /**
- * Determines the identity of a known cluster that has no leader. The result is `volumeLost` if so
- * many volumes are empty that no leader can ever be elected again.
+ * Checks the volumes of a cluster that is recorded in the status but has no leader. The result is
+ * `volumeLost` if so many volumes are empty that no leader can ever be elected again.
  */
 function identifyLeaderless(
   observation: ClusterObservation,
@@ -274,8 +275,8 @@ function identifyReserved(
     };
   }
   if (node.state === "Unassigned") {
-    // Check all volumes again, because somebody may have added one with data since the bootstrap
-    // was reserved.
+    // Check all volumes again, because somebody may have added one with data since the planned
+    // bootstrap was recorded in the status.
     const silent = silentPods(observation);
     if (silent.length > 0) {
       return { kind: "bootstrapUnknown", message: untilKnown(silent) };

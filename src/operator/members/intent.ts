@@ -14,8 +14,8 @@ export interface NodeTarget {
 }
 
 /**
- * The steps that are calls to the leader. The leader refuses them if the Raft configuration has
- * changed since they were planned.
+ * The operator's actions that are calls to the Raft leader. The leader refuses them if the Raft
+ * configuration has changed since they were planned.
  */
 export type LeaderStep =
   | {
@@ -70,7 +70,7 @@ export type StartScrubStep = {
   readonly id: string;
 };
 
-/** Steps that are calls to the leader. */
+/** The kinds of operator actions that are calls to the Raft leader. */
 export const LEADER_STEPS: ReadonlySet<string> = new Set<LeaderStep["kind"]>([
   "addLearnerNode",
   "addNode",
@@ -78,12 +78,17 @@ export const LEADER_STEPS: ReadonlySet<string> = new Set<LeaderStep["kind"]>([
   "transferLeadership",
 ]);
 
-/** The action that a membership change needs next, before the planner turns it into a step. */
+/**
+ * The action that a membership change needs next, before `plan` turns it into a `Step` that the
+ * reconciler can execute.
+ */
 export type MembershipIntent =
   | {
       readonly kind: "reserve";
       readonly operation: MembershipOperation;
-      /** The highest node id that is in use or reserved, including the id in this operation. */
+      /**
+       * The highest node id that is in use or reserved, including the id in this membership change.
+       */
       readonly highestNodeId: number;
       readonly event: ClusterEvent;
     }
@@ -92,8 +97,8 @@ export type MembershipIntent =
       readonly kind: "end";
       readonly event: ClusterEvent;
       /**
-       * The message to record if the operation ends because the new member did not join in time. It
-       * is null if the operation ends for any other reason.
+       * The message to record if the membership change ends because the new member did not join in
+       * time. It is null if the change ends for any other reason.
        */
       readonly joinTimeout: string | null;
     }

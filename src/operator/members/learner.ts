@@ -12,15 +12,18 @@ type IncomingOperation = AddMemberOperation | ReplaceMemberOperation;
 export interface Incoming {
   readonly operation: IncomingOperation;
   readonly withStore: (storeID: string) => IncomingOperation;
-  /** Returns a copy of the operation with a new node id and store id. */
+  /** Returns a copy of the recorded membership change with a new node id and store id. */
   readonly renewed: (nodeID: string, storeID: string) => IncomingOperation;
-  /** Decides what to do if the pod's node has another identity than the operation's. */
+  /**
+   * Decides what to do if the new pod's node already has another node id than the one reserved for
+   * it.
+   */
   readonly withOtherIdentity: (node: AssignedNodeStatus) => MembershipDecision;
 }
 
 /**
- * Turns a new pod into a learner: records its store, gives the node its identity, then adds it
- * through the leader.
+ * Turns a new pod into a learner: records the store id of its volume, gives the node its cluster id
+ * and node id, then adds it through the leader.
  */
 export function bringIn(view: MembershipView, incoming: Incoming): MembershipDecision {
   const { operation } = incoming;
@@ -64,7 +67,7 @@ export function bringIn(view: MembershipView, incoming: Incoming): MembershipDec
 
 /**
  * Reserves a new node id because the new member's volume was lost before the leader added the
- * member. A node id always belongs to a single store, so the new store cannot reuse the old id.
+ * member. A node id always belongs to a single volume, so the new volume cannot reuse the old id.
  */
 function renew(view: MembershipView, incoming: Incoming, storeId: string): MembershipDecision {
   const { nodeID, ordinal } = incoming.operation;

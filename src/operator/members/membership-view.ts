@@ -40,15 +40,18 @@ interface ViewFacts {
   readonly nowMs: number;
 }
 
-/** The facts about a cluster from which the operator plans its next step. */
+/** What the operator has observed and concluded about a cluster, to plan its next action from. */
 export interface PlanFacts extends ViewFacts {
-  /** The facts for planning membership changes, or null if no such change can be planned now. */
+  /**
+   * The leader's configuration, the pods and the membership change in progress, or null if no
+   * membership change can be planned now.
+   */
   readonly view: MembershipView | null;
 }
 
 /**
- * Derives the facts for planning from an observation of the cluster. Call it once for each
- * observation.
+ * Derives the cluster's leader, members and quorum from an observation, as the input for planning
+ * the next action. Call it once for each observation.
  */
 export function planFacts(observation: ClusterObservation, nowMs: number): PlanFacts {
   const facts = { observation, assessment: assess(observation), nowMs };
@@ -66,7 +69,7 @@ export class MembershipView {
   readonly resourceVersion: string;
   /**
    * Whether the operator may get rid of a member's volume. It is false if the spec retains volumes
-   * and the host cannot rename a volume to free its ordinal.
+   * and the platform cannot rename a volume to make room for an empty one.
    */
   readonly mayDiscardVolumes: boolean;
   /**
@@ -137,8 +140,8 @@ export class MembershipView {
   }
 
   /**
-   * Creates the view, or returns null if no membership change can be planned: there is no cluster
-   * yet, a volume is lost or belongs elsewhere, or no leader has a configuration.
+   * Collects the input for planning membership changes. Returns null if none can be planned: there
+   * is no cluster yet, a volume is lost or belongs elsewhere, or no leader has a configuration.
    */
   static of(facts: ViewFacts): MembershipView | null {
     const { identity, leader } = facts.assessment;
@@ -171,8 +174,8 @@ export class MembershipView {
   }
 
   /**
-   * Whether a member has to be moved to another ordinal now. This only happens after a recovery,
-   * and only begins while all voters are healthy.
+   * Whether a member has to be moved to another pod ordinal now. This only happens after a recovery
+   * from quorum loss, and only begins while all voters are healthy.
    */
   get #changesOrdinal(): boolean {
     return (
@@ -195,8 +198,8 @@ export class MembershipView {
   }
 
   /**
-   * Whether the workload can do without the pod of this ordinal. A StatefulSet can only remove pods
-   * at the ends of its range.
+   * Whether the pod with this ordinal can be removed. A StatefulSet can only remove pods at the
+   * ends of its range of ordinals.
    */
   canRemovePodAt(ordinal: number): boolean {
     const needed = [...this.members.map((member) => member.ordinal), ...this.#ordinalsToRead];
@@ -253,7 +256,10 @@ export class MembershipView {
     return `waiting for ${this.podNameAt(ordinal)} (${this.whySilentAt(ordinal)})`;
   }
 
-  /** Explains why the node at this ordinal does not answer, as far as the host or the pod knows. */
+  /**
+   * Explains why the node at this pod ordinal does not answer, as far as the state of its pod and
+   * volume shows.
+   */
   whySilentAt(ordinal: number): string {
     const seen = this.podAt(ordinal);
     const problem = this.volumeAt(ordinal)?.problem ?? null;
@@ -326,8 +332,8 @@ export class MembershipView {
       return false;
     }
     if (found.storeId === member.storeID) {
-      // This is the member's own store. The node was asked just before another operator gave it its
-      // identity, and the leader was asked afterwards.
+      // This is the member's own volume. The node was asked just before another operator gave it
+      // its node id, and the leader was asked afterwards.
       return false;
     }
     const sitsThere = found.state === "Assigned" ? this.memberOf(String(found.nodeId)) : null;

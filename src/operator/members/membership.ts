@@ -82,7 +82,7 @@ function startNextChange(view: MembershipView): MembershipDecision {
   }
   const surplus = view.voters.length - view.target;
   const victim = surplus > 0 ? victimOf(view) : null;
-  // A lost member that is about to be removed anyway needs no replacement.
+  // A member that has lost its volume needs no replacement if it is about to be removed anyway.
   const [toReplace] = lost.filter(({ nodeID }) => nodeID !== victim?.nodeID);
   if (toReplace !== undefined) {
     return startReplacement(view, toReplace);

@@ -7,8 +7,8 @@ import { majorityOf, type PlanFacts } from "./membership-view.ts";
 /** The next step of moving a member to another Kubernetes node. */
 export interface Move {
   /**
-   * With `reserve`, the move still has to be recorded in the status. With `due`, it is recorded and
-   * the pod can be deleted.
+   * With `reserve`, the move of the member to another Kubernetes node still has to be recorded in
+   * the status. With `due`, it is recorded and the pod can be deleted.
    */
   readonly kind: "reserve" | "due";
   readonly pod: PodObservation;
@@ -18,8 +18,9 @@ export interface Move {
 
 /**
  * Moves one member off a Kubernetes node whose loss would cost the quorum, which happens after
- * drains. A recovered cluster has grown on the few Kubernetes nodes that were left, so its members
- * are also moved if they merely share one. The scheduler chooses the new Kubernetes node.
+ * drains. A cluster that was recovered from quorum loss has grown on the few Kubernetes nodes that
+ * were left, so its members are also moved if they merely share one. The scheduler chooses the new
+ * Kubernetes node.
  *
  * A member is only moved while all members are healthy, and if its volume can follow it. A move
  * that did not help stays recorded, and no other one follows until the members are spread by other
@@ -85,8 +86,8 @@ export function openMove({
   const { members, quorum } = assessment;
   const move = observation.cluster.status?.move;
   const moved = observation.pods.find(({ pod }) => pod.name === move?.podName)?.pod;
-  // Only the moment when the pod has just come back counts. Kubernetes nodes that are lost later
-  // say nothing about this move.
+  // Whether moving a member had a chance to help is judged only when its pod has just come back.
+  // Kubernetes nodes that are lost later say nothing about this move.
   const isJustBack = moved !== undefined && moved.uid !== move?.podUID && !moved.ready;
   const couldSpreadFurther = observation.pods.some(
     ({ pod }) =>

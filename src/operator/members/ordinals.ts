@@ -6,18 +6,21 @@ interface OrdinalFacts {
   readonly assessment: Assessment;
 }
 
-/** The ordinals of the volumes that abandoned clusters have left, and that still exist. */
+/**
+ * Returns the pod ordinals of the volumes that still exist from earlier clusters, which were
+ * replaced after losing their quorum.
+ */
 export function abandonedOrdinals({ cluster, volumes }: ClusterObservation): readonly number[] {
   const uids = new Set(cluster.status?.abandoned?.volumes.map(({ uid }) => uid));
   return volumes.filter(({ uid }) => uids.has(uid)).map(({ ordinal }) => ordinal);
 }
 
 /**
- * The ordinals that the members should have, in ascending order. They are 0 to `spec.replicas` - 1,
- * unless a recovery has left volumes there that must not be used.
+ * The pod ordinals that the members should have, in ascending order. They are 0 to `spec.replicas`
+ * - 1, unless a recovery from quorum loss has left old volumes there that must not be used.
  *
  * A StatefulSet runs a pod for every ordinal of one range. To have no pods without a member, the
- * members therefore need a range without abandoned volumes. Among these ranges, the one with the
+ * members therefore need a range without such old volumes. Among these ranges, the one with the
  * most members is chosen, so that the fewest have to be replaced. For example, if demo-1 survives
  * and the volumes of demo-0 and demo-2 are kept, three members get the ordinals 3, 4 and 5.
  *
@@ -50,7 +53,10 @@ export function lowestNeededOrdinal(facts: OrdinalFacts): number {
     : 0;
 }
 
-/** The ordinals of abandoned volumes that get a pod, because their owner wants to read them. */
+/**
+ * Returns the ordinals of old volumes, left by a recovery from quorum loss, that get a pod because
+ * the user wants to read them.
+ */
 export function ordinalsToRead(observation: ClusterObservation): readonly number[] {
   return observation.cluster.spec.membership.runAbandonedMembers === true
     ? abandonedOrdinals(observation)
@@ -58,8 +64,8 @@ export function ordinalsToRead(observation: ClusterObservation): readonly number
 }
 
 /**
- * Whether the pods may begin at an ordinal above 0. Only a recovered cluster does that, and only
- * once its host has shown that it supports a first ordinal.
+ * Whether the pods may begin at an ordinal above 0. Only a cluster that was recovered from quorum
+ * loss does that, and only once the platform has shown that it supports a first ordinal.
  */
 function maySkipOrdinals({ cluster, workload }: ClusterObservation): boolean {
   return cluster.status?.abandoned !== undefined && (workload?.firstOrdinal ?? null) !== null;

@@ -15,20 +15,20 @@ import {
 } from "./scale-in.ts";
 
 /**
- * How long the result of a passed scrub stays valid, in addition to the time that the slowest
- * member's scrub took.
+ * How long the result of a passed scrub (a full check of a member's stored data) stays valid, in
+ * addition to the time that the slowest member's scrub took.
  */
 const RESULT_VALID_MS = 600_000;
 /**
- * The minimum time between two rounds of scrubs, so that a scrub which fails at once does not cause
- * a busy loop.
+ * The minimum time between two rounds of scrubs (full checks of the members' stored data), so that
+ * a scrub which fails at once does not cause a busy loop.
  */
 const SCRUB_AGAIN_MS = 60_000;
 
 /**
- * Begins to replace a voter whose damage is permanent. The other voters scrub their data, the
- * damaged one is removed from the configuration, and only then is its volume deleted. An ordinary
- * addition follows.
+ * Begins to replace a voter whose data is permanently damaged. The other voters scrub (fully check)
+ * their data, the damaged one is removed from the configuration, and only then is its volume
+ * deleted. A new member is then added as usual.
  *
  * Removing the member first has two advantages over deleting its volume first. The leader refuses
  * the removal if the members have changed since the scrubs. And the others have committed the
@@ -79,7 +79,8 @@ export function continueReplacingDamaged(
     return cancelRemoval(`${stays}: ${lost.podName}, whose volume is gone, is replaced first`);
   }
   if (view.nodeOf(damaged) === null) {
-    // Only the member's own response can show that it is still damaged and has not diverged.
+    // Only the member's own response can show that its data is still damaged and has not diverged
+    // from the majority's.
     return waitIn("Scrubbing", view.silenceAt(damaged.ordinal));
   }
   if (view.damageOf(damaged)?.kind !== "Permanent") {
@@ -87,7 +88,8 @@ export function continueReplacingDamaged(
   }
   const obstacle = obstacleOf(view, damaged);
   if (obstacle !== null) {
-    // Scrubs that ran before another member's damage was repaired must not count afterwards.
+    // Scrubs (full checks of the stored data) that ran before another member's damage was repaired
+    // must not count afterwards.
     const isRisky = riskToLastCopy(view, damaged.nodeID) !== null;
     return isRisky || obstacle.reason === "MemberDamaged"
       ? cancelRemoval(obstacle.message)
@@ -111,8 +113,9 @@ function obstacleOf(
 }
 
 /**
- * Creates a request for the other voters to scrub their data. The resource version makes the
- * request's id unique, because writing the request to the status changes that version.
+ * Creates a request for the other voters to scrub (fully check) their stored data. The resource
+ * version makes the request's id unique, because writing the request to the status changes that
+ * version.
  */
 function newRequest(view: MembershipView, { nodeID }: ViewMember): ScrubRequest {
   return {
@@ -124,8 +127,8 @@ function newRequest(view: MembershipView, { nodeID }: ViewMember): ScrubRequest 
 }
 
 /**
- * Returns the next step towards having every other voter pass the requested scrub, or null once all
- * of them have recently passed it.
+ * Returns the next step towards having every other voter pass the requested scrub (a full check of
+ * its stored data), or null once all of them have recently passed it.
  */
 function awaitScrubs(
   view: MembershipView,
@@ -143,7 +146,8 @@ function awaitScrubs(
       { kind: "amend", operation: { ...operation, scrub: newRequest(view, damaged) } },
       `the other members scrub their data again ${before}, because ${why}`,
     );
-  // Pausing the cluster also changes the generation, so the scrubs are repeated after a pause.
+  // Pausing the cluster also changes `metadata.generation`, so the members check their stored data
+  // again after a pause.
   if (
     request.generation !== view.generation ||
     request.configurationIndex !== String(view.leader.configurationIndex)
@@ -191,9 +195,9 @@ function progressOf(
 }
 
 /**
- * Whether the scrub results are too old to justify removing a member. The time since the request is
- * measured on the operator's clock, and the duration of each scrub on its member's clock, so clock
- * skew does no harm.
+ * Whether the results of the scrubs (full checks of the members' stored data) are too old to
+ * justify removing a member. The time since the request is measured on the operator's clock, and
+ * the duration of each scrub on its member's clock, so clock skew does no harm.
  */
 function areOutdated(results: readonly NodeScrub[], request: ScrubRequest, nowMs: number): boolean {
   const seconds = results.map((scrub) => scrub.finishedAtSeconds - scrub.startedAtSeconds);

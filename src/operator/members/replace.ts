@@ -42,8 +42,8 @@ export function startReplacement(view: MembershipView, lost: ViewMember): Member
 }
 
 /**
- * Records a replacement again that is missing from the status because the status was wiped. A
- * learner at the same ordinal as a voter shows that the replacement was in progress.
+ * Records the replacement of a member again after the resource's status was wiped. A learner at the
+ * same pod ordinal as a voter shows that the replacement was in progress.
  */
 export function resumeReplacement(
   view: MembershipView,
@@ -94,8 +94,8 @@ export function continueReplacement(
 }
 
 /**
- * Removes the learner of a replacement if the lost voter is back, or if the learner's own volume is
- * damaged or lost. Returns null if the replacement should continue.
+ * Removes the learner that was to replace a voter with a lost volume, if that voter is back or the
+ * learner's own volume is damaged or lost. Returns null if the replacement should continue.
  */
 function undoLearner(
   view: MembershipView,
@@ -114,8 +114,9 @@ function undoLearner(
 }
 
 /**
- * Ends a replacement whose new member is not in the configuration, if the lost voter is back or the
- * new member was already removed. Returns null if the replacement should continue.
+ * Ends the replacement of a voter with a lost volume while the new member is not in the Raft
+ * configuration, if that voter is back or the new member was already removed. Returns null if the
+ * replacement should continue.
  */
 function undoBeforeLearner(
   view: MembershipView,
@@ -153,9 +154,9 @@ function bringInNewcomer(
 }
 
 /**
- * Whether the new member of a replacement is still silent after the join timeout. An overdue
- * replacement is reported but not undone, because the ordinal belongs to a member and the old
- * volume is gone.
+ * Whether the member that replaces one with a lost volume still does not respond after
+ * `joinTimeoutSeconds`. An overdue replacement is reported but not undone, because the pod ordinal
+ * belongs to a member and the old volume is gone.
  */
 function isOverdue(view: MembershipView, operation: ReplaceMemberOperation): boolean {
   const member = view.memberOf(operation.nodeID);
@@ -166,8 +167,9 @@ function isOverdue(view: MembershipView, operation: ReplaceMemberOperation): boo
 }
 
 /**
- * Blocks a replacement unless a majority of the current voters is healthy without the lost voter,
- * and returns null otherwise. This means that the only voter of a cluster cannot be replaced.
+ * Blocks replacing a voter that has lost its volume unless a majority of the current voters is
+ * healthy without it, and returns null otherwise. This means that the only voter of a cluster
+ * cannot be replaced.
  */
 function quorumBlock(view: MembershipView, lost: ViewMember): MembershipDecision | null {
   const healthy = view.voters.length - view.unhealthyVoters.length;

@@ -119,8 +119,8 @@ export function cancelRemoval(message: string): MembershipDecision {
 }
 
 /**
- * Returns why the member must not be removed now, or null if it may be: it has not diverged, and
- * all remaining voters are healthy and undamaged.
+ * Returns why the member must not be removed now, or null if it may be: its data has not diverged
+ * from the majority's, and all remaining voters are healthy and undamaged.
  */
 function blockOf(view: MembershipView, victim: ViewMember): Blocked | null {
   if (view.hasDiverged(victim)) {

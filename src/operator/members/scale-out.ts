@@ -61,8 +61,9 @@ export function resumeAddition(view: MembershipView, learner: ViewMember): Membe
 }
 
 /**
- * Brings a new member in: its pod starts on an empty volume, gets its identity, becomes a learner,
- * and then a voter. An addition that is not wanted any more, or takes too long, is undone.
+ * Continues adding a member: its pod starts on an empty volume, gets its cluster id and node id,
+ * becomes a learner, and then a voter. An addition that is not wanted any more, or takes too long,
+ * is undone.
  */
 export function continueAddition(
   view: MembershipView,
@@ -119,9 +120,10 @@ function promoteIfQuorumStays(view: MembershipView, learner: ViewMember): Member
 }
 
 /**
- * Handles a new member's node that already has a different node id than the operation. An id above
- * all that the leader knows was assigned by an operator whose status was lost, so the addition
- * continues with that id. A lower id belongs to a member that was removed, so the volume is stale.
+ * Handles a new member's node that already has a different node id than the one reserved for it. An
+ * id above all that the leader knows was assigned by an operator whose status was lost, so the
+ * addition continues with that id. A lower id belongs to a member that was removed, so the volume
+ * is stale.
  */
 function resolveOtherIdentity(
   view: MembershipView,
@@ -134,8 +136,8 @@ function resolveOtherIdentity(
 }
 
 /**
- * True if the ordinal of this addition must have no pod, because its volume is stale or the
- * addition is being undone. The workload must then not include the ordinal.
+ * True if the member that is being added must have no pod, because its volume belongs to a removed
+ * member or the addition is being undone. The StatefulSet must then not include its ordinal.
  */
 export function leavesOrdinal(view: MembershipView, operation: AddMemberOperation): boolean {
   const member = view.memberOf(operation.nodeID);

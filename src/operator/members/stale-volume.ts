@@ -5,8 +5,8 @@ import { deleteVolume } from "./delete-volume.ts";
 import type { MembershipView } from "./membership-view.ts";
 
 /**
- * Returns the volume that blocks an addition, or null if there is none. The new member's pod has
- * found the data of a removed member on that volume, and a removed member cannot return.
+ * Returns the volume that blocks adding a member, or null if there is none. The new member's pod
+ * has found the data of a removed member on that volume, and a removed member cannot return.
  */
 export function staleVolumeOf(
   { volumes }: MembershipView,
@@ -42,8 +42,9 @@ export function recordStaleVolume(
 }
 
 /**
- * Deletes a removed member's volume that blocks an addition, if the retention policy allows it. The
- * pod is deleted first in any case, so that a user who keeps the data can delete or move the claim.
+ * Deletes a removed member's volume that blocks adding a new member, if the retention policy allows
+ * it. The pod is deleted first in any case, so that a user who keeps the data can delete or move
+ * the claim.
  */
 export function clearStaleVolume(
   view: MembershipView,

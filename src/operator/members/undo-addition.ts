@@ -7,7 +7,7 @@ import { lostMembers } from "./replace.ts";
 import { staleVolumeOf } from "./stale-volume.ts";
 
 /**
- * Whether an addition has to be undone, because the member is not wanted any more or the status
+ * Whether adding a member has to be undone, because the member is not wanted any more or the status
  * records that it did not join in time. A member that is already a voter is removed by scaling in
  * instead.
  */
@@ -50,8 +50,8 @@ function withdrawTimeout(view: MembershipView, operation: AddMemberOperation): M
 }
 
 /**
- * Undoes an addition, one step at a time and in the reverse order: the learner is removed from the
- * configuration, its pod and its volume are deleted, and the operation ends.
+ * Undoes adding a member, one step at a time and in the reverse order: the learner is removed from
+ * the configuration, its pod and its volume are deleted, and the change is cleared from the status.
  */
 export function undoAddition(
   view: MembershipView,
@@ -81,9 +81,10 @@ function whyUndone(view: MembershipView, operation: AddMemberOperation): WhyUndo
 }
 
 /**
- * Waits until the pod of an undone addition is gone, and then deletes its volume. The workload has
- * already shrunk, so the pod ends by itself. Returns null if nothing is left to delete. A
- * StatefulSet can only remove pods at the ends of its range, so a pod in the middle stays.
+ * Waits until the pod of a member whose addition was undone is gone, and then deletes its volume.
+ * The StatefulSet has already shrunk, so the pod ends by itself. Returns null if nothing is left to
+ * delete. A StatefulSet can only remove pods at the ends of its range, so a pod in the middle
+ * stays.
  */
 function deletePodAndVolume(
   view: MembershipView,
@@ -99,8 +100,8 @@ function deletePodAndVolume(
     return view.waitUntilGone(ordinal, { phase: "RollingBack", message });
   }
   const volume = view.volumeAt(ordinal);
-  // A volume that existed before the addition may hold a user's data, unless the node has reported
-  // it as empty.
+  // A volume that existed before the operator began to add the member may hold a user's data,
+  // unless the node has reported it as empty.
   const isOwn = storeID !== undefined || volume?.uid !== volumeUID;
   return volume === null || !isOwn
     ? null
@@ -138,8 +139,9 @@ function isUnwanted(view: MembershipView, operation: AddMemberOperation): boolea
     return view.hasLostVolume(learner) || view.damageOf(learner)?.kind === "Permanent";
   }
   const wasRemoved = Number(operation.nodeID) <= view.leader.highestNodeId;
-  // The addition may be waiting for a pod that fits on no Kubernetes node. So it is cancelled if a
-  // lost member needs to be replaced, or if deleting an abandoned volume has freed a lower ordinal.
+  // The new member's pod may fit on no Kubernetes node. So adding it is cancelled if a member with
+  // a lost volume needs to be replaced, or if deleting an earlier cluster's volume has freed a
+  // lower ordinal.
   const isMisplaced =
     operation.storeID === undefined && !view.wantedOrdinals.includes(operation.ordinal);
   return wasRemoved || isMisplaced || lostMembers(view).length > 0;

@@ -28,8 +28,8 @@ export function recordedImage(
 }
 
 /**
- * Whether this pod shows that the wanted image works: it was created with that image, and its node
- * is ready or responds.
+ * Whether this pod shows that the wanted container image works: it was created with that image, and
+ * its node is ready or responds.
  */
 function provesImage({ pod, report }: ObservedPod): boolean {
   const hasImage = pod.upToDate || pod.outdatedBy !== "spec";

@@ -37,7 +37,7 @@ import { statusEvents } from "../verdicts/transition-events.ts";
 
 export interface PlanContext {
   readonly defaults: {
-    /** The node image if neither spec, status nor workload names one. */
+    /** The nodes' container image if neither the spec, the status nor the StatefulSet names one. */
     readonly image: string;
     /**
      * The CPU architectures that the default image runs on, named as in the label
@@ -55,16 +55,16 @@ export interface PlanContext {
    */
   readonly newClusterId: string;
   /**
-   * What the last `ensure` step, which writes the workload and the cluster's other objects, did for
-   * this generation. It is null if that step is due again, for example to undo changes made by
-   * hand.
+   * What the last `ensure` step, which writes the StatefulSet and the cluster's other objects, did
+   * for this generation of the spec. It is null if that step is due again, for example to undo
+   * changes made by hand.
    */
   readonly ensured: Ensured | null;
-  /** The failed step that the status has to report. */
+  /** The operator's failed action, if any, which the resource's status has to report. */
   readonly failure: StepFailure | null;
   /**
-   * The kinds of steps that cannot be executed in this reconcile. The plan continues with steps
-   * that do not depend on them.
+   * The kinds of steps (the operator's actions) that cannot be executed in this reconcile. Planning
+   * continues with steps that do not depend on them.
    */
   readonly skipped?: ReadonlySet<StepKind>;
   /**
@@ -77,19 +77,20 @@ export interface PlanContext {
    * if the update is not waiting.
    */
   readonly rollWaits?: string | undefined;
-  /** The filter that keeps short-lived states out of the conditions. */
+  /** The filter that keeps short-lived states out of the resource's status conditions. */
   readonly transients?: Transients;
   /**
-   * The disruption budget allows drains to stop too many pods, so no member may be added or
-   * removed. Default false.
+   * True if the PodDisruptionBudget allows drains to stop too many pods, so that no member may be
+   * added or removed. Default false.
    */
   readonly budgetTooLoose?: boolean;
 }
 
 export interface Ensured extends WorkloadTarget {
   /**
-   * True if the `ensure` step was executed in this reconcile, or if the host refused it. Repeating
-   * the step now would then not fix a difference that remains.
+   * True if the `ensure` step, which writes the StatefulSet and the cluster's other objects, was
+   * executed or refused in this reconcile. Repeating the step now would then not fix a difference
+   * that remains.
    */
   readonly inThisPass: boolean;
 }
@@ -107,8 +108,8 @@ interface Facts extends Verdicts {
 }
 
 /**
- * Returns the next step that brings the cluster closer to its spec. The only side effect is that
- * `context.transients` remembers the conditions.
+ * Returns the operator's next action to bring the cluster closer to its spec. The only side effect
+ * is that `context.transients` remembers the status conditions.
  */
 export function plan(verdicts: Verdicts, context: PlanContext): Step {
   const facts = factsOf(verdicts, context);
@@ -210,8 +211,8 @@ function suspensionStep(facts: Facts): Step {
 }
 
 /**
- * Marks all pods as outdated if the cluster is about to get certificates and the workload has none
- * yet, because these pods no longer match the spec.
+ * Marks all pods as outdated if the cluster is about to get certificates and its StatefulSet has
+ * none yet, because these pods no longer match the spec.
  */
 function withOutdatedPods(facts: Facts): Facts {
   const { observation } = facts;
@@ -228,7 +229,7 @@ function withOutdatedPods(facts: Facts): Facts {
 /**
  * Returns the record of the node image's CPU architectures for the status. A new cluster gets the
  * operator's defaults. An older cluster must keep its pod template, so it only gets the record that
- * it already had, which the workload still knows if the status was lost.
+ * it already had, of which the StatefulSet has a copy if the status was lost.
  */
 function imageRecord({
   observation: { workload, cluster },
@@ -372,8 +373,8 @@ function decideIdentity(facts: Facts): Step {
     case "volumeLost":
       return wait(facts, "VolumeLost");
     case "allUnassigned":
-      // Do not bootstrap while the workload is refused: once the cluster exists, its storage class
-      // can no longer be corrected.
+      // Do not bootstrap while writing the StatefulSet is refused: once the cluster exists, its
+      // storage class can no longer be corrected.
       return facts.context.failure?.step === "ensure" && facts.context.failure.needsPerson
         ? wait(facts, "StepFailed")
         : reserveBootstrap(facts, identity.first);
@@ -454,8 +455,8 @@ function moveStep(facts: Facts): Step | null {
 }
 
 /**
- * The steps that change how many voters, or pods without a vote, a drain finds. They have to wait
- * while the disruption budget is too loose.
+ * The operator's actions that change the number of voters or of pods without a vote. They have to
+ * wait while the PodDisruptionBudget allows a drain to stop too many pods.
  */
 const MEMBER_STEPS: ReadonlySet<MembershipIntent["kind"]> = new Set([
   "join",
@@ -567,8 +568,9 @@ function adopt(facts: Facts, clusterId: string): Step {
     Number(cluster.status?.nextNodeID ?? 1) - 1,
     ...assigned.flatMap(({ nodeId, highestNodeId }) => [nodeId, highestNodeId]),
   );
-  // Nodes that kept running after the status was lost still know their history limits. Limits from
-  // the spec are not recorded, because they must stop applying when the user removes them.
+  // Nodes that kept running after the status was lost still know how much key history to keep.
+  // Limits from the spec are not recorded, because they must stop applying when the user removes
+  // them.
   const compaction = isCompactionAsked(cluster.spec)
     ? undefined
     : assigned.map(({ historyBounds }) => historyBounds).find(isBounded);
@@ -588,8 +590,9 @@ function adopt(facts: Facts, clusterId: string): Step {
 }
 
 /**
- * Computes the status with these decisions recorded, and the events to emit with it. If `decisions`
- * has no `operation`, the operation in progress is removed from the status.
+ * Computes the resource's status with the fields in `decisions` set, and the events to emit with
+ * it. If `decisions` has no `operation`, the bootstrap or membership change in progress is removed
+ * from the status.
  */
 function decided(
   { observation, context, nowMs, mayMove }: Facts,

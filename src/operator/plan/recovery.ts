@@ -14,12 +14,15 @@ import type { SurvivorCall } from "./step.ts";
  * from members that are only late.
  */
 export type RecoveryDecision =
-  /** The recovery request is invalid, or the cluster can continue without a recovery. */
+  /**
+   * The user's request to recover from quorum loss is invalid, or the cluster can continue without
+   * a recovery.
+   */
   | { readonly kind: "refuse"; readonly why: string }
   | { readonly kind: "reserve"; readonly survivor: AssignedPod }
   /**
-   * The old cluster has regained its quorum before the survivor left it, so the recovery is
-   * cancelled.
+   * The old cluster has regained its quorum before the member chosen to start a new cluster left
+   * it, so the recovery is cancelled.
    */
   | {
       readonly kind: "giveUp";
@@ -33,8 +36,8 @@ export type RecoveryDecision =
       readonly survivor: AssignedPod;
     }
   /**
-   * The survivor has started the new cluster, and the annotation that asked for the recovery still
-   * has to be removed.
+   * The surviving member has started the new cluster, and the annotation that asked for the
+   * recovery from quorum loss still has to be removed.
    */
   | { readonly kind: "forgetRequest" }
   | { readonly kind: "finish"; readonly recovery: RecoveryStatus; readonly survivor: AssignedPod }
@@ -75,8 +78,8 @@ function startRecovery(
   if (report.status.storeId !== storeId) {
     return refusalOf(`${podName} is on store ${report.status.storeId}, not on ${storeId}`);
   }
-  // The survivor may also belong to a cluster that an earlier recovery has abandoned, which
-  // `assignedPods` would leave out.
+  // The surviving member may also belong to a cluster that an earlier recovery from quorum loss has
+  // replaced, which `assignedPods` would leave out.
   const survivor =
     report.status.state === "Assigned" ? { pod: seen.pod, node: report.status } : null;
   const clusterId = cluster.status?.clusterID ?? survivor?.node.clusterId;
@@ -113,8 +116,9 @@ function continueRecovery(
       ? { kind: "finish", recovery, survivor }
       : { kind: "forgetRequest" };
   }
-  // A survivor that is stopping, does not respond or cannot open its database may already have left
-  // the old cluster. The recovery is then not cancelled, because the old cluster must not continue.
+  // If the member chosen to start the new cluster is stopping, does not respond or cannot open its
+  // database, it may already have left the old cluster. The recovery is then not cancelled, because
+  // the old cluster must not continue.
   const isUsable = survivor !== undefined && !isStoppedByDamage(survivor.node);
   if (isUsable && !survivor.node.stopping) {
     const why =
@@ -126,16 +130,17 @@ function continueRecovery(
       ? { kind: "recover", recovery, survivor }
       : { kind: "giveUp", recovery, survivor, why };
   }
-  // The chosen survivor may never come back either, so the user can name another one.
+  // The member chosen to start the new cluster may never come back either, so the user can name
+  // another one.
   const isForAnother = request !== undefined && !request.endsWith(`/${recovery.storeID}`);
   const goesOnAnyway = isUsable ? whyNotLost : () => null;
   return isForAnother ? startRecovery(observation, request, goesOnAnyway) : { kind: "wait" };
 }
 
 /**
- * Returns the id of the running cluster if it is listed as abandoned by mistake, and otherwise
- * null. If a volume belongs to another cluster, the status may be an old copy, so the entry is
- * trusted and the result is null.
+ * Returns the id of the running cluster if it is listed by mistake as abandoned (replaced after
+ * losing its quorum), and otherwise null. If a volume belongs to another cluster, the status may be
+ * an old copy, so the list is trusted and the result is null.
  */
 export function wronglyAbandonedId({ observation, assessment }: PlanFacts): string | null {
   const { cluster, abandonedClusterIds = [] } = observation;
@@ -145,7 +150,8 @@ export function wronglyAbandonedId({ observation, assessment }: PlanFacts): stri
 }
 
 /**
- * Returns the survivor's address and the request for the call that starts or cancels a recovery.
+ * Returns the surviving member's address and the request for the call that starts or cancels a
+ * recovery from quorum loss.
  */
 export function callOfSurvivor({
   recovery,
