@@ -16,7 +16,7 @@ export interface SourceValue {
  */
 const ALIASED_MAX = 20_000;
 
-/** Converts the nodes of a document to JSON by kubectl's rules. */
+/** Converts the syntax tree of a YAML document to JSON by kubectl's rules. */
 export class Converter {
   readonly sources: Map<string, SourceValue> = new Map();
   readonly #lineOf: (offset: number) => number;

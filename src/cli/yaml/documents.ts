@@ -9,8 +9,8 @@ import { explain, quote } from "./syntax-error.ts";
 export interface YamlDocument {
   readonly value: unknown;
   /**
-   * The source of each value by its path, such as `spec.raft.tickMs` or `items[0].kind`. The path
-   * of the whole document is empty.
+   * The line and source text of each value by its path, such as `spec.raft.tickMs` or
+   * `items[0].kind`. The path of the whole document is empty.
    */
   readonly sources: ReadonlyMap<string, SourceValue>;
 }
@@ -22,7 +22,8 @@ export interface YamlDocument {
 const NESTING_MAX = 300;
 
 /**
- * The rule for floats. It replaces those of the YAML library, which also match names such as `e3`.
+ * The rule that recognizes floating-point numbers in YAML. It replaces the YAML library's rules,
+ * which also match names such as `e3`.
  */
 const FLOAT: ScalarTag = {
   tag: "tag:yaml.org,2002:float",

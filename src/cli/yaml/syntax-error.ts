@@ -5,8 +5,8 @@ export const NO_BREAK_SPACE =
   "holds a no-break space (U+00A0), as text copied from a page has: write ordinary spaces";
 
 /**
- * Explains frequent mistakes, because the parser's messages describe its grammar. Also returns the
- * offset of the mistake.
+ * Explains frequent YAML mistakes in plain words, because the parser's messages describe its
+ * grammar. Also returns the offset of the mistake.
  */
 export function explain(
   error: YAMLError,

@@ -22,9 +22,9 @@ import { findSavedFolder, whyNoSnapshot } from "./saved-folder.ts";
 import { asCliError, readObject } from "./snapshot-status.ts";
 
 /**
- * Runs `raftctl snapshot verify`: a trial restore of the newest snapshot that has a hash, and of
- * the archived changes that lead to it, each compared with that hash. It also reads all files that
- * a restore of the newest state needs.
+ * Runs `raftctl snapshot verify`. It does a test restore of the newest snapshot that was saved with
+ * the cluster's hash of all keys, and of the backed-up changes that lead to it, and compares each
+ * result with that hash. It also reads all files that a restore of the newest state needs.
  */
 export async function snapshotVerify(context: CommandContext): Promise<ExitCode> {
   const { command, terminal, clock } = context;
@@ -61,7 +61,7 @@ async function verify(
 ): Promise<Verified> {
   const { terminal, signal } = context;
   const { destination } = folder;
-  // Print each note only once, because the newest state is looked up twice below.
+  // Print each message only once, because the backup's newest state is looked up twice below.
   const noted = new Set<string>();
   const request = {
     signal,
@@ -106,8 +106,9 @@ async function verify(
     // file has a digest that is verified.
     await openArchivedState(folder, { ...request, target: { kind: "newest" } });
   }
-  // A new snapshot may not be part of a timeline yet, if the archiver has not seen it. Then try the
-  // newest timeline; the hash shows whether the snapshot belongs to it.
+  // A new snapshot may not be linked to a timeline (an unbroken chain of backed-up changes) yet, if
+  // the continuous backup has not seen it. Then try the newest timeline; the snapshot's hash shows
+  // whether it belongs there.
   const archived = [history, ...histories].find(({ timeline }) => timeline !== null);
   const earlier = archived === undefined ? null : leadingTo(newest, archived);
   const result = { path, revision, hash, replayedFrom: null };
@@ -128,9 +129,9 @@ async function verify(
 }
 
 /**
- * Returns the newest snapshot that has a hash, with its history. It need not belong to the newest
- * history: a standalone snapshot may be newer than that history's snapshots, yet older than its
- * last change.
+ * Returns the newest snapshot that was saved with a hash of all keys, and its history (its chain of
+ * backup files). It need not belong to the newest history: a standalone snapshot may be newer than
+ * that history's snapshots, yet older than its last change.
  */
 function newestWithHash(
   histories: readonly History[],
@@ -151,8 +152,8 @@ function newestWithHash(
 }
 
 /**
- * Returns the history without this snapshot and later ones, or null if its archived changes do not
- * reach the snapshot's revision from an earlier snapshot.
+ * Returns `history` (a chain of backup files) without this snapshot and later ones, or null if its
+ * backed-up changes do not reach the snapshot's revision from an earlier snapshot.
  */
 function leadingTo({ revision }: SnapshotEntry, history: History): History | null {
   const snapshots = history.snapshots.filter((one) => one.revision < revision);

@@ -22,7 +22,10 @@ import { GIB } from "../../../utils/byte-units.ts";
  */
 const UNPACKED_BYTES_MAX = { snapshot: 64 * GIB, other: GIB };
 const LAYERS_MAX = 4;
-/** The number of bytes at the start of a file that are enough to recognize gzip, zip and age. */
+/**
+ * The number of bytes at the start of a file that are enough to recognize gzip, zip and the
+ * encryption format age.
+ */
 const START_BYTES = 64;
 const OTHER_FORMAT = /\.(?:zst|xz|bz2|lz4)(?:\.|$)/;
 
@@ -33,13 +36,17 @@ interface Options {
 }
 
 /**
- * Shows a folder as it was before somebody compressed its files: `NAME.gz` is listed and read as
- * `NAME`. Only the commands that read a folder use this view, so no retention deletes such a file.
+ * Shows a backup folder as it was before somebody compressed its files: `NAME.gz` is listed and
+ * read as `NAME`. Only the commands that read a folder use this view, so pruning old backups never
+ * deletes such a file.
  */
 export class UnpackingDestination implements BackupDestination {
   readonly #stored: BackupDestination;
   readonly #options: Options;
-  /** The stored key for each key of the last listing. */
+  /**
+   * Maps each file name of the last listing to the name under which the file is really stored, such
+   * as `NAME` to `NAME.gz`.
+   */
   #storedKeys: ReadonlyMap<string, string> = new Map();
 
   constructor(stored: BackupDestination, options: Options) {
@@ -163,7 +170,7 @@ export class UnpackingDestination implements BackupDestination {
 
 /**
  * Returns true if the local file itself is a zip file, which can be read in place. It is false for
- * a zip file inside an encrypted file, which the destination has decrypted.
+ * a zip file inside an encrypted file, which is decrypted while it is read.
  */
 async function isLocalZip(path: string): Promise<boolean> {
   return isZip(await readStart(readPieces(fileAt(path)), START_BYTES));

@@ -3,8 +3,8 @@ import { timeText } from "../../../backup/archive/timeline.ts";
 import type { SavedFolder } from "./saved-folder.ts";
 
 /**
- * Snapshots and change files that a restore cannot read until the user fetches them from an archive
- * storage class, or unpacks them.
+ * Backup files (snapshots and files of changes) that a restore cannot read until the user fetches
+ * them from a cold S3 storage class such as Glacier, or unpacks them.
  */
 export interface UnreadableFiles {
   readonly reason: "storageClass" | "compression";
@@ -35,8 +35,8 @@ export async function listFolder({ destination, key }: SavedFolder): Promise<{
       : destination.canUnpack(one)
         ? null
         : "compression";
-    // Only snapshots and change files must be readable. Of other files, such as markers, a restore
-    // needs only the names.
+    // Only snapshots and files of backed-up changes must be readable. For the folder's other files,
+    // such as marker files, a restore needs only the names.
     const isRead = /\.(?:snapshot|changes)$/.test(one);
     names[problem !== null && isRead ? problem : "readable"].push(one.slice(key.length));
   }

@@ -6,9 +6,9 @@ import { askedOf, askNodes } from "./node-answers.ts";
 import { integrityView } from "./integrity-view.ts";
 
 /**
- * Adds the damaged keys and the members' hashes, which only the admin port reports, to a view that
- * was built from metrics. A failure only prints a note, because the admin port needs more
- * Kubernetes permissions than `status` otherwise does.
+ * Adds the damaged keys and the members' state hashes, which only the admin port reports, to a
+ * cluster status that was built from metrics. A failure only prints a message, because the admin
+ * port needs more Kubernetes permissions than `raftctl status` otherwise does.
  */
 export async function withAdminDetails(
   context: CommandContext,

@@ -46,7 +46,10 @@ export interface MemberView {
   readonly spaceShortage: string | null;
   /** How full the member's volume is, or null if that is unknown. */
   readonly volume: VolumeUse | null;
-  /** Absent if the member did not answer, or runs a release that does not check its data. */
+  /**
+   * The results of the member's checks for data corruption. Absent if the member did not answer, or
+   * runs a release that does not check its data.
+   */
   readonly integrity?: IntegrityView;
 }
 
@@ -63,7 +66,7 @@ export interface ClusterView {
    * the operator last wrote.
    */
   readonly source: "nodes" | "resource";
-  /** The rows of the table, sorted by pod. */
+  /** The rows of the table that `raftctl status` prints, sorted by pod. */
   readonly members: readonly MemberView[];
   /**
    * The current membership change, or what keeps the cluster from being Ready; empty if there is
@@ -161,8 +164,8 @@ function newestBook(answers: readonly NodeAnswer[]): AssignedNodeStatus | null {
 }
 
 /**
- * Builds the view from the status that the operator wrote to the RaftCluster. That status has no
- * log indexes, and is as old as the operator's last reconcile.
+ * Builds the output of `raftctl status` from the status that the operator wrote to the RaftCluster.
+ * That status has no log indexes, and is as old as the operator's last reconcile.
  */
 export function viewOfResource(resource: RaftCluster, nowMs: number): ClusterView {
   const { status, metadata } = resource;
@@ -251,7 +254,10 @@ export function headline({ name, members, doing }: ClusterView): string {
   return `${name}: ${count}, ${led}${doing === "" ? "" : `; ${doing}`}`;
 }
 
-/** Converts the view for `--json`, using the same field names as the RaftCluster's status. */
+/**
+ * Converts the cluster's state to the output of `raftctl status --json`, using the same field names
+ * as the RaftCluster's status.
+ */
 export function viewToJson(view: ClusterView): Readonly<Record<string, unknown>> {
   const leader = view.members.find(({ role }) => role === "Leader");
   return {
@@ -326,7 +332,8 @@ function roleOf(status: AssignedNodeStatus, known: Known): MemberRole {
   }
   const book = known.book ?? status;
   if (book.members.length === 0 && status.integrity?.damage?.stopped === true) {
-    // A member that cannot open its database does not know the configuration.
+    // A member that cannot open its database does not know the Raft configuration, so its role is
+    // unknown.
     return "-";
   }
   const member = book.members.find(({ nodeId }) => nodeId === status.nodeId);
@@ -347,7 +354,7 @@ function problemOf(status: AssignedNodeStatus, leader: AssignedNodeStatus | null
   return status.ready ? shortageOf(status) : status.notReadyReason;
 }
 
-/** Returns true if the member is ready, accepts writes and has no known damage. */
+/** Returns true if the member is ready, accepts writes and has no known data corruption. */
 export function isHealthy({ ready, problem }: MemberView): boolean {
   return ready && problem === "";
 }

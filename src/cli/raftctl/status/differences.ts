@@ -20,8 +20,8 @@ export function newestComparison({ members }: ClusterView): ComparisonView | nul
 }
 
 /**
- * Returns the names of the members, grouped by their hash, with the largest group first. Nodes that
- * have left the cluster since the comparison are omitted.
+ * Returns the names of the members, grouped by their state hash, with the largest group first.
+ * Nodes that have left the cluster since the hashes were compared are omitted.
  */
 function groupsByHash(
   comparison: ComparisonView,
@@ -38,8 +38,8 @@ function groupsByHash(
 }
 
 /**
- * Returns true if the comparison found a difference between members that are still in the cluster.
- * A difference ends once the differing members have been replaced.
+ * Returns true if a comparison of state hashes found a difference between members that are still in
+ * the cluster. A difference ends once the differing members have been replaced.
  */
 export function stillDiffers(comparison: ComparisonView, members: Members): boolean {
   return (
@@ -48,7 +48,10 @@ export function stillDiffers(comparison: ComparisonView, members: Members): bool
   );
 }
 
-/** Returns true if a member has damage that is not repaired, or if the members' states differ. */
+/**
+ * Returns true if a member has corrupted data that is not repaired, or if the members' states
+ * differ.
+ */
 export function hasIntegrityProblem(view: ClusterView): boolean {
   const comparison = newestComparison(view);
   return (

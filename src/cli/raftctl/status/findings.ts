@@ -100,8 +100,8 @@ function keyLines({ keys, values }: DamageView): readonly string[] {
 }
 
 /**
- * Returns the advice for values that have no good copy on any member. It recommends the newest
- * backup, because a backup completes only if it can read every value.
+ * Returns the advice for corrupted values of which no member has an intact copy. It recommends the
+ * newest backup, because a backup completes only if it can read every value.
  */
 function restoreAdvice(
   context: Asking,

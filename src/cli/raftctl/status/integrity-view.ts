@@ -9,7 +9,7 @@ import type {
  * A member's metrics say less than its admin port, and the fields that they lack are null.
  */
 export interface IntegrityView {
-  /** Null while no damage is known. */
+  /** The corruption that the member has found in its stored data, or null if none is known. */
   readonly damage: DamageView | null;
   readonly repairedValues: number;
   readonly runningScrub: { readonly bytesRead: number; readonly bytesExpected: number } | null;
@@ -19,8 +19,8 @@ export interface IntegrityView {
 
 export interface DamageView {
   /**
-   * The kind of damage. It is "Unrepaired" if the view is built from metrics, which do not say
-   * whether a good copy exists.
+   * The kind of data corruption. It is "Unrepaired" if this is derived from the member's metrics,
+   * which do not say whether another member has an intact copy.
    */
   readonly kind: NodeDamage["kind"] | "Unrepaired";
   readonly description: string | null;
@@ -43,12 +43,15 @@ export interface ScrubView {
 export interface ComparisonView {
   readonly finishedAt: string;
   /**
-   * The result of the comparison. "NoDifference" occurs only in a view built from metrics, which do
-   * not say whether every member gave a hash.
+   * The result of comparing the members' state hashes. "NoDifference" occurs only if this is
+   * derived from metrics, which do not say whether every member gave a hash.
    */
   readonly outcome: NodeComparison["outcome"] | "NoDifference";
   readonly index: number | null;
-  /** The hash of each member. The list is empty if the view is built from metrics. */
+  /**
+   * The state hash of each member. The list is empty if the comparison's result is derived from
+   * metrics.
+   */
   readonly members: readonly {
     readonly nodeID: string;
     readonly hash: string | null;
@@ -86,8 +89,8 @@ export function comparisonView(comparison: NodeComparison): ComparisonView {
 }
 
 /**
- * Builds a member's integrity view from its metrics. Returns null if the member runs a release that
- * does not check its data.
+ * Derives from a member's metrics what it knows about corruption of its data. Returns null if the
+ * member runs a release that does not check its data.
  */
 export function integrityOfGauges(gauges: ReadonlyMap<string, number>): IntegrityView | null {
   const values = gauges.get("raft_storage_damaged_values");
@@ -115,7 +118,7 @@ export function integrityOfGauges(gauges: ReadonlyMap<string, number>): Integrit
   };
 }
 
-/** Describes the damage in a few words, for a table. */
+/** Describes a member's data corruption in a few words, for a table. */
 export function damageSummary({ kind, values }: DamageView): string {
   const counted = countOf(values, "damaged value");
   return {

@@ -14,7 +14,10 @@ export type PodAnswer =
    */
   | { readonly kind: "forbidden"; readonly problem: string };
 
-/** Updates a view that was built from the operator's status with the members' current metrics. */
+/**
+ * Updates the member list that was built from the RaftCluster's status with the members' current
+ * metrics.
+ */
 export function withAnswers(
   view: ClusterView,
   answers: ReadonlyMap<string, PodAnswer>,
@@ -25,7 +28,7 @@ export function withAnswers(
     ...view,
     members: view.members.map((member) => {
       const answer = answers.get(member.pod);
-      // The status may still name a leader that has gone.
+      // The RaftCluster's status may still name a leader that has gone.
       const isFormer = isAsked && member.role === "Leader" && member.pod !== leader?.pod;
       const known: MemberView = isFormer ? { ...member, role: "Voter", term: null } : member;
       if (answer === undefined) {

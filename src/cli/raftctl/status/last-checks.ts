@@ -3,8 +3,9 @@ import { newestComparison, stillDiffers } from "./differences.ts";
 import { type ComparisonView, countOf, type IntegrityView } from "./integrity-view.ts";
 
 /**
- * The lines about the last scrubs and the last comparison, which `status` prints below its table.
- * There are none for a cluster of a release that does not check its data.
+ * Returns the lines that `raftctl status` prints below its table, about each member's last scrub (a
+ * full check of its stored data) and the last comparison of state hashes. There are none for a
+ * cluster of a release that does not check its data.
  */
 export function lastCheckLines(view: ClusterView, nowMs: number): readonly string[] {
   if (view.members.every(({ integrity }) => integrity === undefined)) {

@@ -13,7 +13,7 @@ import { askNodes } from "./node-answers.ts";
 export interface Trouble {
   /** The affected pod, or null if the problem concerns the whole cluster. */
   readonly pod: string | null;
-  /** A sentence, with the remedy if it is known. */
+  /** A sentence that describes the problem, with the remedy if it is known. */
   readonly text: string;
   /** The exit code for a command that fails because of this problem. */
   readonly exitCode: ExitCode;
@@ -27,8 +27,8 @@ export interface Trouble {
 const ANSWER_MAX_MS = 1000;
 const LOOK_EVERY_MS = 250;
 /**
- * How long a problem must last before waiting is given up. Shorter ones are ignored, such as a lack
- * of space while a node merges files.
+ * How long a problem must last before raftctl stops waiting for a local cluster to start. Shorter
+ * problems are ignored, such as a lack of space while a node's database compacts its files.
  */
 const LASTS_MS = 3000;
 /**
@@ -92,8 +92,8 @@ function codeOf(nodeCode: number | null): ExitCode {
 }
 
 /**
- * Reports a certificate problem from the Encrypted condition. It is easy to miss otherwise, because
- * members without a certificate keep running without TLS.
+ * Reports a certificate problem from the RaftCluster's status condition Encrypted. It is easy to
+ * miss otherwise, because members without a certificate keep running without TLS.
  */
 function ofCertificates({ status }: RaftCluster): readonly Trouble[] {
   const encrypted = status?.conditions?.find(({ type }) => type === "Encrypted");
@@ -103,8 +103,8 @@ function ofCertificates({ status }: RaftCluster): readonly Trouble[] {
 }
 
 /**
- * Reports the Stalled condition, with which the operator says that it cannot continue without human
- * action.
+ * Reports the RaftCluster's status condition Stalled, with which the operator says that it cannot
+ * continue without human action.
  */
 function stalled({ resource, runBy }: LocalCluster): readonly Trouble[] {
   const condition = resource.status?.conditions?.find(({ type }) => type === "Stalled");

@@ -14,13 +14,16 @@ export interface MemberChange {
 }
 
 export interface ChangedView {
-  /** Nodes that do not answer are shown with what was last known of them. */
+  /**
+   * The cluster's current state. Nodes that do not answer are shown with what was last known of
+   * them.
+   */
   readonly view: ClusterView;
   /** The changes since the previous poll, sorted by pod. Empty for the first poll. */
   readonly changes: readonly MemberChange[];
 }
 
-/** How long a change counts as recent. */
+/** How long a change of a member, such as a new role, is shown as recent. */
 const RECENT_MS = 8000;
 
 /**
@@ -60,7 +63,7 @@ export class MemberChanges {
     return { view, changes: [...changes, ...gone] };
   }
 
-  /** The newest change of each pod, if it is recent. */
+  /** Returns a short text for each pod whose member has changed recently, such as "is back". */
   notes(nowMs: number): ReadonlyMap<string, string> {
     return new Map(
       [...this.#recent]

@@ -5,7 +5,10 @@ export interface TableOptions {
   /** The terminal's width; null for unlimited lines. */
   readonly columns: number | null;
   readonly colour: boolean;
-  /** Recent changes by pod name, shown instead of the pod's state. */
+  /**
+   * Texts about recent changes by pod name, such as "is back". They are shown in the table instead
+   * of the pod's state.
+   */
   readonly notes: ReadonlyMap<string, string>;
 }
 
@@ -37,8 +40,8 @@ const GAP = "  ";
 const POD_AT = 1;
 const POD_WIDTH_MIN = 8;
 /**
- * The least width for the last column, which has a note about each member. A shorter note would be
- * useless.
+ * The least width for the table's last column, which describes each member's state or latest
+ * change. A shorter text would be useless.
  */
 const NOTE_WIDTH_MIN = 18;
 

@@ -193,7 +193,10 @@ async function askedInKubernetes(context: CommandContext): Promise<Asked> {
   };
 }
 
-/** Returns advice for a local cluster that has no running supervisor, or null if it has one. */
+/**
+ * Returns advice for a local cluster that no `raftctl local up` process supervises, or null if one
+ * does.
+ */
 export function unattended(
   context: Pick<CommandContext, "invocation" | "command">,
   cluster: LocalCluster,

@@ -1,7 +1,8 @@
 import type { VolumeUse } from "./cluster-view.ts";
 
 /**
- * The key of the NOSPACE alarm in `Gauges`. Unlike the other keys, it includes the metric's label.
+ * The key of the NOSPACE alarm in the map of a node's parsed metrics. Unlike the other keys, it
+ * includes the metric's label.
  */
 export const NOSPACE_ALARM = 'raft_alarm{alarm="NOSPACE"}';
 

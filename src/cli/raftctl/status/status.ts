@@ -55,9 +55,9 @@ const NO_VOLUMES: ReadonlyMap<string, VolumeUse> = new Map();
 /**
  * Runs `raftctl status`. The exit code is 0 only if every node responds and is ready, so scripts
  * can use it to wait for a cluster. A node that refuses writes for lack of disk space still counts
- * as ready; the JSON shows that in `spaceShortage`. Unrepaired damage or a difference between
- * members gives 74, whatever else is wrong. With --watch the code is always 0, because only Ctrl-C
- * ends it.
+ * as ready; the JSON shows that in `spaceShortage`. Unrepaired data corruption or a difference
+ * between the members' states gives 74, whatever else is wrong. With --watch the code is always 0,
+ * because only Ctrl-C ends it.
  */
 export async function status(context: CommandContext): Promise<ExitCode> {
   const { command, terminal } = context;
@@ -88,9 +88,10 @@ export async function status(context: CommandContext): Promise<ExitCode> {
     terminal.note(disk);
   }
   for (const { pod, ready, problem, spaceShortage, integrity } of view.members) {
-    // Skip problems that are only about damage, because `findings` explains those below.
+    // Skip problems that are only about corrupted data, because the call of `findings` below
+    // explains those.
     if (ready && problem !== "" && (spaceShortage !== null || !integrity?.damage)) {
-      // Repeat the problem in full, because the table may have cut it off.
+      // Repeat the member's problem in full, because the table of members may have cut it off.
       terminal.note(`${pod}: ${problem}`);
     }
   }
@@ -172,8 +173,8 @@ async function kubernetesReader(
     ({ name } = resource.metadata);
     const recorded = viewOfResource(resource, Date.now());
     const answers = await askPods(proxy, resource, signal);
-    // If the API server reaches no pod at all, the fault may be its own, so the operator's status
-    // is shown instead (except with --watch).
+    // If the API server reaches no pod at all, the fault may be its own, so the status that the
+    // operator wrote to the RaftCluster is shown instead (except with --watch).
     const isReached = [...answers.values()].some(({ kind }) => kind === "gauges");
     const view =
       isReached || command.flags.has("watch") ? withAnswers(recorded, answers) : recorded;

@@ -10,8 +10,8 @@ import type { MemberCapacity, TenantClient } from "./tenant-client.ts";
 import type { Difference } from "./tenant-difference.ts";
 
 /**
- * How many seconds the restore waits for a nearly full volume to free the space of old logs and
- * merged files.
+ * How many seconds a tenant's restore waits for a nearly full volume to free the space of old logs
+ * and compacted database files.
  */
 const SETTLING_SECONDS = 15;
 /**
@@ -33,7 +33,7 @@ export class TenantCapacity {
   readonly #members: readonly TenantClient[];
   readonly #tenant: TenantClient;
   readonly #facts: readonly MemberCapacity[];
-  /** The limits and free space of the member that receives the writes. */
+  /** The limits and free space of the member to which the restore sends its writes. */
   readonly own: MemberCapacity;
   #uncheckedBytes = 0;
 
@@ -66,7 +66,10 @@ export class TenantCapacity {
     return this.#facts.reduce((sum, { watches }) => sum + watches, 0);
   }
 
-  /** Whether every member can leave the replaced keys out of the tenant's stored bytes. */
+  /**
+   * True if every member can stop counting the old values that a restore overwrites against the
+   * tenant's storage limit.
+   */
   get releasesHistory(): boolean {
     return this.#facts.every(({ isOlderRelease, isOwnLogin }) => !isOlderRelease && !isOwnLogin);
   }
@@ -91,7 +94,10 @@ export class TenantCapacity {
     }
   }
 
-  /** @throws CliError if the changes would exceed the tenant's limit, or fill a volume. */
+  /**
+   * @throws CliError if the restore's writes would exceed the tenant's storage limit, or fill a
+   * member's volume.
+   */
   check({ savedBytes, addedBytes, volumeBytes }: Difference): void {
     const { name } = this.#tenant;
     const { limitBytes, storedBytes } = this.own;
@@ -141,8 +147,8 @@ export class TenantCapacity {
   }
 
   /**
-   * Asks a member for its capacity. Returns null if it is unavailable: such a member stores nothing
-   * now, so it does not stop the restore.
+   * Asks a member for its limits and free space. Returns null if it is unavailable: such a member
+   * stores nothing now, so it does not stop the restore.
    */
   async #ask(member: TenantClient): Promise<MemberCapacity | null> {
     try {

@@ -36,13 +36,13 @@ const ALL = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
 /** Only this many lease calls run at once, so that other tenants are not delayed. */
 const CALLS_AT_ONCE = 16;
 /**
- * The connection timeout for the members that are only asked for their capacity, and do not receive
- * the writes.
+ * The connection timeout for the members that a tenant's restore only asks for their limits and
+ * free space, without sending writes to them.
  */
 const CONNECT_OTHER_MS = 3000;
 /**
- * The size limit of a command that is assumed for older releases, which do not report it: the
- * default `--request-bytes-max`, minus room for the caller's name.
+ * The size limit of one write in the Raft log that is assumed for older releases, which do not
+ * report it: the default `--request-bytes-max`, minus room for the caller's name.
  */
 const OLDER_COMMAND_BYTES_MAX = 1.5 * 1024 * 1024 - 8;
 /**
@@ -53,11 +53,11 @@ const PUT_ATTEMPTS_MAX = 3;
 
 export interface MemberCapacity extends RestoreFacts {
   readonly endpoint: string;
-  /** The bytes that the tenant stores now, including history. */
+  /** The bytes that the tenant stores now, including old versions of its keys. */
   readonly storedBytes: number;
   /**
-   * True if the member runs an older release, which reports neither the tenant's limit nor its
-   * watches to root.
+   * True if the member runs an older release, which does not tell the root user the tenant's
+   * storage limit or its number of open watches.
    */
   readonly isOlderRelease: boolean;
 }
@@ -160,7 +160,8 @@ export class TenantClient implements Disposable {
     const trailers = await member.trailersOf(RANGE, { key: ALL.key, countOnly: true }, limit);
     const [prefix] = trailers.get(TENANT_HEADER);
     if (typeof prefix !== "string") {
-      // The server has ignored the tenant header, so it would return everybody's keys.
+      // The server has ignored the gRPC header that confines calls to one tenant, so it would
+      // return everybody's keys.
       throw new CliError(
         `${member.endpoint} has no tenants: it is an etcd, or runs an older release`,
         EXIT_CODE.failure,
@@ -244,7 +245,10 @@ export class TenantClient implements Disposable {
     });
   }
 
-  /** Stops counting the tenant's present history against its limit: see `StoredBytes`. */
+  /**
+   * Stops counting the old versions that the tenant's keys have so far against its storage limit.
+   * See `StoredBytes`.
+   */
   async releaseHistory(): Promise<void> {
     const key = Buffer.from(this.prefix);
     await this.#outsideTenant(async () => {
@@ -284,8 +288,8 @@ export class TenantClient implements Disposable {
   }
 
   /**
-   * Runs calls without the tenant header, so that they are not confined to the tenant's keys. No
-   * other call of this client may start meanwhile.
+   * Runs calls without the gRPC header that confines them to the tenant's keys. No other call of
+   * this client may start meanwhile.
    */
   async #outsideTenant<T>(calls: () => Promise<T>): Promise<T> {
     this.#member.metadata.remove(TENANT_HEADER);

@@ -24,9 +24,12 @@ export interface Difference {
   readonly deletions: number;
   /** The size of the backup's keys, as the tenant's storage limit counts it. */
   readonly savedBytes: number;
-  /** How much the changes add to the tenant's stored bytes, which include history. */
+  /**
+   * How much the restore's writes add to the tenant's stored bytes, which include old versions of
+   * keys.
+   */
   readonly addedBytes: number;
-  /** An estimate of the space that the changes take on each member's volume. */
+  /** An estimate of the space that the restore's writes take on each member's volume. */
   readonly volumeBytes: number;
   /**
    * The tenant's current leases, grouped by what the restore does with them. A lease is "replaced"
@@ -124,7 +127,7 @@ export async function withDifference<T>(
     if (!usedLeases.has(id)) {
       const presentTtl = present.leases.get(id);
       if (presentTtl === undefined || (comparison.comparesTtl && presentTtl !== ttl)) {
-        // An existing lease with this id counts as "ended", so it is revoked before the backup's
+        // If the tenant already has a lease with this id, that lease is revoked before the backup's
         // lease is granted.
         emptyLeases.set(id, ttl);
       } else {
@@ -141,15 +144,15 @@ export async function withDifference<T>(
   return await use({ ...totals, volumeBytes, leases, emptyLeases, changes });
 }
 
-/** The size of a change, as the tenant's storage limit counts it. */
+/** Returns the size of a put or deletion, as the tenant's storage limit counts it. */
 export function storedBytesOf(prefix: string, change: TenantChange): number {
   const valueBytes = change.kind === "put" ? change.value.length : 0;
   return putStoredBytes(prefix.length + change.key.length, valueBytes);
 }
 
 /**
- * Estimates the disk space that a change takes. Data is stored twice, in the log and in the state,
- * except that a large value is stored once, in a value file.
+ * Estimates the disk space that a put or deletion takes. Data is stored twice, in the Raft log and
+ * in the state machine, except that a large value is stored once, in a separate file.
  */
 function volumeBytesOf(prefix: string, change: TenantChange): number {
   const valueBytes = change.kind === "put" ? change.value.length : 0;

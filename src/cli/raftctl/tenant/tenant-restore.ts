@@ -76,7 +76,10 @@ class TenantRestore {
   readonly #context: CommandContext;
   readonly #parts: RestoreParts;
   readonly #tenant: TenantClient;
-  /** The changes that the cluster has confirmed. One more transaction may have taken effect. */
+  /**
+   * The numbers of puts and deletions that the cluster has confirmed so far. One more transaction
+   * may have taken effect.
+   */
   readonly #done = { written: 0, deleted: 0 };
   #planned = 0;
   #hasBegun = false;
@@ -125,8 +128,8 @@ class TenantRestore {
       terminal.note("nothing was changed");
       return EXIT_CODE.failure;
     }
-    // Compare and write a second time, because keys that matched the backup may have changed since
-    // the first comparison.
+    // Compare the tenant with the backup and write the difference a second time, because keys that
+    // matched the backup may have changed since the first comparison.
     await this.#compare(async (difference, capacity) => {
       const changed = difference.puts + difference.deletions;
       if (changed > 0) {

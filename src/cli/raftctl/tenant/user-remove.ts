@@ -12,7 +12,10 @@ import type { CommandContext } from "../shell/context.ts";
 import { isInKubernetes } from "../shell/in-kubernetes.ts";
 import { type Asked, askedOf, askNodes, describeAll, requirePods } from "../status/node-answers.ts";
 
-/** Removes a managed user that has no RaftUser. The keys and leases of a tenant are kept. */
+/**
+ * Runs `raftctl user remove`, which removes a user that the operator created but whose RaftUser
+ * resource no longer exists. If the user is a tenant, its keys and leases are kept.
+ */
 export async function userRemove(context: CommandContext): Promise<ExitCode> {
   const { command, terminal, signal } = context;
   const [name = ""] = command.arguments;
@@ -20,7 +23,8 @@ export async function userRemove(context: CommandContext): Promise<ExitCode> {
   const options = { deadlineMs: timeoutSeconds(command) * 1000, signal };
   const answers = await askNodes(asked.endpoints, options);
   const leader = leaderOf(answers);
-  // Any member accepts these calls, so the leader need not be among the given endpoints.
+  // Any member accepts the admin calls that list and delete users, so the leader need not be among
+  // the given endpoints.
   const member =
     answers.find(({ status }) => leader !== null && status === leader) ??
     answers.find(({ status }) => status !== null);
@@ -55,7 +59,7 @@ export async function userRemove(context: CommandContext): Promise<ExitCode> {
   }
 }
 
-/** @throws CliError if the user has a RaftUser, or may have one; HostError. */
+/** @throws CliError if a RaftUser resource declares this user, or might do so; HostError. */
 async function requireNoRaftUser(
   context: CommandContext,
   { resource }: Asked,
@@ -75,7 +79,7 @@ async function requireNoRaftUser(
     }
     return;
   }
-  // A local cluster has no RaftUsers.
+  // A cluster outside Kubernetes has no RaftUser resources.
   if (!isInKubernetes(context)) {
     return;
   }
