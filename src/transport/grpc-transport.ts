@@ -280,8 +280,8 @@ export class GrpcTransport implements Transport {
   }
 
   /**
-   * Returns the newest version of the state machine's rules that a peer supports, or null if it is
-   * not connected.
+   * Returns the newest version of the user's state machine code that a peer supports, or null if it
+   * is not connected.
    */
   rulesVersionOf(nodeId: NodeId): number | null {
     const stream = this.#messageStreams.find(nodeId);
@@ -289,7 +289,7 @@ export class GrpcTransport implements Transport {
   }
 
   /**
-   * Returns the name and client address of this node, and of every peer that has introduced itself
+   * Returns the name and client address of this node, and of every peer that has reported them
    * since this node started.
    */
   introductions(): ReadonlyMap<NodeId, Introduction> {
@@ -309,7 +309,7 @@ export class GrpcTransport implements Transport {
   }
 
   /**
-   * Serves one call of the method Messages.
+   * Serves one call of the gRPC method `Messages`, the stream on which a peer sends Raft messages.
    *
    * @throws TransportError with the reason why the stream ends.
    */
@@ -354,7 +354,7 @@ export class GrpcTransport implements Transport {
   }
 
   /**
-   * Serves one call of the method SendSnapshot.
+   * Serves one call of the gRPC method `SendSnapshot`.
    *
    * @throws TransportError with the reason why the snapshot is refused.
    */
@@ -444,8 +444,9 @@ export class GrpcTransport implements Transport {
   }
 
   /**
-   * Returns the format versions for a hello. The minimum is raised to the version that the cluster
-   * uses, because every peer must support that one.
+   * Returns the range of data format versions that this node announces in a stream's handshake. The
+   * minimum is raised to the version that the cluster uses, because every peer must support that
+   * one.
    */
   #versions(): VersionRange {
     const { min, max } = this.#options.versions;
@@ -453,8 +454,9 @@ export class GrpcTransport implements Transport {
   }
 
   /**
-   * Remembers a peer's name and client address. A hello without them keeps the earlier ones,
-   * because a member that was downgraded to an older release reports nothing but has not moved.
+   * Remembers the name and client address from a peer's handshake. A handshake without them keeps
+   * the earlier ones, because a member that was downgraded to an older release reports nothing but
+   * has not moved.
    */
   #noteIntroduction({ from, introduction }: Hello): void {
     if (introduction !== undefined) {
@@ -568,7 +570,7 @@ export class GrpcTransport implements Transport {
   }
 
   /**
-   * Ends the incoming streams of half-open connections. Each peer sends a keepalive in every
+   * Ends the incoming streams of half-open connections. Each peer sends keepalives at a fixed
    * interval, so silence means that it is gone.
    */
   #watchStreams(snapshotSilenceMaxMs: number): void {

@@ -5,9 +5,9 @@ import type { Introduction, PeerAddress } from "./types.ts";
 
 /** A range of format versions, which cover log entries, snapshots, streams and records on disk. */
 export interface VersionRange {
-  /** The lowest version that a peer must support: the one that the cluster uses. */
+  /** The lowest data format version that a peer must support: the one that the cluster uses. */
   readonly min: number;
-  /** The newest version that the member supports. */
+  /** The newest data format version that the member supports. */
   readonly max: number;
 }
 
@@ -25,11 +25,14 @@ export interface Hello {
   readonly epoch: number;
   /** How clients reach the caller. It is missing if the caller's release does not report that. */
   readonly introduction?: Introduction;
-  /** The newest version of the state machine's rules that the caller knows. */
+  /** The newest version of the user's state machine code that the calling peer knows. */
   readonly rulesVersion?: number;
 }
 
-/** This node's identity and what it knows of others, to check a hello against. */
+/**
+ * This node's identity and what it knows of others, to check a peer's handshake message (`Hello`)
+ * against.
+ */
 export interface HelloPolicy {
   readonly clusterId: string;
   readonly nodeId: NodeId;
@@ -44,7 +47,7 @@ export interface HelloPolicy {
 }
 
 /**
- * Checks the identities and format versions in a peer's hello.
+ * Checks the identities and data format versions in a peer's handshake message.
  *
  * @throws TransportError with the sentence that the caller is refused with.
  */

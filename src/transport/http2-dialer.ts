@@ -19,16 +19,16 @@ import { PeerNames } from "./peer-names.ts";
 import { TransportError } from "./transport-error.ts";
 
 /**
- * The trailer of a refused stream that holds the newest stream epoch that the receiver has seen
- * from the caller.
+ * The gRPC trailer of a refused stream that holds the newest stream epoch (a number that grows with
+ * each stream that a node opens) that the receiver has seen from the caller.
  */
 export const EPOCH_TRAILER = "raft-stream-epoch";
 /** Trailing metadata of a refused stream: present if its sender was removed from the cluster. */
 export const REMOVED_TRAILER = "raft-removed";
 /**
- * The trailer of a refused stream that is present if a recovery has replaced the caller's cluster
- * by a new one. The claim needs no authentication, because whoever responds has already received
- * the token with the call.
+ * The gRPC trailer of a refused stream that is present if a disaster recovery has replaced the
+ * caller's cluster by a new one. The claim needs no authentication, because whoever responds has
+ * already received the caller's authentication token with the call.
  */
 export const ABANDONED_TRAILER = "raft-abandoned";
 
@@ -140,7 +140,7 @@ class Http2PeerCall implements PeerCall, ClientStreamListener {
     this.#listener = dependencies.listener;
     const socket = this.#socket;
     socket.setNoDelay(true);
-    // The name is resolved again for each connection.
+    // The peer's host name is resolved again for each connection.
     socket.connect({
       ...options.endpoint,
       lookup: dependencies.names.lookupFor({

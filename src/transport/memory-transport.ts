@@ -74,7 +74,10 @@ export class MemoryNetwork {
     return new MemoryTransport(peer, this, options);
   }
 
-  /** Returns the format version that `nodeId` supports, or null if `askedBy` cannot reach it. */
+  /**
+   * Returns the newest data format version that `nodeId` supports, or null if `askedBy` cannot
+   * reach it.
+   */
   formatVersionOf(nodeId: NodeId, askedBy: NodeId): number | null {
     const isCut = this.#cut.has(linkName(nodeId, askedBy));
     return isCut ? null : (this.#members.get(nodeId)?.formatVersion ?? null);
@@ -130,8 +133,8 @@ export class MemoryNetwork {
   }
 
   /**
-   * Queues a message for delivery. Returns false if the message is certainly lost: there is no such
-   * member on that volume, the link is cut, or the queue is full.
+   * Queues a message for delivery. Returns false if the message is certainly lost: no member has
+   * the recipient's node id and volume id, the link is cut, or the queue is full.
    */
   carry(message: Message, to: PeerAddress): boolean {
     const name = linkName(message.from, message.to);
@@ -219,7 +222,7 @@ export class MemoryNetwork {
 /** One member's connection to a MemoryNetwork. */
 export class MemoryTransport implements Transport {
   readonly peer: PeerAddress;
-  /** The format version that the member reports to support. */
+  /** The newest data format version that the member reports to support. */
   readonly formatVersion: number;
   readonly #network: MemoryNetwork;
   #receiver: TransportReceiver | null = null;

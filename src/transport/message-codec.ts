@@ -57,7 +57,10 @@ const CAMPAIGN_TRANSFER: Uint8Array = new TextEncoder().encode("CampaignTransfer
 type LocalType = "hup" | "beat" | "unreachable" | "snapStatus" | "checkQuorum" | "forgetLeader";
 type WireMessage = Exclude<Message, { readonly type: LocalType }>;
 
-/** All fields of eraftpb's Message; each type uses only some of them. */
+/**
+ * All fields of `Message` in eraftpb (the protobuf schema of raft-rs); each message type uses only
+ * some of them.
+ */
 interface Fields {
   to: number;
   from: number;
@@ -104,8 +107,9 @@ export interface SizedMessage {
 }
 
 /**
- * Computes the size without encoding. The bytes are written once, directly into their frame, and
- * entries are not copied before that.
+ * Computes a message's encoded size without encoding it. The bytes are written once, directly into
+ * their frame (the batch of messages that is sent together), and entries are not copied before
+ * that.
  */
 export function sizeMessage(message: PeerMessage | MessageOf<"snapshot">): SizedMessage {
   const typeNumber = MESSAGE_NUMBERS.get(message.type);
@@ -377,7 +381,10 @@ function fromFields(
   }
 }
 
-/** eraftpb carries the context of a read as the data of an entry. */
+/**
+ * eraftpb (the protobuf schema of raft-rs) carries the context of a ReadIndex request as the data
+ * of an entry.
+ */
 function contextEntries(context: Uint8Array): readonly Entry[] {
   return [{ type: "normal", term: 0, index: 0, data: context, context: EMPTY_BYTES }];
 }

@@ -23,26 +23,26 @@ export interface MessageReceiverDependencies {
   readonly metrics: PeerMetrics;
   readonly receive: (message: PeerMessage) => void;
   /**
-   * Called for each frame with the nearly full volumes that it reports, which replace those
-   * reported before.
+   * Called for each frame (batch of Raft messages) with the nearly full volumes that it reports,
+   * which replace those reported before.
    */
   readonly onVolumesReported: (volumes: readonly MemberVolume[]) => void;
 }
 
 /**
- * Handles a stream of messages after its hello was accepted: passes each message on, and responds
- * from time to time so that the sender knows that the connection works.
+ * Handles a peer's stream of Raft messages after its handshake was accepted: passes each message
+ * on, and responds from time to time so that the sender knows that the connection works.
  *
- * @throws TransportError MALFORMED at the first invalid frame or message. No message of that frame
- * has been passed on then.
+ * @throws TransportError MALFORMED at the first invalid frame (batch of messages) or message. No
+ * message of that frame has been passed on then.
  */
 export async function* receiveMessages(
   options: {
     readonly nodeId: NodeId;
     readonly hello: Hello;
     /**
-     * The shortest interval between two responses. One response acknowledges all frames received
-     * since the last.
+     * The shortest interval between two responses to the sending peer. One response acknowledges
+     * all frames (batches of messages) received since the last.
      */
     readonly answerIntervalMs: number;
   },

@@ -4,8 +4,8 @@
  */
 export const OTHER_CLUSTER = "the address now belongs to another cluster";
 /**
- * A part of the text with which every release refuses peers while its own cluster is being
- * replaced. Peers match it, so it must not change.
+ * A part of the error text with which every release refuses peers while a disaster recovery is
+ * replacing its own cluster. Peers match it, so it must not change.
  */
 export const REPLACED_CLUSTER = "lost its quorum and was replaced by a new one";
 

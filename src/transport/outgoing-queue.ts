@@ -28,7 +28,10 @@ export class OutgoingQueue {
   readonly #control: BoundedQueue<WaitingMessage>;
   readonly #entries: BoundedQueue<WaitingMessage>;
 
-  /** Creates a queue whose limits apply to each of its two lanes separately. */
+  /**
+   * Creates a queue whose limits apply separately to messages with log entries and to all other
+   * messages.
+   */
   constructor(options: BoundedQueueOptions) {
     this.#control = new BoundedQueue(options);
     this.#entries = new BoundedQueue(options);
@@ -42,7 +45,10 @@ export class OutgoingQueue {
     return this.#control.bytes + this.#entries.bytes;
   }
 
-  /** Queues a message. Returns false if its lane is full. */
+  /**
+   * Queues a message. Returns false if the queue for its kind (messages with log entries, or all
+   * others) is full.
+   */
   push(message: PeerMessage, sized: SizedMessage): boolean {
     const proposal = message.type === "propose" ? message : null;
     const lane = message.type === "append" || proposal !== null ? this.#entries : this.#control;
@@ -50,8 +56,8 @@ export class OutgoingQueue {
   }
 
   /**
-   * The messages for the next frame: as many as fit into `bytesMax`, but at least one if any is
-   * waiting.
+   * Removes and returns the messages for the next frame (the batch that is sent together): as many
+   * as fit into `bytesMax`, but at least one if any is waiting.
    */
   take(bytesMax: number): readonly SizedMessage[] {
     const taken: SizedMessage[] = [];

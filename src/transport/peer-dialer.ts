@@ -36,7 +36,7 @@ export interface PeerTarget {
   readonly method: PeerMethod;
   /**
    * The IP address at which the peer was last found. It is used while the name in `address` does
-   * not resolve. Another node may have this IP address by now, so only an accepted hello proves
+   * not resolve. Another node may have this IP address by now, so only an accepted handshake proves
    * that the peer was reached.
    */
   readonly lastHost?: string | null;

@@ -15,8 +15,9 @@ import type { PeerMetrics } from "./transport-metrics.ts";
 import type { MemberVolume, PeerAddress, PeerContact, PeerMessage } from "./types.ts";
 
 /**
- * The most bytes of messages in one frame. Further entries wait for the next frame, so that control
- * messages can overtake them. A larger message gets a frame of its own.
+ * The most bytes of Raft messages in one frame (a batch that is sent as one gRPC message). Further
+ * entries wait for the next frame, so that heartbeats and votes can overtake them. A larger message
+ * gets a frame of its own.
  */
 const FRAME_BYTES = 256 * 1024;
 /**
@@ -26,12 +27,12 @@ const FRAME_BYTES = 256 * 1024;
 const IN_FLIGHT_BYTES_MAX = 512 * 1024;
 const IN_FLIGHT_FRAMES_MAX = 4;
 /**
- * How many of the latest frames have their send time kept, to measure the round trip. The peer
- * responds only to some frames, and only its response tells to which. A response to an older frame
- * is not measured.
+ * How many of the latest frames (batches of Raft messages) have their send time kept, to measure
+ * the round trip. The peer responds only to some frames, and only its response tells to which. A
+ * response to an older frame is not measured.
  */
 const TIMED_FRAMES = 1024;
-/** The status code with which a peer refuses a hello that it will never accept. */
+/** The gRPC status code with which a peer refuses a handshake that it will never accept. */
 const GRPC_FAILED_PRECONDITION = 9;
 const GRPC_UNIMPLEMENTED = 12;
 
@@ -53,7 +54,10 @@ export interface PeerLinkDependencies {
   readonly clock: Clock;
   readonly metrics: PeerMetrics;
   readonly logger: Logger;
-  /** Creates the hello for the next stream to the peer. Each stream has a new epoch. */
+  /**
+   * Creates the handshake message for the next stream to the peer. Each stream gets a higher epoch
+   * number, which tells it from older streams.
+   */
   readonly createHello: (peer: PeerAddress) => Hello;
   /**
    * Returns the IP address and port at which the peer was last reported to be, or null if only its
@@ -65,11 +69,14 @@ export interface PeerLinkDependencies {
    * reconnect while DNS is down.
    */
   readonly lastHosts: Map<NodeId, string>;
-  /** Returns the reports on nearly full volumes, which are sent with each frame. */
+  /**
+   * Returns the reports on members' nearly full volumes, which are sent with each batch of Raft
+   * messages.
+   */
   readonly tightVolumes: () => readonly MemberVolume[];
   /**
-   * Called when the peer reports the newest stream epoch that it has seen from this node. The next
-   * stream must use a higher one.
+   * Called when the peer reports the newest stream epoch (a number that grows with each stream)
+   * that it has seen from this node. The next stream must use a higher one.
    */
   readonly sawEpoch: (epoch: number) => void;
   readonly unreachable: (nodeId: NodeId) => void;
@@ -81,7 +88,7 @@ export interface PeerLinkDependencies {
   /**
    * Called when the peer has refused the stream because of the identity of either node. `reason` is
    * the peer's message. `isRemoved` is true if this node was removed from the cluster, and
-   * `isAbandoned` if a recovery has replaced the cluster by a new one.
+   * `isAbandoned` if a disaster recovery has replaced the cluster by a new one.
    */
   readonly refused: (
     nodeId: NodeId,
@@ -118,8 +125,8 @@ type LinkState =
   | { readonly name: "closed" };
 
 /**
- * Keeps the outgoing stream of messages to one peer: it queues messages, packs them into frames,
- * reconnects and sends keepalives.
+ * Keeps the outgoing stream of Raft messages to one peer: it queues messages, packs them into
+ * batches (frames), reconnects and sends keepalives.
  */
 export class PeerLink {
   readonly #options: PeerLinkOptions;
@@ -129,7 +136,10 @@ export class PeerLink {
   #state: LinkState = { name: "closed" };
   #isFlushScheduled = false;
   #frameNumber = 0;
-  /** The send times of the latest frames, indexed by frame number modulo TIMED_FRAMES. */
+  /**
+   * The send times of the latest frames (batches of Raft messages), indexed by frame number modulo
+   * TIMED_FRAMES.
+   */
   readonly #sentAtMs = new Float64Array(TIMED_FRAMES);
   #framesInFlight = 0;
   #bytesInFlight = 0;
@@ -316,7 +326,8 @@ export class PeerLink {
     this.#heardAtMs = clock.now();
     const laterFrames = this.#frameNumber - frameNumber;
     const sentAtMs = this.#sentAtMs[frameNumber % TIMED_FRAMES];
-    // The first response has number 0 and acknowledges the hello, which is not a frame.
+    // The first response has number 0 and acknowledges the handshake, not a frame of messages, so
+    // no round trip is measured for it.
     if (
       frameNumber > 0 &&
       laterFrames >= 0 &&
@@ -423,8 +434,8 @@ export class PeerLink {
   }
 
   /**
-   * Schedules sending in a microtask, so that all messages that are queued until then share a
-   * frame.
+   * Schedules sending in a microtask, so that all messages that are queued until then are sent as
+   * one batch.
    */
   #scheduleFlush(): void {
     if (!this.#isFlushScheduled && this.#state.name === "open") {

@@ -1,6 +1,9 @@
 import type { Clock } from "../utils/clock.ts";
 
-/** What a served stream needs to know of its call; the server provides it. */
+/**
+ * What the handler of a peer's incoming stream needs to know of its gRPC call; the server provides
+ * it.
+ */
 export interface PeerCallContext {
   /** Aborted when the caller has disconnected. */
   readonly signal: AbortSignal;

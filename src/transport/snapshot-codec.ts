@@ -34,8 +34,8 @@ function metadataBytes({ metadata }: Snapshot): number {
 }
 
 /**
- * Returns the encoded size of eraftpb's Snapshot, without field number and length. A Snapshot only
- * describes a state, and does not contain it.
+ * Returns the encoded size of a `Snapshot` in eraftpb (the protobuf schema of raft-rs), without
+ * field number and length. A Snapshot only describes a state, and does not contain it.
  */
 export function snapshotBytes(snapshot: Snapshot): number {
   return bytesFieldBytes(snapshot.data) + lengthFieldBytes(metadataBytes(snapshot));

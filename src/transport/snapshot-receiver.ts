@@ -39,8 +39,9 @@ export class SnapshotReceiver {
   }
 
   /**
-   * Handles a stream after its hello was accepted: the message, the chunks and the end marker.
-   * Responds from time to time while the node reads the chunks and verifies the state.
+   * Handles a snapshot stream after its handshake was accepted: the Raft snapshot message, the data
+   * chunks and the end marker. Responds from time to time while the node reads the chunks and
+   * verifies the state.
    *
    * @throws TransportError SNAPSHOT_FAILED with the error of the node, the chunks or the
    * connection.
@@ -81,8 +82,8 @@ export class SnapshotReceiver {
       }
       checkOutcome(message, outcome.error, chunks);
     } finally {
-      // The server stops reading when the caller has disconnected, so the node must be told to end
-      // what it has begun.
+      // The server stops reading when the caller has disconnected, so the node must be told to stop
+      // receiving this snapshot.
       const ended = new TransportError("the stream has ended", { code: "SNAPSHOT_FAILED" });
       abort.abort(ended);
       requests.fail(ended);

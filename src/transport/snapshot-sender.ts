@@ -17,7 +17,8 @@ import type { PeerAddress, SnapshotTransfer } from "./types.ts";
 
 export interface SnapshotSenderOptions {
   /**
-   * The most concurrent transfers to all peers together. Each one holds a view of the state open.
+   * The most concurrent snapshot transfers to all peers together. Each one holds a read view of the
+   * state machine's data open.
    */
   readonly transfersMax: number;
   /** A transfer is given up if the peer neither reads a chunk nor responds for this long. */
@@ -124,7 +125,7 @@ class OutgoingTransfer {
   readonly #dependencies: SnapshotSenderDependencies;
   readonly #call: PeerCall;
   readonly #watch: Disposable;
-  /** Resolves with the peer's first response, which accepts the hello. */
+  /** Resolves with the peer's first response, which accepts the stream's handshake. */
   readonly #accepted = createDeferred<Uint8Array>();
   readonly #ended = createDeferred<void>();
   readonly #abort = new AbortController();

@@ -16,8 +16,8 @@ import {
 
 /**
  * A batch of Raft messages on a stream of raft.v1.Transport. Frames are encoded by hand, without
- * any object between a message and its bytes. Hellos and responses are rare, and use the generated
- * code.
+ * any object between a message and its bytes. Handshakes and responses are rare, and use the
+ * generated protobuf code.
  */
 
 export interface Frame {
@@ -32,10 +32,12 @@ const FRAME_NUMBER = 1;
 const FRAME_MESSAGES = 2;
 const FRAME_TIGHT_VOLUMES = 3;
 
-/** A shared empty list, because almost every frame reports no nearly full volume. */
+/**
+ * A shared empty list, because almost every batch of Raft messages reports no nearly full volume.
+ */
 const NO_VOLUMES: readonly MemberVolume[] = [];
 
-/** Encodes a MessagesRequest that holds a frame. */
+/** Encodes a MessagesRequest that holds a frame (a numbered batch of Raft messages). */
 export function encodeFrame(frame: {
   readonly number: number;
   readonly messages: readonly SizedMessage[];
@@ -134,8 +136,8 @@ export function decodeSnapshotHello(bytes: Uint8Array): Hello {
 }
 
 /**
- * Encodes the response that both gRPC methods use: the number of the frame or chunk up to which
- * everything has arrived.
+ * Encodes the response that both gRPC methods of the transport use: the number of the message batch
+ * or snapshot chunk up to which everything has arrived.
  */
 export function encodeReceived(received: number): Uint8Array {
   return raft.v1.MessagesResponse.encode({ received }).finish();
@@ -146,12 +148,15 @@ export function decodeReceived(bytes: Uint8Array): number {
   return integer(decode(raft.v1.MessagesResponse, bytes).received, "number of what was received");
 }
 
-/** Encodes the first response on a snapshot stream, which accepts the sender's hello. */
+/** Encodes the first response on a snapshot stream, which accepts the sender's handshake. */
 export function encodeSnapshotAccepted(): Uint8Array {
   return raft.v1.SendSnapshotResponse.encode({ hashIsOptional: true }).finish();
 }
 
-/** Whether the receiver's first response allows an end marker without a SHA-256. */
+/**
+ * Whether the receiver's first response allows the snapshot stream to end without a SHA-256 of all
+ * chunks.
+ */
 export function isHashOptional(accepted: Uint8Array): boolean {
   return decode(raft.v1.SendSnapshotResponse, accepted).hashIsOptional ?? false;
 }
@@ -160,7 +165,7 @@ export type SnapshotPart =
   | {
       readonly kind: "message";
       readonly message: MessageOf<"snapshot">;
-      /** Whether the end marker will have a SHA-256 of all chunks. */
+      /** Whether the last request of the snapshot stream will have a SHA-256 of all chunks. */
       readonly isHashed: boolean;
     }
   | {
@@ -225,7 +230,11 @@ export function encodeSnapshotEnd(end: {
   return raft.v1.SendSnapshotRequest.encode({ end }).finish();
 }
 
-/** Decodes a request after the hello. @throws TransportError MALFORMED */
+/**
+ * Decodes a request that follows the handshake on a snapshot stream.
+ *
+ * @throws TransportError MALFORMED
+ */
 export function decodeSnapshotPart(bytes: Uint8Array): SnapshotPart {
   const reader = new PeerMessageReader(bytes);
   for (let field = reader.nextField(); field !== 0; field = reader.nextField()) {

@@ -7,18 +7,19 @@ import type { MemberVolume, VolumeReport } from "./types.ts";
 export interface IncomingStream {
   readonly from: NodeId;
   readonly epoch: number;
-  /** The newest format version that the peer supports. */
+  /** The newest data format version that the peer supports. */
   readonly formatVersion: number;
-  /** The newest version of the state machine's rules that the peer knows. */
+  /** The newest version of the user's state machine code that the peer knows. */
   readonly rulesVersion?: number;
   readonly requests: PeerRequests;
-  /** The nearly full volumes that the peer reported in its last frame. */
+  /** The nearly full volumes that the peer reported with its last batch of Raft messages. */
   tightVolumes?: readonly MemberVolume[];
 }
 
 /**
- * The streams that peers have open for one method: only the newest one of each peer. A stream with
- * an older epoch than one seen before, even from an earlier run of the peer, is a leftover that the
+ * The streams that peers have open for one gRPC method: only the newest one of each peer. Each
+ * stream has an epoch, a number that grows with every stream that the peer opens. A stream with an
+ * older epoch than one seen before, even from an earlier run of the peer, is a leftover that the
  * network has delayed.
  */
 export class StreamRegistry {

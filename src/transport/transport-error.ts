@@ -6,7 +6,10 @@ export type TransportErrorDetail =
   /** A peer's hello (the first message of a stream) names the wrong cluster, node or volume. */
   | { readonly code: "WRONG_IDENTITY"; readonly field: "clusterId" | "nodeId" | "storeId" }
   | { readonly code: "REMOVED"; readonly nodeId: NodeId }
-  /** A stream that the peer has already replaced by a newer one. `epoch` is the newest one seen. */
+  /**
+   * A stream that the peer has already replaced by a newer one. `epoch` is the highest stream
+   * number seen from that peer.
+   */
   | { readonly code: "STALE_STREAM"; readonly epoch: number }
   | { readonly code: "NEWER_FORMAT"; readonly min: number; readonly max: number }
   /** The node has not started yet, or is closed. */
@@ -20,9 +23,10 @@ export type TransportErrorDetail =
   /** A snapshot was not accepted: damaged, cut short, or refused by the node. */
   | { readonly code: "SNAPSHOT_FAILED" }
   /**
-   * A call to a peer ended with this status code and message. `epoch`: the newest one that the peer
-   * has seen, if it reports that. `isRemoved`: this node is no longer a member. `isAbandoned`: this
-   * node's cluster was replaced by a new one.
+   * A call to a peer ended with this gRPC status code and message. `epoch`: the highest stream
+   * number that the peer has seen from this node, if it reports that. `isRemoved`: this node is no
+   * longer a member. `isAbandoned`: a disaster recovery has replaced this node's cluster by a new
+   * one.
    */
   | {
       readonly code: "CALL_FAILED";

@@ -18,7 +18,7 @@ export const SNAPSHOTS_OUTGOING_MAX = 2;
 
 export interface PeerAddress {
   readonly nodeId: NodeId;
-  /** `host:port` of the peer port. */
+  /** The `host:port` at which the member listens for other members. */
   readonly address: string;
   readonly storeId: string;
 }
@@ -31,8 +31,8 @@ export interface Introduction {
   /** The member's name; empty if it was given none. */
   readonly name: string;
   /**
-   * The `host:port` of the client port, or empty if it is unknown. If the host is omitted, it is
-   * the host of the member's peer address in the member book.
+   * The `host:port` at which the member listens for clients, or empty if it is unknown. If the host
+   * is omitted, it is the host of the member's peer address in the cluster's member list.
    */
   readonly clientAddress: string;
 }
@@ -43,7 +43,7 @@ export interface Introduction {
  * keep them as long again.
  */
 export interface PeerPlace {
-  /** The peer's address as it is in the member book. */
+  /** The peer's address as it is in the cluster's member list. */
   readonly address: string;
   /** The peer's current `host:port`, with an IP address as the host. */
   readonly foundAt: string;
@@ -54,9 +54,12 @@ export interface MemberVolume {
   readonly nodeId: NodeId;
   readonly volumeBytes: number;
   readonly freeBytes: number;
-  /** The part of the volume that is kept free of new values. */
+  /** The volume's reserve of free space, which writes of new values may not use. */
   readonly marginBytes: number;
-  /** True if the free space has fallen to the margin, and not much has been freed since. */
+  /**
+   * True if the free space has fallen to the volume's reserve (`marginBytes`), and not much has
+   * been freed since.
+   */
   readonly isShort: boolean;
   /** True while RocksDB merges files, so that more space will be free soon. */
   readonly isSettling: boolean;
@@ -81,7 +84,7 @@ export interface TransportReceiver {
   receive(message: Message): void;
   /**
    * Called when a peer with a checked identity has opened a stream, before its first message. The
-   * address that it gave is used until a member book lists the peer.
+   * address that it gave is used until the committed member list has the peer.
    */
   discovered(peer: PeerAddress): void;
   unreachable(nodeId: NodeId): void;
@@ -102,21 +105,21 @@ export interface TransportReceiver {
    */
   isRemoved?(nodeId: NodeId): boolean;
   /**
-   * Returns the format version that the cluster uses. A peer that does not support it is refused.
-   * Without this method, version 1 is assumed.
+   * Returns the data format version that the cluster uses. A peer that does not support it is
+   * refused. Without this method, version 1 is assumed.
    */
   formatVersion?(): number;
   /**
-   * Returns the volumes with little free space, which each frame to a peer reports. Without this
-   * method, none are reported.
+   * Returns the volumes with little free space, which are reported to peers with each batch of Raft
+   * messages. Without this method, none are reported.
    */
   tightVolumes?(): readonly MemberVolume[];
   snapshotSent(nodeId: NodeId, outcome: "finished" | "failed"): void;
   /**
-   * A peer sends a snapshot. Resolves when the state is staged and verified and the message is
-   * queued for the algorithm; only then is the sender told that it has arrived. Rejects if the
-   * chunks are invalid or cut short, if the signal aborts, or if a newer snapshot replaces it. The
-   * staged data is then discarded, and the node continues.
+   * A peer sends a snapshot. Resolves when its data is written to disk and verified and the message
+   * is queued for the Raft algorithm; only then is the sender told that it has arrived. Rejects if
+   * the chunks are invalid or cut short, if the signal aborts, or if a newer snapshot replaces it.
+   * The received data is then discarded, and the node continues.
    */
   receiveSnapshot(
     snapshot: SnapshotTransfer,
@@ -159,7 +162,7 @@ export interface Transport {
    * are read to their end or returned early, which releases what they hold open.
    */
   sendSnapshot(snapshot: SnapshotTransfer): void;
-  /** Replaces the list of peers by that of the committed member book. */
+  /** Replaces the list of peers by those in the cluster's committed member list. */
   setPeers(peers: readonly PeerAddress[]): void;
   /**
    * Returns whether a peer is reached. If a transport lacks this method, its node does not wait for
@@ -171,9 +174,9 @@ export interface Transport {
   /** Closes the connection to a peer and opens a new one at once. */
   redial?(nodeId: NodeId): void;
   /**
-   * The newest format version that a peer has reported on its current connection; null if it is not
-   * connected. A peer may return with another version. If a transport lacks this method, no version
-   * above 1 is ever used.
+   * The newest data format version that a peer has reported on its current connection; null if it
+   * is not connected. A peer may return with another version. If a transport lacks this method, no
+   * version above 1 is ever used.
    */
   formatVersionOf?(nodeId: NodeId): number | null;
   /**
