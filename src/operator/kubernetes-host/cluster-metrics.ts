@@ -58,7 +58,7 @@ function secondsAt(value: unknown, ...path: readonly string[]): number | null {
   return Number.isNaN(ms) ? null : ms / 1000;
 }
 
-/** The part of a RaftCluster that the metrics show. */
+/** Returns the parts of a RaftCluster's status that the operator exports as metrics. */
 export function shownStatus(object: KubeObject): Readonly<Record<string, unknown>> {
   const conditions = listAt(object, "status", "conditions").map((condition) => ({
     type: textAt(condition, "type"),

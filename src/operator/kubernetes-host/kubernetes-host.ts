@@ -74,8 +74,9 @@ const ORPHAN_FINALIZER = "orphan";
 
 export interface KubernetesHostOptions {
   /**
-   * How to reach nodes: by pod name, which resolves only inside the cluster, or by pod address, for
-   * an operator outside of it.
+   * How the operator reaches the admin port of Raft nodes: by the pod's DNS name, which resolves
+   * only inside the Kubernetes cluster, or by the pod's IP address, for an operator that runs
+   * outside of it.
    */
   readonly adminDial: AdminDial;
   /** The namespace of the operator's own pods, or null if it runs outside of Kubernetes. */
@@ -87,11 +88,14 @@ export interface KubernetesHostDependencies {
   readonly events: Pick<EventRecorder, "record">;
   readonly clock: Pick<Clock, "now">;
   readonly unixMs: () => number;
-  /** Creates a random token for the admin and peer ports of one cluster. */
+  /**
+   * Creates the random token with which the operator and the members of one cluster authenticate at
+   * the admin and peer ports.
+   */
   readonly newToken: () => string;
-  /** Whether the watches have reported this object. */
+  /** Whether the operator's Kubernetes watches have reported this object. */
   readonly hasSeen: (ref: ObjectRef) => boolean;
-  /** Fills the first volume of a new cluster if its spec names a snapshot. */
+  /** Restores a snapshot to the first member's volume of a new cluster, if its spec names one. */
   readonly restoreSnapshot: (
     cluster: RaftCluster,
     dependencies: {
@@ -105,9 +109,10 @@ export interface KubernetesHostDependencies {
 }
 
 /**
- * Runs clusters as StatefulSets with volume claims. All reads are live, because a decision based on
- * a cache could be made twice. All writes are server-side applies or are guarded by a version or
- * uid, so an operator that was paused beyond its Lease cannot change anything that it has not seen.
+ * Runs Raft clusters as StatefulSets with volume claims. All reads go to the API server, because a
+ * decision based on a cache could be made twice. All writes are server-side applies or are guarded
+ * by a resourceVersion or uid, so an operator that was paused beyond its Lease cannot change
+ * anything that it has not seen.
  */
 export class KubernetesHost implements Host {
   readonly #options: KubernetesHostOptions;
@@ -143,8 +148,9 @@ export class KubernetesHost implements Host {
   }
 
   async observe(key: ClusterKey, signal: AbortSignal): Promise<HostObservation | null> {
-    // Read the StatefulSet before the RaftCluster. If another operator has resized it since, for a
-    // decision that is not visible here, the size will not match and nothing is scaled.
+    // Read the StatefulSet before the RaftCluster. If another operator process resizes the
+    // StatefulSet after this read, the size will not match when this process writes it, and nothing
+    // is scaled.
     const statefulSet = await this.#client.get(
       { kind: STATEFUL_SETS, namespace: key.namespace, name: statefulSetName(key.name) },
       signal,

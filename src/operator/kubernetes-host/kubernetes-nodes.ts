@@ -16,9 +16,9 @@ import type { KubernetesNodeState } from "./stuck-pod.ts";
 /** How long the list of Kubernetes nodes is cached. All clusters share the cache. */
 const NODES_MS = 60_000;
 /**
- * How long the list of Kubernetes nodes is cached while a member is moving or has just been
- * scheduled. A Kubernetes node may have been cordoned or uncordoned a moment ago, and the cluster
- * must not be reported as Ready just before a move.
+ * How long the list of Kubernetes nodes is cached while a member's pod is being moved to another
+ * Kubernetes node or has just been scheduled. A Kubernetes node may have been cordoned or
+ * uncordoned a moment ago, and the cluster must not be reported as Ready just before such a move.
  */
 const NODES_OF_MOVE_MS = 1000;
 /**
@@ -36,19 +36,22 @@ const VOLUMES_MAX = 10_000;
 interface KubernetesNodeList {
   readonly readMs: number;
   readonly items: readonly KubeObject[];
-  /** Everything that decides where a pod may run, as a string for comparison. */
+  /**
+   * The names, labels and taints of the Kubernetes nodes, which decide where a pod may run, as a
+   * string for comparison.
+   */
   readonly text: string;
 }
 
 export interface BetterNodes {
   /**
-   * The pods that could move to a less crowded Kubernetes node. Null if no member has to move, so
-   * that no search was made.
+   * The pods that could move to a Kubernetes node with fewer members of their cluster. Null if no
+   * member has to move, so that no search was made.
    */
   readonly podNames: ReadonlySet<string> | null;
   /**
-   * Checks whether the Kubernetes nodes are unchanged, so that the result still holds. Absent if
-   * they were not listed.
+   * Checks whether the Kubernetes nodes are unchanged, so that the list of pods that could move
+   * still holds. Absent if the Kubernetes nodes were not listed.
    */
   readonly isCurrent?: (signal: AbortSignal) => Promise<boolean>;
 }
@@ -194,7 +197,8 @@ export class KubernetesNodes {
       const claim = claims.find(({ metadata }) => metadata.name === name);
       terms.push(await this.#termsOfVolume(textAt(claim, "spec", "volumeName"), signal));
     }
-    // A pod without a volume would come back empty, so it is not moved.
+    // A pod without a persistent volume would lose its data if it were moved, so it matches no
+    // other Kubernetes node.
     return terms.length === 0 ? [NOWHERE] : terms;
   }
 
@@ -229,8 +233,8 @@ export class KubernetesNodes {
     try {
       return (await this.#client.list(kind, { namespace: null, ...scope }, signal)).items;
     } catch (error) {
-      // Without this information, members stay where they are and the rest of the reconcile
-      // continues.
+      // If the list cannot be read, no member is moved to another Kubernetes node, and the rest of
+      // the reconcile continues.
       if (error instanceof HostError) {
         return null;
       }

@@ -10,9 +10,9 @@ export interface SeenEvent {
 }
 
 /**
- * Returns the events about one object, oldest first. The list is empty if they cannot be read,
- * since events only serve as explanations, and the roles of an older release do not allow reading
- * them.
+ * Returns the Kubernetes events about one object, oldest first. The list is empty if they cannot be
+ * read, since events only serve as explanations, and the RBAC roles of an older release do not
+ * allow reading them.
  */
 export async function eventsOf(
   client: KubeClient,

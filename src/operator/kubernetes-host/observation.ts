@@ -98,8 +98,8 @@ export function observePod(facts: {
   readonly statefulSet: KubeObject | null;
   readonly dial: AdminDial;
   /**
-   * The names of the pods that could move to a less crowded Kubernetes node, or null if no search
-   * was made.
+   * The names of the pods that could move to a Kubernetes node with fewer members of this cluster,
+   * or null if no search was made.
    */
   readonly withBetterNode: ReadonlySet<string> | null;
   /** Names of pods whose volume grows only while it is not mounted. */
@@ -175,9 +175,11 @@ function podIp(pod: KubeObject): string | null {
 }
 
 /**
- * Finds out whether a pod is outdated, and why. If the hash of the template's input differs, the
- * user has changed the spec. If only the template's hash differs, a new operator version has other
- * defaults. `kubectl rollout restart` also makes pods outdated, though their template is the same.
+ * Finds out whether a pod is outdated, and why. A pod carries two hashes: one of its template, and
+ * one of the spec fields that the template was built from. If the hash of the spec fields differs,
+ * the user has changed the spec. If only the template's hash differs, a new operator version has
+ * other defaults. `kubectl rollout restart` also makes pods outdated, though their template is the
+ * same.
  */
 function freshnessOf(facts: {
   readonly cluster: RaftCluster;
@@ -186,7 +188,7 @@ function freshnessOf(facts: {
   readonly statefulSet: KubeObject | null;
 }): Pick<PodObservation, "upToDate" | "outdatedBy"> {
   const { cluster, pod, template, statefulSet } = facts;
-  // With nothing to compare, there is no reason to replace the pod.
+  // No desired pod template is known yet, so there is no reason to replace the pod.
   if (template === null) {
     return { upToDate: false, outdatedBy: "operatorDefaults" };
   }

@@ -19,7 +19,8 @@ import {
 const APPLY_ATTEMPTS_MAX = 3;
 
 /**
- * The most refused adoptions that are remembered. At this limit, all are forgotten and tried again.
+ * The most objects for which the operator remembers that it was forbidden to set their owner
+ * reference. At this limit, all are forgotten and tried again.
  */
 const REFUSED_ADOPTIONS_MAX = 10_000;
 
@@ -40,7 +41,8 @@ export class OwnedObjects {
   }
 
   /**
-   * Creates the object, or applies it to exactly the version that `check` has seen.
+   * Creates the object, or updates it with server-side apply. The update only succeeds on the
+   * resourceVersion that the `check` callback has seen.
    *
    * @throws HostError CONFLICT if the cluster is being deleted.
    */

@@ -4,7 +4,7 @@ import { RAN_WELL_MS } from "../facts/host.ts";
 import { CONTAINER_NAME } from "../crd/names.ts";
 import { exitReason } from "./exit-reason.ts";
 
-/** True if the node's process has started and the pod is not being deleted. */
+/** True if the Raft node's container is running and the pod is not being deleted. */
 export function isRunning(pod: KubeObject): boolean {
   return (
     pod.metadata.deletionTimestamp === undefined &&
@@ -30,7 +30,7 @@ export function restartsOf(pod: KubeObject): number {
   return ranMs >= RAN_WELL_MS ? 0 : (integerAt(container, "restartCount") ?? 0);
 }
 
-/** When the node's process was started; null if it does not run. */
+/** Returns when the Raft node's container was started, or null if it is not running. */
 export function runsSince(pod: KubeObject): string | null {
   return textAt(nodeContainer(pod), "state", "running", "startedAt");
 }

@@ -11,9 +11,9 @@ const MADE = "SuccessfulCreate";
 const REFUSED = "FailedCreate";
 
 /**
- * Why the API server refuses the StatefulSet's first missing pod, such as a quota, in the words of
- * the StatefulSet controller. Null if no pod is missing, or no reason is known. Only events contain
- * it.
+ * Returns why the API server refuses to create the StatefulSet's first missing pod, such as an
+ * exceeded quota, in the words of the StatefulSet controller. Only Kubernetes events contain that
+ * reason. Returns null if no pod is missing, or no reason is known.
  */
 export async function whyPodIsMissing(
   client: KubeClient,

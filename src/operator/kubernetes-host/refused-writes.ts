@@ -9,8 +9,8 @@ const CODES: readonly HostError["code"][] = ["INVALID", "FORBIDDEN", "NOT_FOUND"
  * Executes all writes in order, even if the API server refuses some: an unreachable webhook for
  * Services must not stop the repair of pods.
  *
- * @throws HostError with all refusals; a conflict at once, because then the remaining writes are
- * based on outdated facts.
+ * @throws HostError with all refusals. A conflict is thrown at once, because then the remaining
+ * writes are based on an outdated read of the cluster.
  */
 export async function writeAll(writes: readonly (() => Promise<void>)[]): Promise<void> {
   const refused: HostError[] = [];

@@ -55,8 +55,8 @@ function matches(expression: unknown, value: string | undefined): boolean {
     case "Lt":
       return Number(value) < Number(values[0]);
     default:
-      // An unknown operator of a newer Kubernetes version counts as no match, because not moving a
-      // pod is better than moving it in vain.
+      // An unknown selector operator (other than `In`, `Exists` and so on) from a newer Kubernetes
+      // version counts as no match, because not moving a pod is better than moving it in vain.
       return false;
   }
 }

@@ -25,8 +25,9 @@ interface ListChange {
 }
 
 /**
- * The Secret that every pod of a cluster mounts. It has the admin token and the list of abandoned
- * clusters. The list is kept here because no pod starts without the Secret's latest version.
+ * The Secret that every pod of a cluster mounts. It has the admin token and the ids of abandoned
+ * clusters, which are Raft clusters that a recovery from lost quorum has replaced. That list is
+ * kept here because no pod starts without the Secret's latest version.
  */
 export class SharedSecret {
   readonly #client: KubeClient;
@@ -56,11 +57,13 @@ export class SharedSecret {
   }
 
   /**
-   * Removes a cluster id that was wrongly listed as abandoned, and returns whether it did.
+   * Removes a cluster id that was wrongly listed as abandoned (replaced by a recovery from lost
+   * quorum), and returns whether it did.
    *
-   * The Secret is read before the status. A recovery is recorded in the status before it writes its
-   * entry to the Secret. So a recovery that is missing from the status has not written the Secret
-   * yet, and if it does so before this write, this write fails with a conflict.
+   * The Secret with that list is read before the RaftCluster's status. A recovery is recorded in
+   * the status before it writes its entry to the Secret. So a recovery that is missing from the
+   * status has not written the Secret yet, and if it does so before this write, this write fails
+   * with a conflict.
    */
   async clearWrongAbandonment(
     cluster: RaftCluster,
@@ -90,7 +93,11 @@ export class SharedSecret {
     return found;
   }
 
-  /** Changes exactly this version of the Secret. Returns whether anything had to be written. */
+  /**
+   * Adds or removes an id in the Secret's list of abandoned clusters (those that a recovery from
+   * lost quorum has replaced), provided that the Secret has not changed since it was read. Returns
+   * whether anything had to be written.
+   */
   async #changeList(
     cluster: RaftCluster,
     { secret, change }: { readonly secret: KubeObject; readonly change: ListChange },
@@ -101,8 +108,9 @@ export class SharedSecret {
       return false;
     }
     const { resourceVersion, uid } = secret.metadata;
-    // The annotation gives the Secret a new version even if the id is listed already. Otherwise an
-    // operator that is removing a wrong entry would not notice that the entry has become right.
+    // The annotation gives the Secret a new resourceVersion even if the cluster id is already
+    // listed as abandoned. Otherwise another operator process that is removing the id as a mistake
+    // would not notice that the cluster has now really been abandoned.
     const mark = change.isOver
       ? {}
       : { annotations: { [ABANDONED_AT_ANNOTATION]: resourceVersion } };

@@ -107,7 +107,10 @@ export class StatefulSetWriter {
     }
   }
 
-  /** Changes only the size. Returns the reason if the API server refuses that too. */
+  /**
+   * Changes only the StatefulSet's number of replicas, after its whole manifest was refused.
+   * Returns the error if the API server refuses that too.
+   */
   async #scale(
     cluster: RaftCluster,
     { ref, workload }: { readonly ref: ObjectRef; readonly workload: WorkloadRequest },

@@ -6,7 +6,10 @@ import { describeRef, type ObjectRef } from "../kube-runtime/kube-object.ts";
  * `spec.template.spec.tolerations[0].operator`.
  */
 const TEMPLATE_FIELD = /\bspec\.template\.((?:metadata|spec)(?:\.\w+(?:\[[^\]]*\])*)+)/;
-/** Fields of the pod template that have their own field in the spec. */
+/**
+ * Maps the pod template's fields to the RaftCluster's fields that set them, for those that are not
+ * under `spec.podTemplate`.
+ */
 const OWN_FIELDS: readonly (readonly [RegExp, string])[] = [
   [/^spec\.containers\[\d+\]\.(image|imagePullPolicy|resources)\b/, "spec.$1"],
   [/^spec\.(imagePullSecrets|terminationGracePeriodSeconds)\b/, "spec.$1"],

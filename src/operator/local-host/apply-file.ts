@@ -12,10 +12,10 @@ import type { RaftClusterManifest } from "../crd/spec.ts";
 export const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 
 /**
- * Merges a file into the resource as `kubectl apply` does: fields in the file are set, fields that
- * only the previous file had return to their defaults, and all others (set by `local scale`, say)
- * stay. Unless a file says otherwise, volumes of removed members are kept, because there may be no
- * other copy of them.
+ * Merges a manifest file into the stored RaftCluster as `kubectl apply` does: fields in the file
+ * are set, fields that only the previous file had return to their defaults, and all others (set by
+ * `raftctl local scale`, say) stay. Unless a file says otherwise, volumes of removed members are
+ * kept, because there may be no other copy of them.
  *
  * @throws HostError INVALID if the merged resource is not valid.
  */
@@ -46,8 +46,9 @@ export function mergeFile(before: RaftCluster | null, written: JsonObject): Raft
 }
 
 /**
- * Whether the volumes of removed members are kept. They always are, unless an applied file said
- * otherwise. A default that another version has written to the resource does not count.
+ * Whether the volumes of removed members are kept. They always are, unless a manifest file that the
+ * user applied said otherwise. A default that another raftctl version has written to the stored
+ * RaftCluster does not count.
  */
 export function keepsVolumes(resource: RaftCluster): boolean {
   const isAsked = resource.metadata.annotations?.[LAST_APPLIED] !== undefined;
@@ -55,8 +56,9 @@ export function keepsVolumes(resource: RaftCluster): boolean {
 }
 
 /**
- * Returns the file that was last applied. A resource without the annotation counts as that file
- * itself, because the version that wrote it replaced the whole spec with the file's.
+ * Returns the manifest file that was last applied. A RaftCluster without the last-applied
+ * annotation counts as that file itself, because the older release that wrote it replaced the whole
+ * spec with the file's.
  */
 function lastApplied(resource: RaftCluster): JsonObject {
   const text = resource.metadata.annotations?.[LAST_APPLIED];

@@ -37,8 +37,8 @@ export function certificateFolder(folder: string): string {
 }
 
 /**
- * Returns the folder that holds a local cluster's equivalent of Secrets, with one subfolder for
- * each.
+ * Returns the folder in which a local cluster (one that runs as processes on this machine) keeps
+ * its equivalent of Kubernetes Secrets, with one subfolder for each.
  */
 export function secretsFolder(folder: string): string {
   return join(folder, "secrets");

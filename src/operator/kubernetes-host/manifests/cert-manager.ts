@@ -44,7 +44,10 @@ export function buildCertificate(
   };
 }
 
-/** A duration as the API server stores it, so that applying the manifest again changes nothing. */
+/**
+ * Formats a duration as the API server stores it, such as `720h0m0s`, so that applying the manifest
+ * again changes nothing.
+ */
 function hours(milliseconds: number): string {
   return `${milliseconds / 3_600_000}h0m0s`;
 }

@@ -11,7 +11,10 @@ export interface CertificateSecretManifest extends Manifest {
   readonly data: Readonly<Record<string, string>>;
 }
 
-/** The Secret that every pod mounts. */
+/**
+ * Builds the Secret with the members' certificate, key and trusted CAs, which every pod of the
+ * cluster mounts.
+ */
 export function buildTlsSecret(
   cluster: RaftCluster,
   files: StoredCertificates,

@@ -21,9 +21,10 @@ export interface ClusterResources {
 }
 
 /**
- * All objects that the operator applies for a cluster, in the order of applying them: Services come
- * before the pods that need their names. The token's Secret is not included, because it is random
- * and created only once (`buildTokenSecret`); pods wait for it.
+ * Builds all objects that the operator applies for a cluster, in the order of applying them:
+ * Services come before the pods that need their names. The Secret with the admin token is not
+ * included, because the token is random and created only once (`buildTokenSecret`); pods wait for
+ * it.
  */
 export function buildResources(
   cluster: RaftCluster,

@@ -30,7 +30,8 @@ export function networkPolicyName(clusterName: string): string {
 
 /**
  * Builds the NetworkPolicy of a cluster's pods. If the operator's namespace is unknown, the admin
- * port has to stay open to everybody, and only the token and certificates protect it.
+ * port (through which the operator controls the nodes) has to stay open to everybody, and only the
+ * admin token and certificates protect it.
  */
 export function buildNetworkPolicy(
   cluster: RaftCluster,

@@ -11,9 +11,9 @@ export interface PodDisruptionBudgetManifest extends Manifest {
 }
 
 /**
- * Builds the budget that lets a drain evict as many pods as the quorum can spare. In clusters of
- * one or two members that is none, by design. `minAvailable` comes from the operator's plan, which
- * knows the members.
+ * Builds the PodDisruptionBudget, which lets a drain evict as many pods as the quorum can spare. In
+ * clusters of one or two members that is none, by design. The caller computes `minAvailable` from
+ * the current Raft membership.
  */
 export function buildPodDisruptionBudget(
   cluster: RaftCluster,

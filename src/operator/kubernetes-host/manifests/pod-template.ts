@@ -96,12 +96,12 @@ function podSpec(cluster: RaftCluster, image: string): PodSpec {
   return {
     serviceAccountName: serviceAccountName(name),
     automountServiceAccountToken: false,
-    // With service links, a Service named `raft-...` would add RAFT_* variables to the node's
-    // environment.
+    // With service links, a Service named `raft-...` would add RAFT_* variables to the pod's
+    // environment, where the Raft node looks for its own settings.
     enableServiceLinks: false,
-    // Without a shared process namespace the node is PID 1, for which the kernel drops SIGTERM
-    // until Node.js has a listener. A pod that is deleted in its first second would then stay for
-    // its whole grace period.
+    // Without a shared process namespace the Raft node's process is PID 1, for which the kernel
+    // drops SIGTERM until Node.js has a listener. A pod that is deleted in its first second would
+    // then stay for its whole grace period.
     shareProcessNamespace: true,
     terminationGracePeriodSeconds: spec.terminationGracePeriodSeconds,
     securityContext: {
@@ -125,7 +125,8 @@ function podSpec(cluster: RaftCluster, image: string): PodSpec {
     volumes: [
       {
         name: "admin-token",
-        // fsGroup adds read permission for the group, so only the node can read the file.
+        // The pod's fsGroup adds read permission for the group, so only the Raft node's process can
+        // read the admin token.
         secret: { secretName: tokenSecretName(name), defaultMode: 0o400 },
       },
       ...(hasCertificates(cluster)
@@ -190,7 +191,8 @@ function nodeContainer(cluster: RaftCluster, image: string): Container {
         dataFolder: DATA_PATH,
         listenHost: "[::]",
         ports: { client: CLIENT_PORT, peer: PEER_PORT, http: HTTP_PORT, admin: ADMIN_PORT },
-        // The kubelet inserts the two variables, so the template is the same for every ordinal.
+        // The kubelet expands `$(POD_NAME)` and `$(POD_NAMESPACE)`, so the pod template is the same
+        // for every member.
         peerAddress: `$(POD_NAME).${peerServiceName(cluster.metadata.name)}.$(POD_NAMESPACE).svc:${PEER_PORT}`,
         tokenFile: `${TOKEN_PATH}/${TOKEN_KEY}`,
       },

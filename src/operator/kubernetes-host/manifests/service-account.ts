@@ -7,8 +7,8 @@ export interface ServiceAccountManifest extends Manifest {
 }
 
 /**
- * An account without permissions and without a token in the pod, because nodes never use the API
- * server.
+ * Builds the ServiceAccount of a cluster's pods. It has no permissions and its token is not
+ * mounted, because Raft nodes never use the API server.
  */
 export function buildServiceAccount(cluster: RaftCluster): ServiceAccountManifest {
   return {

@@ -27,9 +27,9 @@ export interface ServiceManifest extends Manifest {
 }
 
 /**
- * Gives every pod a host name, for peers and for the operator. It includes pods that are not ready,
- * because a member becomes ready only after it has found its peers, and an unassigned node only
- * after the operator has reached it.
+ * Builds the headless Service that gives every pod a host name, for peers and for the operator. It
+ * includes pods that are not ready, because a member becomes ready only after it has found its
+ * peers, and a node that is not a member yet only after the operator has reached it.
  */
 export function buildPeerService(cluster: RaftCluster): ServiceManifest {
   return {
@@ -51,8 +51,8 @@ export function buildPeerService(cluster: RaftCluster): ServiceManifest {
 }
 
 /**
- * The address for clients. It includes only ready pods, so never a node that is unassigned, removed
- * or still joining.
+ * Builds the Service that clients connect to. It routes only to ready pods, so never to a node that
+ * is not a member yet, is still joining, or has been removed.
  */
 export function buildClientService(cluster: RaftCluster): ServiceManifest {
   const { clientService: { type = "ClusterIP", annotations: given } = {}, tls } = cluster.spec;

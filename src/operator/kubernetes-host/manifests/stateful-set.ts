@@ -73,7 +73,7 @@ export function buildStatefulSet(
   };
 }
 
-/** The same StatefulSet with claims of this size. */
+/** Returns a copy of the StatefulSet whose volume claim templates request this storage size. */
 export function withClaimSize(manifest: StatefulSetManifest, storage: string): StatefulSetManifest {
   const volumeClaimTemplates = manifest.spec.volumeClaimTemplates.map((claim) => ({
     ...claim,

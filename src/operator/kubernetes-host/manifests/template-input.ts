@@ -41,8 +41,8 @@ export function templateInput(
 }
 
 /**
- * Whether a pod with this hash was created from the same input. Empty lists and mappings make no
- * difference: they may remain after a field was set and removed again.
+ * Whether a pod with this hash was created from the same spec fields and image as `input`. Empty
+ * lists and mappings make no difference: they may remain after a field was set and removed again.
  */
 export function isHashOfInput(hash: string | null, input: JsonObject): boolean {
   return (
@@ -51,9 +51,9 @@ export function isHashOfInput(hash: string | null, input: JsonObject): boolean {
 }
 
 /**
- * The spec fields of the first release, which are part of a pod's input hash even when they have
- * their default. Never add a field here. Every other field is only hashed when it differs from its
- * default, so that a CRD with a new field changes no hash.
+ * The spec fields of the first release. They count toward the hash that detects changes of a pod's
+ * settings even when they have their default. Never add a field here. Every other field is only
+ * hashed when it differs from its default, so that a CRD with a new field changes no hash.
  */
 const HASHED_WITH_DEFAULT: ReadonlySet<string> = new Set([
   "spec.imagePullPolicy",
@@ -99,8 +99,9 @@ function fieldsOf(schema: Schema | undefined): Readonly<Record<string, Schema>> 
 type Path = readonly [string, ...string[]];
 
 /**
- * Fields for which an empty value results in the same pod as none, outer fields first. An empty
- * `affinity` or `topologySpreadConstraints` is different: it turns the operator's own off.
+ * Spec fields for which an empty value results in the same pod as none, outer fields first. An
+ * empty `affinity` or `topologySpreadConstraints` is different: it turns off the operator's default
+ * rules for spreading pods.
  */
 const MAY_BE_EMPTY: readonly (readonly [path: Path, empty: unknown])[] = [
   [["imagePullSecrets"], []],
@@ -124,8 +125,8 @@ function withoutEmpty(input: JsonObject): JsonObject {
 }
 
 /**
- * Returns all equivalent variants of the input, one for each combination of empty fields that a
- * user may have left in the spec.
+ * Returns all equivalent variants of the spec fields that a pod template is built from, one for
+ * each combination of empty fields that a user may have left in the spec.
  */
 function spellings(input: JsonObject): readonly JsonObject[] {
   return MAY_BE_EMPTY.reduce<readonly JsonObject[]>(
