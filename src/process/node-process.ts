@@ -103,8 +103,8 @@ export class NodeProcess implements ProcessControl {
   #scaleCommand: string | null = null;
   readonly #history: HistorySetting;
   /**
-   * The queue that runs Bootstrap, Join and Recover one at a time, each with the start that
-   * follows.
+   * The queue that runs the admin calls Bootstrap, Join and Recover one at a time, each together
+   * with the start of the Raft node that follows it.
    */
   #identityChanges: Promise<void> = Promise.resolve();
 
@@ -174,7 +174,7 @@ export class NodeProcess implements ProcessControl {
   }
 
   /**
-   * Opens the ports and, if the volume has an identity, starts the node.
+   * Opens the ports and, if the volume already belongs to a cluster, starts the Raft node.
    *
    * @throws ListenError, ConfigurationError, or whatever the node throws while it reads its data.
    * The process is closed then.
@@ -312,8 +312,8 @@ export class NodeProcess implements ProcessControl {
   async giveUpRecovery(request: RecoveryRequest): Promise<void> {
     await this.#inTurn(async () => {
       checkGivingUp(request, this.#storage.identity());
-      // The process may be stopping because a recovery failed halfway. That recovery may have
-      // reached the disk, so it cannot be given up now.
+      // The process may be stopping because a disaster recovery failed halfway. That recovery may
+      // have reached the disk, so it cannot be cancelled now.
       if (isEnding(this.#state)) {
         throw new RpcError(RPC_CODE.UNAVAILABLE, "this node is stopping");
       }
@@ -361,8 +361,9 @@ export class NodeProcess implements ProcessControl {
   }
 
   /**
-   * Withdraws this member as soon as its cluster is known to be abandoned, even if the old members
-   * still form a majority. If the abandonment is revoked, the process restarts to serve again.
+   * Takes this member out of service as soon as its cluster is known to be abandoned (replaced by a
+   * new one in a disaster recovery), even if the old members still form a majority. If the
+   * abandonment is revoked, the process restarts to serve again.
    */
   async #followAbandonment(): Promise<void> {
     const identity = this.#storage.identity();
@@ -497,7 +498,7 @@ export class NodeProcess implements ProcessControl {
 
   async #inTurn(change: () => Promise<void>): Promise<void> {
     const turn = this.#identityChanges.then(change);
-    // A failed change must not fail the next one.
+    // A failed Bootstrap, Join or Recover call must not fail the next one in the queue.
     this.#identityChanges = turn.catch(() => undefined);
     await turn;
   }
@@ -593,8 +594,9 @@ export class NodeProcess implements ProcessControl {
   }
 
   /**
-   * Handles the error that ended the Raft node. After a divergence, the process keeps running to
-   * report it: a restart would only find the same again, and the admin port must serve the data.
+   * Handles the error that ended the Raft node. If its committed entries differ from the
+   * majority's, the process keeps running to report that: a restart would only find the same again,
+   * and the admin port must serve the data.
    */
   #nodeStopped(error: unknown): void {
     if (error instanceof DivergedError) {
@@ -605,9 +607,9 @@ export class NodeProcess implements ProcessControl {
   }
 
   /**
-   * Withdraws the member and returns true if `error` means that it is too damaged to continue. The
-   * process keeps running to report the damage, so that the member can be replaced. Returns false
-   * for any other error, and for the only voter, which cannot be replaced.
+   * Takes the member out of service and returns true if `error` means that it is too damaged to
+   * continue. The process keeps running to report the damage, so that the member can be replaced.
+   * Returns false for any other error, and for the only voter, which cannot be replaced.
    */
   #stopIfDamaged(error: unknown): boolean {
     const corruption = corruptionIn(error);
@@ -690,7 +692,8 @@ export class NodeProcess implements ProcessControl {
     this.#readinessTimer[Symbol.dispose]();
     this.#ports.cut();
     await this.#identityChanges;
-    // The run loop may be waiting for a repair, so the repairs end first.
+    // The Raft run loop may be waiting for a damaged value to be repaired, so the repairs are shut
+    // down first.
     await this.#integrity.close();
     await this.#assigned?.close();
     await this.#dependencies.abandoned.settled();

@@ -128,7 +128,10 @@ export class OptionReader {
     return found ?? { host: "::", port: 0 };
   }
 
-  /** Returns the crash point that RAFT_CRASH_AT names, or null if the variable is not set. */
+  /**
+   * Returns the point in the code at which a test wants the process killed, as RAFT_CRASH_AT names
+   * it, or null if the variable is not set.
+   */
   crashPoint(names: readonly string[]): CrashPoint | null {
     const parsed = parseCrashPoint(this.#crashAt, names);
     if (parsed.kind === "invalid") {

@@ -88,7 +88,10 @@ export interface NodeProcessOptions {
   readonly watchProgressMs: number;
   /** How long all members must support a new storage format before it is used. */
   readonly newFormatsAfterMs: number;
-  /** How often and how fast the data is scrubbed and compared with that of other members. */
+  /**
+   * How often and how fast the stored data is checked for damage and compared with that of other
+   * members.
+   */
   readonly checks: CheckSchedule;
   readonly crashPoint: CrashPoint | null;
 }

@@ -32,13 +32,13 @@ import { ValueRepair } from "./value-repair.ts";
 
 const POLL_INTERVAL_MS = 2000;
 /**
- * No scheduled check runs this soon after the start. A member that has just started needs its disk
- * to catch up, and may not know its schedule yet.
+ * No scheduled integrity check runs this soon after the start. A member that has just started needs
+ * its disk to catch up, and may not know its schedule yet.
  */
 const FIRST_CHECK_AFTER_MS = 30_000;
 const HAND_OVER_MS = 1000;
 
-/** The parts of a started node that the checks use. */
+/** The parts of a started node that the data integrity checks use. */
 export interface CheckedNode {
   readonly node: RaftNode;
   /** The key-value state machine, or null if the node runs a custom state machine. */
@@ -60,7 +60,10 @@ export interface IntegrityDependencies {
   readonly logger: Logger;
 }
 
-/** Schedules a member's scrubs and comparisons, and decides what their results mean for it. */
+/**
+ * Schedules a member's scrubs (full checks of its stored data) and the comparisons of its state
+ * with the other members', and decides what their results mean for it.
+ */
 export class Integrity implements IntegrityPort {
   readonly #options: CheckSchedule;
   readonly #dependencies: IntegrityDependencies;
@@ -68,7 +71,10 @@ export class Integrity implements IntegrityPort {
   readonly #metrics: IntegrityMetrics;
   readonly #hasher: StateHasher;
   readonly #comparer: Comparer;
-  /** The repair and the scrubber are null if the store has no data that can be damaged. */
+  /**
+   * Repairs damaged values with copies from other members. Like `#scrubber`, it is null if the
+   * store has no data that can be damaged.
+   */
   readonly #repair: ValueRepair | null = null;
   readonly #scrubber: Scrubber | null = null;
   #schedule: CheckSchedule;
@@ -77,7 +83,9 @@ export class Integrity implements IntegrityPort {
   #isRepairingAtStart = false;
   #isStopped = false;
   #handOverCount = 0;
-  /** When this process last met permanent damage. The notes only have the first time. */
+  /**
+   * When this process last met permanent damage. The stored check results only have the first time.
+   */
   #damageSeenAtSeconds = 0;
 
   constructor(options: CheckSchedule, dependencies: IntegrityDependencies) {
@@ -164,7 +172,7 @@ export class Integrity implements IntegrityPort {
       : null;
   }
 
-  /** Begins the checks, once the volume has an identity and its node exists. */
+  /** Begins the data integrity checks, once the volume belongs to a cluster and its node exists. */
   start(checked: CheckedNode): void {
     const { clock } = this.#dependencies;
     const timer = clock.every(POLL_INTERVAL_MS, () => this.#poll());
@@ -187,7 +195,8 @@ export class Integrity implements IntegrityPort {
     }
     if (member?.isOnlyVoter !== isOnlyVoter || member.clusterId !== identity.clusterId) {
       const { storeId, clusterId, nodeId } = identity;
-      // Members that start together must not all scrub at the same time of day.
+      // Members that start together must not all scrub (read and verify all their data) at the same
+      // time of day.
       const headStart = randomInt(Math.floor(this.#schedule.intervalSeconds * 0.9) + 1);
       this.#notes.update({
         member: { storeId, clusterId, nodeId, isOnlyVoter },
@@ -218,7 +227,8 @@ export class Integrity implements IntegrityPort {
       this.#isStopped = true;
       this.noteDamage(sentence);
       this.#dependencies.withdraw(sentence);
-      // The run loop may be waiting for a value, and must end.
+      // The Raft run loop may be waiting for a damaged value to be repaired. Closing the repairs
+      // ends that wait.
       void this.#repair?.close();
     }
   }
@@ -311,8 +321,9 @@ export class Integrity implements IntegrityPort {
   }
 
   /**
-   * Drops notes that describe another member. The data folder may have been emptied except for the
-   * notes, or this member may have begun a new cluster in a recovery.
+   * Drops stored integrity check results that describe another member. The data folder may have
+   * been emptied except for that file, or this member may have begun a new cluster in a disaster
+   * recovery.
    */
   #forgetOtherMember(): void {
     const identity = this.#dependencies.storage.identity();
@@ -330,7 +341,8 @@ export class Integrity implements IntegrityPort {
     if (started === null || this.#isStopped || this.outvotedAt !== null) {
       return;
     }
-    // This stores the notes if an earlier attempt has failed, for example on a full volume.
+    // This writes the integrity check results to disk if an earlier attempt has failed, for example
+    // on a full volume.
     this.#notes.update({});
     const { node } = started;
     if (this.isUnfit && node.isLeader()) {
@@ -392,8 +404,9 @@ export class Integrity implements IntegrityPort {
   }
 
   /**
-   * Returns for how long a check has been due, given when it last ended. A time far in the future
-   * means that the clock was set back. It also counts as overdue, or it would postpone all checks.
+   * Returns for how long a periodic integrity check has been due, given when it last ended. A time
+   * far in the future means that the clock was set back. It also counts as overdue, or it would
+   * postpone all checks.
    */
   #secondsOverdue(lastSeconds: number | undefined): number {
     const { intervalSeconds } = this.#schedule;
@@ -411,9 +424,10 @@ export class Integrity implements IntegrityPort {
   }
 
   /**
-   * A scrub that passes after damage was found shows that the damage is gone. For example, the
-   * storage system may have returned wrong data only for a while. That does not hold if a read has
-   * met damage during the scrub, because a scrub does not read every block of RocksDB's files.
+   * Records the result of a scrub (a full check of the stored data). A scrub that passes after
+   * damage was found shows that the damage is gone. For example, the storage system may have
+   * returned wrong data only for a while. That does not hold if a read has met damage during the
+   * scrub, because a scrub does not read every block of RocksDB's files.
    */
   #scrubFinished(scrub: Scrub): void {
     const { logger, changed } = this.#dependencies;
@@ -432,8 +446,8 @@ export class Integrity implements IntegrityPort {
   }
 
   /**
-   * Handles the error of a scrub, comparison or repair. Damage is recorded. Other errors are only
-   * logged, because they must not stop a member that can serve.
+   * Handles the error of a background check or repair of the stored data. Damage is recorded. Other
+   * errors are only logged, because they must not stop a member that can serve.
    */
   #noteCheckFailure(error: unknown): void {
     const corruption = corruptionIn(error);

@@ -12,7 +12,10 @@ export interface MemberPeersDependencies {
   readonly security: () => OutgoingSecurity;
 }
 
-/** Returns a client for the integrity calls of each other member, by node id. */
+/**
+ * Returns a client for each other member, by node id. The clients fetch copies of damaged values
+ * and exchange state hashes.
+ */
 export function memberPeers(dependencies: MemberPeersDependencies): Map<NodeId, MemberChecks> {
   const { storage, reachedAddressOf, authorization, security } = dependencies;
   const identity = storage.identity();

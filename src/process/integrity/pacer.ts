@@ -2,13 +2,14 @@ import { pause as pauseUntilAborted } from "../../utils/call-deadline.ts";
 import type { Clock } from "../../utils/clock.ts";
 
 /**
- * The pause after a step of a scrub or comparison is at least this many times as long as the step.
- * Steps take longer on a busy member or a slow disk, so a check then slows down by itself.
+ * The pause after a step of a background check of the stored data is at least this many times as
+ * long as the step. Steps take longer on a busy member or a slow disk, so a check then slows down
+ * by itself.
  */
 const PAUSES_PER_STEP = 3;
 /**
- * The upper limit for the pause that follows a slow step, so that a check still finishes on a
- * member that is always overloaded.
+ * The upper limit for the pause that follows a slow step of a background data check, so that the
+ * check still finishes on a member that is always overloaded.
  */
 const BUSY_PAUSE_MS_MAX = 250;
 
@@ -19,8 +20,8 @@ export async function pause(clock: Clock, delayMs: number, signal: AbortSignal):
 }
 
 /**
- * Yields the steps of a scrub or comparison, with pauses that limit its bytes per second and its
- * share of the time.
+ * Yields the steps of a background check of the stored data, with pauses that limit its bytes per
+ * second and its share of the time.
  */
 export async function* paced<Step>(
   steps: AsyncIterable<Step>,

@@ -9,8 +9,9 @@ interface Run {
 }
 
 /**
- * Runs one check at a time. A request restarts the running check, because the caller wants to know
- * about the data as it is now. The new run then also answers the requests of the old one.
+ * Runs one data integrity check at a time. A request restarts the running check, because the caller
+ * wants to know about the data as it is now. The new run then also answers the requests of the old
+ * one.
  */
 export class RequestedRuns {
   readonly #run: (ids: readonly string[], signal: AbortSignal) => Promise<void>;
@@ -20,7 +21,7 @@ export class RequestedRuns {
 
   constructor(dependencies: {
     readonly run: (ids: readonly string[], signal: AbortSignal) => Promise<void>;
-    /** Called with the error of a run, unless that run was stopped. */
+    /** Called with the error of an integrity check, unless that check was cancelled. */
     readonly failed: (error: Error) => void;
   }) {
     this.#run = dependencies.run;

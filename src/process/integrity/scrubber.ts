@@ -6,7 +6,10 @@ import { RequestedRuns } from "./requested-runs.ts";
 import type { ValueRepair } from "./value-repair.ts";
 
 const POLL_MS = 50;
-/** At its end, a scrub waits this long for repairs that have failed at their first attempt. */
+/**
+ * At its end, a scrub (a full check of the stored data) waits this long for repairs that have
+ * failed at their first attempt.
+ */
 const REPAIR_WAIT_MS = 10_000;
 
 export interface ScrubberDependencies {
@@ -15,10 +18,16 @@ export interface ScrubberDependencies {
   readonly repairedCount: () => number;
   readonly storedBytes: () => number;
   readonly bytesPerSecond: () => number;
-  /** Called after each step of a scrub with the number of bytes that it has read. */
+  /**
+   * Called after each step of a scrub (a full check of the stored data) with the number of bytes
+   * that it has read.
+   */
   readonly read: (bytes: number) => void;
   readonly finished: (scrub: Scrub) => void;
-  /** Called with an error that has ended a scrub, before that scrub is reported as failed. */
+  /**
+   * Called with an error that has ended a scrub (a full check of the stored data), before that
+   * scrub is reported as failed.
+   */
   readonly failed: (error: unknown) => void;
   readonly clock: Clock;
   readonly unixSeconds: () => number;
@@ -46,7 +55,10 @@ export class Scrubber {
     return ids === null ? null : this.#describe(ids);
   }
 
-  /** Starts a scrub. `id` identifies the request, and is null for a scheduled scrub. */
+  /**
+   * Starts a scrub (a full check of the stored data). `id` identifies the request, and is null for
+   * a scheduled scrub.
+   */
   start(id: string | null): void {
     if (this.#scrubs.ids === null) {
       this.#resetProgress();
@@ -54,12 +66,18 @@ export class Scrubber {
     this.#scrubs.start(id);
   }
 
-  /** Resolves when the running scrub has ended, or when a request has restarted it. */
+  /**
+   * Resolves when the running scrub (a full check of the stored data) has ended, or when a request
+   * has restarted it.
+   */
   async whenScrubEnds(): Promise<void> {
     await this.#scrubs.whenRunEnds();
   }
 
-  /** Learns the checksums of new files, which later scrubs verify. Call it every few seconds. */
+  /**
+   * Records the checksums of new data files, so that later scrubs (full checks of the stored data)
+   * can verify them. Call it every few seconds.
+   */
   prepare(): void {
     this.#preparations.start(null);
   }
@@ -109,7 +127,8 @@ export class Scrubber {
       [...repair.pending.values()].some(
         ({ isLost, foundAtMs }) => !isLost && clock.now() - foundAtMs < REPAIR_WAIT_MS,
       );
-    // Values that were found earlier may have been deleted since, or a peer may be back.
+    // Damaged values that were found earlier are tried again, since they may have been deleted
+    // meanwhile, or a peer with a good copy may be back.
     repair.retryAll();
     while (repair.isBusy || isWorthWaiting()) {
       await pause(clock, POLL_MS, signal);

@@ -10,23 +10,29 @@ import { errorText } from "../../utils/thrown.ts";
 import { paced } from "./pacer.ts";
 
 /**
- * How long a member waits to reach the log index of a comparison. A member that lags further behind
- * takes no part in it.
+ * How long a member waits to reach the log index at which all members hash their state for
+ * comparison. A member that lags further behind takes no part in it.
  */
 const INDEX_WAIT_MS = 30_000;
 /**
- * The most hashes that are computed at once. Several members may be asked to start a comparison at
- * the same time, and each hash keeps a view of the state open.
+ * The most state hashes that are computed at once. Several members may be asked to compare the
+ * members' states at the same time, and each hash keeps a view of the state open.
  */
 const HASHES_MAX = 4;
 
 export interface HashCall {
   readonly signal: AbortSignal;
-  /** Called with 0 once the index is reached, and then with the size of each hashed chunk. */
+  /**
+   * Called with 0 once the requested log index is applied, and then with the size of each hashed
+   * chunk of the state.
+   */
   readonly hashed?: (bytes: number) => void;
 }
 
-/** Hashes this member's state at a given index, at the limited rate of a scrub. */
+/**
+ * Hashes this member's state at a given log index, at the limited rate that applies to all
+ * background data checks.
+ */
 export class StateHasher {
   readonly #dependencies: { readonly clock: Clock; readonly bytesPerSecond: () => number };
   #runningCount = 0;

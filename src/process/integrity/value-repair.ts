@@ -25,14 +25,20 @@ const BATCH_VALUES_MAX = 32;
 const BATCH_BYTES_MAX: number = 2 * 1024 * 1024;
 const RETRY_MS_MIN = 100;
 const RETRY_MS_MAX = 30_000;
-/** A value that this member cannot go on without is asked for at least this often. */
+/**
+ * A good copy of a damaged value that blocks applying the log is requested from the peers at least
+ * this often.
+ */
 const NEEDED_RETRY_MS_MAX = 1000;
 /**
- * A peer that is ahead may have removed a value that this member is about to remove, too. So a
- * value counts as lost only after no peer has had a copy for this long.
+ * A peer that is ahead may have removed a damaged value that this member is about to remove, too.
+ * So a damaged value counts as lost only after no peer has had a copy for this long.
  */
 const LOST_AFTER_MS = 2000;
-/** After this time, a member gives up a needed value that all other members have removed. */
+/**
+ * After this time, a member stops waiting for a copy of a damaged value that it needs to apply its
+ * log, if all other members have removed that value.
+ */
 const GIVE_UP_AFTER_MS = 10_000;
 /** A damaged log entry that is already applied is compacted away after this many failed repairs. */
 const ENTRY_ATTEMPTS_MAX = 3;
@@ -63,9 +69,12 @@ export interface PendingValue {
   readonly foundAtMs: number;
   attempts: number;
   dueAtMs: number;
-  /** Since when every peer has responded without a good copy, or null if some peer has not. */
+  /**
+   * Since when every peer has responded without a good copy of the damaged value, or null if some
+   * peer has not.
+   */
   missingSinceMs: number | null;
-  /** True once every peer has confirmed that it has no good copy. */
+  /** True once every peer has confirmed that it has no good copy of the damaged value. */
   isLost: boolean;
   /** A peer that has already removed this version of a key, and so has a newer state. */
   removedBy: NodeId | null;
@@ -82,17 +91,20 @@ type Answer = ValueCopy["kind"] | "noSpace" | { readonly failure: string };
 export class ValueRepair implements ValueRepairs {
   readonly #dependencies: ValueRepairDependencies;
   readonly #pending = new Map<string, PendingValue>();
-  /** Reads that wait for values, by the values' ids. */
+  /** The callbacks of reads that wait for damaged values to be repaired, by the values' ids. */
   readonly #observers = new Map<string, Set<(isRepaired: boolean) => void>>();
   /** The id of the damaged value that applying the log is waiting for, or null if there is none. */
   #neededId: string | null = null;
   /**
-   * The value files that are still to be scanned for more damage, because damage rarely comes
-   * alone.
+   * The value files (which hold large values outside RocksDB) that are still to be scanned for more
+   * damage, because damage rarely comes alone.
    */
   readonly #suspects: Set<number>;
   readonly #rememberedFiles: ReadonlySet<number>;
-  /** Files with damaged values that did not fit into `#pending`. */
+  /**
+   * The files with damaged values that are not tracked yet, because the limit on pending repairs
+   * was reached.
+   */
   readonly #postponed = new Set<number>();
   #checking: { readonly file: number; readonly steps: CheckSteps } | null = null;
   #unrepaired: readonly ValueVersion[] | null = null;
@@ -158,7 +170,8 @@ export class ValueRepair implements ValueRepairs {
   }
 
   unrepairedValues(): readonly ValueVersion[] {
-    // An earlier process may have failed to repair the values of a file that it remembered.
+    // If an earlier process recorded a file as damaged, it may already have failed to repair that
+    // file's values, so they count as unrepaired before any attempt.
     this.#unrepaired ??= [...this.#pending.values()].flatMap(({ wanted, value, attempts }) =>
       wanted.kind === "version" && (attempts > 0 || this.#rememberedFiles.has(value.file))
         ? [wanted]
@@ -241,7 +254,8 @@ export class ValueRepair implements ValueRepairs {
     if (batch.length > 0) {
       await this.#repair(batch);
     }
-    // A read that waits for a value has reported it, but that report may not be admitted yet.
+    // A read that waits for a damaged value has reported the damage to the store, but that report
+    // may not have been collected yet.
     const hasMoreReports = this.#admitReports();
     if (!hasMoreReports) {
       this.#tellObservers();
@@ -256,8 +270,8 @@ export class ValueRepair implements ValueRepairs {
     for (const value of reports ?? []) {
       const known = this.#pending.get(value.id);
       if (known !== undefined) {
-        // A repeated report means that a reader needs the value, so the next attempt is made
-        // earlier.
+        // If the same damaged value is reported again, a reader needs it, so the next repair
+        // attempt is made earlier.
         known.dueAtMs = Math.min(known.dueAtMs, clock.now() + NEEDED_RETRY_MS_MAX);
       } else if (this.#pending.size >= PENDING_MAX && !this.#observers.has(value.id)) {
         this.#postponed.add(value.file);
@@ -381,8 +395,8 @@ export class ValueRepair implements ValueRepairs {
   }
 
   /**
-   * Stops tracking a value that is no longer damaged. Waiting reads are notified here, because a
-   * step that admits new damage reports does not notify them.
+   * Stops tracking a value that is no longer damaged. Reads that wait for it are notified here,
+   * because a round of repair work skips notifying them if it has collected new damage reports.
    */
   #finish({ value: { id } }: PendingValue): void {
     const observers = this.#observers.get(id) ?? [];
@@ -433,7 +447,8 @@ export class ValueRepair implements ValueRepairs {
       }
       return;
     }
-    // A lost value stays lost while a peer is away, because that peer has already said so.
+    // A damaged value that counts as lost stays lost while a peer is unreachable, because that peer
+    // has already said that it has no good copy.
     if (!one.isLost && isMissing && (answers.length === 0 || missingMs >= LOST_AFTER_MS)) {
       if (![...this.#pending.values()].some(({ isLost }) => isLost)) {
         logger.error("no member has a good copy of a damaged value", { id: one.value.id });

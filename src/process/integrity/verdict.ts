@@ -1,11 +1,14 @@
 import type { Comparison, MemberHash } from "../../api/integrity/integrity-port.ts";
 import type { LogIndex, NodeId } from "../../raft/types.ts";
 
-/** One round of a comparison: the state hashes of all members at one log index. */
+/** One round of comparing the members' states: the state hashes of all members at one log index. */
 export interface Round {
   readonly index: LogIndex;
   readonly members: readonly MemberHash[];
-  /** The voters. This is null if they changed during the round, so that no majority is certain. */
+  /**
+   * The voters. This is null if they changed while the state hashes were collected, so that no
+   * majority is certain.
+   */
   readonly voters: readonly NodeId[] | null;
 }
 
@@ -19,8 +22,8 @@ export function outcomeOf({ members }: Round): Comparison["outcome"] {
 }
 
 /**
- * Returns the members that must stop serving, because in both rounds of a comparison a majority of
- * all voters agreed on a hash that differs from theirs.
+ * Returns the members that must stop serving, because in both rounds of comparing state hashes a
+ * majority of all voters agreed on a hash that differs from theirs.
  */
 export function outvotedInBoth(first: Round, second: Round): readonly NodeId[] {
   const before = outvotedIn(first);

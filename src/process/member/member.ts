@@ -144,7 +144,8 @@ export async function startMember(options: MemberOptions): Promise<Member> {
   const { address, clusterId = CLUSTER_ID_DEFAULT, logger = SILENT_LOGGER } = options;
   const clock = new SystemClock();
   const limitBytes = node.memoryLimitBytes ?? 0;
-  // The heap is not part of the member's memory plan, because it belongs to the host program.
+  // The heap does not count against the member's memory limit, because it belongs to the program
+  // that embeds the member.
   const plan = planMemory({ limitBytes, heapLimitBytes: 0 });
   if (plan.kind === "limitTooSmall") {
     throw new ConfigurationError(plan.problem);

@@ -1,8 +1,8 @@
 import { MIB } from "../../utils/byte-units.ts";
 
 /**
- * Share of the memory limit that is planned. The rest is for socket buffers, the runtime, the
- * RocksDB binding's own structures and spikes.
+ * The share of the memory limit that is divided among the heap, caches and read responses. The rest
+ * is for socket buffers, the runtime, the RocksDB binding's own structures and spikes.
  */
 const PLANNED_SHARE = 0.7;
 /**
@@ -11,7 +11,10 @@ const PLANNED_SHARE = 0.7;
 const CACHES_BYTES_MIN = 24 * MIB;
 /** The most memory for memtables and caches. More is useless for the data that one node holds. */
 const CACHES_BYTES_MAX = 768 * MIB;
-/** The share of the planned memory that is kept outside the heap when the heap must be shrunk. */
+/**
+ * The share of the node's budgeted memory that is kept outside the heap when the heap must be
+ * shrunk.
+ */
 const CACHES_SHARE = 0.3;
 /**
  * The share of the memory limit for read responses in flight. It is what remains of the smallest
@@ -86,9 +89,9 @@ export interface RangeShares {
 export type MemoryPlanResult =
   | { readonly kind: "plan"; readonly plan: MemoryPlan }
   /**
-   * The heap could outgrow its share. Its limit is fixed when Node.js starts, so the process should
-   * restart with `--max-old-space-size` set to `oldSpaceMib`. `plan` is the best that is possible
-   * without a restart.
+   * The JavaScript heap could outgrow its share of the memory limit. The heap's limit is fixed when
+   * Node.js starts, so the process should restart with `--max-old-space-size` set to `oldSpaceMib`.
+   * `plan` is the best division of memory that is possible without a restart.
    */
   | { readonly kind: "heapTooLarge"; readonly oldSpaceMib: number; readonly plan: MemoryPlan }
   /** No node can run with this memory limit. `problem` explains that to the user. */
@@ -168,7 +171,8 @@ function shareCaches(
   rest: Pick<MemoryPlan, "limitBytes" | "heapBytes" | "rangeBytes">,
 ): MemoryPlan {
   const entryWindowBytes = Math.floor(cachesBytes * 0.15);
-  // The record cache serves puts, which need the key's previous record, and lists.
+  // The cache of recent key-value records serves puts, which need the key's previous record, and
+  // range reads.
   const recordCacheBytes = Math.floor(cachesBytes * 0.2);
   return {
     ...rest,
