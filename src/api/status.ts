@@ -18,7 +18,7 @@ export type ErrorDialect = "etcd" | "raft";
  */
 export const LEADER_TRAILER = "raft-leader-id";
 
-/** Trailing metadata of "not leader" errors: the leader's peer address from the member book. */
+/** Trailing metadata of "not leader" errors: the address of the leader's peer port. */
 export const LEADER_ADDRESS_TRAILER = "raft-leader-address";
 
 /**
@@ -31,13 +31,14 @@ export const NOT_DONE_TRAILER = "raft-not-done";
 
 /**
  * Trailing metadata that `raft.v1.Client` sends when a command is refused. It says whether the
- * state machine or the client's session refused the command, because the code and the message alone
- * could come from either.
+ * state machine or the client's session (which deduplicates retries) refused the command, because
+ * the code and the message alone could come from either.
  */
 export const REFUSAL_TRAILER = "raft-refusal";
 
 /**
- * Who refused a command: the state machine, or the client's session, given as the session's reason.
+ * Who refused a command: the state machine, or the client's session (which deduplicates retries). A
+ * session's refusal is given as its specific reason.
  */
 export type CommandRefusal = SessionRefusal | "state-machine";
 
@@ -67,8 +68,8 @@ const REJECTION_CODES: Readonly<Record<CommandRejection, RpcCode>> = {
 };
 
 /**
- * The error for a command that the state machine refused. The state machine has already written the
- * message for the client, in its own dialect.
+ * The error for a command that the state machine refused. The state machine has already worded the
+ * message for the client, so it is passed on unchanged.
  */
 export function rejectionError(rejection: CommandRejection, message: string): RpcError {
   return new RpcError(REJECTION_CODES[rejection], message);
@@ -76,7 +77,7 @@ export function rejectionError(rejection: CommandRejection, message: string): Rp
 
 /**
  * Returns the error for a refused command of `raft.v1.Client`, with a trailer that says whether the
- * state machine or the session refused it.
+ * state machine or the client's session (which deduplicates retries) refused it.
  */
 export function refusalError(refused: Extract<CommandResult, { kind: "rejected" }>): RpcError {
   const { code, message, session } = refused;
@@ -87,8 +88,8 @@ export function refusalError(refused: Extract<CommandResult, { kind: "rejected" 
 }
 
 /**
- * Maps the errors of Raft, storage, the state machine and the range budget to a gRPC status. An
- * RpcError keeps the code that was chosen where it was thrown.
+ * Maps the errors of Raft, storage, the state machine and the memory budget for reads to a gRPC
+ * status. An RpcError keeps the code that was chosen where it was thrown.
  *
  * The rule for writes: UNAVAILABLE, RESOURCE_EXHAUSTED and FAILED_PRECONDITION mean that nothing
  * was written or will be, so a client may retry. A write that may still commit gets UNKNOWN, which

@@ -29,8 +29,8 @@ export interface LeaderRequirementDependencies {
  * node knows no leader. An open stream that requires one is aborted when the node has known no
  * leader for some time. Other calls wait for a leader until their deadline.
  *
- * The wrapper also refuses all new streams while this member has no state, because a client stays
- * with the member of its stream for a long time.
+ * The wrapper also refuses all new streams while this member has not yet received the cluster's
+ * data, because a client stays with the member of its stream for a long time.
  */
 export function honorLeaderRequirement(
   service: RpcService,
@@ -72,7 +72,10 @@ function noLeader(): RpcError {
   return new RpcError(RPC_CODE.UNAVAILABLE, NO_LEADER_TEXT);
 }
 
-/** The open streams that require a leader. */
+/**
+ * Tracks the open gRPC streams whose clients require a leader (`WithRequireLeader`), and ends them
+ * if this node knows no leader for too long.
+ */
 class LeaderStreams {
   readonly #dependencies: LeaderRequirementDependencies;
   readonly #open = new Set<AbortController>();

@@ -26,7 +26,7 @@ const LISTED_AT_ONCE = 1000;
 export interface LeaseServiceOptions {
   readonly requestTimeoutMs: number;
   readonly streamProposalsMax: number;
-  /** The memory that the keys of one lease may take in an answer. */
+  /** The memory that the keys attached to one lease may take in a LeaseTimeToLive response. */
   readonly rangeReadBytesMax: number;
 }
 

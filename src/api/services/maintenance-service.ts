@@ -35,7 +35,8 @@ export interface MaintenanceDependencies {
   readonly control: Pick<ProcessControl, "status">;
   readonly clock: Pick<Clock, "after" | "every">;
   /**
-   * The cluster's token. A client that presents it can use a reserved slot for snapshot downloads.
+   * The cluster's admin token. A client that presents it can download a snapshot even when other
+   * clients have reached the limit on concurrent downloads.
    */
   readonly token: Pick<AdminToken, "accepts">;
   readonly etcdRelease: () => EtcdRelease;
@@ -138,8 +139,8 @@ class MaintenanceService {
   }
 
   /**
-   * Returns the Status response for this caller. A tenant sees its own size and quota, and the
-   * revision in place of the Raft indexes.
+   * Returns the Status response for this caller. A tenant (a user confined to its own key prefix)
+   * sees its own size and quota, and the revision in place of the Raft indexes.
    */
   statusFor(context: RpcContext): etcdserverpb.StatusResponse.$Shape {
     const { caller } = context;
@@ -176,7 +177,7 @@ class MaintenanceService {
       version: release.server,
       storageVersion: release.storage,
       dbSize: diskBytes,
-      // RocksDB deletes unused files, so all that exist are in use.
+      // RocksDB deletes unused files, so the database size "in use" equals the total size.
       dbSizeInUse: diskBytes,
       dbSizeQuota: quotaBytes ?? 0,
       leader: status.leader ?? 0,
@@ -297,8 +298,9 @@ class MaintenanceService {
       header: this.#headers.create(node, { revision, term: null }),
       version: this.#dependencies.etcdRelease().storage,
     };
-    // Wait until the node reports the snapshot's index as applied. A batch that is written but not
-    // yet reported may be the first to use a new format version, which the file must name.
+    // Wait until the node reports the snapshot's index as applied. A batch of log entries that is
+    // written but not yet reported may be the first to use a newer data format version, which the
+    // snapshot file must name.
     while (node.status().applied < appliedIndex && !signal.aborted && !stopping.aborted) {
       await yieldToIo();
     }
@@ -309,7 +311,8 @@ class MaintenanceService {
     );
     const expectedBytes = this.#dependencies.control.status().diskBytes;
     let sentBytes = 0;
-    // One piece is held back, because only the last one may say that nothing remains.
+    // One chunk of the snapshot is held back, because only the last response may say that no bytes
+    // remain.
     let held: Uint8Array | null = null;
     for await (const piece of pieces) {
       if (stopping.aborted) {

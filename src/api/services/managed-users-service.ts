@@ -38,7 +38,10 @@ export const registration: ServiceRegistration = {
     createManagedUsersService({ access: environment, passwords: new Passwords() }),
 };
 
-/** The service `raft.v1.ManagedUsers`. */
+/**
+ * Creates `raft.v1.ManagedUsers`, through which the Kubernetes operator maintains users, tenants
+ * and their limits.
+ */
 export function createManagedUsersService(dependencies: ManagedUsersDependencies): RpcService {
   const service = new ManagedUsersService(dependencies);
   const { v1 } = raft;
@@ -97,8 +100,8 @@ class ManagedUsersService {
       "previous_password_until_seconds",
     );
     const hash = await this.#hashOf({ name, password: request.password }, context);
-    // The tenant's secret is below 2^53, so that most stored lease ids fit a number and need no
-    // bigint.
+    // Each tenant gets a random secret that maps its lease ids to the stored ids. The secret is
+    // below 2^53, so that most stored lease ids fit a number and need no bigint.
     const secret = Number(randomBytes(8).readBigUInt64BE() >> 11n);
     const change = { name, declaration, hash, overlapUntilSeconds, secret };
     try {
@@ -114,8 +117,9 @@ class ManagedUsersService {
   }
 
   /**
-   * Applies a change to the managed users. A change without effect is not proposed, because the
-   * first such log entry makes a downgrade to an older release impossible.
+   * Applies a change to the users that the Kubernetes operator manages. A change without effect is
+   * not proposed, because the first such log entry makes a downgrade to an older release
+   * impossible.
    */
   async change(change: ManagedChange, context: RpcContext): Promise<object> {
     const state = await this.#read(context);
@@ -222,7 +226,7 @@ class ManagedUsersService {
 }
 
 /**
- * Returns the auth state that results from a change.
+ * Returns the users, roles and authentication settings that result from a change to them.
  *
  * @throws RpcError if the change was refused.
  */

@@ -19,12 +19,16 @@ export const registration: ServiceRegistration = {
   create: (environment) => createMemberChecksService(environment),
 };
 
-/** `raft.v1.MemberChecks`: gives other members good copies of values, and hashes of the state. */
+/**
+ * Creates `raft.v1.MemberChecks`, which gives other members intact copies of stored values to
+ * repair their corrupt ones, and hashes of this member's state to compare with theirs.
+ */
 function createMemberChecksService({
   control,
   integrity,
 }: Pick<ServiceEnvironment, "control" | "integrity">): RpcService {
-  // A member that is withdrawn from service still answers: it may have the only good copy.
+  // A member that has stopped serving clients, for example because its data differs from the
+  // majority's, still responds: it may have the only intact copy of a value.
   const checkReceiver = (meant: Parameters<typeof checkMeant>[0]): void => {
     const { identity } = control.status();
     if (identity.kind === "unassigned") {

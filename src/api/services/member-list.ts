@@ -11,7 +11,7 @@ type Introductions = ReadonlyMap<number, Introduction>;
 
 /**
  * Lists the members of the committed configuration in etcd's format. Peer addresses come from the
- * member book, and each member reports its own client address to the others.
+ * replicated list of members, and each member reports its own client address to the others.
  */
 export function listMembers(
   status: MemberStatus,

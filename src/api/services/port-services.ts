@@ -13,7 +13,10 @@ export type PortServices = Readonly<Record<ServiceRegistration["port"], readonly
 export function createPortServices(
   environment: ServiceEnvironment,
   dependencies: {
-    /** An environment whose `running` returns the node after it was withdrawn from service. */
+    /**
+     * A variant of the services' environment whose `running` returns the node after it has stopped
+     * serving clients, for example because its data differs from the majority's.
+     */
     readonly withdrawn: ServiceEnvironment;
     readonly token: Pick<AdminToken, "accepts">;
   },

@@ -7,8 +7,8 @@ import { checkLeaseGrant, type LeaseGrantDependencies } from "../lease/grant-lea
 
 /**
  * Checks a key-value command that a client has encoded itself. Commands that etcd's API offers are
- * allowed, with the same limits. Internal commands are refused, because they trust facts that the
- * proposing member has established.
+ * allowed, with the same limits. Internal commands are refused, because they carry values that only
+ * a member can be trusted to supply, such as which leases have expired.
  *
  * @throws RpcError
  */

@@ -11,8 +11,8 @@ export const registration: ServiceRegistration = {
 };
 
 /**
- * Creates `raft.v1.Volumes`, which tells members that start without an operator which store and
- * cluster this node's volume belongs to.
+ * Creates `raft.v1.Volumes`, which reports the id of this node's data volume and the cluster that
+ * the volume belongs to. Members that start without a Kubernetes operator call it.
  */
 export function createVolumesService({
   control,

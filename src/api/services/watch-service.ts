@@ -34,14 +34,15 @@ export const registration: ServiceRegistration = {
 };
 
 /**
- * How often open watch streams check whether this member was withdrawn from service or has lost its
- * state.
+ * How often open watch streams check whether this member has stopped serving clients or no longer
+ * has a copy of the cluster's data.
  */
 const LOOK_INTERVAL_MS = 1000;
 
 /**
- * Tracks the open watch streams, and ends them when the node is withdrawn from service or has lost
- * its state. Otherwise they would wait for events that only other members can deliver.
+ * Tracks the open watch streams, and ends them when this member stops serving clients or no longer
+ * has a copy of the cluster's data. Otherwise they would wait for events that only other members
+ * can deliver.
  */
 class OpenStreams {
   readonly #dependencies: Pick<WatchServiceDependencies, "access" | "clock">;
@@ -87,8 +88,8 @@ export function createWatchService(dependencies: WatchServiceDependencies): RpcS
     context: RpcContext,
   ): AsyncIterable<Uint8Array> => {
     const { node, machine } = runningKv(access);
-    // Without a state, the revision is that of an empty store, so a watch for future events would
-    // report all keys.
+    // Until this member has received the cluster's data, its revision is that of an empty store, so
+    // a watch for future events would report all keys.
     checkServedState(node.appliedState());
     const hub = hubs.of(machine);
     const header = (revision: number): etcdserverpb.ResponseHeader.$Shape =>
@@ -97,7 +98,8 @@ export function createWatchService(dependencies: WatchServiceDependencies): RpcS
     const user = { rights, space: keySpaceOf(context), meter: meters.of(context.caller) };
     return streams.run(new WatchStream({ hub, clock, requests, context, header, ...user }));
   };
-  // Responses are encoded already, because watches share their events.
+  // Watch responses are already encoded, because each event is encoded once and shared by all
+  // watches.
   const encoded = { encode: (bytes: Uint8Array) => ({ finish: () => bytes }) };
   return {
     name: "etcdserverpb.Watch",

@@ -8,7 +8,7 @@ import { NOT_DONE_TRAILER } from "../status.ts";
 
 /** For the rate limit, this many bytes of a request or response count as one additional call. */
 export const BYTES_A_CALL = 4096;
-/** The longest that a user's next calls are delayed to pay for a large response. */
+/** The longest that the rate limit delays a user's next calls to make up for a large response. */
 const DEBT_SECONDS_MAX = 2;
 /**
  * The most request bytes that one user may have queued, because queued requests use the memory that
@@ -37,7 +37,10 @@ interface Waiter {
  * Excess calls wait in a queue, because no error would make etcd's clients slow down.
  */
 export class CallLimit {
-  /** The total number of the user's calls, including the additional calls charged for bytes. */
+  /**
+   * The total number of the user's calls. Every `BYTES_A_CALL` bytes of requests and responses
+   * count as one more call.
+   */
   calls = 0;
   delayedMs = 0;
   refusals = 0;

@@ -27,9 +27,10 @@ interface Keys {
 }
 
 /**
- * Translates keys and lease ids between a caller's view and the store. The `stored...` methods
- * translate requests, and the `shown...` methods translate results. Code that must treat tenants
- * differently in any other way checks `kind`.
+ * Translates keys and lease ids between a caller's view and the store. They differ for a tenant,
+ * which is a user confined to its own key prefix. The `stored...` methods translate requests, and
+ * the `shown...` methods translate results. Code that must treat tenants differently in any other
+ * way checks `kind`.
  */
 export type KeySpace = TenantKeySpace | PassThroughKeySpace;
 
@@ -80,7 +81,7 @@ export class TenantKeySpace {
   }
 
   /**
-   * Translates a range request to the stored keys.
+   * Adds the tenant's key prefix to the keys of a range request.
    *
    * @throws RpcError OUT_OF_RANGE for a revision from before the tenant was created.
    */
@@ -100,7 +101,8 @@ export class TenantKeySpace {
   }
 
   /**
-   * Translates all keys and lease ids of a transaction to their stored form.
+   * Adds the tenant's prefix to all keys of a transaction, and maps its lease ids to the stored
+   * ids.
    *
    * @throws RpcError OUT_OF_RANGE if it reads at a revision from before the tenant was created.
    */
@@ -130,8 +132,8 @@ export class TenantKeySpace {
   }
 
   /**
-   * Translates the stored key and lease id in a protobuf message, where either field may be
-   * missing.
+   * Translates the stored key and lease id in a protobuf message to those that the tenant sees.
+   * Either field may be missing.
    */
   shownMessage<Message extends { key?: Uint8Array | null; lease?: LeaseId | null }>(
     kv: Message,
@@ -202,7 +204,10 @@ function unchanged<Value>(value: Value): Value {
   return value;
 }
 
-/** The key space of all callers that are not tenants. Each method returns its argument itself. */
+/**
+ * The key translation for callers that are not tenants, and so have no key prefix. Each method
+ * returns its argument unchanged.
+ */
 export const PASS_THROUGH: KeySpace = {
   kind: "passThrough",
   lease: unchanged,
@@ -225,7 +230,10 @@ export const PASS_THROUGH: KeySpace = {
 
 const SPACES = new WeakMap<Tenant, TenantKeySpace>();
 
-/** Returns the key space of the tenant that the caller acts as, or else the pass-through. */
+/**
+ * Returns the translation of keys and lease ids for a caller. For a tenant it adds and removes the
+ * tenant's key prefix, and for any other caller it changes nothing.
+ */
 export function keySpaceOf({ caller }: { readonly caller: Caller | null }): KeySpace {
   const tenant = tenantOfCaller(caller);
   if (tenant === null) {

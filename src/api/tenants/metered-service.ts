@@ -68,16 +68,16 @@ async function* pace(
   meters: Pick<UserMeters, "of">,
 ): AsyncIterable<Uint8Array> {
   for await (const request of requests) {
-    // The meter is looked up for each request, because the limits may change while the stream is
-    // open.
+    // The user's rate limiter is looked up for each request, because the limits may change while
+    // the stream is open.
     await (meters.of(context.caller) ?? meter).calls.pass(request.byteLength, context);
     yield request;
   }
 }
 
 /**
- * Counts a stream and charges its responses to the user. Responses are never delayed, because they
- * would hold memory that all clients share.
+ * Counts a stream against the user's stream limit, and its response bytes against the user's rate
+ * limit. Responses are never delayed, because they would hold memory that all clients share.
  */
 async function* charge(
   call: () => AsyncIterable<Uint8Array>,

@@ -11,7 +11,10 @@ import type { UserMeters } from "./user-meters.ts";
  */
 export const RESTORE_FACTS_TRAILER = "raft-tenant-facts";
 
-/** What one member knows about whether a tenant's keys can be replaced. */
+/**
+ * The limits and usage that one member reports so that a restore from backup can check whether it
+ * can replace a tenant's keys.
+ */
 export interface RestoreFacts {
   /** The tenant's storage limit, or 0 if it has none. */
   readonly limitBytes: number;

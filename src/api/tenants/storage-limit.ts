@@ -16,7 +16,10 @@ import type { Caller } from "../../model/caller.ts";
  */
 const RESERVE_SHARE = 0.1;
 const GROWTH_BYTES_MAX = 1024;
-/** The most puts in one request that may use the reserve. Checking each one costs a read. */
+/**
+ * The most puts in one request that may use the small allowance above a tenant's storage limit.
+ * Checking each one costs a read.
+ */
 const UPDATES_MAX = 16;
 const EMPTY = new Uint8Array(0);
 

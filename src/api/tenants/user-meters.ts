@@ -84,11 +84,14 @@ export interface UserReading {
   readonly storedBytes: number | null;
 }
 
-/** Holds the meter of each user that has called this member or appears in its metrics. */
+/**
+ * Holds the usage counters and limits (`UserMeter`) of each user that has called this member or
+ * appears in its metrics.
+ */
 export class UserMeters {
   readonly #dependencies: UserMetersDependencies & CallLimitDependencies;
   readonly #meters = new Map<string, UserMeter>();
-  /** The auth state from which the meters' limits were last updated. */
+  /** The version of the users and roles from which each user's limits were last copied. */
   #state: AuthState | null = null;
 
   constructor(dependencies: UserMetersDependencies) {
@@ -96,7 +99,9 @@ export class UserMeters {
     this.#dependencies = { ...dependencies, timers };
   }
 
-  /** Returns the caller's meter, or null if the caller is not an existing user. */
+  /**
+   * Returns the caller's usage counters and limits, or null if the caller is not an existing user.
+   */
   of(caller: Caller | null): UserMeter | null {
     if (caller?.kind !== "user") {
       return null;
@@ -105,7 +110,10 @@ export class UserMeters {
     return state?.users.has(caller.name) === true ? this.#meterOf(caller.name, state) : null;
   }
 
-  /** Returns the current usage of all managed users, and of other users that have a limit. */
+  /**
+   * Returns the current usage of all users that the Kubernetes operator manages, and of other users
+   * that have a limit.
+   */
   read(): readonly UserReading[] {
     const state = this.#follow();
     const machine = this.#dependencies.machine();

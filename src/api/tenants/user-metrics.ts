@@ -2,7 +2,8 @@ import { Counter, Gauge, type Registry } from "prom-client";
 import { UserMeters, type UserMetersDependencies, type UserReading } from "./user-meters.ts";
 
 /**
- * Creates the user meters of a process, and registers metrics with each user's usage and limits.
+ * Creates the per-user usage counters of a process, and registers metrics with each user's usage
+ * and limits.
  */
 export function reportedMeters(
   dependencies: UserMetersDependencies & { readonly registry: Registry },

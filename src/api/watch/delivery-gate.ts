@@ -8,20 +8,27 @@ import { NumberMap } from "../../utils/number-map.ts";
  */
 const TURN_MESSAGES = 512;
 const TURN_MS = 5;
-/** A message gets no further revision once it has this many bytes. */
+/**
+ * Once a watch response has this many bytes, the events of further revisions go into the next
+ * response.
+ */
 const MESSAGE_BYTES = 64 * 1024;
 /**
- * The fraction of the free memory that one watch message may take. Messages shrink as memory runs
- * out, so clients that stop reading cannot fill it and block the others.
+ * The fraction of the free memory budget for undelivered watch messages that one message may take.
+ * Messages shrink as the budget runs out, so clients that stop reading cannot fill it and block the
+ * others.
  */
 const MESSAGE_SHARE = 1 / 16;
-/** How long a client may take to receive a message while others wait for its memory. */
+/**
+ * How long a client may take to receive a watch message, while other streams wait for that
+ * message's memory, before it is disconnected.
+ */
 const TAKE_TIMEOUT_MS = 30_000;
 
 export interface DeliveryGateOptions {
   /**
-   * The memory limit for undelivered messages. At the limit no further message is built, but the
-   * last message may exceed it.
+   * The memory limit for watch messages that clients have not received yet. At the limit no further
+   * message is built, but the last message may exceed it.
    */
   readonly bytesMax: number;
 }
@@ -40,14 +47,14 @@ interface Held {
 /**
  * Lets watch streams build their messages one at a time, in order of arrival. It limits how long
  * they occupy the event loop, and how much memory undelivered messages take. That memory runs out
- * only if the events of a single revision exceed a message's share. In that case, clients that have
- * stopped reading are disconnected.
+ * only if the events of a single revision exceed the fraction that one message may take
+ * (`MESSAGE_SHARE`). In that case, clients that have stopped reading are disconnected.
  */
 export class DeliveryGate {
   readonly #options: DeliveryGateOptions;
   readonly #dependencies: DeliveryGateDependencies;
   readonly #waiters: (() => void)[] = [];
-  /** The messages that clients have not received yet, oldest first. */
+  /** The watch messages that clients have not received yet, oldest first. */
   readonly #held = new NumberMap<Held>();
   #heldBytes = 0;
   #isEntered = false;
@@ -63,24 +70,27 @@ export class DeliveryGate {
     this.#dependencies = dependencies;
   }
 
-  /** The size at which the next message stops taking further revisions. */
+  /**
+   * The size in bytes at which the next watch message stops taking the events of further revisions.
+   */
   get messageBytes(): number {
     const free = this.#options.bytesMax - this.#heldBytes;
     return Math.min(MESSAGE_BYTES, Math.max(0, free) * MESSAGE_SHARE);
   }
 
   /**
-   * Returns true if an incomplete message of this size may stay in memory until its remaining parts
-   * are read. Such parts never take all of the memory, because their stream must pass the gate
-   * again to finish the message.
+   * Returns true if an incomplete watch message of this size may stay in memory until the rest of
+   * its events are read. Incomplete messages never take all of the memory, because their streams
+   * need free memory to `enter` again and finish them.
    */
   mayWait(bytes: number): boolean {
     return (this.#heldBytes + bytes) * 2 < this.#options.bytesMax;
   }
 
   /**
-   * Returns null if the caller may build a message at once, and otherwise a promise that resolves
-   * when it may. The caller must then build the message and call `leave` without awaiting anything.
+   * Returns null if the caller may build a watch message at once, and otherwise a promise that
+   * resolves when it may. The caller must then build the message and call `leave` without awaiting
+   * anything.
    */
   enter(): Promise<void> | null {
     if (this.#waiters.length === 0 && this.#isOpen) {
@@ -95,8 +105,8 @@ export class DeliveryGate {
   }
 
   /**
-   * Lets the next stream in, and counts the built message against the memory limit. Dispose of the
-   * result when the client has received the message.
+   * Lets the next watch stream build its message, and counts the message just built against the
+   * memory limit. Dispose of the result when the client has received the message.
    */
   leave(message: { readonly bytes: number; readonly disconnect: () => void }): Disposable {
     const now = this.#dependencies.clock.now();

@@ -21,9 +21,15 @@ export interface EventQuery {
   readonly range: KeyRange;
   readonly isWanted: (event: WatchEvent) => boolean;
   readonly withPrevious: boolean;
-  /** Once a batch has this size, it takes no further revision. */
+  /**
+   * Once a batch of watch events has this many bytes, the events of further revisions are left for
+   * the next batch.
+   */
   readonly bytesMax: number;
-  /** The hard limit of a batch's size. At this limit the batch ends even within a revision. */
+  /**
+   * The hard limit, in bytes, of a batch of watch events. At this limit the batch ends even within
+   * a revision.
+   */
   readonly fragmentBytesMax: number;
   /**
    * True for a client that does not support fragments. After a reconnect, such a client resumes
@@ -46,7 +52,9 @@ export interface EventBatch {
   readonly isFragment: boolean;
 }
 
-/** Gathers the events of one batch, in order, within the limits of its query. */
+/**
+ * Gathers one batch of events for a watch, in order, within the size limits of its `EventQuery`.
+ */
 export class EventBatchBuilder {
   readonly #query: EventQuery;
   readonly #page: readonly WatchEvent[];
@@ -55,21 +63,30 @@ export class EventBatchBuilder {
   /** The revision of the last event that the watch has received, or 0 if there is none. */
   #lastRevision: number;
 
-  /** `page` holds the events from which the query selects. */
+  /**
+   * `page` holds consecutive events of the key-value history, from which `query` selects those for
+   * one watch.
+   */
   constructor(query: EventQuery, page: readonly WatchEvent[]) {
     this.#query = query;
     this.#page = page;
     this.#lastRevision = query.isFragment ? query.from.revision : 0;
   }
 
-  /** True if the batch is large enough and `event`, the next one, begins another revision. */
+  /**
+   * True if the batch of watch events is large enough and the next event, at the given position,
+   * begins another revision.
+   */
   isCompleteBefore({ revision }: EventPosition): boolean {
     return (
       this.#bytes > 0 && this.#bytes >= this.#query.bytesMax && revision !== this.#lastRevision
     );
   }
 
-  /** False if the batch would become too large. A single event always fits. */
+  /**
+   * False if adding this encoded event would make the batch of watch events too large. A single
+   * event always fits.
+   */
   fits(encoded: Uint8Array): boolean {
     return this.#bytes === 0 || this.#bytes + encoded.length <= this.#query.fragmentBytesMax;
   }
@@ -80,7 +97,10 @@ export class EventBatchBuilder {
     this.#lastRevision = event.revision;
   }
 
-  /** Returns the finished batch. All events before `next` must have been read. */
+  /**
+   * Returns the finished batch of watch events. All events before the position `next` must have
+   * been read.
+   */
   finish(next: EventPosition): EventBatch {
     const isFragment = next.revision === this.#lastRevision;
     const batch = { kind: "events", events: this.#events, next, isFragment } as const;
@@ -88,9 +108,10 @@ export class EventBatchBuilder {
   }
 
   /**
-   * Shortens a batch so that it ends with the last event that can be backdated, and leaves the
-   * later events to the next batch. Few batches need this, so their events are searched again here
-   * instead of being recorded for every batch.
+   * Shortens a batch of watch events so that it ends with the last event that can be backdated
+   * (safely reported under the previous revision), and leaves the later events to the next batch.
+   * Few batches need this, so their events are searched again here instead of being recorded for
+   * every batch.
    */
   #endBackdated(batch: EventBatch): EventBatch {
     const query = this.#query;

@@ -19,7 +19,10 @@ import { type EventForms, WatchEvent, withoutPrevious } from "./watch-event.ts";
 import { isAfter } from "../../state-machine/kv/rows/change-rows.ts";
 
 const PAGE_BYTES_MAX = 1024 * 1024;
-/** The most pages without a wanted key that one read skips, so that no read takes long. */
+/**
+ * The most cached pages of watch events that one read skips for having no watched key, so that no
+ * read takes long.
+ */
 const SKIPPED_MAX = 32;
 
 /** A page of the event history, with all events from `from` up to but excluding `next`. */
@@ -32,13 +35,16 @@ interface EventPage {
   usedAt: number;
   isDropped: boolean;
   /**
-   * The sorted keys of the page's events. They are computed on first use, which happens only after
-   * the page is complete.
+   * The sorted keys of the events in this page of the event history. They are computed on first
+   * use, which happens only after the page is complete.
    */
   keys: readonly string[] | null;
 }
 
-/** An event that has just happened. */
+/**
+ * A watch event that has just happened, with its change to the store and the cache page that holds
+ * it.
+ */
 export interface Arrival {
   readonly event: WatchEvent;
   readonly change: KvChange;
@@ -66,7 +72,10 @@ export interface EventHistoryDependencies {
 export class EventHistory {
   readonly #bytesMax: number;
   readonly #machine: EventHistoryDependencies["machine"];
-  /** The cached pages, sorted by position and without overlaps. */
+  /**
+   * The cached pages (runs of consecutive watch events), sorted by position in the history and
+   * without overlaps.
+   */
   readonly #pages: EventPage[] = [];
   #revision: number;
   #bytes = 0;
@@ -86,14 +95,15 @@ export class EventHistory {
     return this.#revision;
   }
 
-  /** Approximate memory of the events. */
+  /** The approximate memory of the cached watch events, in bytes. */
   get bytes(): number {
     return this.#bytes;
   }
 
   /**
-   * Appends the changes up to a new revision and returns their events. If `changes` is null because
-   * they were not collected, no events are returned, and they must later be read from the store.
+   * Appends the store's changes up to a new revision and returns their watch events. If `changes`
+   * is null because the state machine did not collect them while applying, no events are returned,
+   * and they must later be read from the store.
    */
   advance(news: {
     readonly revision: number;
@@ -143,7 +153,10 @@ export class EventHistory {
     }
   }
 
-  /** The events from a position to the end of a page. */
+  /**
+   * Returns the watch events from the position `from` to the end of the cache page that holds that
+   * position.
+   */
   eventsFrom(
     from: EventPosition,
   ): { readonly events: readonly WatchEvent[]; readonly next: EventPosition } | CompactedEvents {
@@ -156,8 +169,8 @@ export class EventHistory {
   }
 
   /**
-   * The next events for one watch. A read ends where the batch is large enough, or with the page,
-   * so the caller reads again until `next` is beyond what it wants.
+   * Returns the next batch of events for one watch. A read ends where the batch is large enough, or
+   * at the end of a cache page, so the caller reads again until `next` is beyond what it wants.
    */
   read(query: EventQuery): EventBatch | CompactedEvents {
     const from = this.#skip(query);
@@ -188,8 +201,9 @@ export class EventHistory {
         assert(encoded !== null, "an event was loaded but is not encoded");
       }
       if (encoded.length === 0) {
-        // Skip an event that never became visible. This comes before the size check, because a
-        // batch that ended here could announce a further fragment that never comes.
+        // Skip an event for a change that never became visible to clients. This comes before the
+        // size check, because a batch that ended here could announce a further watch fragment that
+        // never comes.
         continue;
       }
       if (query.withPrevious && event.revision <= this.#machine.compaction().revision) {
@@ -197,7 +211,8 @@ export class EventHistory {
         encoded = withoutPrevious(encoded);
       }
       if (!batch.fits(encoded)) {
-        // A revision this large may have made the page too large to be kept.
+        // A revision this large may have made its page of cached events too large to be kept in
+        // memory.
         this.#trim(undefined);
         return batch.finish(positionOf(event));
       }
@@ -216,7 +231,7 @@ export class EventHistory {
     for (let skipped = 0; skipped < SKIPPED_MAX; skipped += 1) {
       const page = this.#pages[at];
       const isHeld = page !== undefined && !isAfter(page.from, position);
-      // The newest page may still get events.
+      // The newest page of cached events is never skipped, because it may still get events.
       if (!isHeld || page.next.revision > through || hasKeyOf(page, range)) {
         break;
       }
@@ -228,7 +243,10 @@ export class EventHistory {
     return position;
   }
 
-  /** The page that holds `position`, from the store if necessary. */
+  /**
+   * Returns the page of watch events that holds `position`, and reads that page from the store if
+   * it is not cached.
+   */
   #pageOf(position: EventPosition): EventPage | CompactedEvents {
     const at = firstIndex(this.#pages, ({ next }) => isAfter(next, position));
     const found = this.#pages[at];
@@ -254,7 +272,10 @@ export class EventHistory {
     });
   }
 
-  /** Reads the records of the next wanted events from the store, beginning with the one at `at`. */
+  /**
+   * Reads the keys and values of the next events that a watch wants from the store, beginning with
+   * the event at index `at` of the page.
+   */
   #load(
     page: EventPage,
     { at: start, query }: { readonly at: number; readonly query: EventQuery },
@@ -286,7 +307,10 @@ export class EventHistory {
     return inserted;
   }
 
-  /** Runs `change`, and adds the resulting growth of the event to the memory count of its page. */
+  /**
+   * Runs `change`, and adds the resulting growth of the event to the memory count of the cache page
+   * that holds it.
+   */
   #measure(page: EventPage, event: WatchEvent, change: () => void): void {
     const before = event.bytes;
     change();
@@ -301,7 +325,8 @@ export class EventHistory {
   }
 
   /**
-   * Evicts the least recently used pages, except `kept`, until the history fits its memory limit.
+   * Evicts the least recently used pages of cached events, except `kept`, until the cache fits its
+   * memory limit.
    */
   #trim(kept: EventPage | undefined): void {
     while (this.#bytes > this.#bytesMax) {
@@ -322,7 +347,8 @@ export class EventHistory {
 }
 
 /**
- * Returns the position after the page's last event, or after revision `through` if that is earlier.
+ * Returns the history position after the last event of a cache page, or after revision `through` if
+ * that is earlier.
  */
 function endOf({ next }: EventPage, { through }: EventQuery): EventPosition {
   return next.revision > through ? { revision: through + 1, sub: 0 } : next;
@@ -334,7 +360,8 @@ function isFull({ events, bytes }: EventPage): boolean {
 
 function hasKeyOf(page: EventPage, { start, end }: KeyRange): boolean {
   const sample = page.events[0]?.key;
-  // For most wide ranges the page's first key already matches, which avoids sorting the keys.
+  // For most wide key ranges, the key of the cache page's first event already matches, which avoids
+  // sorting the page's keys.
   if (sample !== undefined && sample >= start && sample < end) {
     return true;
   }

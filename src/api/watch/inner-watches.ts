@@ -5,13 +5,19 @@ import { WakeUp } from "../../utils/wake-up.ts";
 import type { KeyRange } from "./range-tree.ts";
 import type { Watch, WatchHub } from "./watch-hub.ts";
 
-/** How often a waiting call wakes up to check whether the node has been withdrawn from service. */
+/**
+ * How often a call that waits for a key to change wakes up to check whether this member has stopped
+ * serving clients.
+ */
 const CHECK_INTERVAL_MS = 10_000;
 
 export interface InnerWatchesDependencies {
   readonly hub: Pick<WatchHub, "add" | "delete" | "hasMemoryFor" | "read">;
   readonly clock: Pick<Clock, "every">;
-  /** Throws if no more changes will be reported. */
+  /**
+   * Throws if the wait for a key change must end, for example because this member has stopped
+   * serving clients.
+   */
   readonly check: () => void;
 }
 

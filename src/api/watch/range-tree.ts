@@ -16,7 +16,7 @@ interface TreeNode<Item> extends KeyRange {
   readonly priority: number;
   left: TreeNode<Item> | null;
   right: TreeNode<Item> | null;
-  /** The highest end in this subtree. */
+  /** The highest `end` of all key ranges in this subtree. */
   highestEnd: string;
 }
 

@@ -4,8 +4,8 @@ import type { DeliveryGate } from "./delivery-gate.ts";
 import { MESSAGE_BYTES_MAX } from "./watch-hub.ts";
 
 /**
- * Once a message reaches this fraction of the maximum size, it is sent even though its revision has
- * more events.
+ * Once a watch message reaches this fraction of the maximum message size, it is sent even though
+ * its revision has more events.
  */
 const FULL_SHARE = 0.75;
 const NONE: readonly Uint8Array[] = [];

@@ -6,13 +6,19 @@ import { toKeyValue } from "../kv/range-response.ts";
 import type { TenantKeySpace } from "../tenants/key-space.ts";
 
 const { PUT, DELETE } = mvccpb.Event.EventType;
-/** Approximate heap memory of an event besides its key and its encoded forms. */
+/**
+ * The approximate heap memory of a watch event, not counting its key and its cached protobuf
+ * encodings.
+ */
 const EVENT_OVERHEAD_BYTES = 300;
 const NOTHING = new Uint8Array(0);
 
-/** Which encodings of an event its watches need: without the previous record, with it, or both. */
+/**
+ * Which protobuf encodings of an event its watches need: without the key's previous value
+ * (`prev_kv`), with it, or both.
+ */
 export interface EventForms {
-  /** True if the encoding without the previous record is needed. */
+  /** True if some watch needs the event encoded without the key's previous value (`prev_kv`). */
   readonly plain: boolean;
   readonly withPrevious: boolean;
 }
@@ -65,7 +71,8 @@ export class WatchEvent implements KeyChange {
   }
 
   /**
-   * Encodes and caches the requested forms. `records` is null if the event never became visible.
+   * Encodes and caches the event with or without the key's previous value, or both, as requested.
+   * `records` is null if the change never became visible to clients.
    */
   encode(records: ChangeRecords | null, { plain, withPrevious }: EventForms): void {
     if (this.kind === "delete" && records !== null && records.previous !== null) {
@@ -98,7 +105,7 @@ export function backdate(encoded: Uint8Array): Uint8Array {
   return etcdserverpb.WatchResponse.encode({ events: earlier }).finish();
 }
 
-/** Returns a copy of an encoded event without its previous record. */
+/** Returns a copy of an encoded watch event without the key's previous value (`prev_kv`). */
 export function withoutPrevious(encoded: Uint8Array): Uint8Array {
   const { events } = etcdserverpb.WatchResponse.decode(encoded);
   return etcdserverpb.WatchResponse.encode({

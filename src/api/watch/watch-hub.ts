@@ -16,12 +16,15 @@ import { AFTER_ALL_KEYS, type KeyRange } from "./range-tree.ts";
 import type { EventForms, WatchEvent } from "./watch-event.ts";
 import { WatchIndex } from "./watch-index.ts";
 
-/** Approximate heap memory of a watch besides its range, and of a stream. */
+/**
+ * The approximate heap memory of one watch, not counting its key range, and of one watch stream.
+ */
 const WATCH_OVERHEAD_BYTES = 1024;
 const STREAM_OVERHEAD_BYTES = 10 * 1024;
 /**
- * The size at which a revision is split for a client that did not ask for fragments. It exceeds the
- * events of any transaction, including its deletions, so only large deletions are split.
+ * The size at which a revision's events are split across watch messages for a client that did not
+ * ask for fragments. It exceeds the events of any transaction, including its deletions, so only
+ * deletions of very many keys are split.
  */
 const REVISION_BYTES_MAX: number = 20 * 1024 * 1024;
 
@@ -57,7 +60,7 @@ export interface Watch extends WatchRequest {
    * no memory.
    */
   last: number;
-  /** Called when the watch goes from having no pending events to having some. */
+  /** Called when the watch goes from having no undelivered events to having some. */
   readonly notify: () => void;
 }
 
@@ -95,9 +98,10 @@ export interface WatchHubDependencies {
 }
 
 /**
- * Manages all watches of a node. A change only marks the watches that it affects. Their events are
- * read from the shared history, in memory or in the store, when the client can receive them. While
- * there are no watches, the state machine collects no changes.
+ * Manages all watches of a node. A change to a key only marks the affected watches as having
+ * undelivered events. Those events are read from the shared history, in memory or in the store,
+ * when the client can receive them. While there are no watches, the state machine collects no
+ * changes.
  */
 export class WatchHub implements ChangeListener {
   readonly gate: DeliveryGate;
@@ -106,15 +110,15 @@ export class WatchHub implements ChangeListener {
   readonly #watches = new Set<Watch>();
   readonly #index = new WatchIndex<Watch>();
   #watchesBytes = 0;
-  /** The shared event history, or null while there are no watches. */
+  /** The cache of events that all watches share, or null while there are no watches. */
   #history: EventHistory | null = null;
-  /** Events whose watches are not marked yet. */
+  /** New events that have not yet been matched to the watches that they affect. */
   #arrived: Arrival[] = [];
   #isSettling = false;
   #lastTurn: Promise<void> = Promise.resolve();
   /**
-   * The revisions whose changes were not collected and are now being read from the store to find
-   * the affected watches. It is null if there are none.
+   * The revisions whose changes the state machine did not collect while applying them, and which
+   * are now being read from the store to find the affected watches. It is null if there are none.
    */
   #gap: Gap | null = null;
 
@@ -178,7 +182,7 @@ export class WatchHub implements ChangeListener {
   }
 
   /**
-   * Counts a stream's memory until the result is disposed of.
+   * Counts a watch stream against the memory limit for watches until the result is disposed of.
    *
    * @throws RpcError UNAVAILABLE if there is no memory for the stream. That code makes etcd's
    * clients try another member.
