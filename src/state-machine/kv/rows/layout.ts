@@ -66,8 +66,9 @@ export const KV_ROW_FORMAT_FIRST = 1;
  */
 export const RECORD_IN_CHANGE = 2;
 /**
- * The row format of a reference: a `RECORD_IN_CHANGE` record without its value, which points to the
- * change that has it. This is the newest format that this code reads.
+ * The row format of a reference: a record that has a key's metadata but not its value, and points
+ * to the row of the CHANGES table that stores the value. This is the newest format that this code
+ * reads.
  */
 export const RECORD_REFERENCE = 3;
 
@@ -105,8 +106,9 @@ export const LEASE_NUMBER_KEY: Uint8Array = Buffer.concat([
 export const UINT64_BYTES = 8;
 export const UINT32_BYTES = 4;
 /**
- * Follows a zero byte inside a key in HISTORY. At the end of a key, the zero byte is followed by
- * `until`, whose first byte never has this value.
+ * The escape byte that follows a zero byte inside a client's key, in the row keys of the HISTORY
+ * table. At the end of the client's key, the zero byte is followed by a revision instead, whose
+ * first byte never has this value.
  */
 const ESCAPE = 0xff;
 
@@ -125,7 +127,10 @@ export function latestKeyOfString(keyString: string): Buffer {
   return row;
 }
 
-/** Extracts the client's key from the key of a LATEST row, without copying. */
+/**
+ * Extracts the client's key from a row key of the LATEST table (the current records), without
+ * copying.
+ */
 export function keyOfLatest(row: Uint8Array): Uint8Array {
   return row.subarray(1);
 }
@@ -145,8 +150,9 @@ export function latestBounds(bounds: {
 }
 
 /**
- * The key of the HISTORY row whose record was valid until `until`. A search for the record that was
- * valid after `until - 1` starts here too.
+ * Returns the row key in the HISTORY table (the overwritten records) for the record that was valid
+ * until the revision `until`. A search for the record that was valid after `until - 1` starts here
+ * too.
  */
 export function historyKey(key: Uint8Array, until: number): Buffer {
   let zeros = 0;
@@ -174,7 +180,10 @@ export function historyKey(key: Uint8Array, until: number): Buffer {
   return row;
 }
 
-/** The first possible HISTORY row of a key above `key`. */
+/**
+ * Returns the first possible row key in the HISTORY table (the overwritten records) that belongs to
+ * a client's key above `key`.
+ */
 export function historyKeyAfter(key: Uint8Array): Uint8Array {
   const row = historyKey(key, 0);
   const end = row.length - UINT64_BYTES;

@@ -20,7 +20,10 @@ export interface Lease {
   readonly number: number;
   /** The lease's time to live, in seconds. */
   readonly ttl: number;
-  /** If a tenant owns the lease, this is that tenant's secret. */
+  /**
+   * If a tenant owns the lease, this is that tenant's secret number (see `tenantLeaseId`), which
+   * identifies the tenant.
+   */
   readonly owner?: number;
 }
 

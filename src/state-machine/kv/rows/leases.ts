@@ -32,7 +32,7 @@ export class LeaseTable {
     return this.#leases.size;
   }
 
-  /** The number of the lease that was granted last. */
+  /** The serial number of the lease that was granted last. */
   get lastNumber(): number {
     return this.#lastNumber;
   }
@@ -46,8 +46,8 @@ export class LeaseTable {
   }
 
   /**
-   * The ids of the leases that tenants own, by the tenant's secret. Tenants without leases are
-   * absent.
+   * The ids of the leases that tenants own, by the secret number that identifies the tenant.
+   * Tenants without leases are absent.
    */
   get owned(): ReadonlyMap<number, ReadonlySet<LeaseId>> {
     return this.#owned;
@@ -77,8 +77,8 @@ export class LeaseTable {
   }
 
   /**
-   * Applies the lease changes of a batch that has been written. A null lease means that it was
-   * revoked.
+   * Applies the lease changes of a batch of log entries that has been written. A null lease means
+   * that it was revoked.
    */
   take({
     changes,

@@ -51,7 +51,9 @@ export function rowBytes(page: readonly KeyValue[]): number {
   return bytes;
 }
 
-/** Runs steps to their end without a pause between them. */
+/**
+ * Runs a generator that yields between its steps to its end synchronously, and returns its result.
+ */
 export function runAtOnce<Answer>(steps: Generator<void, Answer, void>): Answer {
   for (;;) {
     const step = steps.next();

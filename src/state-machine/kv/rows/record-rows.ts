@@ -11,14 +11,18 @@ import { corruptRow, historyKey, historyKeyAfter, latestKey } from "./layout.ts"
 import { PAGE_BYTES_MAX } from "./pages.ts";
 import { decodeHead, isReference, changeOf } from "./stored-record.ts";
 
-/** The latest record of `key`, even if a large deletion has deleted it; null if there is none. */
+/**
+ * Returns the latest stored record of `key`, even if the key is deleted and its row only awaits
+ * background removal; null if there is none.
+ */
 export function latestRecord(view: KeyValueView, key: Uint8Array): Uint8Array | null {
   const row = view.get(latestKey(key));
   return row === null ? null : recordOf(view, row);
 }
 
 /**
- * Returns the whole record of a LATEST or HISTORY row, and follows the row if it is a reference.
+ * Returns the whole record for a row of the LATEST or HISTORY table. If the row is only a reference
+ * to the record, the record is read from where it points.
  */
 export function recordOf(view: KeyValueView, row: Uint8Array): Uint8Array {
   const position = isReference(row) ? changeOf(row) : null;
@@ -26,8 +30,9 @@ export function recordOf(view: KeyValueView, row: Uint8Array): Uint8Array {
 }
 
 /**
- * Resolves the references among `rows` in one batched read, up to the size of a page. Returns a
- * function that gives the whole record of any of these rows, or null if sweeps have removed it.
+ * Some of `rows` may be references, which point to a record that is stored elsewhere. This resolves
+ * them in one batched read, up to the size of a page. Returns a function that gives the whole
+ * record of any of these rows, or null if compaction has removed it.
  */
 export function followTogether(
   view: KeyValueView,
@@ -132,7 +137,10 @@ export function replacedHead(view: KeyValueView, change: ChangeRow): Uint8Array 
   return recordIn(decodeChange(row));
 }
 
-/** Reads the change at a position; null if sweeps have removed it. */
+/**
+ * Reads the put or deletion at a position in the revision history; null if compaction has removed
+ * it.
+ */
 export function findChange(view: KeyValueView, position: ChangePosition): ChangeRow | null {
   const key = changeKey(position);
   const value = view.get(key);

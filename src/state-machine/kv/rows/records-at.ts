@@ -24,8 +24,8 @@ export interface LocatedRecord {
 export const SOUGHT_PAGE_KEYS = 64;
 
 /**
- * What is needed to read past revisions: a view of the rows, and the large deletions that those
- * rows do not reflect yet.
+ * What is needed to read past revisions: a view of the rows, and the deletions of very many keys
+ * that those rows do not reflect yet.
  */
 export interface PastRecords {
   readonly view: KeyValueView;
@@ -41,8 +41,8 @@ export function recordAt(
 }
 
 /**
- * The latest records within `bounds`, in key order and in pages. A large deletion may have deleted
- * some of these keys.
+ * Yields the latest records within `bounds`, in key order and in pages. Some of these keys may
+ * already be deleted, with rows that only await background removal.
  */
 export function* latestRecords(
   view: KeyValueView,
@@ -54,7 +54,10 @@ export function* latestRecords(
   }
 }
 
-/** Resolves the references in a page of rows, and yields the whole records in pages. */
+/**
+ * Replaces the references (pointers to records that are stored elsewhere) in a page of rows with
+ * the whole records, and yields those in pages.
+ */
 export function* recordsOf(
   view: KeyValueView,
   rows: readonly LocatedRecord[],
@@ -64,7 +67,8 @@ export function* recordsOf(
     return;
   }
   for (let at = 0; at < rows.length; ) {
-    // References are short, so one page of them may resolve to several pages of records.
+    // A reference is short because it only points to a record, so one page of references may
+    // resolve to several pages of records.
     const page = firstRecords(view, rows.slice(at));
     yield page;
     at += page.length;
@@ -98,7 +102,7 @@ function firstRecords(
 
 /**
  * Like `latestRecords`, for callers that need no value: a simple scan. A record may be only a
- * reference.
+ * reference, which has the metadata and the location of the value.
  */
 export function* latestRows(
   view: KeyValueView,
@@ -114,9 +118,9 @@ export function* latestRows(
 }
 
 /**
- * The records within `bounds` at `revision`, in key order and in pages. It merges the keys of the
- * latest records with those that have a history. A key without a history needs no seek. If
- * `areHeadsEnough`, a record may be only a reference.
+ * Yields the records within `bounds` at `revision`, in key order and in pages. It merges the keys
+ * of the latest records with those that have a history. A key without a history needs no seek. If
+ * `areHeadsEnough`, a record may have only its metadata and the location of its value.
  */
 export function* recordsAt(
   records: PastRecords,
@@ -174,8 +178,8 @@ function compareHeads(left: Uint8Array | null, right: Uint8Array | null): number
 }
 
 /**
- * Returns the record if it was valid at `revision`. Returns null if it was written later, or if a
- * large deletion had deleted it by then.
+ * Returns the record if it was valid at `revision`. Returns null if it was written later, or if it
+ * had been deleted by then as part of a large range or lease whose rows still await removal.
  */
 function recordIfValid(
   record: Uint8Array | null,

@@ -17,8 +17,9 @@ export interface StoredRecord {
 }
 
 /**
- * Encodes a record for the store. If the record is also stored in the row of its change, `sub` is
- * that change's number within the revision. Otherwise it is null.
+ * Encodes a record for the store. If the record is also stored in the CHANGES table, in the row of
+ * the put that wrote it, `sub` is that put's sequence number within the revision. Otherwise it is
+ * null.
  */
 export function encodeRecord(record: StoredRecord, sub: number | null = null): Buffer {
   const { modRevision, createRevision, version, lease, value } = record;
@@ -61,11 +62,13 @@ export function decodeRecord(bytes: Uint8Array): StoredRecord {
 }
 
 /**
- * The metadata of a record, without its value. It can be decoded from a record or from a reference.
+ * The metadata of a record, without its value. It can be decoded from a whole record, or from a
+ * reference (a stub that points to the record).
  */
 export interface RecordHead extends Omit<StoredRecord, "value"> {
   /**
-   * The number, within `modRevision`, of the change whose row stores the record; null if none does.
+   * The sequence number, within `modRevision`, of the put whose row in the CHANGES table stores
+   * this record; null if no such row stores it.
    */
   readonly sub: number | null;
   readonly valueBytes: number;
@@ -91,7 +94,10 @@ export function isReference(record: Uint8Array): boolean {
   return record[0] === RECORD_REFERENCE;
 }
 
-/** Returns the position of the change whose row stores this record; null if no change stores it. */
+/**
+ * Returns the position (revision and sequence number) of the row in the CHANGES table that stores
+ * this record; null if no such row stores it.
+ */
 export function changeOf(record: Uint8Array): ChangePosition | null {
   if (record[0] === KV_ROW_FORMAT_FIRST) {
     return null;
@@ -101,8 +107,8 @@ export function changeOf(record: Uint8Array): ChangePosition | null {
 }
 
 /**
- * Converts a record that is stored with its change to a reference, which omits the value. Any other
- * record is returned unchanged.
+ * Converts a record that is stored in the CHANGES table to a reference, which keeps the metadata
+ * and omits the value. Any other record is returned unchanged.
  */
 export function referenceTo(record: Uint8Array): Uint8Array {
   if (record[0] !== RECORD_IN_CHANGE) {
@@ -131,8 +137,8 @@ export function plainRecord(record: Uint8Array): Uint8Array {
 }
 
 /**
- * Returns the length that `plainRecord` would have. Size limits use this length, so that all
- * members decide alike whichever layout they store.
+ * Returns the length of the record in the first release's format (see `plainRecord`). Size limits
+ * use this length, so that all members decide alike whichever row layout they store.
  */
 export function recordSize(record: Uint8Array): number {
   if (record[0] === KV_ROW_FORMAT_FIRST) {

@@ -24,8 +24,8 @@ export function storedCompaction(view: KeyValueView): Compaction {
 }
 
 /**
- * True if the store uses the layout that stores each value once, in the row of its change. See
- * `RECORD_IN_CHANGE`.
+ * Returns true if the store uses the row layout that stores each value only once, in the CHANGES
+ * table. See `RECORD_IN_CHANGE`.
  */
 export function storesOnce(view: KeyValueView): boolean {
   const row = view.get(REVISION_KEY);

@@ -22,8 +22,8 @@ export interface ValueVersion {
 }
 
 /**
- * Returns the key and revision of the large value that a row keeps in a value file. `row.value`
- * holds only the rest of the row.
+ * Large values are stored in separate files, outside their rows. This returns the key and revision
+ * of the value that such a row refers to. `row.value` holds only the rest of the row.
  *
  * @throws StateMachineError CORRUPT_ROW if the row's table never refers to value files.
  */
@@ -41,9 +41,9 @@ export function versionOfRow(row: KeyValue): ValueVersion {
 }
 
 /**
- * Returns the value of a version, or null if no row has it. Unlike a client's read, this also finds
- * values that are compacted or deleted but not swept yet. It reads no other value of the key,
- * because those may be damaged on this member.
+ * Returns the value that a key got at `modRevision`, or null if no row has it. Unlike a client's
+ * read, this also finds values that are compacted or deleted but not yet removed from disk. It
+ * reads no other value of the key, because those may be damaged on this member.
  */
 export function findValue(
   view: KeyValueView,

@@ -30,13 +30,13 @@ import { decodeRecord } from "../rows/stored-record.ts";
 import { encodeRevision } from "../rows/stored-state.ts";
 
 /**
- * Collects, in a first pass over a snapshot, the facts that are needed to rewind it to an earlier
- * revision. It stores no rows.
+ * Collects, in a first pass over a snapshot, the leases and the compacted revision, which are
+ * needed to rewind the snapshot to an earlier revision. It stores no rows.
  */
 export class StateOutline implements StateStage {
   /** The serial numbers of the existing leases, by lease id. */
   readonly leases: Map<LeaseId, number> = new Map();
-  /** The leases that have ended but whose keys are not all swept yet. */
+  /** The leases that have ended but whose keys have not all been removed from disk yet. */
   readonly endedLeases: EndedLease[] = [];
   /** The compacted revision; -1 if there was no compaction. */
   compactedRevision = -1;
@@ -63,9 +63,10 @@ export class StateOutline implements StateStage {
 }
 
 /**
- * Wraps a stage, and rewinds the restored rows to an earlier revision. Each record says from which
- * revision it is valid, and a HISTORY row also says until which. So each row can be rewound on its
- * own, in any order. Leases that have ended since are not restored, but their keys are.
+ * Wraps a `StateStage` (the destination of a snapshot's rows), and rewinds the restored rows to an
+ * earlier revision. Each record says from which revision it is valid, and a row of the HISTORY
+ * table also says until which. So each row can be rewound on its own, in any order. Leases that
+ * have ended since are not restored, but their keys are.
  */
 export class EarlierRevisionStage implements StateStage {
   readonly #stage: StateStage;
@@ -101,7 +102,8 @@ export class EarlierRevisionStage implements StateStage {
         return decodeEndedRange(row).revision <= revision ? [row] : [];
       case TABLE_AUTH:
         return [{ ...row, value: authValueAt(row, revision) }];
-      // These rows are dropped, and rebuilt from the records that become the latest.
+      // The rows that attach keys to leases are dropped, and rebuilt from the records that become
+      // the latest.
       case TABLE_LEASE_KEYS:
         return [];
       default:

@@ -23,29 +23,31 @@ import { decodeRecord, encodeRecord, referenceTo } from "../rows/stored-record.t
 import { decodeRevision, encodeRevision, FIRST_REVISION } from "../rows/stored-state.ts";
 
 /**
- * A record of the first layout does not know the number of its change within the revision. When it
- * is moved to a CHANGES row, it gets a number from this one upwards, which no real change has. Two
- * snapshots never assign numbers in the same revision, because the first moves all of its large
- * records.
+ * A record in the first release's row layout lacks the sequence number of its put within the
+ * revision. When it is moved to the CHANGES table, it gets a number from this one upwards, which no
+ * real change has. Two snapshots never assign numbers in the same revision, because the first moves
+ * all of its large records.
  */
 const FIRST_INVENTED_SUB: number = 2 ** 31;
 
 type Put = Extract<KeyValueWrite, { readonly op: "put" }>;
 
 /**
- * A stage that splits off the large values of a snapshot, so that the store writes them to value
- * files. Each tail is the value of exactly one record. Once the row of the compaction has
- * arrived, no row of LATEST may be written twice.
+ * Wraps a `StateStage` (the destination of a snapshot's rows), and splits large values off their
+ * rows, so that the store writes them to separate value files. Each split-off part (tail) is the
+ * value of exactly one record. Once the row of the compaction has arrived, no row of the LATEST
+ * table may be written twice.
  *
- * A row of LATEST is never split: counts would read its value, and the record cache would copy it
- * before its tail is read. If such a row has a large record, the record moves to a row of CHANGES
- * and leaves a reference, as on a member that applied the log. That is only possible once its
- * change is swept, because watches and sweeps would otherwise take the new row for a change.
+ * A row of LATEST is never split: counting keys would read its value, and the record cache would
+ * copy it before its tail is read. If such a row has a large record, the record moves to a row of
+ * CHANGES and leaves a reference, as on a member that applied the log. That is only possible once
+ * compaction has removed the put's own change, because watches and that cleanup would otherwise
+ * take the new row for a change.
  */
 export class LargeValueStage implements StateStage {
   readonly #stage: StateStage;
   #revision = FIRST_REVISION;
-  /** The first revision that may still have unswept changes. */
+  /** The first revision whose changes the cleanup after compaction may not have removed yet. */
   #unsweptRevision = NO_COMPACTION.next.revision;
   #nextSub = FIRST_INVENTED_SUB;
 
@@ -69,7 +71,8 @@ export class LargeValueStage implements StateStage {
   }
 
   /**
-   * Marks the store as using the newer layout if any record was moved. Call it after the last row.
+   * If any large record was moved to the CHANGES table, this marks the store as using the newer row
+   * layout (`RECORD_IN_CHANGE`). Call it after the snapshot's last row.
    */
   async finish(): Promise<void> {
     if (this.#nextSub > FIRST_INVENTED_SUB) {
@@ -123,7 +126,8 @@ export class LargeValueStage implements StateStage {
 }
 
 /**
- * Splits a large value off its row, to be written to a value file. `record` is the end of the row.
+ * Splits a large value off its row, so that the store writes it to a separate file. `record` is the
+ * end of the row.
  */
 function splitAtValue(row: Put, record: Uint8Array): KeyValueWrite {
   const tail = decodeRecord(record).value;

@@ -11,10 +11,10 @@ import { COMPACTION_KEY, REVISION_KEY } from "../rows/layout.ts";
 import { decodeRevision, encodeRevision, FIRST_REVISION } from "../rows/stored-state.ts";
 
 /**
- * Wraps a stage, so that the restored state continues at a later revision, with all earlier
- * revisions compacted. Clients may have seen newer revisions than the backup has. They would wait
- * for those, or mistake old keys for new ones. Instead they get the error for a compacted revision,
- * and read again.
+ * Wraps a `StateStage` (the destination of a backup's rows), so that the restored state continues
+ * at a later revision, with all earlier revisions compacted. Clients may have seen newer revisions
+ * than the backup has. They would wait for those, or mistake old keys for new ones. Instead they
+ * get the error for a compacted revision, and read again.
  */
 export class LaterRevisionStage implements StateStage {
   readonly #stage: StateStage;
@@ -34,7 +34,8 @@ export class LaterRevisionStage implements StateStage {
    */
   async finish({ later }: { readonly later: number }): Promise<void> {
     const revision = this.#revision + later;
-    // Sweeps remove the history, as after any compaction.
+    // Only the compacted revision is set here. Background cleanup removes the history later, as
+    // after any compaction.
     const compaction = { ...this.#compaction, revision };
     await this.#stage.write([
       { op: "put", key: REVISION_KEY, value: encodeRevision(revision) },

@@ -9,7 +9,10 @@ import { decodeHead } from "../rows/stored-record.ts";
 const KEYS_BYTES_MAX: number = 4 * 1024 * 1024;
 const KEY_OVERHEAD_BYTES = 96;
 
-/** A key whose latest record has replaced another one, by a change that is not swept yet. */
+/**
+ * A key whose latest record has replaced another one, by a put that the cleanup after compaction
+ * has not reached yet.
+ */
 export interface OverwrittenKey {
   readonly key: Uint8Array;
   /** The change that wrote the latest record. */
@@ -31,15 +34,17 @@ export class OverwrittenKeys {
   /** The first key that did not fit into the memory limit; null if all keys are remembered. */
   #rest: string | null = null;
 
-  /** `next` is the next change to sweep. */
+  /**
+   * `next` is the position in the revision history at which the cleanup after compaction continues.
+   */
   constructor(view: KeyValueView, next: ChangePosition) {
     this.#view = view;
     this.#next = next;
   }
 
   /**
-   * Remembers the overwritten keys among `rows`. It must be called with all LATEST rows in key
-   * order, before `pages`.
+   * Remembers the overwritten keys among `rows`. It must be called with all rows of the LATEST
+   * table (the current records) in key order, before `pages`.
    */
   note(rows: readonly LocatedRecord[]): void {
     for (const { key, position } of this.#rest === null ? this.#among(rows) : []) {

@@ -15,20 +15,23 @@ import type { OverwrittenKey, OverwrittenKeys } from "./overwritten-keys.ts";
 import { nextPage, type RowSteps, withTails } from "./row-steps.ts";
 
 /**
- * How many chains of replaced records are followed together. Each has at most `CHAIN_LENGTH_MAX`
- * records.
+ * Each record of a key points to the one that it replaced, which forms a chain of at most
+ * `CHAIN_LENGTH_MAX` records. This many chains are followed together.
  */
 const CHAINS_MAX = 64;
 /** The most records that one step reads. */
 const RECORDS_MAX = 256;
 
-/** A replaced record that has no row in HISTORY, because it is stored with its change. */
+/**
+ * An overwritten record that has no row in the HISTORY table, because it is stored in the CHANGES
+ * table with the put that wrote it.
+ */
 interface Replaced {
   readonly kind: "replaced";
   readonly key: Uint8Array;
   readonly until: number;
   readonly position: ChangePosition;
-  /** The size of the change's row; a full page if it is not known. */
+  /** The size of the row that stores this record; the size of a full page if it is not known. */
   readonly bytes: number;
 }
 
@@ -51,8 +54,9 @@ interface Chain {
 }
 
 /**
- * The rows of HISTORY in the layout of the first release: one for each replaced record, ordered by
- * key and by the revision at which it was replaced. `next` is the next change to sweep.
+ * Yields the rows of the HISTORY table in the layout of the first release: one for each replaced
+ * record, ordered by key and by the revision at which it was replaced. `next` is the position at
+ * which the cleanup after compaction continues.
  */
 export function* plainHistorySteps(
   view: KeyValueView,
@@ -88,8 +92,9 @@ export function* plainHistorySteps(
 }
 
 /**
- * True if the HISTORY row `link` comes before the chain that starts at a key's latest record. For
- * the same key it does, because the key's HISTORY rows are older than that chain.
+ * Returns true if `link`, a row of the HISTORY table, sorts before the older records that are
+ * reached by following pointers back from a key's latest record. For the same key it does, because
+ * the key's HISTORY rows are older than those records.
  */
 function isBefore(link: KeyValue, { key }: OverwrittenKey): boolean {
   return compareBytes(decodeHistoryKey(link.key).key, key) <= 0;
@@ -131,7 +136,10 @@ function* groupSteps(
   }
 }
 
-/** Follows each chain one record further back, with one batched read for all chains. */
+/**
+ * Follows each chain (a key's records, each pointing to the one it replaced) one record further
+ * back, with one batched read for all chains.
+ */
 function followOnce(view: KeyValueView, chains: readonly Chain[], next: ChangePosition): void {
   const steps = chains.flatMap((chain) =>
     chain.pending === null
@@ -153,8 +161,9 @@ function followOnce(view: KeyValueView, chains: readonly Chain[], next: ChangePo
 }
 
 /**
- * Returns the next step of a chain: the record that `change` replaced. Returns null if there is no
- * such record, or if it is in HISTORY or has been swept.
+ * Returns the position of the record that `change` replaced, as the next step back through a key's
+ * versions. Returns null if there is no such record, or if it is in the HISTORY table or was
+ * removed by compaction.
  */
 function replacedBy(change: ChangeHead, next: ChangePosition): Chain["pending"] {
   const { revision: until, replaced: position } = change;
@@ -175,7 +184,8 @@ function* readRecords(view: KeyValueView, part: readonly (PlainRow | Replaced)[]
       }
       at += 1;
       const [key, value = null] = [keys[at], values?.[at]];
-      // A sweep may have removed the row since, and then only the view still has it.
+      // Compaction may have removed the row from the live store since, and then only the
+      // point-in-time `view` still has it.
       const change =
         key === undefined || value === null
           ? changeAt(view, one.position)

@@ -69,8 +69,8 @@ function* plainLatest(view: KeyValueView, overwritten: OverwrittenKeys): RowStep
 }
 
 /**
- * Yields the CHANGES rows from `next` on, in the layout of the first release. Earlier changes are
- * swept, and any rows that they still have only hold records.
+ * Yields the rows of the CHANGES table from `next` on, in the layout of the first release. Earlier
+ * changes are compacted, and any rows that they still have only hold records.
  */
 function* plainChanges(view: KeyValueView, next: ChangePosition): RowSteps {
   const end = Uint8Array.of(TABLE_CHANGES + 1);

@@ -13,15 +13,17 @@ import { decodeRevision, FIRST_REVISION } from "../rows/stored-state.ts";
 import { LargeValueStage } from "./large-value-stage.ts";
 import { decodeChunk, SNAPSHOT_ROW_BYTES_MAX, type SnapshotChunk } from "./snapshot-format.ts";
 
-/** How many rows are collected before they are written to the stage. */
+/**
+ * How many rows of a received snapshot are collected before they are written to its staging area.
+ */
 const STAGED_ROWS_MAX = 1_000;
 const STAGED_BYTES_MAX = 1024 * 1024;
 /** The maximum size of a row's header, which has the lengths of its key and value as varints. */
 const ROW_HEADER_BYTES_MAX = 16;
 
 /**
- * Verifies the chunks and writes their rows to `stage`. When it resolves, the stage holds the
- * complete state.
+ * Verifies a snapshot's chunks and writes their rows to `stage`, the staging area for the new
+ * state. When it resolves, the stage holds the complete state.
  *
  * @throws StateMachineError CORRUPT_SNAPSHOT or NEWER_FORMAT; the stage must then be discarded.
  */
@@ -39,8 +41,8 @@ export async function stageSnapshot(
 }
 
 /**
- * Writes a snapshot's rows to the stage. It receives and verifies the next chunks while the rows of
- * the previous ones are being written.
+ * Writes a snapshot's rows to `stage`, the staging area for the new state. It receives and verifies
+ * the next chunks while the rows of the previous ones are being written.
  */
 async function stageRows(chunks: AsyncIterable<Uint8Array>, stage: StateStage): Promise<void> {
   const reader = new SnapshotReader();
@@ -57,7 +59,7 @@ async function stageRows(chunks: AsyncIterable<Uint8Array>, stage: StateStage): 
     }
     reader.finish();
   } finally {
-    // The caller may discard the stage only when nothing is being written to it.
+    // The caller may discard the partly written snapshot only when nothing is being written to it.
     await writing;
   }
   await writeInGroups(reader.takeWrites(), stage);

@@ -14,11 +14,14 @@ import {
   sealRowsChunk,
 } from "./snapshot-format.ts";
 
-/** Other work may run after this many steps without a chunk. A step reads about a page of rows. */
+/**
+ * While a snapshot is encoded, other work may run after this many steps that produced no chunk. A
+ * step reads about a page of rows.
+ */
 const STEPS_PER_PAUSE = 2;
 /**
- * A receiver that must not wait long gets a chunk after this many steps, even if the chunk is
- * empty.
+ * A snapshot receiver that must not wait long gets a chunk after this many steps, even if the chunk
+ * is empty. A step reads about a page of rows.
  */
 const STEPS_PER_CHUNK_MAX = 32;
 
@@ -66,9 +69,10 @@ export function* snapshotChunks(
 }
 
 /**
- * A peer gets the rows as they are stored, if every member of its cluster can read each layout.
- * That takes a single scan, which reads the value files from start to end, and it gives the peer
- * the layout of a member that applied the log. Every release stages whatever rows it is sent.
+ * Chooses the row layout of a snapshot. A peer gets the rows as they are stored, if every member of
+ * its cluster can read each layout. That takes a single scan, which reads the files of large values
+ * from start to end, and it gives the peer the layout of a member that applied the log. Every
+ * release stores whatever rows it is sent.
  */
 function rowStepsFor(reader: SnapshotOptions["reader"], view: KeyValueView): RowSteps {
   return reader?.kind === "peer" && reader.formatVersion >= FORMAT_VERSION_VALUE_FILES

@@ -11,7 +11,8 @@ import { countsMoreThanItReads, rangesOf } from "../commands/txn-contents.ts";
 
 /**
  * The records of consecutive commands are prefetched together until this many keys are reached. The
- * batch may be full before later commands are applied, and their records would then be read twice.
+ * write batch may reach its size limit before later commands are applied, and their records would
+ * then be read twice.
  */
 const KEYS_READ_TOGETHER = 1024;
 /** The most commands whose records are prefetched together. */

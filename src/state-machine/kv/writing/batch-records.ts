@@ -20,14 +20,14 @@ import type { WrittenRecords } from "./written-records.ts";
 interface BatchRecordsDependencies {
   readonly store: StateStore;
   readonly cache: RecordCache;
-  /** The writes of the batch so far. */
+  /** The records that the commands in this batch of log entries have written so far. */
   readonly written: WrittenRecords;
   readonly leases: {
     readonly deletions: LargeDeletions;
-    /** True if the batch has ended leases that still have keys. */
+    /** True if this batch of log entries has ended leases whose keys still have rows. */
     readonly hasEnded: boolean;
   };
-  /** The key counts of the stored rows, from before the batch. */
+  /** The key counts of the stored rows, from before this batch of log entries. */
   readonly counts: KeyCounts;
 }
 
@@ -35,8 +35,8 @@ interface BatchRecordsDependencies {
 export class BatchRecords implements LatestRecords {
   readonly #dependencies: BatchRecordsDependencies;
   /**
-   * Prefetched records from before the batch, for keys that are not cached; null if the key had
-   * none.
+   * Records that were prefetched from the store as it was before this batch of log entries, for
+   * keys that are not cached; null if the key had none.
    */
   #prefetched: ReadonlyMap<string, Uint8Array | null> = new Map();
   /** The view of the store, which is opened by the first read that needs it. */
@@ -46,19 +46,22 @@ export class BatchRecords implements LatestRecords {
     this.#dependencies = dependencies;
   }
 
-  /** Returns a view of the rows from before the batch. */
+  /** Returns a view of the stored rows, without the writes of this batch of log entries. */
   view(): KeyValueView {
     this.#view ??= this.#dependencies.store.view();
     return this.#view;
   }
 
-  /** Returns the source for reading older revisions, which uses the rows from before the batch. */
+  /**
+   * Returns the store view and key counts for reading older revisions. They do not include the
+   * writes of this batch of log entries.
+   */
   past(): CountedRecords {
     const { leases, counts } = this.#dependencies;
     return { view: this.view(), deletions: leases.deletions, counts };
   }
 
-  /** Releases the view. */
+  /** Releases the read view of the store, if one was opened. */
   close(): void {
     this.#view?.close();
     this.#view = null;
@@ -90,8 +93,9 @@ export class BatchRecords implements LatestRecords {
   }
 
   /**
-   * The record of `key`; null if it does not exist. It may be only a reference, because most writes
-   * do not need the value that they replace.
+   * Returns the record of `key`; null if it does not exist. It may be only a reference (the
+   * metadata and the location of the value), because most writes do not need the value that they
+   * replace.
    */
   latest(keyString: string, key: Uint8Array): Uint8Array | null {
     const record = this.stored(keyString, key);
@@ -99,7 +103,10 @@ export class BatchRecords implements LatestRecords {
     return record === null || deletions.deletionOf(key, record) !== null ? null : record;
   }
 
-  /** Like `latest`, but also returns the record of a key that a large deletion has deleted. */
+  /**
+   * Like `latest`, but also returns the record of a deleted key whose row still awaits background
+   * removal.
+   */
   stored(keyString: string, key: Uint8Array): Uint8Array | null {
     const written = this.#dependencies.written.get(keyString);
     if (written !== undefined) {
@@ -159,7 +166,8 @@ export class BatchRecords implements LatestRecords {
       const added = written.movedWithin(bounds);
       return added + (yield* countLatest(this.past(), { bounds, max: max - added }));
     }
-    // The stored rows do not tell which keys the leases of this batch have deleted.
+    // Leases have ended in this batch of log entries, and the stored rows do not tell which keys
+    // that has deleted. So the keys are read to count them.
     let count = 0;
     for (const page of this.headsWithin(bounds)) {
       count += page.length;

@@ -79,7 +79,10 @@ export class ChangeWriter {
   readonly #batch: StateBatch;
   readonly #written: WrittenRecords;
   readonly #storesOnce: boolean;
-  /** The batch's changes, for watches; null if they are not collected. */
+  /**
+   * The puts and deletions of this batch of log entries, for watches; null if they are not
+   * collected.
+   */
   readonly #changes: KvChange[] | null;
   #revision: number;
   /** Number of changes so far with the latest revision. */
@@ -109,7 +112,9 @@ export class ChangeWriter {
     return this.#revision;
   }
 
-  /** The batch's changes in order; null if they are not collected. */
+  /**
+   * The puts and deletions of this batch of log entries, in order; null if they are not collected.
+   */
   get changes(): readonly KvChange[] | null {
     return this.#changes;
   }
@@ -225,7 +230,8 @@ export class ChangeWriter {
   }
 
   /**
-   * Writes the deletion of a key that a large deletion has deleted before.
+   * Writes the deletion of one key that already counts as deleted, as part of a large range or
+   * lease whose rows are removed in the background.
    *
    * @param isCounted is false if `KeyCounts` no longer counts the key's row.
    */
@@ -257,8 +263,9 @@ export class ChangeWriter {
   }
 
   /**
-   * Writes the CHANGES row of a change together with its record. If `isLink` is set, HISTORY also
-   * gets a row, even if the change already points to the replaced record.
+   * Writes a put or deletion to the CHANGES table, together with its record. If `isLink` is set,
+   * the HISTORY table also gets a row for the replaced record, even if the change already points to
+   * that record.
    */
   #writeChange(
     change: ChangePosition,

@@ -27,8 +27,8 @@ export const DELETE_BYTES_MAX: number = 8 * 1024 * 1024;
 
 /**
  * Limits for deleting a large range: how many changes may have happened since its keys were
- * counted, and how many deleted ranges may be waiting to be swept. Beyond either, every member
- * refuses the deletion.
+ * counted, and how many deleted ranges may be waiting for the background removal of their rows.
+ * Beyond either, every member refuses the deletion.
  */
 const CHANGES_SINCE_COUNT_MAX = 10_000;
 const DELETED_RANGES_MAX = 16;
@@ -68,7 +68,8 @@ export function keysToDelete(
   if (isEmpty(bounds)) {
     return 0;
   }
-  // The changes are few enough to need no pause.
+  // The number of changes to read is limited, so they can be read without yielding to the event
+  // loop.
   const since = runAtOnce(
     countSince(past, { bounds, revision, changesMax: CHANGES_SINCE_COUNT_MAX }),
   );
@@ -80,14 +81,17 @@ export function keysToDelete(
 
 export type RangeCommand = KvDeleteRangeCommand | KvTxnCommand;
 
-/** True if one of the command's ranges contains keys of a deleted range that are not swept yet. */
+/**
+ * Returns true if one of the command's key ranges overlaps a deleted range whose rows still await
+ * background removal.
+ */
 export function isAmongDeleted(command: RangeCommand, deletions: LargeDeletions): boolean {
   return deletions.ranges.length > 0 && deletedWithin(command, deletions).length > 0;
 }
 
 /**
- * True if the command's ranges contain so many rows of deleted but unswept keys that skipping them
- * would delay the other commands too long.
+ * Returns true if the command's key ranges contain so many leftover rows of deleted keys that
+ * skipping them would delay the other commands too long.
  */
 export function isCrowded(command: RangeCommand, { view, deletions }: PastRecords): boolean {
   let keys = 0;
@@ -106,7 +110,10 @@ export function isCrowded(command: RangeCommand, { view, deletions }: PastRecord
   return false;
 }
 
-/** Returns the parts of the command's ranges that overlap deleted ranges that are not swept yet. */
+/**
+ * Returns the parts of the command's key ranges that overlap deleted ranges whose rows still await
+ * background removal.
+ */
 function deletedWithin(command: RangeCommand, { ranges }: LargeDeletions): readonly KeyBounds[] {
   return boundsOf(command).flatMap((bounds) =>
     ranges.map((range) => intersection(bounds, range)).filter((part) => !isEmpty(part)),

@@ -79,9 +79,9 @@ import { WrittenRecords } from "./written-records.ts";
 export const KV_BATCH_BYTES_MAX: number = 8 * 1024 * 1024;
 
 /**
- * The commands of one apply batch. Later commands see the writes of earlier ones through
- * `WrittenRecords`. LATEST rows are written at the end, because only the last one of each key
- * counts.
+ * Applies one batch of committed commands. Later commands see the writes of earlier ones through
+ * `WrittenRecords`. The rows of the LATEST table (the current records) are written at the end,
+ * because only the last one of each key counts.
  */
 export class KvBatch {
   readonly #batch: StateBatch;
@@ -102,7 +102,10 @@ export class KvBatch {
    * effect.
    */
   #isComplete = false;
-  /** The range that the batch has deleted by a large deletion. */
+  /**
+   * The key range that this batch of commands has marked as deleted, leaving its rows for
+   * background removal; null if there is none.
+   */
   #endedRange: KeyBounds | null = null;
   readonly #authBefore: AuthState;
   #auth: AuthState;
@@ -114,7 +117,7 @@ export class KvBatch {
       readonly forgotten: ForgottenDeletions;
       readonly deletions: LargeDeletions;
       readonly auth: AuthState;
-      /** The key counts of the stored rows, from before the batch. */
+      /** The key counts of the stored rows, from before this batch of commands. */
       readonly counts: KeyCounts;
       readonly collectsChanges: boolean;
       readonly storesOnce: boolean;
@@ -166,7 +169,7 @@ export class KvBatch {
     return this.#writer.changeCount;
   }
 
-  /** The batch's changes in order; null if they are not collected. */
+  /** The puts and deletions of this batch of commands, in order; null if they are not collected. */
   get changes(): readonly KvChange[] | null {
     return this.#writer.changes;
   }
@@ -186,8 +189,8 @@ export class KvBatch {
   }
 
   /**
-   * The summary of the deletions whose rows sweeps have removed, including the sweeps of this
-   * batch.
+   * The summary of the deletions whose rows were removed after compactions, including those that
+   * this batch of commands has removed.
    */
   get forgotten(): ForgottenDeletions {
     return this.#forgotten;
@@ -276,8 +279,8 @@ export class KvBatch {
 
   #mustEndBeforeTxn(command: KvTxnCommand): boolean {
     if (this.#leases.hasEnded && command.paysForReadKeys === true) {
-      // The stored counts do not cover ended leases, so the transaction would have to read all keys
-      // that it counts.
+      // The key counts do not reflect the leases that ended in this batch of commands, so the
+      // transaction would have to read all keys that it counts.
       return true;
     }
     return (
@@ -309,9 +312,9 @@ export class KvBatch {
           : { op: "put", key, value: this.#latestValue(record) },
       );
     }
-    // The format of the revision's row marks the store as using the new layout. So it is written
-    // even if the revision is unchanged, because the first row of that layout may belong to an
-    // older change.
+    // The format byte of the row that holds the current revision marks the store as using the newer
+    // row layout (`RECORD_IN_CHANGE`). So it is written even if the revision is unchanged, because
+    // the first row of that layout may belong to an older change.
     const isNewLayout = this.#storesOnce && (this.#hasChanges || remembers);
     if (this.revision !== this.#revisionBefore || isNewLayout) {
       const format = this.#storesOnce ? RECORD_IN_CHANGE : KV_ROW_FORMAT_FIRST;
@@ -331,7 +334,7 @@ export class KvBatch {
     this.#records.close();
   }
 
-  /** The counts of the rows after the batch; `counts` are those before it. */
+  /** Returns the key counts after this batch of commands; `counts` are those before it. */
   countsAfter(counts: KeyCounts): KeyCounts {
     const remaining = this.#endedRange === null ? counts : counts.cleared(this.#endedRange);
     return remaining.with(this.#written.moved());
@@ -372,7 +375,8 @@ export class KvBatch {
     return {
       latest: this.#records,
       past: () => this.#records.past(),
-      // In the older command format, keys that are only counted are charged to the limit too.
+      // In the older command format, keys that are only counted, not read, count against the
+      // transaction's read limit too.
       isFree: (use) => command.paysForReadKeys === true && use === "counted",
       revision: () => this.revision,
       compactedRevision: this.#compaction.revision,
@@ -398,12 +402,14 @@ export class KvBatch {
   }
 
   /**
-   * Applies a sweep. Large deletions are swept first, because sweeping a compaction relies on all
-   * changes having been written.
+   * Applies a sweep, the command that removes a limited number of obsolete rows. Rows of deleted
+   * ranges and ended leases go first, because the cleanup of a compaction relies on all changes
+   * having been written.
    */
   #sweep(): KvCompactionResult {
     if (this.#leases.sweep()) {
-      // The view still has the rows of keys that now count as removed.
+      // End this batch of commands, because its view of the store still has the rows of keys that
+      // now count as removed.
       this.#isComplete = true;
     } else if (!isSwept(this.#compaction)) {
       const view = this.#records.view();
@@ -517,8 +523,8 @@ export class KvBatch {
   }
 
   /**
-   * Deletes a large range by only marking it as deleted. Sweeps write the deletion of each key
-   * later.
+   * Deletes a large range by only marking it as deleted. Later cleanup commands (sweeps) write the
+   * deletion of each key.
    */
   #deleteLargeRange(command: KvDeleteLargeRangeCommand): KvDeleteRangeResult | KvRefusal {
     const { revision } = this;
@@ -579,8 +585,8 @@ export class KvBatch {
   }
 
   /**
-   * Refuses a deletion whose records have already been read, and charges the batch for the most
-   * memory that those records can take.
+   * Refuses a deletion whose records have already been read, and adds the most memory that those
+   * records can take to the memory use of this batch of commands.
    */
   #readRefusal(message: string): KvRefusal {
     this.#writer.hold(DELETE_BYTES_MAX);

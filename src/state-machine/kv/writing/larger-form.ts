@@ -6,11 +6,11 @@ import type { TxnState } from "./txn-steps.ts";
 type ReadRules = Pick<TxnState, "limits" | "isFree">;
 
 /**
- * For a transaction that was refused for its size, finds a form with higher limits that may be
- * accepted: with `paysForReadKeys` if it only counts too many keys, and otherwise with `isLarge`.
- * Returns null if its reads alone are too large for any form.
+ * For a transaction that was refused for its size, finds a variant with higher limits that may be
+ * accepted: with the flag `paysForReadKeys` if it only counts too many keys, and otherwise with the
+ * flag `isLarge`. Returns null if its reads alone are too large for any variant.
  *
- * @param isRefused tells whether the reads of a transaction are refused under the given rules.
+ * @param isRefused tells whether the reads of a transaction are refused under the given limits.
  */
 export async function findLargerForm(
   txn: KvTxnCommand,

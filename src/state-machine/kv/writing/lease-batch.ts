@@ -39,18 +39,21 @@ import { latestRows } from "../rows/records-at.ts";
 import { decodeHead, recordSize } from "../rows/stored-record.ts";
 
 /**
- * What skipping a lease's key costs of the deletion budget, if a range deletion has already deleted
- * it.
+ * One log entry may delete only a limited number of bytes. Skipping a lease's key that a range
+ * deletion has already deleted counts as this many bytes.
  */
 const PASSED_KEY_BYTES = 512;
 
 /** The operations of the apply batch that `LeaseBatch` needs. */
 export interface LeaseRows {
-  /** The rows from before the batch. */
+  /** Returns a view of the stored rows, without the writes of the current batch of commands. */
   view(): KeyValueView;
   /** Prefetches the latest records of keys that are about to be read. */
   prefetch(keys: readonly Uint8Array[]): void;
-  /** Returns the latest record of a key, even if a large deletion has deleted the key. */
+  /**
+   * Returns the latest stored record of a key, even if the key is deleted and its row only awaits
+   * background removal.
+   */
   stored(keyString: string, key: Uint8Array): Uint8Array | null;
   openRevision(): number;
   write(row: KeyValue): void;
@@ -66,16 +69,19 @@ interface DeletionBudget {
 }
 
 /**
- * The leases and large deletions of one apply batch: what its commands have changed, on top of the
- * state before.
+ * Tracks what one batch of commands has changed in the leases and in the large deletions (those
+ * that are spread over several log entries), on top of the state before.
  */
 export class LeaseBatch {
   readonly #table: LeaseTable;
   readonly #rows: LeaseRows;
   readonly #changed = new Map<LeaseId, Lease | null>();
-  /** The numbers of leases that have gained or lost a key. */
+  /** The serial numbers of the leases that have gained or lost a key in this batch of commands. */
   readonly #touched = new Set<number>();
-  /** By lease number, the range that spans all keys that the batch has attached to the lease. */
+  /**
+   * For each lease, by serial number, the range that spans all keys that this batch of commands has
+   * attached to it.
+   */
   readonly #joined = new Map<number, { readonly start: string; readonly end: string }>();
   #lastNumber: number;
   readonly #deletionsBefore: LargeDeletions;
@@ -96,12 +102,15 @@ export class LeaseBatch {
     return this.#deletions;
   }
 
-  /** True if the batch has changed which keys large deletions have deleted. */
+  /**
+   * True if this batch of commands has started or advanced a large deletion (one that is spread
+   * over several log entries).
+   */
   get hasDeletions(): boolean {
     return this.#deletions !== this.#deletionsBefore;
   }
 
-  /** True if the batch has ended leases that still have keys. */
+  /** True if this batch of commands has ended leases whose keys still have rows. */
   get hasEnded(): boolean {
     const before = this.#deletionsBefore.leases;
     const { leases } = this.#deletions;
@@ -120,21 +129,23 @@ export class LeaseBatch {
     return { changes: this.#changed, lastNumber: this.#lastNumber };
   }
 
-  /** True if the batch has changed which keys belong to the lease. */
+  /** Returns true if this batch of commands has changed which keys belong to the lease. */
   isTouched(id: LeaseId): boolean {
     const lease = this.get(id);
     return lease !== null && this.#touched.has(lease.number);
   }
 
-  /** Returns whether all keys that the lease had before the batch are within `keys`. */
+  /**
+   * Returns whether all keys that the lease had before this batch of commands are within `keys`.
+   */
   areKeysAmong(keys: KeyRanges, id: LeaseId): boolean {
     const lease = this.get(id);
     return lease === null || areLeaseKeysAmong(keys, lease, this.#rows.view());
   }
 
   /**
-   * True if the batch has changed the lease's keys and some of them may be outside `keys`. Only the
-   * rows after the batch is written can then tell.
+   * Returns true if this batch of commands has changed the lease's keys and some of them may be
+   * outside `keys`. That can then be decided only after the batch is written.
    */
   mayLeave(keys: KeyRanges, id: LeaseId): boolean {
     const lease = this.get(id);
@@ -190,22 +201,24 @@ export class LeaseBatch {
   }
 
   /**
-   * Marks all keys within `bounds` as deleted at `revision`. Their rows stay until they are swept.
+   * Marks all keys within `bounds` as deleted at `revision`. Their rows stay until later cleanup
+   * commands remove them.
    */
   endRange({ start, end }: KeyBounds, revision: number): void {
     this.#deletions = this.#deletions.with({ kind: "range", revision, changes: 0, start, end });
   }
 
   /**
-   * True if one of the command's ranges contains keys of a deleted range that are not swept yet.
+   * Returns true if one of the command's key ranges overlaps a deleted range whose rows still await
+   * background removal.
    */
   isAmongDeleted(command: RangeCommand): boolean {
     return isAmongDeleted(command, this.#deletions);
   }
 
   /**
-   * True if the command's ranges contain so many rows of deleted but unswept keys that skipping
-   * them would delay the other commands too long.
+   * Returns true if the command's key ranges contain so many leftover rows of deleted keys that
+   * skipping them would delay the other commands too long.
    */
   isCrowded(command: RangeCommand): boolean {
     return (
@@ -214,7 +227,10 @@ export class LeaseBatch {
     );
   }
 
-  /** Writes the next key deletions of the oldest large deletion. Returns false if there is none. */
+  /**
+   * Writes the next key deletions of the oldest unfinished large deletion (one that is spread over
+   * several log entries). Returns false if there is none.
+   */
   sweep(): boolean {
     const [first] = this.#deletions.all;
     if (first?.kind === "lease") {
@@ -252,8 +268,9 @@ export class LeaseBatch {
   }
 
   /**
-   * Must be called before a put of a key that does not exist. If a large deletion has deleted the
-   * key, that deletion is written now, because the new record replaces the old one.
+   * Must be called before a put of a key that does not exist. If the key was deleted but its row
+   * still awaits background removal, that deletion is written now, because the new record replaces
+   * the old one.
    */
   settle(keyString: string, key: Uint8Array): void {
     const record = this.#deletions.isEmpty ? null : this.#rows.stored(keyString, key);
@@ -264,14 +281,17 @@ export class LeaseBatch {
     }
   }
 
-  /** Restores the large deletions to an earlier state, because a transaction was refused. */
+  /**
+   * Restores the list of deletions that await background removal to an earlier state, because a
+   * transaction was refused.
+   */
   takeBack(deletions: LargeDeletions): void {
     this.#deletions = deletions;
   }
 
   /**
-   * Yields the row writes that are made once per batch: the last lease number and the large
-   * deletions.
+   * Yields the row writes that are made once per batch of commands: the serial number of the last
+   * lease, and the progress of the deletions that are spread over several log entries.
    */
   *finish(): Generator<KeyValueWrite, void, void> {
     if (this.#lastNumber !== this.#table.lastNumber) {
@@ -292,8 +312,8 @@ export class LeaseBatch {
   }
 
   /**
-   * Notes that the keys of a lease are changing, and returns its number; null if there is no such
-   * lease.
+   * Records that the keys of a lease are changing, and returns its serial number; null if there is
+   * no such lease.
    */
   #touch(id: LeaseId): number | null {
     const number = id === 0 ? null : (this.get(id)?.number ?? null);
@@ -304,8 +324,8 @@ export class LeaseBatch {
   }
 
   /**
-   * Ends a lease. All its keys count as deleted at one revision, even if the budget leaves some of
-   * their rows to later sweeps.
+   * Ends a lease. All its keys count as deleted at one revision, even if they exceed `budget` (what
+   * one log entry may delete), so that later entries have to remove some of their rows.
    */
   #end(
     { id, lease }: { readonly id: LeaseId; readonly lease: Lease },
@@ -324,9 +344,9 @@ export class LeaseBatch {
 
   /**
    * Returns the first key that still belongs to the lease; null if there is none. Keys before it
-   * were deleted with their range, and are detached from the lease here. If the budget runs out,
-   * the next key is treated as belonging to the lease; at worst, that creates a revision without
-   * changes.
+   * were deleted with their range, and are detached from the lease here. If `budget` (what one log
+   * entry may delete) runs out, the next key is treated as belonging to the lease; at worst, that
+   * creates a revision without changes.
    */
   #firstKey(number: number, budget: DeletionBudget): Uint8Array | null {
     for (const page of scanPages(this.#rows.view(), leaseKeyBounds(number), 1)) {
@@ -342,7 +362,10 @@ export class LeaseBatch {
     return null;
   }
 
-  /** Writes the deletions of an ended lease until the budget is used up. */
+  /**
+   * Writes the deletions of an ended lease's keys until `budget` (what one log entry may delete) is
+   * used up.
+   */
   #deleteKeys(ended: EndedLease, budget: DeletionBudget): void {
     const { end } = leaseKeyBounds(ended.number);
     const start = leaseKeyKey(ended.number, ended.next);
@@ -370,7 +393,10 @@ export class LeaseBatch {
     this.#deletions = this.#deletions.without(ended);
   }
 
-  /** Writes the deletions of a range until the budget is used up. */
+  /**
+   * Writes the deletions of a deleted range's keys until `budget` (what one log entry may delete)
+   * is used up.
+   */
   #deleteRows(range: EndedRange, budget: DeletionBudget): void {
     let { changes } = range;
     for (const page of latestRows(this.#rows.view(), range)) {

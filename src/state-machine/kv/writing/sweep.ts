@@ -6,8 +6,8 @@ import { historyKey } from "../rows/layout.ts";
 import { scanPages } from "../rows/pages.ts";
 
 /**
- * The most changes that one sweep removes. It is part of the command format, because all members
- * must remove the same.
+ * The most compacted changes that one sweep (a cleanup command in the Raft log) removes. It is part
+ * of the command format, because all members must remove the same.
  */
 export const SWEEP_CHANGES_MAX = 2000;
 export const SWEEP_BYTES_MAX: number = 1024 * 1024;
@@ -15,15 +15,18 @@ export const SWEEP_BYTES_MAX: number = 1024 * 1024;
 interface Sweep {
   /** The keys of the next rows to remove. */
   readonly keys: readonly Uint8Array[];
-  /** The key prefixes of the deletions that these rows record. */
+  /**
+   * The prefixes of the keys whose deletions are erased from the history when the rows in `keys`
+   * are removed.
+   */
   readonly deleted: DeletedPrefixes;
-  /** The progress of the compaction after this sweep. */
+  /** The progress of the compaction after this step of removing its rows. */
   readonly after: Compaction;
 }
 
 /**
- * Finds the rows that the next sweep of a compaction removes. The result depends only on the rows
- * of `view`, not on how they are paged, so it is the same on all members.
+ * Finds the rows that the next sweep (a cleanup command after a compaction) removes. The result
+ * depends only on the rows of `view`, not on how they are paged, so it is the same on all members.
  */
 export function nextSweep(view: KeyValueView, compaction: Compaction): Sweep {
   const { revision, next } = compaction;

@@ -33,7 +33,7 @@ export function txnTooLarge({ keysRead, answerBytes }: TxnLimits): string {
 /** The state that a transaction works on. Writes are visible in `latest` and `revision` at once. */
 export interface TxnState {
   readonly latest: LatestRecords;
-  /** Returns the source for reading revisions from before the transaction. */
+  /** Returns the store view and key counts for reading revisions from before the transaction. */
   readonly past: () => CountedRecords;
   readonly revision: () => number;
   readonly compactedRevision: number;
