@@ -1,6 +1,9 @@
 import type { MemberDivergence } from "../api/process-control.ts";
 
-/** Why a member is withdrawn from service. A member can be both diverged and abandoned. */
+/**
+ * Why a member is withdrawn from service. Two causes can hold at once: its data differs from the
+ * majority's, and its cluster was replaced in a disaster recovery.
+ */
 export interface Withdrawal {
   /** The most recent reason, as users see it. */
   readonly sentence: string;
@@ -10,7 +13,10 @@ export interface Withdrawal {
   readonly isAbandoned: boolean;
 }
 
-/** The facts that a new reason for a withdrawal adds to the earlier ones. */
+/**
+ * What a new reason for taking a member out of service adds to the earlier reasons: that its data
+ * has diverged, or that its cluster was replaced.
+ */
 export interface WithdrawalCause {
   readonly divergence?: MemberDivergence;
   readonly isAbandoned?: true;
@@ -24,13 +30,18 @@ export interface WithdrawalCause {
  * No transition removes a withdrawal, so a withdrawn member never serves again in this process.
  */
 export type ProcessState =
-  /** The process serves as soon as it has an identity and its node has started. */
+  /**
+   * The process serves as soon as its volume belongs to a cluster and its Raft node has started.
+   */
   | { readonly kind: "active" }
   /** The process serves neither clients nor peers, only its admin port. */
   | { readonly kind: "withdrawn"; readonly withdrawal: Withdrawal }
   | EndingState;
 
-/** The process shuts down. Unless it is withdrawn, it still answers requests while it does. */
+/**
+ * The process shuts down. Unless it was taken out of service before, it still answers requests
+ * while it does.
+ */
 interface EndingState {
   /** "restarting" means that the node is to be started again after the shutdown. */
   readonly kind: "stopping" | "restarting";
@@ -43,14 +54,17 @@ export function isEnding(state: ProcessState): state is EndingState {
   return state.kind === "stopping" || state.kind === "restarting";
 }
 
-/** Returns why the member is withdrawn, also during a shutdown, or null if it is not withdrawn. */
+/**
+ * Returns why the member was taken out of service, also during a shutdown, or null if it was not.
+ */
 export function withdrawalOf(state: ProcessState): Withdrawal | null {
   return state.kind === "active" ? null : state.withdrawal;
 }
 
 /**
- * Withdraws the member. The new sentence replaces an earlier one, but an earlier divergence or
- * abandonment is kept. A shutdown that has begun continues.
+ * Takes the member out of service. `sentence` replaces any earlier reason shown to users, but an
+ * earlier finding that its data has diverged or its cluster was replaced is kept. A shutdown that
+ * has begun continues.
  */
 export function toWithdrawn(
   state: ProcessState,
@@ -66,7 +80,10 @@ export function toWithdrawn(
   return isEnding(state) ? { kind: state.kind, withdrawal } : { kind: "withdrawn", withdrawal };
 }
 
-/** Records that the member's cluster is not abandoned after all. The member stays withdrawn. */
+/**
+ * Records that the member's cluster was not replaced in a disaster recovery after all. The member
+ * stays out of service.
+ */
 export function withoutAbandonment(state: ProcessState): ProcessState {
   return state.kind === "active" || state.withdrawal === null
     ? state

@@ -29,7 +29,7 @@ import { createProcessMetrics, createWatchHubs } from "./service-parts.ts";
 
 /**
  * The share of the memory limit for requests that are not answered yet. Streams get as much again.
- * Both come from the 30% that the memory plan leaves free.
+ * Both come from the 30% of the limit that is not assigned to the heap, caches or read responses.
  */
 const REQUESTS_MEMORY_SHARE = 0.1;
 const REQUESTS_BYTES_MAX = 64 * 1024 * 1024;
@@ -37,7 +37,10 @@ const REQUESTS_BYTES_MAX = 64 * 1024 * 1024;
 export interface NodeProcessDependencies {
   /** An open store. The process owns it from now on and closes it. */
   readonly storage: Storage;
-  /** If this is set, the database is too damaged to be opened, and `storage` has only its ids. */
+  /**
+   * If this is set, the database is too damaged to be opened, and `storage` is an empty stand-in
+   * that only has the member's ids.
+   */
   readonly openError?: unknown;
   /** The results of earlier integrity checks. By default, they are read from the data folder. */
   readonly notes?: IntegrityNotes;
@@ -56,9 +59,15 @@ export interface NodeProcessDependencies {
 export interface ProcessParts extends NodeProcessDependencies {
   readonly registry: Registry;
   readonly tls: NodeTls;
-  /** Returns the node even if it is withdrawn, or null if it has not been created yet. */
+  /**
+   * Returns the node even if it was taken out of service, or null if it has not been created yet.
+   */
   readonly assigned: () => AssignedNode | null;
-  /** @throws RpcError UNAVAILABLE if the node is withdrawn or has not been created yet. */
+  /**
+   * Returns the running node.
+   *
+   * @throws RpcError UNAVAILABLE if the node was taken out of service or has not been created yet.
+   */
   readonly running: () => AssignedNode;
 }
 
@@ -67,7 +76,11 @@ interface PortParts extends ProcessParts {
   readonly integrity: Integrity;
   readonly anonymousCalls: AnonymousCalls;
   readonly readiness: Pick<Readiness, "check">;
-  /** @throws RpcError FAILED_PRECONDITION unless the node exists and is withdrawn. */
+  /**
+   * Returns a node that was taken out of service, so that its data can still be read.
+   *
+   * @throws RpcError FAILED_PRECONDITION unless the node exists and is out of service.
+   */
   readonly withdrawnNode: () => AssignedNode;
   readonly hasDiverged: () => boolean;
 }
@@ -129,8 +142,8 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
     meters: reportedMeters({ registry, clock, machine: () => assigned()?.kv ?? null }),
     etcdRelease: () => releases.current(),
   };
-  // The Raft node of a withdrawn member is stopped, so calls that need more than its state fail
-  // by themselves.
+  // The Raft node of a member that was taken out of service is stopped, so calls that need more
+  // than its stored state fail by themselves.
   const withdrawn: ServiceEnvironment = { ...host, running: parts.withdrawnNode };
   const calls = new CallMetrics({ registry });
   const etcdRegistry = createEtcdRegistry(registry, calls);

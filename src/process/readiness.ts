@@ -3,7 +3,7 @@ import type { IncomingSnapshot, NodeStatus } from "../node.ts";
 import { assertNever } from "../utils/assert.ts";
 import type { Clock } from "../utils/clock.ts";
 
-/** The facts that decide readiness. */
+/** What is known about a running node in order to decide whether it is ready for client traffic. */
 export interface ReadinessFacts {
   readonly nodeId: number;
   readonly leader: number | null;
@@ -33,7 +33,10 @@ export type NodeCondition =
   | { readonly kind: "withdrawn"; readonly sentence: string }
   | { readonly kind: "running"; readonly facts: ReadinessFacts };
 
-/** Extracts the facts that decide readiness from the status of a running node. */
+/**
+ * Extracts from a running node's status what is needed to decide whether it is ready for client
+ * traffic.
+ */
 export function runningCondition(status: NodeStatus, damage: string | null = null): NodeCondition {
   const { nodeId, leader, commit, applied, confState, refusal, turnMs } = status;
   return {

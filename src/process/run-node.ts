@@ -25,8 +25,9 @@ function readMemoryLimit(options: NodeProcessOptions): number {
 }
 
 /**
- * Plans the memory of this process. If the heap limit is too large for the plan, the process
- * restarts itself with a smaller heap, and this function does not return.
+ * Divides this process's memory limit among the heap, caches and read responses. If the heap limit
+ * is too large for its share, the process restarts itself with a smaller heap, and this function
+ * does not return.
  */
 function readMemoryPlan(options: NodeProcessOptions, logger: Logger): MemoryPlan {
   const result = planMemory({
@@ -103,14 +104,14 @@ async function startNode(options: NodeProcessOptions, logger: Logger): Promise<N
   const clock = new SystemClock();
   const version = readVersion();
   const crashPoint = createCrashPointHook(options.crashPoint);
-  // The memory is planned first, because that may restart the process. The rest of the program is
-  // loaded only afterwards.
+  // The memory limit is divided up first, because that may restart the process with a smaller heap.
+  // The rest of the program is loaded only afterwards.
   const memory = readMemoryPlan(options, logger);
   limitGarbage(memory, { clock });
   const { NodeProcess } = await import("./node-process.ts");
   if (options.stateMachine.kind === "module") {
-    // The module is imported now to reveal mistakes early. The state machine itself is created once
-    // the volume has an identity, which may be much later.
+    // The module of the user's state machine is imported now to reveal mistakes early. The state
+    // machine itself is created once the volume belongs to a cluster, which may be much later.
     const { importStateMachine } = await import("./hosting/state-machine-module.ts");
     await importStateMachine(options.stateMachine);
   }

@@ -10,7 +10,10 @@ import { quotaBytesOf, spaceShortageOf } from "./space-status.ts";
 
 // These functions create the parts that the services of a node process share.
 
-/** Watches take this share of the memory limit, from the 30 % that the memory plan leaves free. */
+/**
+ * Watches take this share of the memory limit, from the 30 % that is not assigned to the heap,
+ * caches or read responses.
+ */
 const WATCH_MEMORY_SHARE = 0.125;
 
 export function createWatchHubs(

@@ -16,8 +16,8 @@ export function quotaBytesOf(storage: Storage): number | null {
 }
 
 /**
- * A bulk write leaves this multiple of the volume's safety margin free, so that other clients can
- * continue to write.
+ * A bulk write leaves this multiple of the volume's safety margin (the free space below which
+ * writes are refused) unused, so that other clients can continue to write.
  */
 const MARGINS_LEFT = 1.25;
 

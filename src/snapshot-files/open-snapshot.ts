@@ -43,9 +43,15 @@ export interface OpenOptions {
   readonly progress?: (sentence: string) => void;
 }
 
-/** One layer of a packed snapshot, such as a zip file or the content of that zip file. */
+/**
+ * One layer of a compressed or encrypted snapshot, such as a zip file or the content of that zip
+ * file.
+ */
 interface Layer extends SnapshotSource {
-  /** The local file that holds exactly this layer's bytes, if there is one. */
+  /**
+   * The local file that holds exactly the bytes of this layer of compression or encryption, if
+   * there is one.
+   */
   readonly file?: SeekableFile;
 }
 
@@ -138,8 +144,8 @@ class LayerReader {
   }
 
   /**
-   * Returns a layer as a local file, making a temporary copy if necessary. The copy of an outer
-   * layer is then released, since it is no longer needed.
+   * Returns one layer of a compressed or encrypted snapshot as a local file, making a temporary
+   * copy if necessary. The copy of an outer layer is then released, since it is no longer needed.
    */
   async #fileOf(layer: Layer): Promise<SeekableFile> {
     if (layer.file !== undefined) {

@@ -3,13 +3,17 @@ import { encodeKvCommand } from "../state-machine/kv/commands/command.ts";
 import type { LeaseId } from "../state-machine/kv/commands/operations.ts";
 import { STORED_OVERHEAD_BYTES } from "../state-machine/kv/counting/stored-bytes.ts";
 
-/** Returns the size of a tenant's put as a command, which a member compares with its limit. */
+/**
+ * Returns the size of a tenant's put when encoded as a Raft command, which a member compares with
+ * its request size limit.
+ */
 export function putCommandBytes(key: Uint8Array, value: Uint8Array, lease: LeaseId): number {
   return encodeKvCommand({
     type: "put",
     key,
     value,
-    // The stored id is combined with a secret of 53 bits, so a short id becomes longer.
+    // A tenant's lease id is combined with the tenant's 53-bit secret before it is stored, so a
+    // short id becomes longer.
     lease: typeof lease === "number" && lease > 0 ? Number.MAX_SAFE_INTEGER : lease,
     prevKv: false,
     ignoreValue: false,

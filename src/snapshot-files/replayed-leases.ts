@@ -11,19 +11,24 @@ const UNUSED_LEASES_MAX = 100_000;
 const NAMED_IDS_MAX = 5;
 
 /**
- * One reading of the cluster's leases, which the archiver made after the cluster had reached
- * `revision`.
+ * The result of one poll of the cluster's leases, which the archiver (the continuous backup
+ * process) made after the cluster had reached `revision`.
  */
 export interface ReadLeases {
   readonly revision: number;
   /**
-   * True if the reading is part of the restored state. Otherwise it only supplies the rows of
-   * leases that restored keys name.
+   * True if this poll of the leases is part of the restored state. Otherwise it only supplies the
+   * rows of leases that restored keys refer to.
    */
   readonly isRestored: boolean;
-  /** The cluster's revision when the rows were read. By then an id may have been granted again. */
+  /**
+   * The cluster's revision when the leases were read. By then a lease id may have been revoked and
+   * granted again.
+   */
   readonly readRevision: number;
-  /** True if the snapshot that the restore starts from may be newer than this reading. */
+  /**
+   * True if the snapshot that the restore starts from may be newer than this poll of the leases.
+   */
   readonly mayPrecedeSnapshot: boolean;
   /** True if `rows` has all leases of the cluster. */
   readonly isComplete: boolean;
@@ -71,28 +76,30 @@ export class ReplayedLeases {
     return this.#alive.has(id);
   }
 
-  /** Notes that a restored change attaches a key to the lease. */
+  /** Records that a restored change attaches a key to the lease `id`. */
   name(id: LeaseId, revision: number): void {
     this.#unread.set(id, revision);
   }
 
-  /** Notes that a change after the restore point detaches a restored key from the lease. */
+  /** Records that a change after the restore point detaches a restored key from the lease `id`. */
   loosen(id: LeaseId, revision: number): void {
     this.#loosenedAt.set(id, this.#loosenedAt.get(id) ?? revision);
   }
 
   /**
-   * Merges one of the archiver's readings into the known leases. `name` and `loosen` must have been
-   * called for all changes up to `knownRevision`, which is at least the restored revision.
+   * Merges one archived poll of the cluster's leases into the known leases. `name` and `loosen`
+   * must have been called for all changes up to `knownRevision`, which is at least the restored
+   * revision.
    */
   take(reading: ReadLeases, knownRevision: number): void {
     const { revision, readRevision, isRestored, isComplete, rows, ended } = reading;
     const decoded = rows.map(decodeLease);
     const current = decoded.filter((row) => !(reading.mayPrecedeSnapshot && this.#isOutdated(row)));
     const found = new Map(current.map(({ id, lease }) => [id, lease]));
-    // A lease that was read is certainly the restored grant in two cases. Either it had lost no key
-    // by then, since an id can be granted again only after its keys are gone. Or it has the grant
-    // number that is already known, since each grant has a different number.
+    // A lease id can be revoked and granted again, so a polled lease may not be the one to restore.
+    // It certainly is in two cases. Either it had lost no key by then, since an id can be granted
+    // again only after its keys are gone. Or it has the grant number that is already known, since
+    // each grant has a different number.
     const isSure = (id: LeaseId, { number }: Lease): boolean =>
       (readRevision <= knownRevision && readRevision < (this.#loosenedAt.get(id) ?? Infinity)) ||
       (number === this.#rows.get(id)?.number && !this.#doubtful.has(id));
@@ -160,7 +167,7 @@ export class ReplayedLeases {
     };
   }
 
-  /** True for a grant that had already ended when the snapshot was saved. */
+  /** True if this grant of the lease id had already ended when the snapshot was saved. */
   #isOutdated({ id, lease }: { readonly id: LeaseId; readonly lease: Lease }): boolean {
     return lease.number <= this.#savedNumber && lease.number !== this.#rows.get(id)?.number;
   }

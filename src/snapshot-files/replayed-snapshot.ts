@@ -51,7 +51,7 @@ const WAITING_ROW_BYTES = 250;
 
 /** The changes of several complete revisions. A group may overlap with the groups before it. */
 export interface ChangeGroup {
-  /** The archiver's readings of the leases, in the order in which they were made. */
+  /** The archived polls of the cluster's leases, in the order in which they were made. */
   readonly leases: readonly ReadLeases[];
   changes(): Iterable<{
     readonly revision: number;
@@ -70,7 +70,10 @@ export interface Replay {
    * Yields at least all changes from the snapshot up to `revision`. It may be called repeatedly.
    */
   readonly groups: () => AsyncIterable<ChangeGroup>;
-  /** Receives warnings about data that is uncertain, each time that the state is written. */
+  /**
+   * Receives warnings about restored data that is uncertain, each time that the restored state is
+   * written out.
+   */
   readonly note: (sentence: string) => void;
 }
 
@@ -104,8 +107,8 @@ export function replayedSnapshot(snapshot: Snapshot, replay: Replay): Snapshot {
 }
 
 /**
- * Writes the rows of a snapshot and then the replayed changes to a stage. It keeps the leases and
- * their keys in memory, but no other keys.
+ * Writes the rows of a snapshot and then the replayed changes to a `StateStage`, which collects the
+ * rows of a state being restored. It keeps the leases and their keys in memory, but no other keys.
  */
 class ReplayedRows {
   readonly #stage: StateStage;
@@ -123,8 +126,9 @@ class ReplayedRows {
   async stageBase(snapshot: Snapshot): Promise<readonly string[]> {
     const lost = await snapshot.stageTo(rowsStage(this.#stage, (row) => this.#baseRows(row)));
     if (!this.#deletions.isEmpty) {
-      // A second pass removes the keys of unfinished large deletions, because the rows that record
-      // those deletions come after the rows of the keys.
+      // Large deletions are carried out in background batches, so the snapshot may still hold
+      // deleted keys. A second pass removes them, because the rows that record those deletions come
+      // after the rows of the keys.
       await snapshot.stageTo(rowsStage(this.#stage, (row) => this.#deletedRows(row)));
     }
     for (const [key, id] of this.#leaseOfKey) {
@@ -223,8 +227,8 @@ class ReplayedRows {
   }
 
   /**
-   * Records that a change after the restore point detaches a key from its lease. From then on, a
-   * reading of that lease id may belong to another grant.
+   * Records that a change after the restore point detaches a key from its lease. From then on, what
+   * the archiver read about that lease id may belong to a later grant of the same id.
    */
   #noteLater(change: {
     readonly revision: number;

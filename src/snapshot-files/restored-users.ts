@@ -6,7 +6,10 @@ import type { StateStage } from "../state-machine/types.ts";
 import { someNames } from "../utils/some-names.ts";
 import type { Snapshot } from "./snapshot.ts";
 
-/** Writes a snapshot to a stage, and also returns the users, roles and tenants that it has. */
+/**
+ * Writes a snapshot's rows to `stage`, and also returns the users, roles and tenants that the
+ * snapshot has.
+ */
 export async function stageWithAuth(
   snapshot: Snapshot,
   stage: StateStage,
@@ -23,7 +26,10 @@ export async function stageWithAuth(
   return { notes, auth: storedAuth(store.view()) };
 }
 
-/** Wraps a snapshot so that restoring it also warns about the managed users that it brings back. */
+/**
+ * Wraps a snapshot so that restoring it also warns about the operator-managed users (those of
+ * RaftUser resources) that it brings back.
+ */
 export function namingManagedUsers(snapshot: Snapshot): Snapshot {
   return {
     ...snapshot,

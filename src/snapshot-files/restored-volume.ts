@@ -64,8 +64,8 @@ async function fillVolume(
     const { generation } = staged;
     await storage.fillWith({ ...snapshot, generation });
     await writeDurably(join(path, ORIGIN_FILE), originOf(snapshot));
-    // The marker is removed while the database is still locked, so that no other restore mistakes
-    // this one for an interrupted one.
+    // The file that marks the restore as unfinished is removed while the database is still locked,
+    // so that no other restore mistakes this one for an interrupted one.
     await markFinished(path);
     return lost;
   } finally {

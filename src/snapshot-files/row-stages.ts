@@ -3,7 +3,10 @@ import type { KeyValue, KeyValueWrite } from "../model/key-value.ts";
 
 const GROUP_ROWS = 1000;
 
-/** Wraps a stage so that each row that is put is replaced by the writes that `convert` returns. */
+/**
+ * Wraps a `StateStage`, which collects the rows of a state being restored, so that each row that is
+ * put is replaced by the writes that `convert` returns.
+ */
 export function rowsStage(
   stage: StateStage,
   convert: (row: KeyValue) => readonly KeyValueWrite[],

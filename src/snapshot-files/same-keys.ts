@@ -13,7 +13,8 @@ export async function haveSameKeys(left: Snapshot, right: Snapshot): Promise<boo
 }
 
 async function digestOfKeys(snapshot: Snapshot): Promise<bigint> {
-  // Replayed changes overwrite and delete rows, so the sum is only formed at the end.
+  // Changes replayed on a snapshot overwrite and delete rows, so the digests of the rows are only
+  // added up at the end.
   const rows = new Map<number, number>();
   await snapshot.stageTo({
     write: async (writes) => {

@@ -19,7 +19,8 @@ export interface SnapshotFacts extends CheckedBytes {
 /** A file from which a new cluster can be made. */
 export interface Snapshot extends SnapshotFacts {
   /**
-   * Writes the rows of the snapshot's state to a stage. It may be called again for another stage.
+   * Writes the database rows of the snapshot's state to `stage`, which collects them, for example
+   * on a new volume. It may be called again with another `stage`.
    *
    * @returns warnings about what a restored cluster will lack.
    * @throws ConfigurationError or StateMachineError if the file cannot be read.

@@ -9,15 +9,21 @@ import { assert } from "../utils/assert.ts";
 import { firstIndex } from "../utils/first-index.ts";
 import type { KeyValue, KeyValueView, KeyValueWrite, ScanRange } from "../model/key-value.ts";
 
-/** Rows are sorted in memory until they take this much, and are then written as one run. */
+/**
+ * Rows are sorted in memory until they take this much, and are then written to a temporary file as
+ * one sorted run of an external merge sort.
+ */
 const RUN_BYTES = 32 * 1024 * 1024;
-/** The memory that a waiting row takes besides its key and value. */
+/** The memory that a row waiting to be sorted takes besides its key and value. */
 const ROW_OVERHEAD_BYTES = 200;
 /** Rows are read in blocks of about this size. The first key of each block stays in memory. */
 const BLOCK_BYTES = 16 * 1024;
 /** Each row begins with the lengths of its key and its value. A deletion has the length -1. */
 const ROW_HEADER_BYTES = 8;
-/** A merge lets signals and timers run after this many blocks. */
+/**
+ * While sorted rows are merged, the event loop gets a turn after this many blocks of rows, so that
+ * signals and timers can run.
+ */
 const BLOCKS_PER_TURN = 256;
 
 interface Row {
@@ -232,7 +238,8 @@ function viewOf(file: BlockFile, blocks: readonly Block[]): KeyValueView {
       }
       return rows;
     },
-    // The file belongs to the SortedRows, and never changes.
+    // There is nothing to close: the temporary file behind this view belongs to `SortedRows`, and
+    // never changes.
     close: () => undefined,
   };
 }

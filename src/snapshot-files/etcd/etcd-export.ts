@@ -48,7 +48,10 @@ export async function exportToEtcd(
   }
 }
 
-/** Returns the content of a database, followed by the digest that ends a snapshot of an etcd. */
+/**
+ * Returns the content of a bbolt database file, followed by the SHA-256 digest with which every
+ * etcd snapshot ends.
+ */
 async function* withDigest(
   file: FileHandle,
   signal: AbortSignal,

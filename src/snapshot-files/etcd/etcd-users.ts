@@ -32,8 +32,8 @@ export async function readEtcdUsers(
     return AuthState.EMPTY;
   }
   const mode = isEnabled ? "Require" : "Off";
-  // All `since` fields can be the current auth revision, because nobody has logged in to the new
-  // cluster yet.
+  // The `since` fields, which decide from which auth revision on login tokens are valid, can all be
+  // the current auth revision, because nobody has logged in to the new cluster yet.
   return new AuthState({
     settings: { mode, revision, since: revision, command: null },
     users,
