@@ -12,7 +12,10 @@ export interface DamagedValue {
   /** The `valueId` of the errors that reads of this value fail with. */
   readonly id: string;
   readonly owner: ValueOwner;
-  /** The number of the value file. Damage rarely affects only one value of a file. */
+  /**
+   * The number of the file that holds this large value. Damage rarely affects only one value of a
+   * file.
+   */
   readonly file: number;
   readonly offset: number;
   readonly length: number;
@@ -21,7 +24,10 @@ export interface DamagedValue {
 
 export type RepairOutcome =
   | "repaired"
-  /** The copy does not match the stored checksum, so nothing was written. */
+  /**
+   * The replacement bytes offered for the repair do not match the stored checksum, so nothing was
+   * written.
+   */
   | "wrongCopy"
   /** The value is intact again, or nothing refers to it any more. */
   | "unneeded"
@@ -46,7 +52,10 @@ export interface StoreChecks {
    * found while the store was opened. Returns null once no report is left.
    */
   takeReports(count: number): readonly DamagedValue[] | null;
-  /** The value files that rows refer to, but that were missing or too short at the start. */
+  /**
+   * Returns the numbers of the files of large values that rows refer to, but that were missing or
+   * too short when the store was opened.
+   */
   incompleteFiles(): readonly number[];
   /** Returns false if the value is intact again, or nothing refers to it any more. */
   isStillDamaged(value: DamagedValue): boolean;
@@ -57,13 +66,13 @@ export interface StoreChecks {
    * @throws StorageError CORRUPTION if the disk does not keep the copy.
    */
   repair(value: DamagedValue, copy: Uint8Array): Promise<RepairOutcome>;
-  /** Verifies those values in one value file that rows still refer to. */
+  /** Verifies the checksums of the large values in one file that rows still refer to. */
   checkFile(file: number): CheckSteps;
   /** Checks all data that the store has when the first step begins. */
   scrub(): CheckSteps;
   /**
-   * Prepares later scrubs. It should be run to its end every few seconds, and usually has nothing
-   * to do.
+   * Prepares later scrubs (full checks of the stored data) by recording checksums of new files. It
+   * should be run to its end every few seconds, and usually has nothing to do.
    */
   prepareScrub(): CheckSteps;
 }

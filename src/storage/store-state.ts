@@ -50,7 +50,10 @@ export interface AppliedState extends EntryId {
   readonly isMissing?: true;
 }
 
-/** Each installed snapshot begins a new generation of keys, counted from 1. */
+/**
+ * The first generation. A generation is a number that prefixes the keys of the log and the state
+ * machine, and each installed snapshot begins a new one.
+ */
 export const FIRST_GENERATION = 1;
 
 export function createStoreState(storeId: string): StoreState {
@@ -215,7 +218,10 @@ export function stateCompacted(
   return { ...state, log: { ...state.log, firstIndex: index + 1, previousTerm: term } };
 }
 
-/** The state after the entries from `torn` on, which were never acknowledged, are removed. */
+/**
+ * Returns the store's state after the log entries from index `torn` on are removed. A power failure
+ * left them partly written, so they were never acknowledged.
+ */
 export function stateTorn(state: StoreState, torn: LogIndex): StoreState {
   const { log, hardState, applied } = state;
   assert(
@@ -241,9 +247,9 @@ export interface Filling {
 }
 
 /**
- * Returns the state of an unassigned volume after it is filled with the rows of a restored
- * snapshot. Its log stays empty: only a new cluster begins with these rows, while an existing
- * cluster sends its own state instead.
+ * Returns the state of a volume that belongs to no cluster yet, after it is filled with the rows of
+ * a restored snapshot. Its log stays empty: only a new cluster begins with these rows, while an
+ * existing cluster sends its own state instead.
  */
 export function stateFilled(state: StoreState, filling: Filling): StoreState {
   assert(
@@ -281,8 +287,8 @@ export function isSameAssignment(
 }
 
 /**
- * The state after an unassigned volume has got its identity. A cluster starts as if from a snapshot
- * that is committed and applied.
+ * Returns the state after a volume that belonged to no cluster has got its cluster id and node id.
+ * A cluster starts as if from a snapshot that is committed and applied.
  */
 export function stateAssigned(state: StoreState, assignment: IdentityAssignment): StoreState {
   assert(state.identity.kind === "unassigned", "only an unassigned volume is given an identity");

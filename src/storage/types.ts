@@ -29,11 +29,15 @@ export interface MemberBook {
   /** The highest node id ever used. Ids are never reused. */
   readonly highestNodeId: NodeId;
   /**
-   * Index of the last applied configuration change, or of the cluster's first snapshot. Membership
-   * calls must name it, which proves that they were planned on the current configuration.
+   * The log index of the last applied configuration change, or of the cluster's first snapshot.
+   * Requests to change the membership must name it, which proves that they were planned on the
+   * current configuration.
    */
   readonly configurationIndex: LogIndex;
-  /** The newest format version that the cluster uses; it never decreases. Default 1. */
+  /**
+   * The newest version of the log, message and disk formats that the cluster uses; it never
+   * decreases. The default is 1.
+   */
   readonly formatVersion?: number;
 }
 
@@ -45,7 +49,7 @@ export const EMPTY_MEMBER_BOOK: MemberBook = {
 
 /**
  * The node and cluster that this volume belongs to. `storeId` is random and set at the volume's
- * first start. The rest is set once, by Bootstrap or Join.
+ * first start. The rest is set once, by the Bootstrap or Join RPC.
  */
 export type StoreIdentity =
   | { readonly kind: "unassigned"; readonly storeId: string }
@@ -57,8 +61,8 @@ export type StoreIdentity =
     };
 
 /**
- * The identity that Bootstrap or Join gives to a volume. Bootstrap includes the cluster's initial
- * state; after Join the state arrives as a snapshot.
+ * The cluster id and node id that the Bootstrap or Join RPC gives to a volume. Bootstrap includes
+ * the cluster's initial state; after Join the state arrives as a snapshot.
  */
 export interface IdentityAssignment {
   readonly clusterId: string;
@@ -83,8 +87,8 @@ export interface ClusterRecovery {
 }
 
 /**
- * A received snapshot whose rows are already written under `generation` and verified. It becomes
- * the current state when a batch that includes it is persisted.
+ * A received snapshot whose rows are already verified and written under a key prefix of their own
+ * (`generation`). It becomes the current state when a batch that includes it is persisted.
  */
 export interface StagedSnapshot {
   readonly metadata: SnapshotMetadata;
@@ -129,10 +133,10 @@ export interface ApplyOperations {
 }
 
 /**
- * A snapshot that is being received, in a generation of its own that nothing reads before it is
- * installed. Its calls may run concurrently with those of the single writer, but must be awaited
- * one after another. If it is neither installed nor discarded before a crash, the next open deletes
- * it.
+ * A snapshot that is being received, under a key prefix of its own (`generation`) that nothing
+ * reads before it is installed. Its calls may run concurrently with the store's other writes, but
+ * must be awaited one after another. If it is neither installed nor discarded before a crash, the
+ * next open deletes it.
  */
 export interface StagedState {
   readonly generation: number;
@@ -181,9 +185,15 @@ export interface StorageSpace {
    * free space.
    */
   readonly marginBytes: number;
-  /** True once free space has fallen to the margin, until enough has been freed. */
+  /**
+   * True once free disk space has fallen to the safety margin (`marginBytes`), until enough has
+   * been freed.
+   */
   readonly isShort: boolean;
-  /** True if little space is left but files are being merged, which will free some soon. */
+  /**
+   * True if little disk space is left but RocksDB is flushing or compacting files, which will free
+   * some soon.
+   */
   readonly isSettling: boolean;
 }
 
@@ -215,9 +225,9 @@ export interface Storage extends RaftStorage {
    */
   isFilled?(): boolean;
   /**
-   * Gives an assigned volume the identity of a new cluster, durably and in one batch: after a crash
-   * it belongs either to the old cluster or to the new one. Call it only while no node runs on the
-   * store. A node that is started later begins from what was written.
+   * Makes a volume that already belongs to a cluster the member of a new cluster, durably and in
+   * one batch: after a crash it belongs either to the old cluster or to the new one. Call it only
+   * while no node runs on the store. A node that is started later begins from what was written.
    */
   recover?(recovery: ClusterRecovery): Promise<void>;
   memberBook(): MemberBook;
@@ -225,9 +235,10 @@ export interface Storage extends RaftStorage {
   writeBatch(operations: PersistOperations): Promise<void>;
   apply(operations: ApplyOperations): Promise<void>;
   /**
-   * Begins to receive a snapshot into a new generation of keys. It may be called at any time and
-   * more than once. `formatVersion` is the version that the snapshot's cluster uses. If that
-   * version has value files, the tails of large values are written to them.
+   * Begins to receive a snapshot under a new key prefix, apart from the current state. It may be
+   * called at any time and more than once. `formatVersion` is the data format version that the
+   * snapshot's cluster uses. If that version supports separate files for large values, such values
+   * are written to them.
    */
   stage(options?: { readonly formatVersion?: number }): Promise<StagedState>;
   /**
@@ -245,7 +256,7 @@ export interface Storage extends RaftStorage {
   compact(index: LogIndex): Promise<void>;
   /**
    * On a nearly full volume, frees the disk space of deleted data, which would otherwise happen
-   * only after many other writes. The single writer calls it all the time, and it does nothing if
+   * only after many other writes. The node's run loop calls it all the time, and it does nothing if
    * there is nothing to free. With `isAsked`, it also frees space on a volume that has enough, but
    * at a limited rate, and not if the whole store is small.
    */
@@ -253,9 +264,9 @@ export interface Storage extends RaftStorage {
   /** The current size of the log, without reading it. */
   logSizes(): LogSizesView;
   /**
-   * The state machine's rows in the current generation, frozen at the time of the call, with their
-   * applied index. Once later entries are applied, `reclaim` may end a view that holds back space
-   * on a nearly full volume; its reads then throw the StorageError READER_ENDED.
+   * Returns a read snapshot of the state machine's current rows, with their applied index. Once
+   * later entries are applied, `reclaim` may end a view that holds back space on a nearly full
+   * volume; its reads then throw the StorageError READER_ENDED.
    */
   stateView(): KeyValueView & { readonly appliedIndex: LogIndex };
   /**
@@ -300,7 +311,10 @@ export type StorageErrorDetail =
   | { readonly code: "OPEN_FAILED"; readonly path: string }
   /** There is no RocksDB binary for this platform: exit code 78. */
   | { readonly code: "UNSUPPORTED_PLATFORM"; readonly platform: string }
-  /** A view held back space on a nearly full volume, and was ended. A new view can be read. */
+  /**
+   * A read snapshot (view) held back disk space on a nearly full volume, and was aborted. A new
+   * view can be read.
+   */
   | { readonly code: "READER_ENDED" }
   | { readonly code: "CLOSED" };
 

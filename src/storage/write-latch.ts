@@ -43,8 +43,8 @@ export class WriteLatch {
   }
 
   /**
-   * Runs one write and keeps its error. It may run concurrently with exclusive work if it writes
-   * only rows of a staged generation.
+   * Runs one write and keeps its error. It may run concurrently with work passed to `exclusive` if
+   * it writes only rows of a snapshot that is not installed yet.
    */
   async run<T>(write: () => Promise<T>): Promise<T> {
     this.check();

@@ -307,9 +307,9 @@ export class FrozenRows {
   }
 
   /**
-   * Reads a range backwards, although the frozen cursor only goes forward. A reverse query of the
-   * latest rows shows where each page begins, so the cursor reads only that page and the rows that
-   * were deleted since.
+   * Reads a range backwards, although the cursor that serves as this snapshot only goes forward. A
+   * reverse query of the latest rows shows where each page begins, so the cursor reads only that
+   * page and the rows that were deleted since.
    */
   #readFrozenInReverse(part: KeyRange, sink: RowSink): void {
     let { end } = part;
@@ -339,8 +339,9 @@ export class FrozenRows {
   }
 
   /**
-   * Finds the gaps in a range that a slow read has crossed, by reading it again row by row. If the
-   * cause was a cold disk or a busy processor, no step is slow this time. It moves the cursor.
+   * Finds the long runs of tombstones in a range that a slow read has crossed, by reading it again
+   * row by row. If the cause was a cold disk or a busy processor, no step is slow this time. It
+   * moves the cursor.
    */
   #examine(
     range: KeyRange,
@@ -439,7 +440,8 @@ function fromText(text: string): Uint8Array {
 }
 
 function readAppliedIndex(cursor: RocksDbCursor, generation: number): LogIndex {
-  // This record is the first key of its generation, where a new cursor begins.
+  // The record of the applied index is the first key in the cursor's range, where a new cursor
+  // begins.
   const [row] = cursor.next(1);
   if (row === undefined || Buffer.compare(row.key, stateRecordKey(generation, "applied")) !== 0) {
     throw createRecordCorruption("applied record", "it is missing");

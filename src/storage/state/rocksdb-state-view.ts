@@ -24,7 +24,10 @@ import {
 import type { Tail } from "../values/tail-runs.ts";
 import type { ValueFiles } from "../values/value-files.ts";
 
-/** Frozen rows together with the value files that they refer to. Several views share one. */
+/**
+ * A read snapshot of the state machine's rows, together with the files of large values that they
+ * refer to. Several views share one snapshot.
+ */
 export class FrozenState implements Reader {
   readonly appliedIndex: LogIndex;
   readonly openedAtMs: number = performance.now();
@@ -34,14 +37,15 @@ export class FrozenState implements Reader {
   readonly #pin: FilePin;
   #rows: FrozenRows;
   /**
-   * Tells whether a value file existed when the rows were frozen. They cannot refer to a later one.
+   * Tells whether a file of large values existed when this read snapshot was taken. Its rows cannot
+   * refer to a later one.
    */
   #existed: (file: number) => boolean;
   #unneededFiles: Set<number> | null = null;
   /**
-   * For each value file, the number of postponed reads of tails (the ends of large values) from it.
-   * Such a file may be newer than the frozen rows, because `getWrittenOnce` finds values where the
-   * collector has copied them.
+   * For each file of large values, the number of reads from it that were put off until `readTails`.
+   * Such a file may be newer than this read snapshot, because `getWrittenOnce` finds values where
+   * the garbage collector has copied them.
    */
   readonly #tailCounts = new Map<number, number>();
   #readingCount = 0;
@@ -119,7 +123,10 @@ export class FrozenState implements Reader {
     this.#free();
   }
 
-  /** Keeps the value files of these postponed tails on disk until `readTails` has read them. */
+  /**
+   * Keeps the files that hold these tails (the ends of large values) on disk until `readTails` has
+   * read them.
+   */
   expectTails(tails: readonly Tail[]): void {
     for (const { place } of tails) {
       this.#tailCounts.set(place.file, (this.#tailCounts.get(place.file) ?? 0) + 1);
@@ -150,8 +157,9 @@ export class FrozenState implements Reader {
   }
 
   /**
-   * Reads one row. If `postponed` is a list, the tail of a large value is added to it instead of
-   * being read. The same holds for `getWrittenOnce` and `scan`.
+   * Reads one row. If `postponed` is a list, the part of a large value that is stored in a separate
+   * file (its tail) is added to that list instead of being read. The same holds for
+   * `getWrittenOnce` and `scan`.
    */
   get(key: Uint8Array, postponed: Tail[] | null): Uint8Array | null {
     const row = this.#open().get(key);
@@ -201,8 +209,8 @@ export class FrozenState implements Reader {
   }
 
   /**
-   * Releases the rows, and the value files unless other threads are still reading them. It may be
-   * called more than once.
+   * Releases the database snapshot, and the files of large values unless other threads are still
+   * reading them. It may be called more than once.
    */
   #free(): void {
     this.#readers.delete(this);
@@ -220,7 +228,10 @@ export class FrozenState implements Reader {
   }
 }
 
-/** A view of the rows for one caller. It holds a reference to a frozen state that views share. */
+/**
+ * A view of the state machine's rows for one caller. It holds a reference to a read snapshot that
+ * several views share.
+ */
 export class RocksDbStateView implements KeyValueView {
   readonly appliedIndex: LogIndex;
   #state: FrozenState | null;

@@ -5,8 +5,9 @@ import type { StorageSpace } from "../types.ts";
 import { MIB } from "../../utils/byte-units.ts";
 
 /**
- * When the collector copies values, it always leaves this share of the safety margin free for
- * RocksDB, clamped to FLOOR_BYTES_MIN and FLOOR_BYTES_MAX.
+ * When the garbage collector copies large values, it always leaves this share of the volume's
+ * safety margin (the disk space kept free of new data) for RocksDB, clamped to FLOOR_BYTES_MIN and
+ * FLOOR_BYTES_MAX.
  */
 const FLOOR_SHARE = 1 / 8;
 const FLOOR_BYTES_MIN = 4 * MIB;
@@ -15,13 +16,14 @@ const FLOOR_BYTES_MAX = 32 * MIB;
 interface Postponed {
   /** The space that rewriting the file would free. */
   readonly unusedBytes: number;
-  /** The readers that needed the file when it was first postponed. */
+  /** The read snapshots that needed the file when its garbage collection was first postponed. */
   readonly awaited: readonly WeakRef<Reader>[];
 }
 
 /**
- * Decides whether the collector may copy the values of a file now. Until the file is deleted, the
- * copies only take more space, and a reader that needs the file delays its deletion.
+ * Decides whether the garbage collector may copy the live values out of a file of large values now.
+ * Until the file is deleted, the copies only take more space, and a read snapshot that needs the
+ * file delays its deletion.
  */
 export class CopyPermits {
   readonly #readers: OpenReaders;
@@ -36,8 +38,8 @@ export class CopyPermits {
   }
 
   /**
-   * Returns whether the collector may copy the live values of a file now. If not, the file counts
-   * as postponed until `forget` is called.
+   * Returns whether the garbage collector may copy the live values of a file now. If not, the
+   * file's collection counts as postponed until `forget` is called.
    */
   mayCopy(
     file: number,
@@ -51,9 +53,10 @@ export class CopyPermits {
     const leftBytes = space.freeBytes - copyBytes;
     const holders = this.#readers.lasting().filter((reader) => reader.mayNeed(file));
     const awaited = this.#postponed.get(file)?.awaited ?? holders.map((one) => new WeakRef(one));
-    // If no reader needs the file, the copy may borrow from the margin, which is the only way to
-    // free space on a nearly full volume. Otherwise it needs enough space, and waits only for the
-    // readers that it met first, because overlapping readers could delay it for ever.
+    // If no read snapshot needs the file, the copy may use the disk space that is normally kept
+    // free, which is the only way to free space on a nearly full volume. Otherwise it needs enough
+    // space, and waits only for the snapshots that it met first, because overlapping snapshots
+    // could delay it for ever.
     const isAllowed =
       holders.length === 0
         ? leftBytes >= floorBytesOf(space)
@@ -70,8 +73,8 @@ export class CopyPermits {
   }
 
   /**
-   * Returns, for each postponed file, the space that the collector could free and the readers that
-   * prevent it.
+   * Returns, for each file whose garbage collection is postponed, the space that it could free and
+   * the read snapshots that prevent it.
    */
   heldSpace(): readonly HeldSpace<Reader>[] {
     const readers = this.#readers.lasting();

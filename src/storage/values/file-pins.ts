@@ -1,4 +1,7 @@
-/** Keeps value files on disk for a reader, although no row refers to them any more. */
+/**
+ * Keeps files of large values on disk for an open read snapshot, although no current row refers to
+ * them any more.
+ */
 export interface FilePin extends Disposable {
   /** The removed files that stay on disk because of this pin, with their sizes. */
   readonly held: ReadonlyMap<number, number>;

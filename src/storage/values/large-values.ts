@@ -15,35 +15,41 @@ import { ValueFiles } from "./value-files.ts";
 import { ValueStream } from "./value-stream.ts";
 
 /**
- * The lower limit for the size at which a value file is closed. Even on a small volume, two files
- * of this size are a small part of the safety margin.
+ * The lower limit for the size at which a file of large values is closed and a new one begun. Even
+ * on a small volume, two files of this size are a small part of the disk space that is kept free.
  */
 const FILE_BYTES_MIN: number = 1024 * 1024;
 const FILE_BYTES_MAX: number = 32 * 1024 * 1024;
 
 /**
- * The least time between two passes of the collector over all value files. Deletions accumulate
- * meanwhile.
+ * The least time between two passes of the garbage collector over all files of large values.
+ * Deletions accumulate meanwhile.
  */
 const PAUSE_MS = 60_000;
-/** The least time between two passes over all value files on a volume that is short of space. */
+/**
+ * The least time between two garbage collection passes over all files of large values, on a volume
+ * that is short of space.
+ */
 const PAUSE_SHORT_MS = 3000;
 
 /**
- * Each call of `collect` runs one extra step of the collector for every so many values that were
- * appended since the previous call.
+ * Each call of `collect` runs one extra step of garbage collection for every so many large values
+ * that were appended since the previous call.
  */
 const VALUES_PER_STEP = 32;
 /**
  * The store counts as idle if this long has passed since the previous call of `collect` without new
- * values. The collector then runs STEPS_IDLE steps.
+ * large values. Their garbage collector then runs STEPS_IDLE steps.
  */
 const IDLE_MS = 20;
 const STEPS_IDLE = 16;
 
 const SETTLED = Promise.resolve();
 
-/** The writes that accompany a batch whose large entries go to a value file. */
+/**
+ * The extra writes that accompany a batch of log entries whose large data goes to a separate file
+ * outside RocksDB.
+ */
 export interface AppendedValues {
   readonly operations: readonly WriteOperation[];
   readonly bytes: number;
@@ -52,8 +58,8 @@ export interface AppendedValues {
 }
 
 /**
- * Stores the data of large log entries in value files, to which both the log and the state
- * machine's rows refer. The data is thus written only once.
+ * Stores the data of large log entries in value files (append-only files outside RocksDB), to which
+ * both the log and the state machine's rows refer. The data is thus written only once.
  */
 export class LargeValues {
   readonly files: ValueFiles;
@@ -62,14 +68,17 @@ export class LargeValues {
   readonly #db: RocksDb;
   readonly #fileBytesMax: number;
   readonly #log: ValueStream;
-  /** The snapshots that are being received, by their generation. */
+  /**
+   * The writers of large values for the snapshots that are being received, by each snapshot's key
+   * prefix (its generation).
+   */
   readonly #stages = new Map<number, StagedValues>();
   readonly #collector: ValueCollector;
-  /** For each value file, the index of the last log entry that has its data there. */
+  /** For each file of large values, the index of the last log entry that has its data there. */
   readonly #lastIndexes = new Map<number, LogIndex>();
   /**
-   * True if rows were deleted since the collector's last pass over all files. It starts as true,
-   * because an earlier process may have deleted rows.
+   * True if rows were deleted since the garbage collector's last pass over all files of large
+   * values. It starts as true, because an earlier process may have deleted rows.
    */
   #isDue = true;
   #lookedAtMs = -Infinity;
@@ -142,10 +151,10 @@ export class LargeValues {
   }
 
   /**
-   * Makes the values of a received snapshot durable, and returns the operations that belong at the
-   * start of the batch that installs it. A store must have a `valuesSynced` record once rows refer
-   * to value files, because programs that open it without `hasValueFiles` recognize such rows by
-   * that record.
+   * Makes the large values of a received snapshot durable, and returns the operations that belong
+   * at the start of the batch that installs it. A store must have a `valuesSynced` record once rows
+   * refer to files of large values, because programs that open it without `hasValueFiles` recognize
+   * such rows by that record.
    */
   async prepareInstall(generation: number): Promise<readonly WriteOperation[]> {
     const stage = this.#stages.get(generation);
@@ -165,7 +174,10 @@ export class LargeValues {
     this.#stages.delete(log.generation);
   }
 
-  /** Deletes the value files of a staged generation. */
+  /**
+   * Deletes the files of large values that were written for an incoming snapshot that will not be
+   * installed.
+   */
   async discard(generation: number): Promise<void> {
     const stage = this.#stages.get(generation);
     await stage?.close();
@@ -198,8 +210,9 @@ export class LargeValues {
   }
 
   /**
-   * Runs some steps of the collector, which frees the space of values that no row refers to, and
-   * yields the resulting writes. The caller must write each one before it asks for the next.
+   * Runs some steps of the garbage collector, which frees the space of large values that no row
+   * refers to, and yields the resulting writes. The caller must write each one before it asks for
+   * the next.
    */
   *collect(
     { generation, firstIndex }: { readonly generation: number; readonly firstIndex: LogIndex },
@@ -215,8 +228,8 @@ export class LargeValues {
       this.#collector.lookAtAll();
     }
     const isNeeded = (file: number): boolean => this.#isNeeded(file, firstIndex);
-    // More writes need more steps, or the collector would fall behind. An idle store has time for
-    // many steps, and the next call may be a whole tick away.
+    // More writes need more steps, or garbage collection would fall behind. An idle store has time
+    // for many steps, and the next call may be a whole Raft tick away.
     const count = this.#appendedCount;
     const isIdle = count === 0 && now - this.#collectedAtMs >= IDLE_MS;
     this.#appendedCount = 0;
@@ -230,7 +243,10 @@ export class LargeValues {
     }
   }
 
-  /** Notes that rows have been deleted, so that the collector examines all files soon. */
+  /**
+   * Notes that rows have been deleted, so that the garbage collector examines all files of large
+   * values soon.
+   */
   collectSoon(): void {
     this.#isDue = true;
   }
@@ -246,8 +262,8 @@ export class LargeValues {
   }
 
   /**
-   * Removes all value files except those that the log or a staged snapshot needs. Call it only if
-   * no row refers to any file.
+   * Removes all files of large values except those that the log or an incoming snapshot needs. Call
+   * it only if no row refers to any file.
    */
   async removeAll(firstIndex: LogIndex): Promise<void> {
     await this.#collector.stop();
@@ -258,7 +274,10 @@ export class LargeValues {
     }
   }
 
-  /** Whether the log that begins with `firstIndex`, or a stage, may have data in the file. */
+  /**
+   * Returns true if the log that begins with `firstIndex`, or a snapshot that is being received,
+   * may have data in the file.
+   */
   #isNeeded(file: number, firstIndex: LogIndex): boolean {
     const last = this.#lastIndexes.get(file);
     return (
@@ -287,8 +306,8 @@ function markOf(place: LogPlace): WriteOperation {
 }
 
 /**
- * Returns the position up to which the value files are known to be synced, or null if the store has
- * never had a value file.
+ * Returns the position up to which the files of large values are known to be synced, or null if the
+ * store has never had such a file.
  */
 export function readValuesSynced(db: RocksDb): LogPlace | null {
   const record = db.get("default", raftKey("valuesSynced"));

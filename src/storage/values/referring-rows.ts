@@ -7,7 +7,10 @@ import type { ValuePlace } from "./value-place.ts";
 /** File numbers are unsigned 32-bit integers. */
 const FILE_NUMBER_MAX = 0xffff_ffff;
 
-/** A row of the state machine, and the location of its tail in a value file. */
+/**
+ * A row of the state machine, and the location of the part of its large value that is stored in a
+ * separate file.
+ */
 export interface UsedRow {
   readonly key: Uint8Array;
   readonly row: Uint8Array;
@@ -15,8 +18,8 @@ export interface UsedRow {
 }
 
 /**
- * Returns the key range of the index entries (`valueKey`) that list the rows referring to a value
- * file.
+ * Returns the key range of the index entries (`valueKey`) that list the rows referring to one file
+ * of large values.
  */
 export function rangeOfFile(file: number, generation: number): KeyRange {
   return {
@@ -27,8 +30,9 @@ export function rangeOfFile(file: number, generation: number): KeyRange {
 }
 
 /**
- * Returns the rows that still refer to the locations in these index entries (`valueKey`). An index
- * entry stays until its file is collected, so its row may have been deleted or moved since.
+ * Returns the rows that still refer to the file locations in these entries of the index of large
+ * values (`valueKey`). An index entry stays until its file is garbage collected, so its row may
+ * have been deleted or moved since.
  */
 export function rowsInUse(
   db: RocksDb,
@@ -48,8 +52,8 @@ export function rowsInUse(
 }
 
 /**
- * Returns the lowest number, from `first` on, of a value file that has index entries (`valueKey`),
- * or null if there is none.
+ * Returns the lowest number, from `first` on, of a file that occurs in the index of large values
+ * (`valueKey`), or null if there is none.
  */
 export function nextNamedFile(db: RocksDb, generation: number, first: number): number | null {
   const start = valueKey(generation, { file: first, offset: 0 });

@@ -7,10 +7,11 @@ import type { ValueFiles } from "./value-files.ts";
 import { PLACE_BYTES, readPlace, type ValuePlace, writePlace } from "./value-place.ts";
 
 /**
- * The first byte of a split row, which is a row whose last bytes are in a value file. Its layout is
- * `mark u8 | place | head`. No row of the key-value machine begins with this byte, because their
- * first byte is a small version number. Rows of other state machines may, so their stores have no
- * split rows (`ValueFiles.hasRows`).
+ * The first byte of a split row, which is a row whose last bytes are in a separate file of large
+ * values. Its layout is this byte, the location in that file, and the value's first bytes. No row
+ * of the key-value state machine begins with this byte, because their first byte is a small version
+ * number. Rows of other state machines may, so their stores have no split rows
+ * (`ValueFiles.hasRows`).
  */
 const MARK = 0xfe;
 const HEAD_AT: number = 1 + PLACE_BYTES;
@@ -26,31 +27,32 @@ function encodeSplitRow(head: Uint8Array, place: ValuePlace): Uint8Array {
 }
 
 /**
- * Returns the location of a row's tail in a value file, or null if the database has the whole row.
+ * Returns the file and offset at which the rest of a row's large value is stored, or null if the
+ * database has the whole row.
  */
 export function placeOfRow(row: Uint8Array): ValuePlace | null {
   return row[0] === MARK ? readPlace(row, 1) : null;
 }
 
 /**
- * Returns the head of a split row, which is the part not stored in a value file, without copying
- * it.
+ * For a row whose large value ends in a separate file, returns the first bytes of the value, which
+ * are in the database, without copying them.
  */
 export function headOfRow(row: Uint8Array): Uint8Array {
   return row.subarray(HEAD_AT);
 }
 
 /**
- * Returns the part of a row's value that is in the database: its head if it is split, or else all
- * of it.
+ * Returns the part of a row's value that is in the database: its first bytes if the rest is in a
+ * separate file, or else all of it.
  */
 export function rowHead(row: Uint8Array, files: ValueFiles): Uint8Array {
   return files.hasRows && row[0] === MARK ? headOfRow(row) : row;
 }
 
 /**
- * Returns the writes for a row whose tail is in a value file: the row itself, and the index entry
- * by which the collector finds it.
+ * Returns the writes for a row whose large value ends in a separate file: the row itself, and the
+ * index entry by which the garbage collector finds it.
  */
 export function splitRowOperations(
   generation: number,
@@ -64,8 +66,8 @@ export function splitRowOperations(
 }
 
 /**
- * Converts the state machine's writes to database operations. If `files` finds the tail of a value
- * in a value file, the row stores a reference instead of those bytes.
+ * Converts the state machine's writes to database operations. If `files` already has the end of a
+ * large value on disk, the row stores a reference instead of those bytes.
  */
 export function rowOperations(
   generation: number,
@@ -88,10 +90,16 @@ export function rowOperations(
   return operations;
 }
 
-/** Says how the tails of split rows, which are stored in value files, are read. */
+/**
+ * Says how the tails of large values, which are the parts stored in separate files outside the
+ * database, are read.
+ */
 export interface TailSource {
   readonly files: ValueFiles;
-  /** If this list is given, tails are added to it for a later read instead of being read now. */
+  /**
+   * If this list is given, the parts of large values that are in separate files are added to it for
+   * a later read instead of being read now.
+   */
   readonly postponed?: Tail[] | null;
   /** Returns the memory for a whole row. By default each row has its own. */
   readonly allocate?: (bytes: number) => Uint8Array;
@@ -109,7 +117,8 @@ export function sharedMemory(): (bytes: number) => Uint8Array {
 }
 
 /**
- * Returns a row's complete value. If the row is split, its tail comes from a value file.
+ * Returns a row's complete value. The end of a large value is read from the separate file that
+ * holds it.
  *
  * @throws StorageError VALUE_DAMAGED or READ_FAILED.
  */
@@ -123,8 +132,8 @@ export function wholeRow(row: Uint8Array, source: TailSource): Uint8Array {
 }
 
 /**
- * Returns the complete values of several rows, up to `bytesMax` as in `RowsRequest`. Values with a
- * tail in a value file share one buffer, which is cheaper to allocate and to collect.
+ * Returns the complete values of several rows, up to `bytesMax` as in `RowsRequest`. Large values
+ * that are read from separate files share one buffer, which is cheaper to allocate and to collect.
  */
 export function wholeRows(
   rows: readonly RowRead[],

@@ -4,18 +4,21 @@ import { rowOperations } from "./split-row.ts";
 import type { ValueFiles } from "./value-files.ts";
 import { ValueStream } from "./value-stream.ts";
 
-/** The rows of one staged write, and the write of their large values. */
+/**
+ * One batch of rows of an incoming snapshot: its database operations, and the write of its large
+ * values to their file.
+ */
 export interface StagedRows {
   readonly operations: readonly WriteOperation[];
-  /** The bytes that go to value files. */
+  /** The number of bytes that go to the files of large values instead of the database. */
   readonly bytes: number;
   /** Resolves when the values are written, but not yet synced. Rejects with a StorageError. */
   readonly written: Promise<void>;
 }
 
 /**
- * The value files of a snapshot that is being received. No other writer uses these files, so they
- * can all be deleted if the snapshot is discarded.
+ * The files that hold the large values of a snapshot that is being received. No other writer uses
+ * these files, so they can all be deleted if the snapshot is discarded.
  */
 export class StagedValues {
   readonly #generation: number;
@@ -35,8 +38,9 @@ export class StagedValues {
   }
 
   /**
-   * Appends the tails of all split writes, even those that another value file already contains,
-   * because the collector does not know about references from a staged generation.
+   * Appends all large values of these writes to the snapshot's own files, even those that another
+   * file already contains, because the garbage collector does not know about references from a
+   * snapshot that is not installed yet.
    */
   append(writes: readonly KeyValueWrite[]): StagedRows {
     const tails = writes.flatMap((write) =>

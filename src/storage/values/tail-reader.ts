@@ -54,10 +54,10 @@ export function readsMaxFor(environment: NodeJS.ProcessEnv): number {
 }
 
 /**
- * Reads the tails of large values from value files. It reads in the main thread while they come
- * from the page cache or a fast disk, which is cheapest, and in the thread pool while they come
- * from a slow disk. Node.js cannot ask what is cached, so the duration of reads decides. Long runs
- * of adjacent tails always go to the thread pool.
+ * Reads the tails of large values, which are the parts stored in separate files. It reads in the
+ * main thread while they come from the page cache or a fast disk, which is cheapest, and in the
+ * thread pool while they come from a slow disk. Node.js cannot ask what is cached, so the duration
+ * of reads decides. Long runs of adjacent tails always go to the thread pool.
  */
 export class TailReader {
   readonly #readsMax: number;
@@ -83,8 +83,8 @@ export class TailReader {
   }
 
   /**
-   * Reads the tails into their targets. Returns null if all were read synchronously. Otherwise the
-   * promise settles once no thread works on them any more.
+   * Reads parts of large values from their files into the target buffers. Returns null if all were
+   * read synchronously. Otherwise the promise settles once no thread works on them any more.
    *
    * @throws StorageError
    */

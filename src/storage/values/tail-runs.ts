@@ -1,35 +1,37 @@
 import type { ValuePlace } from "./value-place.ts";
 
-/** The last bytes of a row, which are to be read from a value file into `target`. */
+/**
+ * The last bytes of a row's large value, which are to be read from a separate file into `target`.
+ */
 export interface Tail {
   readonly place: ValuePlace;
   /** The buffer that receives the bytes. Its length is `place.length`. */
   readonly target: Uint8Array;
 }
 
-/** Tails that follow each other in one file, so that a single system call can read them. */
+/** Large values that follow each other in one file, so that a single system call can read them. */
 export type TailRun = readonly [Tail, ...Tail[]];
 
 /**
- * The largest distance between two tails that are still read by one system call. Tails are not
- * directly adjacent, because a value file has the rest of each log entry, such as its key, between
- * them.
+ * The largest distance between two large values in a file that are still read by one system call.
+ * They are not directly adjacent, because the file has the rest of each log entry, such as its key,
+ * between them.
  */
 export const RUN_GAP_BYTES_MAX = 4096;
 /**
- * From this size on, reading adjacent tails by one call in the thread pool costs less than reading
- * them one by one in the main thread.
+ * From this size on, reading adjacent large values by one call in the thread pool costs less than
+ * reading them one by one in the main thread.
  */
 const RUN_BYTES_MIN: number = 256 * 1024;
 /**
- * The most tails that are read by one system call. It takes at most 1,024 buffers, and each tail
- * may need a second one for the bytes that are skipped before it.
+ * The most large values that are read by one system call. It takes at most 1,024 buffers, and each
+ * value may need a second one for the bytes that are skipped before it.
  */
 const RUN_TAILS_MAX = 512;
 
 /**
- * Groups tails into reads. Scattered tails come first, each in a run of its own, followed by the
- * long runs of adjacent tails.
+ * Groups the large values to be read from files into system calls. Scattered values come first,
+ * each in a group of its own, followed by the long runs of adjacent values.
  */
 export function runsOf(tails: readonly Tail[]): readonly TailRun[] {
   const all: [Tail, ...Tail[]][] = [];
@@ -47,7 +49,7 @@ export function runsOf(tails: readonly Tail[]): readonly TailRun[] {
   return [...scattered, ...all.filter(isLong)];
 }
 
-/** The offset after the last tail. */
+/** Returns the file offset after the last of these adjacent values. */
 function endOf(run: TailRun): number {
   const { offset, length } = (run.at(-1) ?? run[0]).place;
   return offset + length;

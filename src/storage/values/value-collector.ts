@@ -13,32 +13,37 @@ import type { ValuePlace } from "./value-place.ts";
 import { ValueStream } from "./value-stream.ts";
 
 /**
- * How many old value files the collector examines for each new one, so that every file is examined
- * often enough.
+ * How many old files of large values the garbage collector examines for each new one, so that every
+ * file is examined often enough.
  */
 const LOOKED_AT_PER_FILE = 4;
-/** The number of offsets in a value file that are sampled to estimate how much of it is in use. */
+/**
+ * The number of offsets in a file of large values that are sampled to estimate how much of it is in
+ * use.
+ */
 const SAMPLES = 64;
 /**
- * A value file is rewritten if less than this share of it is in use. Rewriting then frees more than
- * it writes.
+ * The garbage collector rewrites a file of large values if less than this share of it is in use.
+ * Rewriting then frees more than it writes.
  */
 const USED_SHARE_MIN = 0.5;
 /** On a volume that is short of space, a file is rewritten if less than this share is in use. */
 const USED_SHARE_MIN_SHORT = 0.9;
-/** The most rows that one step of the collector examines. */
+/** The most rows that one step of the garbage collector for large values examines. */
 const ROWS_PER_STEP = 256;
 /**
- * The most readers whose rows are checked for references to a value file. Any further readers keep
- * the file on disk until they finish.
+ * The most open read snapshots whose rows are checked for references to a file that is being
+ * garbage collected. Any further snapshots keep the file on disk until they finish.
  */
 const READERS_CHECKED_MAX = 8;
-/** The largest part of a value file whose values are read and copied at once. */
+/** The largest part of a file whose live values the garbage collector reads and copies at once. */
 const COPIED_BYTES_MAX: number = 4 * 1024 * 1024;
 
 type Copy =
   | { readonly kind: "running"; readonly settled: Promise<void> }
-  /** The copies are durable, so the rows may refer to them. */
+  /**
+   * The garbage collector's copies of the live values are durable, so the rows may refer to them.
+   */
   | {
       readonly kind: "done";
       readonly rows: readonly UsedRow[];
@@ -49,23 +54,34 @@ type Copy =
 interface Rewriting {
   readonly file: number;
   readonly generation: number;
-  /** The first of the file's index entries (`valueKey`) that has not been examined yet. */
+  /**
+   * The key of the first entry in the index of this file's values (`valueKey`) that the garbage
+   * collector has not examined yet.
+   */
   next: Uint8Array;
   copy: Copy | null;
   /** An estimate of the bytes that rows refer to, and that have not been copied yet. */
   usedBytes: number;
-  /** The readers in whose rows no reference to the file has been found so far. */
+  /**
+   * The open read snapshots in whose rows no reference to the file being collected has been found
+   * so far.
+   */
   unconcerned: readonly Reader[];
 }
 
-/** The result of a step of the collector, which the store's single writer must write. */
+/**
+ * The result of a step of the garbage collector for large values, which the store must write to the
+ * database.
+ */
 export interface Collected {
   readonly operations: readonly WriteOperation[];
-  /** The bytes that were written to value files for these operations. */
+  /**
+   * The bytes of live values that the garbage collector copied to new files for these operations.
+   */
   readonly copiedBytes: number;
   /**
-   * A value file that may be deleted once everything written so far is durable, and the range of
-   * its index entries, which are to be deleted too.
+   * A file of large values that may be deleted once everything written so far is durable, and the
+   * key range of the index entries for its values, which are to be deleted too.
    */
   readonly unused: { readonly file: number; readonly range: KeyRange } | null;
 }
@@ -78,10 +94,10 @@ export interface CollectorFacts {
 }
 
 /**
- * The garbage collector for value files, which frees the space of values that no row refers to. For
- * each new file it examines a few old ones, and rewrites those that are mostly unused: it copies
- * their live values to a new file and points the rows to the copies. The old file can then be
- * deleted.
+ * The garbage collector for value files (append-only files that hold large values outside RocksDB).
+ * It frees the space of values that no row refers to. For each new file it examines a few old ones,
+ * and rewrites those that are mostly unused: it copies their live values to a new file and points
+ * the rows to the copies. The old file can then be deleted.
  */
 export class ValueCollector {
   readonly #db: RocksDb;
@@ -91,7 +107,10 @@ export class ValueCollector {
   readonly #copies: ValueStream;
   /** How many files are still to be examined. */
   #due = 0;
-  /** The files that have not been examined in the current round, with the next one last. */
+  /**
+   * The files that have not been examined in the current garbage collection pass, with the next one
+   * last.
+   */
   #round: number[] = [];
   #rewriting: Rewriting | null = null;
 
@@ -121,7 +140,8 @@ export class ValueCollector {
 
   /** Schedules all files to be examined, because much may have been deleted. */
   lookAtAll(): void {
-    // The current round continues, so that every file is examined however often this is called.
+    // The current pass over the files continues, so that every file is examined however often this
+    // is called.
     this.#due = this.#round.length + this.#files.sizes.size;
   }
 
@@ -137,8 +157,8 @@ export class ValueCollector {
   }
 
   /**
-   * Runs the collector's next step, which takes about a millisecond. Returns what must be written,
-   * or null if there is nothing.
+   * Runs the garbage collector's next step, which takes about a millisecond. Returns what must be
+   * written, or null if there is nothing.
    *
    * @throws StorageError of a failed read or copy.
    */
@@ -150,7 +170,8 @@ export class ValueCollector {
     }
     const { copy } = rewriting;
     if (copy?.kind === "failed" && isValueDamaged(copy.error)) {
-      // The file stays as it is, and is examined again in a later round, after the repair.
+      // The file stays as it is, and is examined again in a later pass, after its damaged value has
+      // been repaired.
       this.#rewriting = null;
       return null;
     }
@@ -209,8 +230,9 @@ export class ValueCollector {
       this.#permits.forget(file);
       return null;
     }
-    // The file's index entries list all rows that have ever referred to it. That does not hold for
-    // a reader whose rows a snapshot has replaced, so such a reader cannot be checked.
+    // The index of large values lists all rows that have ever referred to this file. That does not
+    // hold for a reader of rows that an installed Raft snapshot has since replaced, so such a
+    // reader cannot be checked.
     const unconcerned = this.#readers
       .lasting()
       .filter((reader) => reader.mayNeed(file) && !this.#readers.wereRowsReplaced(reader))

@@ -18,23 +18,23 @@ import { RUN_GAP_BYTES_MAX, type TailRun } from "./tail-runs.ts";
 import type { ValuePlace } from "./value-place.ts";
 
 /**
- * Matches the names of value files. They can be in the database's folder, because RocksDB ignores
- * files with unknown names.
+ * Matches the names of the files that hold large values. They can be in the database's folder,
+ * because RocksDB ignores files with unknown names.
  */
 const NAME = /^(\d+)\.values$/;
 /**
- * The highest number of a value file. Index keys have 32 bits for it, and the next higher number
- * must fit too, because it ends the range of the file's keys.
+ * The highest number of a file of large values. The keys of the index of those values have 32 bits
+ * for it, and the next higher number must fit too, because it ends the range of the file's keys.
  */
 const FILE_NUMBER_MAX = 0xffff_fffe;
 /**
- * The most value files that are kept open, which is enough for 32 GiB. Keeping them open pays off,
- * because reads go to any file and opening one takes as long as the read.
+ * The most files of large values that are kept open, which is enough for 32 GiB. Keeping them open
+ * pays off, because reads go to any file and opening one takes as long as the read.
  */
 const OPEN_FILES_MAX = 1024;
 /**
- * The share of the process's file descriptor limit that value files may use. Connections and
- * RocksDB need the rest.
+ * The share of the process's file descriptor limit that the files of large values may use.
+ * Connections and RocksDB need the rest.
  */
 const OPEN_FILES_SHARE = 1 / 16;
 const PROCESS_FILES_USUAL = 1024;
@@ -56,8 +56,8 @@ interface KnownBytes {
  */
 export class ValueFiles implements TailFiles {
   /**
-   * Whether rows may refer to value files. If not, every row is stored whole in the database,
-   * whatever its first byte is.
+   * Whether rows may refer to separate files of large values. If not, every row is stored whole in
+   * the database, and its first byte never marks such a reference.
    */
   readonly hasRows: boolean;
   readonly tails: TailReader = new TailReader(
@@ -286,7 +286,7 @@ export class ValueFiles implements TailFiles {
   }
 
   /**
-   * Makes durable what an earlier process has written to a file from this place on, if the file
+   * Makes durable what an earlier process has written to a file from this offset on, if the file
    * exists.
    */
   async syncAgain({ file, offset }: Pick<ValuePlace, "file" | "offset">): Promise<void> {
@@ -423,7 +423,10 @@ export class ValueFiles implements TailFiles {
   }
 }
 
-/** The buffers for one read of the run, with `GAP` for the bytes between its tails. */
+/**
+ * Returns the buffers for one `readv` of adjacent values, with the scratch buffer `GAP` for the
+ * bytes between them.
+ */
 function targetsOf(run: TailRun): Uint8Array[] {
   let at = run[0].place.offset;
   return run.flatMap(({ target, place }) => {

@@ -1,6 +1,9 @@
 import { readUint32, writeUint32 } from "../../utils/bytes.ts";
 
-/** The location of a value in a value file, with its checksum. */
+/**
+ * The location of a large value in one of the files that hold such values outside RocksDB, with its
+ * checksum.
+ */
 export interface ValuePlace {
   readonly file: number;
   readonly offset: number;

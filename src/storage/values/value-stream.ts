@@ -15,10 +15,10 @@ const closeFile = promisify(close);
 const syncValues = promisify(fdatasync);
 
 /**
- * On Linux, value files are opened with O_DSYNC, so that each write also syncs. A separate sync
- * could begin only when the busy main thread asks for it, and would miss the journal commit of the
- * log's sync, which costs a tenth of the put throughput. On macOS the flag leaves the data in the
- * drive's cache, so it is not used.
+ * On Linux, the files of large values are opened with O_DSYNC, so that each write also syncs. A
+ * separate sync could begin only when the busy main thread asks for it, and would miss the file
+ * system's journal commit for the sync of the write-ahead log, which costs a tenth of the put
+ * throughput. On macOS the flag leaves the data in the drive's cache, so it is not used.
  */
 const WRITES_ARE_SYNCED = process.platform === "linux";
 const CREATE_FLAGS = constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL;
@@ -37,7 +37,7 @@ interface StreamFile {
 }
 
 /**
- * Appends values to a series of value files of limited size. It must have only one caller, who
+ * Appends large values to a series of files of limited size. It must have only one caller, who
  * waits for each call before the next.
  */
 export class ValueStream {

@@ -11,13 +11,17 @@ import { SYNC_MARK_KEY } from "../key-layout.ts";
  */
 const VALUE_BYTES = 8;
 /**
- * The bytes that precede a sync mark's value in a RocksDB batch: the tag of a put into the default
- * column, the key's length, the key, and the value's length.
+ * The bytes that precede the value of a sync mark (our record of how far the write-ahead log is
+ * synced) in a RocksDB batch: the tag of a put into the default column family, the key's length,
+ * the key, and the value's length.
  */
 const PREFIX = Uint8Array.of(1, SYNC_MARK_KEY.byteLength, ...SYNC_MARK_KEY, VALUE_BYTES);
 export const SYNC_MARK_BYTES: number = PREFIX.byteLength + VALUE_BYTES;
 
-/** Reads the mark from the first SYNC_MARK_BYTES of a batch's operations; null if there is none. */
+/**
+ * Reads the sync mark (the sequence number up to which the write-ahead log was synced) from the
+ * first SYNC_MARK_BYTES of a batch's operations; null if there is none.
+ */
 export function readSyncMark(operations: Uint8Array): number | null {
   return operations.byteLength === SYNC_MARK_BYTES &&
     PREFIX.every((byte, at) => operations[at] === byte)
@@ -50,7 +54,8 @@ export class SyncedSequence {
   }
 
   /**
-   * Returns the encoded sync mark for the next batch. The buffer is only valid until the next call.
+   * Returns the encoded sync mark (the sequence number of the last synced write) for the next
+   * batch. The buffer is only valid until the next call.
    */
   mark(): Uint8Array {
     const sequence = this.#value[0] ?? 0;

@@ -14,9 +14,11 @@ const ADVICE = `RocksDB would silently forget all that was written after it, vot
 export interface WalHole {
   readonly file: string;
   readonly offset: number;
-  /** The offset of the batch that contains the hole. */
+  /** The file offset of the write batch in which data is missing. */
   readonly batchOffset: number;
-  /** The later files of the log, which contain only writes from after the hole. */
+  /**
+   * The later files of the write-ahead log, which contain only writes from after the missing ones.
+   */
   readonly laterFiles: readonly string[];
 }
 
@@ -24,8 +26,8 @@ export interface WalFindings {
   /** The files that end with a torn write, with its offset. */
   readonly torn: readonly TornFile[];
   /**
-   * The hole at which the log must be cut off before RocksDB opens the database, or null if there
-   * is none.
+   * The place where unsynced writes are missing before later ones, at which the write-ahead log
+   * must be cut off before RocksDB opens the database. Null if there is none.
    */
   readonly hole: WalHole | null;
 }
@@ -113,7 +115,8 @@ function judgeEnd(
     return "hole";
   }
   if (tear === null) {
-    // RocksDB deletes the files that it no longer needs in any order, which leaves such gaps, too.
+    // RocksDB deletes the log files that it no longer needs in any order, which also leaves gaps in
+    // the sequence numbers.
     return "complete";
   }
   const what = `it breaks off, and ${gap.missing} writes are missing before ${gap.before}`;
@@ -138,8 +141,9 @@ function findGap(
 }
 
 /**
- * True if the sync marks prove that the write numbered `sequence` was never synced: each file with
- * batches has marks, and all of them are lower. Files of the first release have no marks.
+ * Returns true if the sync marks (each batch's record of the last synced sequence number) prove
+ * that the write numbered `sequence` was never synced: each file with batches has marks, and all of
+ * them are lower. Files of the first release have no marks.
  */
 function wasNeverSynced(sequence: number | null, files: readonly WalFile[]): boolean {
   return (
@@ -152,9 +156,9 @@ function wasNeverSynced(sequence: number | null, files: readonly WalFile[]): boo
 }
 
 /**
- * Cuts the log off at the hole, durably: RocksDB may skip the hole and apply the writes after it.
- * The later files are deleted first, so that the next start still finds the hole if a crash comes
- * in between.
+ * Cuts the write-ahead log off, durably, at the hole where writes are missing: RocksDB may skip the
+ * hole and apply the writes after it. The later files are deleted first, so that the next start
+ * still finds the hole if a crash comes in between.
  *
  * @throws StorageError OPEN_FAILED
  */

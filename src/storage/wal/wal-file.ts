@@ -10,23 +10,32 @@ import {
   type WalRecord,
 } from "./wal-records.ts";
 
-/** A batch begins with its sequence number u64 and its count u32. The sync mark follows. */
+/**
+ * A RocksDB write batch begins with its sequence number (u64) and its count (u32). Our sync mark,
+ * which records how far the log was synced, follows.
+ */
 const BATCH_HEADER_BYTES = 12;
 const BATCH_HEAD_BYTES = BATCH_HEADER_BYTES + SYNC_MARK_BYTES;
 
 /** The contents of one file of the write-ahead log. */
 export interface WalFile {
   readonly file: string;
-  /** The sequence number of the first complete batch before any tear, or null if there is none. */
+  /**
+   * The sequence number of the first complete batch before any torn or corrupt write, or null if
+   * there is none.
+   */
   readonly firstSequence: number | null;
   /**
-   * The sequence number that follows the last complete batch before any tear, or null if there is
-   * none.
+   * The sequence number that follows the last complete batch before any torn or corrupt write, or
+   * null if there is none.
    */
   readonly nextSequence: number | null;
-  /** The highest sync mark in the whole file; null if no batch has one. */
+  /**
+   * The highest sequence number that any batch in the file records as already synced; null if no
+   * batch records one.
+   */
   readonly syncedTo: number | null;
-  /** The offset after the last valid record before any tear. */
+  /** The offset after the last valid record before any torn or corrupt write. */
   readonly end: number;
   /** The first place with an incomplete or invalid batch, or null if the file has none. */
   readonly tear: WalTear | null;
@@ -38,7 +47,10 @@ export interface WalTear {
   readonly offset: number;
   /** Where the incomplete batch begins. */
   readonly batchOffset: number;
-  /** True if valid records follow, so that the tear is not simply the end of the log. */
+  /**
+   * True if valid records follow the torn or corrupt write, so that it is not simply the end of the
+   * log.
+   */
   readonly isHole: boolean;
 }
 
@@ -93,16 +105,17 @@ async function readBlock(
 }
 
 /**
- * Reads the blocks of one file in order. Up to the first tear, each record must begin where the one
- * before it ends. After the tear, valid records are searched for: they show that the tear is a
- * hole, and their sync marks tell what had been synced.
+ * Reads the blocks of one write-ahead log file in order. Up to the first torn or corrupt write,
+ * each record must begin where the one before it ends. After that, valid records are searched for:
+ * they show that data is missing in the middle of the log, and their batches record what had been
+ * synced.
  */
 class WalFileReader {
   readonly #beforeTear = new BatchReader();
   readonly #afterTear = new BatchReader();
-  /** Offset after the last record before the tear. */
+  /** The offset after the last record before the first torn or corrupt write. */
   #end = 0;
-  /** Where the last batch before the tear begins. */
+  /** The offset of the last batch that begins before the first torn or corrupt write. */
   #batchOffset = 0;
   /** Offset of the first record that fails its check. */
   #tornAt: number | null = null;
@@ -178,7 +191,8 @@ class WalFileReader {
 
 /**
  * Reassembles batches from the records of a write-ahead log. It keeps only the beginning of each
- * batch, which has its sequence number and its sync mark.
+ * batch, which has its sequence number and its sync mark (how far the log was synced when it was
+ * written).
  */
 class BatchReader {
   firstSequence: number | null = null;
@@ -231,7 +245,8 @@ class BatchReader {
     head.set(bytes, this.#headBytes);
     this.#headBytes += bytes.byteLength;
     if (this.#headBytes === BATCH_HEAD_BYTES) {
-      // The mark counts even if the rest of the batch is missing: it is about earlier writes.
+      // A batch's record of how far the log was synced counts even if the rest of the batch is
+      // missing: it is about earlier writes.
       const mark = readSyncMark(head.subarray(BATCH_HEADER_BYTES));
       this.syncedTo = mark === null ? this.syncedTo : Math.max(this.syncedTo ?? 0, mark);
     }

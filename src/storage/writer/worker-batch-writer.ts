@@ -160,7 +160,8 @@ export class WorkerBatchWriter implements BatchWriter {
       return;
     }
     if (request.isSynced && this.#pending.length === 0) {
-      // This must happen now, before the next write: that may begin a file that no sync covers.
+      // The newest write-ahead log file must be opened now, before the next write, which may begin
+      // a file that no sync covers.
       this.#wal.follow();
     }
     request.resolve();
