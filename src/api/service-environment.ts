@@ -60,7 +60,7 @@ export interface ServiceRegistration {
   readonly isEtcd?: true;
   /**
    * Marks a service that the admin port serves too, so that a member's data can still be read after
-   * the member has stopped serving its client port.
+   * the member has stopped serving clients, for example because it differs from the majority's.
    */
   readonly readsWithdrawn?: true;
   readonly create: (environment: ServiceEnvironment) => RpcService;

@@ -6,7 +6,10 @@ import { checkInteger, checkTimeout, show } from "./check-input.ts";
 import { MemberClient } from "./member-client.ts";
 import type { RaftClient } from "./types.ts";
 
-/** The client's TLS certificates and key in PEM format, as in the files that `spec.tls` names. */
+/**
+ * The client's TLS certificates and key in PEM format, as in the files that `spec.tls` of the
+ * RaftCluster resource names.
+ */
 export interface ConnectTls {
   /**
    * The CAs that sign the members' certificates (`ca.crt`). Default: the CAs that Node.js trusts.

@@ -22,7 +22,7 @@ export class InFlight {
   }
 
   /**
-   * Waits for a free slot, and then runs the request.
+   * Waits until the limit on requests in flight allows one more, and then runs the request.
    *
    * @throws RaftClientError RESOURCE_EXHAUSTED if too many bytes are pending; the abort reason of
    * `limits` if the request times out or is cancelled while it waits.
@@ -59,7 +59,8 @@ export class InFlight {
     try {
       await limits.within(slot.promise);
     } catch (error) {
-      // The request may have been given a slot just as it was aborted. If so, release the slot.
+      // The request may have been given one of the limited in-flight slots just as it was aborted.
+      // If so, release the slot.
       if (!this.#waiting.delete(slot.resolve)) {
         this.#leave();
       }
@@ -67,7 +68,10 @@ export class InFlight {
     }
   }
 
-  /** Releases a slot, and hands it to the request that has waited longest. */
+  /**
+   * Releases one of the limited slots for requests in flight, and hands it to the request that has
+   * waited longest.
+   */
   #leave(): void {
     const [next] = this.#waiting;
     if (next === undefined) {

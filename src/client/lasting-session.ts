@@ -20,7 +20,8 @@ interface LastingSessionDependencies {
 }
 
 /**
- * A client session that opens a new session in the cluster when the cluster ends the current one.
+ * A client session (which lets the cluster deduplicate retried commands) that registers itself
+ * again when the cluster ends it.
  */
 export class LastingSession implements ClientSession {
   readonly #dependencies: LastingSessionDependencies;

@@ -5,7 +5,10 @@ import type { CallLimits } from "./call-limits.ts";
 import type { Members } from "./members.ts";
 import { send } from "./requests.ts";
 
-/** The cluster keeps at most this many results of a session that are not acknowledged. */
+/**
+ * The most command results that the cluster keeps for one client session, to answer retries, until
+ * the client acknowledges them.
+ */
 const RESULTS_MAX = 1024;
 
 const OPEN_SESSION = clientMethod<raft.v1.OpenSessionRequest.$Shape, raft.v1.OpenSessionResponse>(
@@ -24,7 +27,10 @@ export const PROPOSE: ReturnType<
   response: raft.v1.ProposeResponse,
 });
 
-/** One session that is registered in the cluster. It is usable until the cluster ends it. */
+/**
+ * One client session that is registered in the cluster, so that retried commands are deduplicated.
+ * It is usable until the cluster ends it.
+ */
 export class OpenedSession {
   readonly #clientId: number;
   readonly #clusterId: string;

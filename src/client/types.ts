@@ -31,7 +31,10 @@ export interface RaftClient extends Disposable {
     options?: RequestLimits & { readonly serializable?: boolean | undefined },
   ): Promise<Buffer>;
 
-  /** Creates a session. It is registered in the cluster when its first command is proposed. */
+  /**
+   * Creates a session, in which each command takes effect only once even if it is retried. The
+   * session is registered in the cluster when its first command is proposed.
+   */
   session(): ClientSession;
 
   /** Ends all requests and connections. */

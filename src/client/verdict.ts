@@ -9,8 +9,8 @@ import type { CallError } from "../grpc/unary-client.ts";
 import type { CommandOutcome } from "./client-error.ts";
 
 /**
- * The kind of a request decides whether it is safe to retry. A plain `command` has no session, so a
- * retry could take effect a second time.
+ * The kind of a request decides whether it is safe to retry. A plain `command` has no client
+ * session that deduplicates it, so a retry could take effect a second time.
  */
 export type RequestKind = "query" | "command" | "sessionCommand";
 
@@ -73,8 +73,8 @@ export function judge(
   { kind, before }: { readonly kind: RequestKind; readonly before: Progress },
 ): Verdict {
   const { code, metadata } = error;
-  // Both trailers mean that the attempt had no effect. LEADER_TRAILER comes from a member that does
-  // not forward requests to the leader.
+  // Either of these gRPC trailers means that the attempt had no effect. LEADER_TRAILER comes from a
+  // member that does not forward requests to the leader.
   if ([NOT_DONE_TRAILER, LEADER_TRAILER].some((name) => metadata.get(name).length > 0)) {
     return { kind: "repeat", progress: before };
   }

@@ -256,7 +256,8 @@ export class WatchHub implements ChangeListener {
       this.#arrived.push(arrival);
     }
     if (!this.#isSettling) {
-      // Marking the watches is deferred, so that the responses to the writes are sent first.
+      // Matching the new events to watches is deferred, so that the responses to the writes are
+      // sent first.
       this.#isSettling = true;
       void this.#dependencies.yieldToIo().then(() => {
         this.#isSettling = false;
@@ -266,8 +267,8 @@ export class WatchHub implements ChangeListener {
   }
 
   /**
-   * Marks the watches affected by all events that have arrived, and returns the revision up to
-   * which all watches are now marked.
+   * Matches all new events to the watches that want them, and marks those watches as having
+   * undelivered events. Returns the revision up to which all events have now been matched.
    */
   settle(): number {
     const arrivals = this.#arrived;
@@ -282,8 +283,8 @@ export class WatchHub implements ChangeListener {
     try {
       this.#history?.encode(wanted);
     } catch (error) {
-      // A previous value may be damaged. Each stream then reads the events that it needs from the
-      // store, and fails by itself if the value is still damaged.
+      // A key's previous value may be corrupt on disk. Each watch stream then reads the events that
+      // it needs from the store, and fails by itself if the value is still corrupt.
       if (!(error instanceof StorageError)) {
         throw error;
       }
@@ -293,7 +294,10 @@ export class WatchHub implements ChangeListener {
       : this.#gap.from.revision - 1;
   }
 
-  /** Marks the watches that want this event, and returns the encodings that they need. */
+  /**
+   * Marks the watches that want this event as having undelivered events. Returns whether they need
+   * it encoded with the key's previous value, without it, or both.
+   */
   #markFor(event: WatchEvent): EventForms {
     const forms = { plain: false, withPrevious: false };
     this.#index.visit(event.key, (watch) => {
@@ -309,8 +313,9 @@ export class WatchHub implements ChangeListener {
   }
 
   /**
-   * Reads the uncollected changes from the store, page by page, and marks the affected watches.
-   * Simply marking all watches would make each of them read all those changes.
+   * Reads the changes that the state machine did not report while applying them from the store,
+   * page by page, and marks the affected watches as having undelivered events. Simply marking all
+   * watches would make each of them read all those changes.
    */
   async #closeGap(gap: Gap): Promise<void> {
     while (this.#gap === gap && this.#history !== null) {
@@ -325,8 +330,8 @@ export class WatchHub implements ChangeListener {
   }
 
   /**
-   * Marks the watches for the next page of uncollected events. Returns the position after that
-   * page.
+   * Reads the next page of changes that the state machine did not report while applying them, and
+   * marks the affected watches as having undelivered events. Returns the position after that page.
    */
   #readGap(gap: Readonly<Gap>, history: EventHistory): EventPosition {
     const after = gap.from.revision - 1;
@@ -341,7 +346,8 @@ export class WatchHub implements ChangeListener {
       }
       return page.next;
     } catch {
-      // Mark all watches. Each stream then hits the same error when it reads, and tells its client.
+      // Mark all watches as having undelivered events. Each stream then hits the same error when it
+      // reads, and tells its client.
       this.#markAll({ after, through: gap.through });
       return { revision: gap.through + 1, sub: 0 };
     }
@@ -378,7 +384,10 @@ export class WatchHub implements ChangeListener {
     return answer;
   }
 
-  /** Marks every watch as pending, for revisions whose changes are not known. */
+  /**
+   * Marks every watch as possibly having undelivered events, for revisions whose changes are not
+   * known.
+   */
   #markAll({ after, through }: { readonly after: number; readonly through: number }): void {
     for (const watch of this.#watches) {
       if (!isPending(watch) && watch.next.revision <= after) {
@@ -389,7 +398,10 @@ export class WatchHub implements ChangeListener {
   }
 }
 
-/** Notes that events up to this revision may be for the watch. */
+/**
+ * Records that the watch may have undelivered events up to revision `through`, and wakes its stream
+ * if it had none before.
+ */
 function mark(watch: Watch, through: number): void {
   const wasPending = isPending(watch);
   watch.last = Math.max(watch.last, through);

@@ -6,8 +6,8 @@ import {
 } from "./watch-hub.ts";
 
 /**
- * Gives all services of a process the same watch hub. The hub is created lazily, because the state
- * machine exists only once the process has an identity.
+ * Gives all services of a process the same `WatchHub`, which manages all of the node's watches. It
+ * is created lazily, because the state machine exists only once the process belongs to a cluster.
  */
 export class WatchHubs {
   readonly #options: WatchHubOptions;
@@ -19,7 +19,9 @@ export class WatchHubs {
     this.#dependencies = dependencies;
   }
 
-  /** The hub's watch counts, or null before the first watch has created the hub. */
+  /**
+   * The number of all watches and of those with undelivered events, or null before the first watch.
+   */
   get counts(): WatchHub["counts"] | null {
     return this.#current?.hub.counts ?? null;
   }

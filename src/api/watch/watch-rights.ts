@@ -13,7 +13,10 @@ const GO_CODES: Readonly<Partial<Record<ProposalRefusal["code"], string>>> = {
   UNAUTHENTICATED: "Unauthenticated",
 };
 
-/** What the client of one stream may watch, which can change while the stream is open. */
+/**
+ * Checks which keys the client of one watch stream may watch. Its permissions can change while the
+ * stream is open.
+ */
 export class WatchRights {
   readonly #call: CalledBy;
   readonly #auth: KvStateMachine["auth"];

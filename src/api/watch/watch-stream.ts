@@ -18,8 +18,8 @@ import { storedWatch, toWatchRequest } from "./watch-requests.ts";
 const { WatchCancelRequest, WatchCreateRequest, WatchResponse } = etcdserverpb;
 
 /**
- * The most responses to requests that may be queued for the client. At this limit, no further
- * request is read.
+ * The most responses to create, cancel and progress requests that may be queued for a watch client.
+ * At this limit, no further request is read.
  */
 const ANSWERS_MAX = 128;
 /**
@@ -51,7 +51,7 @@ export interface WatchStreamDependencies {
   readonly header: (revision: number) => etcdserverpb.ResponseHeader.$Shape;
   readonly rights: Pick<WatchRights, "observe" | "whyNotWatch">;
   readonly space: KeySpace;
-  /** The meter that counts and limits the user's watches, or null if the client is not a user. */
+  /** Counts and limits the watches of the client's user. It is null if the client is not a user. */
   readonly meter: Pick<UserMeter, "watches" | "whyNotWatch"> | null;
 }
 
@@ -69,8 +69,8 @@ interface StreamWatch extends Watch {
 }
 
 /**
- * Serves the watches of one Watch stream. Their events are read from the hub, one watch at a time,
- * when the client can receive them.
+ * Serves the watches of one Watch stream. Their events are read from the node's shared event
+ * history, one watch at a time, when the client can receive them.
  */
 export class WatchStream {
   readonly #dependencies: WatchStreamDependencies;
@@ -351,8 +351,8 @@ export class WatchStream {
   }
 
   /**
-   * Builds one message after the delivery gate has admitted this stream, and then leaves the gate.
-   * Returns null if there is nothing to send yet.
+   * Builds one watch message once it is this stream's turn, and then passes the turn to the next
+   * stream. Returns null if there is nothing to send yet.
    */
   #build(): Uint8Array | null {
     let message: Uint8Array | null = null;
@@ -367,16 +367,16 @@ export class WatchStream {
   }
 
   /**
-   * False if the stream has failed, or if a response to a request was queued while the stream
-   * waited at the delivery gate. Such responses are sent before events.
+   * False if the watch stream has failed, or if a response to a client request was queued while the
+   * stream waited for its turn to build a message. Such responses are sent before events.
    */
   get #mayReadEvents(): boolean {
     return this.#failure === null && (this.#divided !== null || this.#answers.length === 0);
   }
 
   /**
-   * Leaves the delivery gate, which counts `bytes` until `#release` or the next call of this
-   * method.
+   * Ends this stream's turn to build a message, and counts `bytes` against the memory limit for
+   * undelivered watch messages until `#release` or the next call of this method.
    */
   #hold(bytes: number): void {
     const { context } = this.#dependencies;
@@ -391,7 +391,8 @@ export class WatchStream {
   }
 
   /**
-   * Builds the message for the next pending watch. Returns null if there is nothing to send yet.
+   * Builds the message for the next watch that has undelivered events. Returns null if there is
+   * nothing to send yet.
    */
   #readNext(): Uint8Array | null {
     const [first] = this.#pending;
@@ -410,7 +411,8 @@ export class WatchStream {
     this.#queueAgain(watch, through);
     const events = watch.isFragmented ? batch.events : this.#parts.add(batch);
     const { isFragment } = batch;
-    // A client that has had a fragment waits for the last one, even if that has no events.
+    // A client that has received a fragment of a revision waits for the last fragment, even if that
+    // has no events.
     const isLastFragment = hadFragment && !isFragment;
     if (events.length === 0 && !isLastFragment) {
       return null;
@@ -419,15 +421,17 @@ export class WatchStream {
     watch.isQuiet = false;
     watch.known = Math.max(watch.known, revision);
     const { space } = this.#dependencies;
-    // Only a tenant's events are encoded again. All other streams share the same encoded bytes.
+    // Only a tenant's events are encoded again, to remove its key prefix. All other streams share
+    // the same encoded bytes.
     const shown = space.kind === "tenant" ? events.map((event) => shownIn(space, event)) : events;
     return this.#encodeEvents(watch.id, { events: shown, revision, isFragment });
   }
 
   /**
-   * Returns the current revision if this message completes the watch's catch-up, as in etcd, and
-   * otherwise 0. etcd also puts the current revision into earlier messages, so its clients miss
-   * events if they resume from one. Our earlier messages carry the revision of their last event.
+   * Returns the current revision if this message delivers the last of the past events that a watch
+   * asked for, as in etcd, and otherwise 0. etcd also puts the current revision into earlier
+   * messages, so its clients miss events if they resume from one. Our earlier messages carry the
+   * revision of their last event.
    */
   #caughtUpTo(watch: StreamWatch): number {
     if (!watch.isCatchingUp || isPending(watch)) {
