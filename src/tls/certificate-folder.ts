@@ -8,7 +8,10 @@ import { CertificateError, named, requireCertificates, requireKey } from "./pem.
 import { pemText } from "./pem-text.ts";
 import { createTrustingContext } from "./trusting-context.ts";
 
-/** The names of the files, which are also the keys of the Secret that is mounted as the folder. */
+/**
+ * The names of the files in a node's certificate folder, which are also the keys of the Secret that
+ * is mounted as that folder.
+ */
 export const CERTIFICATE_FILE = "tls.crt";
 export const KEY_FILE = "tls.key";
 export const TRUSTED_FILE = "ca.crt";
@@ -29,7 +32,10 @@ export interface CertificateTexts {
 }
 
 export interface Credentials extends CertificateTexts {
-  /** These fields hold the SHA-256 fingerprints of the certificate and of each trusted CA. */
+  /**
+   * `fingerprint` is the SHA-256 fingerprint of the certificate, and `trustedFingerprints` has that
+   * of each trusted CA.
+   */
   readonly fingerprint: string;
   readonly trustedFingerprints: readonly string[];
   /** The SHA-256 fingerprints of the CAs that sign clients' certificates. */
@@ -72,7 +78,8 @@ export class CertificateFolder {
   }
 
   /**
-   * The reason why the present files are not in use, or null if they are or the folder is empty.
+   * The reason why the files now in the certificate folder could not be loaded, or null if they
+   * were loaded or the folder is empty.
    */
   get problem(): string | null {
     this.#reloadIfChanged();

@@ -80,9 +80,10 @@ export function clusterFolder(root: string, key: ClusterKey): string {
 }
 
 /**
- * Runs one cluster with child processes as pods and folders as volumes. The resource, its status
- * and everything needed after a crash are in one state file. An open instance holds the cluster's
- * run lock, so only one program owns its processes.
+ * Runs one Raft cluster on this machine without Kubernetes, with child processes as pods and
+ * folders as volumes. The RaftCluster, its status and everything needed after a crash are in one
+ * state file. An open instance holds a file lock on the cluster, so only one program owns its
+ * processes.
  */
 export class LocalHost implements Host {
   readonly certificates: LocalCertificates;
@@ -124,8 +125,9 @@ export class LocalHost implements Host {
   }
 
   /**
-   * Takes the cluster over: adopts the processes of an earlier instance, ends those that belong to
-   * no pod, and starts the missing ones.
+   * Takes control of the local cluster: adopts the node processes that an earlier run of this
+   * program left running, ends those that the state file does not list, and starts the missing
+   * ones.
    *
    * @throws HostError UNAVAILABLE if another process runs this cluster.
    */
@@ -137,8 +139,9 @@ export class LocalHost implements Host {
   }
 
   /**
-   * Releases the cluster, and is idempotent. With `stop`, every node process is stopped first. With
-   * `leave`, the processes keep running for the next instance to adopt.
+   * Gives up control of the local cluster, and is idempotent. With `stop`, every node process is
+   * stopped first. With `leave`, the processes keep running for the next run of this program to
+   * adopt.
    */
   async close(options: {
     readonly processes: "stop" | "leave";
@@ -175,7 +178,8 @@ export class LocalHost implements Host {
     );
     return {
       cluster: resource,
-      // A local cluster is always deleted together with its processes, so it is never orphaned.
+      // A local cluster is always deleted together with its processes. It has no equivalent of
+      // `kubectl delete --cascade=orphan`.
       orphaned: false,
       isCurrent: null,
       encryptsByDefault: false,
@@ -243,8 +247,9 @@ export class LocalHost implements Host {
   }
 
   /**
-   * Removes a cluster id that was wrongly listed as abandoned, and returns whether it did. Only the
-   * holder of the run lock writes the list, so it cannot change meanwhile.
+   * Removes a cluster id that was wrongly listed as abandoned (replaced by a recovery from lost
+   * quorum), and returns whether it did. Only the program that holds the cluster's file lock writes
+   * that list, so it cannot change meanwhile.
    */
   async clearWrongAbandonment(cluster: RaftCluster, clusterId: string): Promise<boolean> {
     const { abandonedClusterIds } = await this.sharedFiles();
@@ -458,8 +463,9 @@ export class LocalHost implements Host {
       ? null
       : {
           size: workload.size,
-          // Local clusters do not move members to other ordinals. Client ports follow from the
-          // ordinals, and the survivor of a recovery keeps its port this way.
+          // Local clusters do not move members to other ordinals (pod numbers). A member's client
+          // port follows from its ordinal, so the member that survives a recovery from lost quorum
+          // keeps its port.
           firstOrdinal: null,
           image: workload.image,
           upToDate: workload.template.hash === buildTemplate(resource).hash,
@@ -564,7 +570,7 @@ export function logFolder(folder: string): string {
   return join(folder, "logs");
 }
 
-/** The lock of the program that runs the cluster in this folder. */
+/** Returns the file lock that a program holds while it runs the local cluster in this folder. */
 export function runLock(folder: string): FileLock {
   return new FileLock({
     folder: join(folder, "run.lock"),
@@ -577,7 +583,7 @@ export async function hasVolumes(folder: string, { name }: ClusterKey): Promise<
   return (await localVolumes(folder).list(name)).length > 0;
 }
 
-/** The volumes of the cluster in this folder. */
+/** Returns the volumes (one data folder for each member) of the local cluster in this folder. */
 export function localVolumes(folder: string): LocalVolumes {
   return new LocalVolumes({ folder: volumesFolder(folder) });
 }

@@ -33,13 +33,17 @@ export interface LocalPodsDependencies {
   readonly portsElsewhere: () => Promise<ReadonlySet<number>>;
 }
 
-/** How long a process that belongs to no pod may take to end. */
+/**
+ * How long a stray node process, which the state file does not list, gets between SIGTERM and
+ * SIGKILL.
+ */
 const ORPHAN_GRACE_MS = 5000;
 const TRIM_LOGS_EVERY_MS = 60_000;
 
 /**
- * The processes of one local cluster, one pod for each ordinal below the workload's size. Each is
- * recorded in the state file before anything relies on it.
+ * Manages the node processes of one local cluster. Each process stands in for a Kubernetes pod, and
+ * they are numbered from 0 up to the requested size. Each is recorded in the state file before
+ * anything relies on it.
  */
 export class LocalPods {
   readonly #options: LocalPodsOptions;
@@ -49,14 +53,14 @@ export class LocalPods {
   /** The process of each pod, keyed by the pod's uid. */
   readonly #processes = new Map<string, PodProcess>();
   /**
-   * Uids of pods that are being stopped on purpose. A pod stays here until its record is deleted,
-   * which happens after its process has ended.
+   * The uids of the pods (node processes) that are being stopped on purpose. A pod stays here until
+   * its entry in the state file is deleted, which happens after its process has ended.
    */
   readonly #leaving = new Set<string>();
   readonly #closing = new AbortController();
   /**
    * Background tasks, which `close` waits for. Each pod has at most one that stops it and one that
-   * writes its record.
+   * writes its entry in the state file.
    */
   readonly #background = new Set<Promise<void>>();
   #trimming: Disposable | null = null;
@@ -69,8 +73,8 @@ export class LocalPods {
   }
 
   /**
-   * Adopts the processes of an earlier instance, ends those that belong to no pod, and starts the
-   * missing ones.
+   * Adopts the node processes that an earlier run of this program left running, ends those that the
+   * state file does not list, and starts the missing ones.
    */
   async takeOver(signal: AbortSignal): Promise<void> {
     this.#trimming = this.#dependencies.clock.every(TRIM_LOGS_EVERY_MS, () => {
@@ -101,8 +105,8 @@ export class LocalPods {
   }
 
   /**
-   * Adopts the processes of pods that have not changed since they were recorded; returns the uids
-   * of these pods.
+   * Resumes supervising the node processes that the state file lists, if they still run, are still
+   * wanted and use the same volume. Returns the uids of their pods.
    */
   async #adoptProcesses(state: LocalState): Promise<ReadonlySet<string>> {
     const kept = new Set<string>();
@@ -123,8 +127,9 @@ export class LocalPods {
   }
 
   /**
-   * Stops the processes that use a volume of this cluster but were not adopted. Either the program
-   * that started them was killed before it recorded the pid, or their pod is no longer wanted.
+   * Stops the processes that use a volume of this cluster but that this program does not supervise.
+   * Either the program that started them was killed before it recorded the pid, or their pod is no
+   * longer wanted.
    */
   async #endOrphans(state: LocalState, kept: ReadonlySet<string>): Promise<void> {
     const adopted = new Set(
@@ -189,8 +194,9 @@ export class LocalPods {
   ): Promise<readonly [string, ...string[]]> {
     const { resource, ...state } = await this.#store.read();
     const { stateMachine = state.stateMachine } = record;
-    // Until the resource has a cluster id, nodes refuse volumes whose members know other ports than
-    // this folder records, because such volumes are copies from elsewhere.
+    // Until the RaftCluster's status has a cluster id, nodes are told to refuse a volume whose
+    // stored member addresses have other ports than this cluster's state file, because such a
+    // volume is a copy from elsewhere.
     const isKnown = resource?.status?.clusterID !== undefined;
     const ports = await this.#findPorts(record.ordinal, start);
     const location = {
@@ -283,9 +289,9 @@ export class LocalPods {
   }
 
   /**
-   * Stops a pod without waiting. When its process has ended the pod is deleted, and created again
-   * if the workload still wants it. `whenStopped` runs before that, while no process uses the
-   * volume.
+   * Stops a pod's process without waiting. When the process has ended the pod is deleted, and
+   * created again if the cluster's size still includes it. `whenStopped` runs before that, while no
+   * process uses the volume.
    */
   stop(uid: string, graceMs: number, whenStopped?: () => Promise<void>): void {
     if (this.#leaving.has(uid)) {
@@ -319,7 +325,10 @@ export class LocalPods {
     this.#background.add(recording);
   }
 
-  /** Stops or abandons all node processes, and starts no new ones afterwards. Idempotent. */
+  /**
+   * Stops all node processes or leaves them running unsupervised, and starts no new ones
+   * afterwards. Idempotent.
+   */
   async close(options: {
     readonly processes: "stop" | "leave";
     readonly graceMs: number;

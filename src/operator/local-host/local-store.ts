@@ -39,8 +39,8 @@ export interface PodRecord {
    */
   readonly failure?: PodFailure | null;
   /**
-   * The state machine module that this pod still runs. Only set if another module was chosen for
-   * the cluster since the pod started.
+   * The JavaScript module with the user's state machine code that this pod still runs. Only set if
+   * another module was chosen for the cluster since the pod started.
    */
   readonly stateMachine?: string;
 }
@@ -72,7 +72,8 @@ export interface LocalState {
   readonly ports: Readonly<Record<string, PortSet>>;
   readonly pods: readonly PodRecord[];
   /**
-   * Absolute path of the state machine module that the nodes load; absent for the key-value store.
+   * The absolute path of the JavaScript module with the user's state machine code, which the nodes
+   * load. Absent if they run the built-in key-value store.
    */
   readonly stateMachine?: string;
   /**
@@ -82,8 +83,8 @@ export interface LocalState {
 }
 
 /**
- * Returns the state with another state machine module. If the cluster is running, its members keep
- * their present module until they are restarted.
+ * Returns the local cluster's state with another module of user-written state machine code. If the
+ * cluster is running, its members keep their present module until they are restarted.
  */
 export function withStateMachine(
   state: LocalState,
@@ -117,8 +118,8 @@ export class LocalStore {
   readonly #path: string;
   readonly #lock: FileLock;
   /**
-   * The most recent change of this process. The next change waits for it, so that changes run one
-   * at a time.
+   * The most recent write of the state file by this process. The next write waits for it, so that
+   * they run one at a time.
    */
   #last: Promise<unknown> = Promise.resolve();
 

@@ -12,9 +12,10 @@ const DISK_LIMIT = "--disk-limit-mb=";
 const DISK_LIMIT_MIB_MIN = 64;
 
 /**
- * The node arguments that follow from the spec. Fields that only Kubernetes uses (image, CPU,
- * affinity) are not among them, so changing these restarts no node. A field that is new must stay
- * out of the input hash while it has its default, or an upgrade restarts every node.
+ * Builds a Raft node's command-line arguments from the spec. Fields that only Kubernetes uses
+ * (image, CPU, affinity) are not among them, so changing these restarts no node. A new field must
+ * stay out of `inputHash`, which detects changes of the spec, while it has its default, or an
+ * upgrade restarts every node.
  */
 export function buildTemplate(cluster: Pick<RaftCluster, "spec" | "status">): LocalTemplate {
   const { spec } = cluster;
@@ -53,8 +54,9 @@ function diskLimit({ storage }: RaftClusterSpec): readonly string[] {
 }
 
 /**
- * The arguments that follow from the spec but are not in the input hash, because adding them would
- * restart the nodes of earlier versions. A change of one of them must restart the nodes, too.
+ * Returns the node arguments that follow from the spec but are left out of `inputHash`, the hash
+ * that detects changes of the spec, because adding them would restart the nodes of earlier
+ * versions. A change of one of them must restart the nodes too, so they are compared separately.
  */
 export function unhashedArguments({ args }: LocalTemplate): string {
   const options = fieldsOf(fieldsOf(fieldsOf(RESOURCE_SCHEMA)["spec"])["options"]);

@@ -91,7 +91,10 @@ export class LocalVolumes {
     await syncFolder(this.#folder);
   }
 
-  /** Renames the volume so that it belongs to no ordinal, and returns its new path. */
+  /**
+   * Renames the volume's folder so that its data is kept but no member uses it, and returns its new
+   * path.
+   */
   async setAside(volume: { readonly ordinal: number; readonly uid: string }): Promise<string> {
     const path = join(this.#folder, `${KEPT_PREFIX}${volume.ordinal}-${volume.uid}`);
     await rename(join(this.#folder, String(volume.ordinal)), path);

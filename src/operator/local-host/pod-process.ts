@@ -64,8 +64,8 @@ const ADOPTED_POLL_MS = 200;
 const STOP_POLL_MS = 20;
 
 /**
- * One pod of the local host: a child process that is restarted with increasing delays whenever it
- * dies.
+ * A Raft node's child process, which stands in for a Kubernetes pod in a local cluster. It is
+ * restarted with increasing delays whenever it dies.
  */
 export class PodProcess {
   readonly #options: PodProcessOptions;
@@ -76,8 +76,9 @@ export class PodProcess {
   #failure: PodFailure | null = null;
   #isPreparing = false;
   /**
-   * The timer for the running process. It polls whether an adopted process is still alive, or
-   * clears the last failure once a restarted process has run long enough.
+   * The timer for the running process. It polls whether a process taken over from an earlier run of
+   * this program is still alive, or clears the last failure once a restarted process has run long
+   * enough.
    */
   #watch: Disposable | null = null;
 
@@ -86,7 +87,7 @@ export class PodProcess {
     this.#dependencies = dependencies;
   }
 
-  /** Restarts since the process last ran well. */
+  /** The number of restarts since the process last ran for at least `RAN_WELL_MS`. */
   get restarts(): number {
     return this.#ranWell() ? 0 : this.#restarts;
   }

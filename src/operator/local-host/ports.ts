@@ -5,8 +5,8 @@ import { errorCode } from "../../utils/thrown.ts";
 import { holdPort } from "./port-hold.ts";
 
 /**
- * The loopback ports of one ordinal. They are chosen once and recorded, because members know each
- * other by them.
+ * The loopback ports of one member of a local cluster. They are chosen once and recorded, because
+ * members know each other by them.
  */
 export interface PortSet {
   readonly client: number;

@@ -15,16 +15,20 @@ import { ownerOf, recordIn, textIn } from "./user-secret.ts";
 /** The longest password that is accepted, because bcrypt ignores further bytes. */
 export const PASSWORD_BYTES_MAX = 72;
 
-/** The user's Secret; null if there is none, or if it is somebody else's. */
+/**
+ * Returns the Secret with the RaftUser's credentials, or null if there is none or if it belongs to
+ * somebody else.
+ */
 export function ownSecret({ user, secret }: UserFacts): KubeObject | null {
   return secret !== null && ownerOf(user, secret) === "own" ? secret : null;
 }
 
 /**
- * Returns the record that says from when on the user's credentials are valid. For a new credentials
- * generation, that time is after the start of all certificates issued so far, which revokes them.
- * The same holds for a new user, because an earlier one may have had its name. If a restore of the
- * namespace has lost the status, the record is taken from the Secret.
+ * Returns the generation of the user's credentials, and the time from which they are valid. When
+ * `spec.authentication.generation` changes, that time is set after the start of all certificates
+ * issued so far, which revokes them. The same holds for a new user, because an earlier one may have
+ * had its name. If a restore of the namespace has lost the RaftUser's status, both values are taken
+ * from its Secret.
  */
 export function recordOf(facts: UserFacts, nowMs: number): CredentialsRecord {
   const { user, leader } = facts;
@@ -36,8 +40,8 @@ export function recordOf(facts: UserFacts, nowMs: number): CredentialsRecord {
   const knownMs = known === null ? 0 : Date.parse(known.validFrom);
   const inForceMs = leader.kind === "answered" ? leader.stored.validFromMs : 0;
   if (known?.generation === generation) {
-    // Never move `validFrom` back, so that an older copy of the resource cannot revive revoked
-    // credentials.
+    // Never move `validFrom` (the time before which credentials count as revoked) back, so that an
+    // older copy of the RaftUser cannot revive revoked credentials.
     return { generation, validFrom: rfc3339(Math.max(knownMs, inForceMs)) };
   }
   const latestMs = Math.max(nowMs - BACKDATED_MS, knownMs, inForceMs);

@@ -10,7 +10,10 @@ import { clusterKeyOf, isGuest, type RaftUser, secretNameOf } from "./raft-user.
 import type { FoundCluster } from "./shared-clusters.ts";
 import { ownerOf, trustedByClients } from "./user-secret.ts";
 
-/** The reason and message of the condition Ready. All reasons but `Ready` make it False. */
+/**
+ * The reason and message of a RaftUser's `Ready` status condition. All reasons but `Ready` make the
+ * condition False.
+ */
 export interface UserVerdict {
   readonly reason:
     | "Ready"
@@ -30,13 +33,19 @@ export interface UserVerdict {
   readonly message: string;
 }
 
-/** The facts about a user whose cluster exists and whose leader has responded. */
+/**
+ * What has been read about a RaftUser, once its cluster is known to exist and the cluster's leader
+ * has responded.
+ */
 export interface ReachedFacts extends UserFacts {
   readonly cluster: FoundCluster;
   readonly leader: Extract<LeaderAnswer, { kind: "answered" }>;
 }
 
-/** Work on the user cannot continue now. The verdict gives the reason for its Ready condition. */
+/**
+ * Says that a RaftUser cannot be reconciled further now. `verdict` gives the reason for its `Ready`
+ * status condition.
+ */
 export interface Blocked {
   readonly kind: "blocked";
   readonly verdict: UserVerdict;
@@ -55,8 +64,8 @@ function clusterText(user: RaftUser): string {
 }
 
 /**
- * Checks that the user's cluster can be changed now. Returns the facts with the cluster and its
- * leader, or the verdict that says why not.
+ * Checks that the RaftUser's cluster can be changed now. Returns what is known about the user,
+ * including the cluster and its leader, or else the reason why not.
  */
 export function reach(facts: UserFacts): ReachResult {
   const { user, cluster, leader } = facts;
@@ -83,9 +92,10 @@ export function reach(facts: UserFacts): ReachResult {
 }
 
 /**
- * Returns why a user from another namespace may not use the cluster, or null if it may. The
- * namespace selector is only checked until the user is first admitted, because a mistyped label
- * must not lock out a running control plane or stop the renewal of its certificate.
+ * Returns why a RaftUser from another namespace may not use the cluster, or null if it may.
+ * `spec.auth.namespaceSelector` is only checked until the user is first admitted, because a
+ * mistyped label must not lock out a Kubernetes control plane that stores its data in the cluster,
+ * or stop the renewal of its certificate.
  */
 export function whyNotAllowed({ user, cluster, namespaceLabels }: UserFacts): UserVerdict | null {
   if (!isGuest(user) || cluster.kind !== "found") {
@@ -138,8 +148,9 @@ export function whySecretIsTaken({ user, secret }: UserFacts): UserVerdict | nul
 }
 
 /**
- * Returns a verdict if the user is a tenant but the cluster's authentication mode is not `Require`.
- * In other modes, any client that sends no credentials sees the keys of all tenants.
+ * Returns a problem if the user is a tenant (confined to its own key prefix) but the cluster's
+ * authentication mode is not `Require`. In other modes, any client that sends no credentials sees
+ * the keys of all tenants.
  */
 export function whyNotIsolated({ user, cluster }: ReachedFacts): UserVerdict | null {
   const { observation } = cluster;
@@ -159,7 +170,7 @@ export function whyNotIsolated({ user, cluster }: ReachedFacts): UserVerdict | n
       };
 }
 
-/** Returns the CA that signs the user's certificate, or the verdict that says why there is none. */
+/** Returns the CA that signs the user's client certificate, or the reason why there is none. */
 export function signerOf({ user, cluster }: ReachedFacts): SignerResult {
   const { observation, usersCa } = cluster;
   const name = clusterText(user);
@@ -173,8 +184,8 @@ export function signerOf({ user, cluster }: ReachedFacts): SignerResult {
 }
 
 /**
- * Returns a verdict to wait if a member has not yet loaded the CA for users, because that member
- * would refuse a new certificate.
+ * Returns a reason to wait if a member has not yet loaded the CA that signs users' certificates,
+ * because that member would refuse a new certificate.
  */
 export function whyNotTrusted(
   observation: ClusterObservation,

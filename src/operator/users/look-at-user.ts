@@ -25,7 +25,10 @@ export type LeaderAnswer =
   | { readonly kind: "unsupported" }
   | { readonly kind: "unavailable"; readonly why: string };
 
-/** All facts that the plan for a user is based on. */
+/**
+ * Everything that is read from the API server and the Raft cluster to decide the next step for a
+ * RaftUser.
+ */
 export interface UserFacts {
   readonly user: RaftUser;
   /**
@@ -51,8 +54,8 @@ export interface LookDependencies {
 }
 
 /**
- * Gathers the facts about a RaftUser from the API server and from its cluster's leader. Returns
- * null if the RaftUser does not exist.
+ * Reads a RaftUser and its Secrets from the API server, and asks its cluster's leader about the
+ * user. Returns null if the RaftUser does not exist.
  */
 export async function lookAtUser(
   key: ClusterKey,
@@ -105,7 +108,10 @@ export type UsersLeader =
     }
   | Exclude<LeaderAnswer, { readonly kind: "answered" }>;
 
-/** Finds the member to ask about managed users. */
+/**
+ * Finds the cluster's leader, which the operator asks about the users that it has created from
+ * RaftUsers.
+ */
 export function usersLeader(observation: ClusterObservation): UsersLeader {
   const { cluster, adminToken, pods } = observation;
   const leader = leaderOf(

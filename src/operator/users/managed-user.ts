@@ -15,8 +15,9 @@ import {
 const UNBOUNDED = Uint8Array.of(0);
 
 /**
- * Returns the limits that apply to a user: its own, or else the cluster's defaults. For a tenant
- * from another namespace, they are capped by `spec.auth.maxLimits`.
+ * Returns the quotas and rate limits that apply to a user: its own, or else the cluster's defaults.
+ * For a tenant (a user confined to its own key prefix) from another namespace, they are capped by
+ * `spec.auth.maxLimits`.
  */
 export function limitsInForce(user: RaftUser, { spec: { auth } }: RaftCluster): SpecLimits {
   const { access, limits } = user.spec;
@@ -71,7 +72,10 @@ function rangeOf({
   return { key: Buffer.from(prefix), rangeEnd, ...rights };
 }
 
-/** Returns the RaftUser that once declared a managed user, or null if something else did. */
+/**
+ * Returns the namespace and name of the RaftUser from which a user in the cluster was created, or
+ * null if it was not created from a RaftUser.
+ */
 export function declaringResource({ command }: Pick<ManagedUser, "command">): ClusterKey | null {
   const [, name, namespace] = /^kubectl edit raftuser (\S+) --namespace (\S+)$/.exec(command) ?? [];
   return name === undefined || namespace === undefined ? null : { namespace, name };

@@ -39,18 +39,23 @@ import { reportedBytes } from "./user-status.ts";
 export type UserStep =
   | { readonly kind: "addFinalizer" }
   /**
-   * Writes decisions that could not be observed again to the status, before any step relies on
-   * them.
+   * Writes decisions that cannot be derived again later, such as when the credentials became valid,
+   * to the RaftUser's status before any step relies on them.
    */
   | { readonly kind: "record"; readonly fields: RaftUserStatus }
   | { readonly kind: "putUser"; readonly target: AdminTarget; readonly user: ManagedUser }
   | { readonly kind: "writeSecret"; readonly source: SecretSource; readonly login: Login }
   | { readonly kind: "issue"; readonly source: SecretSource; readonly ca: CertificateFiles }
-  /** Deletes the user, then the keys below the prefix if there is one, then the finalizer. */
+  /**
+   * Deletes the user from its cluster, then the keys under `keyPrefix` if that is set, and then
+   * removes the RaftUser's finalizer.
+   */
   | { readonly kind: "remove"; readonly target: AdminTarget; readonly keyPrefix: string | null }
   /** Removes only the finalizer. `problem` says why the user may still exist in its cluster. */
   | { readonly kind: "release"; readonly problem: string | null }
-  /** Writes the verdict to the status, which is the last step of a reconcile. */
+  /**
+   * Writes the `Ready` condition to the RaftUser's status, which is the last step of a reconcile.
+   */
   | { readonly kind: "report"; readonly verdict: UserVerdict; readonly fields?: RaftUserStatus }
   | { readonly kind: "nothing" };
 
@@ -138,8 +143,8 @@ function planSecret(
 ): UserStep {
   const { record, password, nowMs, isOwnerRefused } = known;
   const { user, secret, cluster } = facts;
-  // A tenant gets its first credentials only once the cluster requires authentication. In another
-  // mode, it would write its keys without its prefix.
+  // A tenant (a user confined to its own key prefix) gets its first credentials only once the
+  // cluster requires authentication. In another mode, its keys would be stored without that prefix.
   const isFirst = user.status?.secretName === undefined && secret === null;
   const obstacle = whySecretIsTaken(facts) ?? (isFirst ? whyNotIsolated(facts) : null);
   if (obstacle !== null) {
@@ -193,7 +198,7 @@ function planDeletion(facts: UserFacts, { isLastChance }: UserPlanContext): User
   if (user.metadata.finalizers?.includes(FINALIZER) !== true) {
     return { kind: "nothing" };
   }
-  // If the status has no credentials record, the user was never created in the cluster.
+  // If the RaftUser has no `status.credentials`, the user was never created in the cluster.
   if (user.status?.credentials === undefined || cluster.kind === "missing") {
     return { kind: "release", problem: null };
   }

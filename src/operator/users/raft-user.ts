@@ -76,7 +76,8 @@ export function userNameOf({ metadata }: { readonly metadata: ClusterKey }): str
 }
 
 /**
- * Returns the prefix under which a tenant's keys are stored, or null if the user is not a tenant.
+ * Returns the key prefix to which a user with `spec.access: Tenant` is confined, or null for any
+ * other user.
  */
 export function keyPrefixOf({ metadata, spec }: RaftUser): string | null {
   return spec.access === "Tenant" ? `tenants/${keyText(metadata)}/` : null;

@@ -10,8 +10,8 @@ import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { RAFT_CLUSTERS } from "../kube-runtime/kube-kinds.ts";
 
 /**
- * How long an observation of a cluster is cached for all of its users, unless the RaftCluster
- * changes.
+ * How long the state read from a cluster's pods and nodes is cached for all of its RaftUsers,
+ * unless the RaftCluster changes.
  */
 const SHARED_MS = 10_000;
 const STATUS_DEADLINE_MS = 2000;
@@ -37,8 +37,8 @@ export interface SharedClustersDependencies {
 }
 
 /**
- * Observes the clusters that RaftUsers refer to, and caches the result, so that all users of a
- * cluster share one observation.
+ * Reads the state of the clusters that RaftUsers refer to, and caches it, so that a cluster's nodes
+ * are not queried once for each user.
  */
 export class SharedClusters {
   readonly #dependencies: SharedClustersDependencies;
@@ -59,7 +59,7 @@ export class SharedClusters {
     }
   }
 
-  /** Drops the cached observation of a cluster, so that the next `read` asks its nodes again. */
+  /** Drops the cached state of a cluster, so that the next `read` asks its nodes again. */
   forget(key: ClusterKey): void {
     this.#known.delete(keyText(key));
   }
@@ -93,8 +93,8 @@ export class SharedClusters {
     if (seen === null) {
       return null;
     }
-    // Send no settings with the status request, because only the cluster's own reconcile knows the
-    // latest ones.
+    // A status request to a node can also carry new settings for it. Send none here, because only
+    // the RaftCluster's own reconcile knows the latest ones.
     const status: AdminApi["status"] = (target, { deadlineMs }) =>
       admin.status(target, { deadlineMs, signal });
     const [observation, files] = await Promise.all([

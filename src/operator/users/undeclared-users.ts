@@ -8,20 +8,24 @@ import { usersLeader } from "./look-at-user.ts";
 import { userNameOf } from "./raft-user.ts";
 
 /**
- * The timeout for listing a cluster's users. The result is only used for a condition, so it must
- * not delay a repair for long.
+ * The timeout for listing a cluster's users. The result is only used for a status condition, so it
+ * must not delay a repair of the cluster for long.
  */
 const DEADLINE_MS = 2000;
 
 export interface UndeclaredUsersDependencies {
   readonly users: Pick<UserAdminClient, "listUsers">;
-  /** All RaftUsers with what `shownUser` keeps of them, or null while the watch is incomplete. */
+  /**
+   * Returns all RaftUsers, reduced to their names, their cluster and their readiness, or null while
+   * the watch on them is incomplete.
+   */
   readonly raftUsers: () => readonly KubeObject[] | null;
 }
 
 /**
- * Returns the managed users of a cluster that no RaftUser declares, or null if that is not known
- * now. They are only reported and never disabled, since their RaftUsers may not be applied yet.
+ * Returns the users that the operator once created in a cluster but that have no RaftUser now, or
+ * null if that is not known at the moment. They are only reported and never disabled, since their
+ * RaftUsers may not be applied yet.
  *
  * An idle cluster costs no call, because its users cannot change unless it applies a log entry.
  */
@@ -38,8 +42,8 @@ export async function findUndeclaredUsers(
   const { metadata, status } = observation.cluster;
   const version = `${status?.clusterID} ${leader.appliedIndex}`;
   const known = memory.managedUsers;
-  // The cached list is only trusted if it shows no undeclared user, since such a user may have been
-  // deleted a moment ago.
+  // The cached list of the cluster's users is only trusted if each of them has a RaftUser, since a
+  // user without one may have been deleted a moment ago.
   if (known?.version === version && undeclared(known.names, metadata, before).length === 0) {
     return [];
   }

@@ -2,7 +2,10 @@ import { Gauge, type Registry } from "prom-client";
 import { textAt } from "../../utils/json.ts";
 import { conditionOf, type KubeObject } from "../kube-runtime/kube-object.ts";
 
-/** The part of a RaftUser that the metrics and the condition UsersDeclared need. */
+/**
+ * Returns the fields of a RaftUser that the metrics and the RaftCluster's `UsersDeclared` status
+ * condition need.
+ */
 export function shownUser(object: KubeObject): Readonly<Record<string, unknown>> {
   return {
     clusterName: textAt(object, "spec", "clusterName"),
@@ -13,7 +16,7 @@ export function shownUser(object: KubeObject): Readonly<Record<string, unknown>>
 
 /**
  * Registers the metric that shows whether each RaftUser is ready, for alerts. `users` returns the
- * objects as `shownUser` has reduced them.
+ * RaftUsers, reduced to their names, their cluster and the reason of their `Ready` condition.
  */
 export function registerUserMetrics(dependencies: {
   readonly registry: Registry;

@@ -76,8 +76,8 @@ type Report = Extract<UserStep, { kind: "report" }>;
 type Change = Exclude<UserStep, { kind: "report" | "nothing" }>;
 
 /**
- * Makes a cluster's user and its Secret match a RaftUser. It executes one step at a time, and
- * gathers the facts again after each.
+ * Makes a user in a Raft cluster, and the Secret with its credentials, match a RaftUser. It
+ * executes one step at a time, and reads the current state again after each.
  */
 export class UserReconciler implements Reconciler {
   readonly #dependencies: UserReconcilerDependencies;
@@ -156,7 +156,10 @@ export class UserReconciler implements Reconciler {
     return secret !== null && !hasController(secret) && secret.metadata.uid === refused;
   }
 
-  /** Executes a step. Returns null on success, or the report that describes the failure. */
+  /**
+   * Executes one step of a RaftUser's reconcile. Returns null on success, or a description of the
+   * failure for the RaftUser's status.
+   */
   async #attempt(facts: UserFacts, step: Change, signal: AbortSignal): Promise<Report | null> {
     try {
       await this.#act(facts, step, signal);
@@ -216,7 +219,8 @@ export class UserReconciler implements Reconciler {
     const { users, nowMs, onCreated } = this.#dependencies;
     const put = { user, previousUntilMs: nowMs() + PASSWORD_OVERLAP_MS };
     const key = keyText(facts.user.metadata);
-    // Forget what was sent before, because a call that gets no response may still take effect.
+    // Forget which user definition was last sent to the cluster, because a call that gets no
+    // response may still take effect.
     this.#put.delete(key);
     await users.putUser(target, put, { deadlineMs: CALL_DEADLINE_MS, signal });
     this.#put.set(key, { digest: digestOf(facts, user), atMs: nowMs() });
@@ -278,8 +282,8 @@ export class UserReconciler implements Reconciler {
   }
 
   /**
-   * Writes the verdict to the user's status and records its event. Returns the delay in
-   * milliseconds until the next reconcile.
+   * Writes the `Ready` condition to the RaftUser's status and records an event for it. Returns the
+   * delay in milliseconds until the next reconcile.
    */
   async #report(user: RaftUser, report: Report, signal: AbortSignal): Promise<number> {
     const nowMs = this.#dependencies.nowMs();
@@ -339,8 +343,9 @@ function digestOf({ cluster }: UserFacts, user: ManagedUser): string {
 }
 
 /**
- * Converts a failed admin call to a verdict. The details of an unreachable leader are left out,
- * because they differ each time and each change would be a status write.
+ * Converts a failed call to the leader's admin API to a reason and message for the RaftUser's
+ * `Ready` condition. The details of an unreachable leader are left out, because they differ each
+ * time and each change would be a status write.
  */
 function verdictOf({ detail, message }: AdminError, user: RaftUser): UserVerdict {
   if (detail.code === "UNREACHABLE") {

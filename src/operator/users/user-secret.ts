@@ -83,13 +83,14 @@ function textsOf(
 ): Readonly<Record<string, string>> {
   const { namespace, name } = observation.cluster.metadata;
   const trusted = trustedByClients(observation);
-  // Only the Service is given, because etcd's client connects to every endpoint that it gets.
+  // The Secret lists only the client Service and not each member, because etcd's client connects to
+  // every endpoint that it gets.
   const address = `${clientServiceName(name)}.${namespace}.svc:${CLIENT_PORT}`;
   const signer = user.spec.secret?.authorityKey === true ? usersCa : null;
   return {
     endpoint: `${trusted === null ? "http" : "https"}://${address}`,
-    // The signing CA comes first, because Kamaji signs with the first certificate in `ca.crt` and
-    // trusts all of them.
+    // The CA that signs users' certificates comes first, because Kamaji (which hosts Kubernetes
+    // control planes) signs with the first certificate in `ca.crt` and trusts all of them.
     ...(trusted === null ? {} : { "ca.crt": `${signer?.certificate ?? ""}${trusted}` }),
     ...(signer === null ? {} : { "ca.key": signer.key }),
     ...("password" in login

@@ -22,8 +22,8 @@ export function reportedBytes(
 }
 
 /**
- * Returns the user's status with this verdict as its Ready condition. Fields that are not given
- * keep their values.
+ * Returns the RaftUser's status with the given reason and message in its `Ready` condition. Fields
+ * that are not given keep their values.
  */
 export function statusWith(
   { metadata, status }: RaftUser,
@@ -46,8 +46,8 @@ export function statusWith(
 }
 
 /**
- * Returns the event for a new verdict. Returns null if the reason is unchanged, or if it is one
- * that resolves without human action.
+ * Returns the Kubernetes event for a change of a RaftUser's `Ready` condition. Returns null if the
+ * reason is unchanged, or if it is one that resolves without human action.
  */
 export function eventOf(
   { status }: RaftUser,
