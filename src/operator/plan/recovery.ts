@@ -199,9 +199,10 @@ function whyNotLost(observation: ClusterObservation, clusterId: string): string 
 }
 
 /**
- * Returns the clusters to list as abandoned when a recovery begins while an earlier one has not
- * ended. The earlier survivor may have left the old cluster unnoticed. So both the old cluster and
- * the cluster of the earlier recovery are abandoned, and neither can ever run beside the new one.
+ * Returns the clusters to list as abandoned (never to serve clients again) when a recovery from
+ * quorum loss begins while an earlier one has not ended. The member chosen for the earlier recovery
+ * may have left the old cluster unnoticed. So both the old cluster and the cluster of the earlier
+ * recovery are abandoned, and neither can ever run beside the new one.
  */
 export function abandonedByStart({
   cluster,
@@ -219,9 +220,9 @@ export function abandonedByStart({
 }
 
 /**
- * Returns the cluster ids and volumes that a finished recovery abandons. An old volume may hold the
- * only copy of some write, so it is not reused until a person has deleted its claim. Empty volumes
- * are not abandoned.
+ * Returns the cluster ids and volumes that a finished recovery from quorum loss leaves behind. An
+ * old volume may hold the only copy of some write, so it is not reused until a person has deleted
+ * its claim. Empty volumes are not listed.
  */
 export function abandonedBy(
   { cluster, pods, volumes }: ClusterObservation,
@@ -244,10 +245,10 @@ export function abandonedBy(
 }
 
 /**
- * Returns the unreachable pods of the old cluster, which a recovery must delete. Otherwise, once
- * their Kubernetes nodes return, Kubernetes would report them ready and send clients to them before
- * they know that they are abandoned. A deleted pod never becomes ready again, and its successor
- * starts with the list of abandoned clusters.
+ * Returns the unreachable pods of the old cluster, which a recovery from quorum loss must delete.
+ * Otherwise, once their Kubernetes nodes return, Kubernetes would report them ready and send
+ * clients to them before they know that their cluster was replaced. A deleted pod never becomes
+ * ready again, and its successor starts with the list of replaced clusters.
  */
 export function stalePods(
   { pods }: ClusterObservation,

@@ -10,8 +10,8 @@ import type { Step } from "./step.ts";
 
 /**
  * The roles that a pod can have in a rolling update, ordered by how much the cluster loses when the
- * pod restarts, least first. An `idle` pod has no vote. A `sick` pod has a vote, but its host does
- * not report it as ready.
+ * pod restarts, least first. An `idle` pod has no vote. A `sick` pod has a vote, but does not pass
+ * its readiness probe.
  */
 const STANDINGS = ["idle", "sick", "voting", "leading"] as const;
 
@@ -44,8 +44,8 @@ export function planRoll(facts: PlanFacts): Step | null {
   const isUnderWay = observation.pods.some(
     ({ pod }) => pod.terminating && !isMemberless(pod.ordinal, facts),
   );
-  // While the workload still has the old template, a pod would come back unchanged and be restarted
-  // forever.
+  // While the StatefulSet still has the old pod template, a pod would come back unchanged and be
+  // restarted forever.
   if (isUnderWay || observation.workload?.upToDate !== true) {
     return null;
   }
@@ -117,8 +117,8 @@ function mayGo(
 
 function findVoters({ observation, assessment }: PlanFacts, workloadSize: number): Voters {
   const { leader, members, quorum } = assessment;
-  // Without a leader, or while the leader's member list is not final, each node with an identity
-  // may be a voter.
+  // Without a leader, or while the leader's member list may still change, each node that has a node
+  // id may be a voter.
   const isKnown = leader !== null && knowsMembers(leader.node);
   const recorded = members.filter(({ role }) => role === "Voter");
   const isHeard = (nodeID: string): boolean =>

@@ -57,8 +57,8 @@ export type Step =
       readonly kind: "ensure";
       readonly workload: WorkloadTarget;
       /**
-       * The workload's size when this step was planned. If the size has changed since, somebody
-       * else is scaling the workload.
+       * The StatefulSet's size when this action was planned. If the size has changed since,
+       * somebody else is scaling it.
        */
       readonly observedSize: number | null;
       readonly observedVersion: number | null;
@@ -85,37 +85,37 @@ export type Step =
   | ({ readonly kind: "reserveAddition" } & StatusStep)
   | ({ readonly kind: "reserveRemoval" } & StatusStep)
   | ({ readonly kind: "reserveReplacement" } & StatusStep)
-  /** Updates the status's record of the membership change in progress with new facts. */
+  /** Updates the details of the membership change in progress in the resource's status. */
   | ({ readonly kind: "amendOperation" } & StatusStep)
   /** Removes the membership change from the status, because it is complete or has been undone. */
   | ({ readonly kind: "endOperation" } & StatusStep)
   /**
-   * Records the id of the new cluster that a recovery creates, before anything of the old cluster
-   * is given up.
+   * Records the id of the new cluster that a recovery from quorum loss creates, before anything of
+   * the old cluster is given up.
    */
   | ({ readonly kind: "reserveRecovery" } & StatusStep)
   /**
-   * Tells the survivor to start the new cluster. From then on, members of the old cluster that
-   * return do not serve clients.
+   * Tells the surviving member of a cluster that has lost its quorum to start a new cluster. From
+   * then on, members of the old cluster that return do not serve clients.
    */
   | ({ readonly kind: "recover" } & SurvivorCall)
   | { readonly kind: "forgetRecoveryRequest"; readonly events: readonly ClusterEvent[] }
   | ({
       readonly kind: "endRecovery";
       /**
-       * The unreachable pods of the old cluster. They are deleted, so that they are not ready again
-       * when they return.
+       * The unreachable pods of the cluster that lost its quorum and was replaced. They are
+       * deleted, so that they are not ready again when they return.
        */
       readonly stale: readonly PodRemoval[];
     } & StatusStep)
   /**
-   * Cancels a recovery because the old cluster continues, so that its members may serve clients
-   * again.
+   * Cancels a recovery from quorum loss because the old cluster continues, so that its members may
+   * serve clients again.
    */
   | ({ readonly kind: "giveUpRecovery" } & SurvivorCall & StatusStep)
   /**
-   * Takes a cluster that was listed as abandoned by mistake off that list, so that its members may
-   * serve clients again.
+   * Takes a cluster off the list of abandoned clusters (those replaced after losing their quorum)
+   * if it was listed by mistake, so that its members may serve clients again.
    */
   | { readonly kind: "clearWrongAbandonment"; readonly clusterId: string }
   | JoinStep
@@ -170,7 +170,10 @@ export type Step =
 
 export type StepKind = Step["kind"];
 
-/** The address of the surviving member, and the request that starts or cancels a recovery on it. */
+/**
+ * The address of a surviving member, and the request that starts or cancels a recovery from quorum
+ * loss on it.
+ */
 export interface SurvivorCall {
   readonly node: NodeTarget;
   readonly call: RecoverCall;

@@ -7,10 +7,10 @@ import { lowestNeededOrdinal, ordinalsToRead, rangeOf } from "../members/ordinal
 import { leavesOrdinal } from "../members/scale-out.ts";
 
 /**
- * Returns the size of the workload, which is the highest ordinal that needs a pod, plus one. Each
- * member needs a pod, and so does a member that is being added. The size only shrinks while there
- * is a leader with a healthy quorum, and never below a member's ordinal. This also corrects a
- * workload that somebody has scaled by hand.
+ * Returns the size of the StatefulSet, which is the highest ordinal that needs a pod, plus one.
+ * Each member needs a pod, and so does a member that is being added. The size only shrinks while
+ * there is a leader with a healthy quorum, and never below a member's ordinal. This also corrects a
+ * StatefulSet that somebody has scaled by hand.
  */
 export function workloadSize(facts: PlanFacts): number {
   const { observation, assessment, view } = facts;
@@ -38,9 +38,9 @@ export function workloadSize(facts: PlanFacts): number {
 }
 
 /**
- * Returns the lowest ordinal that needs a pod, or undefined unless the cluster was recovered.
- * Raising it stops pods, so it is only raised while there is a leader with a healthy quorum, or
- * while the cluster has no pods.
+ * Returns the lowest ordinal that needs a pod, or undefined unless the cluster was recovered from
+ * quorum loss. Raising it stops pods, so it is only raised while there is a leader with a healthy
+ * quorum, or while the cluster has no pods.
  */
 export function workloadFirstOrdinal(facts: PlanFacts): number | undefined {
   const { cluster, workload } = facts.observation;
@@ -93,8 +93,9 @@ export function minAvailable(facts: PlanFacts, size: number): number {
     (voter) => isReplaced(voter, facts) || isCutOffUnnoticed(voter, facts),
   ).length;
   const spare = Math.max(0, staying.length - majorityOf(staying.length) - lost);
-  // Pods without a member never count as available, so the budget must not demand them. The
-  // exception is a pod that has lost its member but that Kubernetes still reports as ready.
+  // Pods without a member never count as available, so the PodDisruptionBudget must not demand
+  // them. The exception is a pod that has lost its member but that Kubernetes still reports as
+  // ready.
   const all = [...new Set([...rangeOf(0, size), ...pods.map(({ pod }) => pod.ordinal)])];
   const isReady = (ordinal: number): boolean =>
     observation.pods.some(({ pod }) => pod.ordinal === ordinal && pod.ready && !pod.terminating);
@@ -115,8 +116,8 @@ function isReplaced(voter: MemberStatus, { observation, assessment }: PlanFacts)
 }
 
 /**
- * Whether neither the leader nor the operator hears from this voter while its host still calls its
- * pod ready, as Kubernetes does for up to a minute after a Kubernetes node was cut off.
+ * Whether neither the leader nor the operator hears from this voter while its pod is still reported
+ * as ready, as Kubernetes does for up to a minute after a Kubernetes node was cut off.
  */
 function isCutOffUnnoticed(voter: MemberStatus, { observation, assessment }: PlanFacts): boolean {
   const isSilent = observation.pods.some(

@@ -27,8 +27,9 @@ export interface ActRequest {
 }
 
 /**
- * Executes one step. Every step may be repeated; all decisions are made before. Returns the
- * resource if only its status was written, and null after every other step.
+ * Executes one step (an action that the operator has planned). Every step may be repeated; all
+ * decisions are made before. Returns the resource if only its status was written, and null after
+ * every other step.
  *
  * @throws HostError, AdminError
  */
@@ -107,8 +108,8 @@ async function execute(
       await host.forgetRecoveryRequest(cluster, signal);
       return recordEvents(host, cluster, step.events);
     case "giveUpRecovery": {
-      // The survivor is told first, because a `recover` call may still be in flight, possibly from
-      // another operator.
+      // The member that was chosen to start the new cluster is told of the cancellation first,
+      // because a `recover` call may still be in flight, possibly from another operator.
       const target = await targetOf(step.node, host, request);
       await admin.giveUpRecovery(target, step.call, { deadlineMs, signal }).catch(unlessOlder);
       const clusterId = step.call.abandonedClusterId;
@@ -186,9 +187,10 @@ async function execute(
 }
 
 /**
- * Creates or updates the workload and the cluster's other objects. Before the workload shrinks, the
- * status is written back unchanged, which fails if another operator has written it in the meantime.
- * That operator may have added a member on the last pod without changing the workload's size.
+ * Creates or updates the StatefulSet and the cluster's other objects. Before the StatefulSet
+ * shrinks, the status is written back unchanged, which fails if another operator has written it in
+ * the meantime. That operator may have added a member on the last pod without changing the
+ * StatefulSet's size.
  */
 async function ensure(
   { workload, observedSize, observedVersion }: Extract<Step, { kind: "ensure" }>,

@@ -16,8 +16,8 @@ export class ClusterMemories {
   }
 
   /**
-   * Returns the memory of this resource. A resource that was deleted and created again gets a new
-   * memory.
+   * Returns the in-process state that the operator keeps for this resource between reconciles. A
+   * resource that was deleted and created again starts with fresh state.
    */
   of(cluster: RaftCluster): ClusterMemory {
     const known = this.find(cluster.metadata);

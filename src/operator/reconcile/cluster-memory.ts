@@ -10,13 +10,15 @@ import type { CertificateState } from "../cluster-certificates/certificate-keepe
 import type { Transients } from "../verdicts/transients.ts";
 
 /**
- * A step that the host (for example the Kubernetes API server) has refused. It is remembered until
- * the step succeeds or is no longer planned.
+ * An action of the operator that the host (for example the Kubernetes API server) has refused. It
+ * is remembered until the action succeeds or is no longer planned.
  */
 export interface HostRefusal {
   readonly failure: StepFailure;
   readonly error: HostError;
-  /** How many times in a row the host has refused the step. */
+  /**
+   * How many times in a row the host (such as the Kubernetes API server) has refused the action.
+   */
   readonly attempts: number;
 }
 
@@ -34,14 +36,14 @@ interface Attempt extends WorkloadTarget {
 }
 
 /**
- * If the host expects a refusal to end soon, the status only reports it after this many attempts.
- * Other refusals are reported at once.
+ * If the host (such as the Kubernetes API server) refuses a request and expects that to end soon,
+ * the status only reports it after this many attempts. Other refusals are reported at once.
  */
 const BRIEF_ATTEMPTS_REPORTED = 3;
 const SIGN_OF_LIFE_EVERY_MS = 60_000;
 /**
- * When the host refuses an `ensure` step, the retry waits for this multiple of the time that the
- * step took.
+ * When writing the StatefulSet and the cluster's other objects is refused, the retry waits for this
+ * multiple of the time that the attempt took.
  */
 const PAUSE_FACTOR = 2;
 /**
@@ -51,15 +53,15 @@ const PAUSE_FACTOR = 2;
  */
 const REPAIR_PAUSE: BackoffOptions = { baseMs: 100, maxMs: 60_000 };
 /**
- * The count of repairs, which drives their backoff, drops by one for each period of this length
- * without a repair.
+ * The operator counts how often it has restored objects that were changed by hand, to compute a
+ * backoff. The count drops by one for each period of this length without such a repair.
  */
 const REPAIR_FORGOTTEN_MS = 60_000;
 
 /**
  * The in-process record of what the operator has tried for one RaftCluster. No decision about
  * members depends on it. It only avoids needless writes, and lets repairs continue before a write
- * that the host refused is retried.
+ * that the Kubernetes API server refused is retried.
  */
 export class ClusterMemory {
   readonly #uid: string;
@@ -90,14 +92,20 @@ export class ClusterMemory {
     return metadata.uid === this.#uid;
   }
 
-  /** Returns what the last `ensure` step wrote, or null if that step is due again. */
+  /**
+   * Returns the values with which the StatefulSet and the cluster's other objects were last written
+   * (the `ensure` step), or null if writing them is due again.
+   */
   ensured(
     { metadata }: RaftCluster,
     now: {
       readonly nowMs: number;
       readonly everyMs: number;
       readonly inThisPass: boolean;
-      /** True if somebody may have changed an object that only the `ensure` step restores. */
+      /**
+       * True if somebody may have changed an object that the operator does not read, such as a
+       * Service, so that only writing it again restores it.
+       */
       readonly isDamaged: boolean;
     },
   ): Ensured | null {
@@ -115,7 +123,10 @@ export class ClusterMemory {
     return { size, firstOrdinal, image, minAvailable, inThisPass };
   }
 
-  /** Whether it is time to retry an `ensure` step that the host has refused. */
+  /**
+   * Whether it is time to try again to write the StatefulSet and the cluster's other objects, after
+   * that was refused.
+   */
   isRetryDue(nowMs: number): boolean {
     const last = this.#ensure;
     return (
@@ -167,8 +178,8 @@ export class ClusterMemory {
    * Records whether the status carries this operator's name, and returns whether somebody has
    * recently replaced such a status with one that has no name. An operator of an older release does
    * that, and it undoes all other changes as well. If the CRD lacks `status.operator`, the name is
-   * never seen and the result is false. A status that was merely wiped has no conditions either, so
-   * it does not count.
+   * never seen and the result is false. A status that was merely wiped has no `conditions` either,
+   * so it does not count.
    */
   rememberSignature({ status }: RaftCluster, own: string | null, nowMs: number): boolean {
     const isWritten = status?.conditions !== undefined && status.conditions.length > 0;
@@ -205,8 +216,8 @@ export class ClusterMemory {
   }
 
   /**
-   * Records that the host refused a step. Returns whether the refusal is new or has a different
-   * message than before.
+   * Records that the host (such as the Kubernetes API server) refused an action. Returns whether
+   * the refusal is new or has a different message than before.
    */
   rememberHostRefusal(step: StepKind, refusal: Omit<HostRefusal, "attempts">): boolean {
     const before = this.#hostRefusals.get(step);
@@ -219,8 +230,9 @@ export class ClusterMemory {
   }
 
   /**
-   * Forgets the host's refusals of all steps except `steps` and `ensure`. The refusal of `ensure`
-   * is kept because that step is not retried in every reconcile.
+   * Forgets which actions the host (such as the Kubernetes API server) has refused, except for
+   * `steps` and `ensure`. The refusal of `ensure`, which writes the cluster's objects, is kept
+   * because that action is not retried in every reconcile.
    */
   forgetOtherHostRefusals(steps: ReadonlySet<StepKind>): void {
     for (const step of this.#hostRefusals.keys()) {
@@ -230,14 +242,20 @@ export class ClusterMemory {
     }
   }
 
-  /** The steps that the host currently refuses. Refusals that need human action come first. */
+  /**
+   * The actions that the host (such as the Kubernetes API server) currently refuses. Refusals that
+   * need a person come first.
+   */
   get hostRefusals(): readonly HostRefusal[] {
     return [...this.#hostRefusals.values()].toSorted(
       (one, other) => Number(other.failure.needsPerson) - Number(one.failure.needsPerson),
     );
   }
 
-  /** The failure that the status has to report. */
+  /**
+   * The operator's failed action that the resource's status has to report, or null if there is
+   * none.
+   */
   get failure(): StepFailure | null {
     return (
       this.hostRefusals.find(

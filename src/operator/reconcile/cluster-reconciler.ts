@@ -38,16 +38,16 @@ export class ClusterReconciler {
   }
 
   /**
-   * Tells the reconciler that somebody has changed an object of the cluster. `isHidden` is true if
-   * observations do not include that kind of object, as with a Service.
+   * Tells the reconciler that somebody has changed a Kubernetes object of the cluster. `isHidden`
+   * is true if the reconciler does not read that kind of object, as with a Service.
    */
   noticeChange(key: ClusterKey, { isHidden }: { readonly isHidden: boolean }): void {
     this.#looks.stir(key, isHidden ? "hidden" : "visible");
   }
 
   /**
-   * Drops all cached observations. Call it when another operator may have changed clusters in the
-   * meantime.
+   * Drops the cached state of all clusters' resources, pods and volumes. Call it when another
+   * operator may have changed clusters in the meantime.
    */
   forgetLooks(): void {
     this.#looks.forgetAll();
@@ -55,10 +55,11 @@ export class ClusterReconciler {
 
   /**
    * Brings one cluster as close to its spec as is possible now. Conflicts and nodes that do not
-   * respond are not errors; the resource is reconciled again. If the host refuses a step, the
-   * status reports that, and the steps that do not depend on it are still executed.
+   * respond are not errors; the resource is reconciled again. If the host (such as the Kubernetes
+   * API server) refuses an action, the status reports that, and the actions that do not depend on
+   * it are still executed.
    *
-   * @throws HostError if the host cannot be read, or refuses a step while nothing else is in
+   * @throws HostError if the host cannot be read, or refuses an action while nothing else is in
    * progress.
    */
   reconcile(key: ClusterKey, signal: AbortSignal): Promise<ReconcileResult> {

@@ -36,7 +36,10 @@ const ACTING_KINDS = [
   "writeStatus",
 ] as const satisfies readonly StepKind[];
 
-/** The steps at which `RAFT_CRASH_AT` can kill the operator: right before and right after each. */
+/**
+ * The points at which a test can kill the operator with the environment variable `RAFT_CRASH_AT`:
+ * right before and right after each kind of action.
+ */
 export const OPERATOR_CRASH_POINTS: readonly string[] = ACTING_KINDS.flatMap((kind) => [
   crashPointName("before", kind),
   crashPointName("after", kind),

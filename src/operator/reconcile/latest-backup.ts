@@ -5,9 +5,9 @@ import type { Host } from "../facts/host.ts";
 import { assignedPods } from "../members/identity.ts";
 
 /**
- * Adds the cluster's latest backup to the observation, so that the condition DataIntact can name
- * it. The lookup costs a request, so it is only made while a member has damage that is not being
- * repaired. Nothing else depends on it.
+ * Adds the cluster's latest backup to the observation, so that the status condition DataIntact can
+ * name it. The lookup costs a request, so it is only made while a member has damaged data that is
+ * not being repaired. Nothing else depends on it.
  */
 export async function withLatestBackup(
   observation: ClusterObservation,

@@ -46,9 +46,9 @@ interface Connected {
 }
 
 /**
- * Polls the leader of each settled cluster for its status every few seconds. This is needed because
- * no Kubernetes event reports that a leader is lost, or that it has lost contact with a member. The
- * polling sends no request to the API server.
+ * Polls the leader of each cluster that has no change in progress for its status every few seconds.
+ * This is needed because no Kubernetes event reports that a leader is lost, or that it has lost
+ * contact with a member. The polling sends no request to the API server.
  */
 export class LeaderWatch {
   readonly #options: LeaderWatchOptions;

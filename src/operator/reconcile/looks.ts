@@ -5,9 +5,9 @@ import type { Host } from "../facts/host.ts";
 import { type Look, look } from "../facts/look.ts";
 
 /**
- * Which of a cluster's objects somebody may have changed since the last `ensure` step began.
- * `hidden` means an object that observations do not include, such as a Service, so that only
- * running `ensure` again can restore it.
+ * Which of a cluster's Kubernetes objects somebody may have changed since the operator last began
+ * to write them (the `ensure` step). `hidden` means an object that the operator does not read, such
+ * as a Service, so that only running `ensure` again can restore it.
  */
 type Change = "none" | "visible" | "hidden";
 
@@ -17,9 +17,10 @@ interface Entry {
 }
 
 /**
- * Observes clusters through the host, and caches the last observation (`Look`) of each until
- * something changes. A cached observation can show that there is nothing to do, without a request
- * to the host. Every other decision needs a fresh one.
+ * Reads each cluster's resource, pods and volumes from the host (Kubernetes or the local machine),
+ * and caches the last observation (`Look`) until something changes. A cached observation can show
+ * that there is nothing to do, without a request to the host. Every other decision needs a fresh
+ * one.
  */
 export class Looks {
   readonly #host: Host;
@@ -28,8 +29,8 @@ export class Looks {
   readonly #entries = new Map<string, Entry>();
 
   /**
-   * `isWatched` returns whether watches currently report every change, which makes the cache
-   * usable. It is null if the host has no watches.
+   * `isWatched` returns whether Kubernetes watches currently report every change, which makes the
+   * cache usable. It is null where there are no watches, as in a local cluster.
    */
   constructor(dependencies: { readonly host: Host; readonly isWatched: (() => boolean) | null }) {
     this.#host = dependencies.host;
@@ -37,14 +38,14 @@ export class Looks {
   }
 
   /**
-   * Observes the cluster through the host and caches the result. Returns null if the resource does
-   * not exist.
+   * Reads the cluster's resource, pods and volumes and caches the result. Returns null if the
+   * resource does not exist.
    *
-   * @throws HostError if the host cannot be read.
+   * @throws HostError if they cannot be read.
    */
   async take(key: ClusterKey, signal: AbortSignal): Promise<Look | null> {
-    // If a change is reported while the host is being read, it replaces this entry, so the outdated
-    // observation is not cached.
+    // If a change is reported while the cluster's objects are being read, it replaces this cache
+    // entry, so the outdated result is not cached.
     const entry = this.#begin(key);
     entry.look = await look(this.#host, key, signal);
     if (entry.look === null) {
@@ -82,8 +83,9 @@ export class Looks {
   }
 
   /**
-   * Drops the cached observation, which is needed for each write. `change` says what may have
-   * changed since the last `ensure` step. Without it, the recorded value is kept.
+   * Drops the cached observation of the cluster, which is needed for each write. `change` says what
+   * may have changed since the operator last wrote the cluster's objects. Without it, the recorded
+   * value is kept.
    */
   forget(key: ClusterKey, change?: Change): void {
     if (this.#entries.has(keyText(key))) {
@@ -96,8 +98,8 @@ export class Looks {
   }
 
   /**
-   * Whether somebody may have changed an object that observations do not include, so that only the
-   * `ensure` step can restore it.
+   * Whether somebody may have changed an object that the operator does not read, such as a Service,
+   * so that only writing it again can restore it.
    */
   mayBeDamaged(key: ClusterKey): boolean {
     return this.#isWatched !== null && this.#entries.get(keyText(key))?.change === "hidden";

@@ -8,18 +8,19 @@ import type { ClusterMemory } from "./cluster-memory.ts";
 const REPAIR_REQUEUE_MS_MIN = 100;
 
 /**
- * Returns the delay before the next reconcile, starting from the delay that the plan asks for.
- * While members are changing or missing, the delay is short, whatever the host has refused.
+ * Returns the delay before the next reconcile, starting from `plannedMs`. While members are
+ * changing or missing, the delay is short, whatever the host (such as the Kubernetes API server)
+ * has refused.
  *
- * @throws HostError if the host refused a step and nothing else is in progress. The work queue then
- * retries with backoff.
+ * @throws HostError if the host refused an action and nothing else is in progress. The work queue
+ * then retries with backoff.
  */
 export function nextReconcileMs(
   observation: ClusterObservation,
   plannedMs: number | null,
   circumstances: {
     readonly memory: ClusterMemory;
-    /** True if the plan expects no change soon. */
+    /** True if the operator expects no change in the cluster soon. */
     readonly isSettled: boolean;
     readonly isDamaged: boolean;
     readonly nowMs: number;

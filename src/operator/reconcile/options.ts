@@ -24,8 +24,8 @@ export interface ClusterReconcilerOptions {
   /** Interval between reconciles while a change is in progress. Default 2000. */
   readonly progressRequeueMs?: number;
   /**
-   * How long a state that may end by itself has to last before the conditions report it. Default
-   * 6000.
+   * How long a state that may end by itself has to last before the resource's status conditions
+   * report it. Default 6000.
    */
   readonly transientMs?: number;
   /**
@@ -44,22 +44,25 @@ export interface ClusterReconcilerDependencies {
   /** Returns a new random id with each call. */
   readonly newClusterId: () => string;
   /**
-   * Called with the step's name before and after each step. Tests and RAFT_CRASH_AT kill the
-   * operator here.
+   * Called before and after each action of the operator, with the action's name. Tests and
+   * RAFT_CRASH_AT kill the operator here.
    */
   readonly crashPoint?: (name: string) => void;
   /**
-   * Returns whether watches currently report every change of every cluster to
+   * Returns whether Kubernetes watches currently report every change of every cluster to
    * `ClusterReconciler.noticeChange`. If so, reconciling a healthy cluster needs no request to the
-   * host. Leave it out if there are no watches.
+   * API server. Leave it out if there are no watches.
    */
   readonly isWatched?: () => boolean;
-  /** Finds the managed users that have no RaftUser. Returns null if that is not known now. */
+  /**
+   * Finds the operator-managed users that have no RaftUser resource. Returns null if that is not
+   * known now.
+   */
   readonly undeclaredUsers?: (
     question: UndeclaredUsersQuestion,
     signal: AbortSignal,
   ) => Promise<readonly string[] | null>;
-  /** Polls the leaders of settled clusters until their next reconcile. */
+  /** Polls the leaders of clusters that have no change in progress, until their next reconcile. */
   readonly leaders?: Pick<LeaderWatch, "follow" | "forget">;
   /**
    * Returns whether the operator with this name is still running. Without this function, another

@@ -50,24 +50,27 @@ const LEADER_REFUSALS_MAX = 2;
  * lost its quorum.
  */
 const REFUSED_RECONCILES_REPORTED = 3;
-/** The maximum number of steps in one reconcile, so that one resource cannot starve the others. */
+/**
+ * The maximum number of actions in one reconcile, so that one resource cannot starve the others.
+ */
 const STEPS_MAX = 32;
 /**
- * How often the `ensure` step, which writes the workload and the cluster's other objects, is
+ * How often the `ensure` step, which writes the StatefulSet and the cluster's other objects, is
  * repeated when nothing requires it.
  */
 const ENSURE_EVERY_MS = 60_000;
 /**
- * How often the `ensure` step is repeated while the host reports no change at all. It is still
- * needed, because not every object that it writes is watched.
+ * How often the StatefulSet and the cluster's other objects are written again while watches report
+ * no change at all. This is still needed, because not all of these objects are watched.
  */
 const QUIET_ENSURE_EVERY_MS = 1_800_000;
 /** Interval between checks whether another operator still works on a resource. */
 const OTHERS_REQUEUE_MS = 60_000;
 
 /**
- * One reconcile of one resource. It repeats the five steps look (observe the host), ask (call the
- * nodes), judge, plan and act, executing one action per round, until nothing more can be done now.
+ * One reconcile of one resource. It runs in rounds, until nothing more can be done now. Each round
+ * has five stages: look (read the resource, pods and volumes), ask (call the nodes), judge (draw
+ * conclusions), plan (choose one action) and act.
  */
 export class ReconcilePass {
   readonly #key: ClusterKey;
@@ -82,13 +85,19 @@ export class ReconcilePass {
    * since the last reconcile.
    */
   #isQuiet = true;
-  /** True until the first round with a fresh observation has planned its step. */
+  /**
+   * True until this reconcile has planned its first action from a freshly read, not cached,
+   * observation of the cluster.
+   */
   #isFirstRound = true;
-  /** True once this reconcile has executed the `ensure` step, or the host has refused it. */
+  /**
+   * True once this reconcile has written the StatefulSet and the cluster's other objects, or that
+   * was refused.
+   */
   #ensured = false;
   /**
-   * True if the next round retries an `ensure` step that the host refused in an earlier reconcile.
-   * The retry comes after all other repairs.
+   * True if this reconcile next tries again to write the StatefulSet and the cluster's other
+   * objects, which was refused in an earlier reconcile. The retry comes after all other repairs.
    */
   #retriesEnsure = false;
   #leaderRefusals = 0;
@@ -97,7 +106,7 @@ export class ReconcilePass {
    * not tried.
    */
   #authRefusal: string | null = null;
-  /** Steps that cannot be executed in this reconcile. */
+  /** The kinds of actions that the operator cannot execute in this reconcile. */
   readonly #skipped: Set<StepKind>;
 
   constructor(
@@ -143,8 +152,8 @@ export class ReconcilePass {
   }
 
   /**
-   * Observes the cluster, asks its nodes, judges the facts, and plans and executes one step.
-   * Returns null if another round has to follow.
+   * Runs one round of the reconcile: observes the cluster, asks its nodes for their status, and
+   * chooses and executes one action. Returns null if another round has to follow.
    */
   async #runRound(): Promise<ReconcileResult | null> {
     const seen = await this.#look();
@@ -193,9 +202,9 @@ export class ReconcilePass {
   }
 
   /**
-   * Observes the cluster. The first round of a reconcile uses the cached observation, which costs
-   * no request to the host, unless a step was refused or another operator manages the resource. All
-   * later rounds read from the host.
+   * Reads the cluster's resource, pods and volumes. The first round of a reconcile uses the cached
+   * copy, which costs no request to the API server, unless an action was refused or another
+   * operator manages the resource. All later rounds read them anew.
    */
   async #look(): Promise<Look | null> {
     const { looks } = this.#dependencies;
@@ -272,8 +281,8 @@ export class ReconcilePass {
 
   /**
    * Sends the authentication mode and the users' default limits to the cluster if they differ from
-   * the spec. No other step waits for this, and a refusal is only reported. Returns null after a
-   * change, because another round has to follow.
+   * the spec. No other action waits for this, and a refusal is only reported. Returns null after a
+   * change, because the reconcile then has to observe the cluster again.
    */
   async #keepAuthMode(observation: ClusterObservation): Promise<ClusterObservation | null> {
     const step = nextAuthChange(observation);
@@ -291,7 +300,10 @@ export class ReconcilePass {
     return { ...observation, authRefusal: this.#authRefusal };
   }
 
-  /** Executes the step and handles its outcome. Returns null if another round has to follow. */
+  /**
+   * Executes one planned action and handles its outcome. Returns null if the reconcile has to
+   * continue with another action.
+   */
   async #carryOut(
     step: ActingStep,
     observation: ClusterObservation,
@@ -358,7 +370,10 @@ export class ReconcilePass {
     return { kind: "done" };
   }
 
-  /** Executes an `ensure` step, and records the attempt unless its result is unknown. */
+  /**
+   * Writes the StatefulSet and the cluster's other objects, and records the attempt unless its
+   * result is unknown.
+   */
   async #ensure(
     step: Extract<Step, { kind: "ensure" }>,
     observation: ClusterObservation,
@@ -376,8 +391,8 @@ export class ReconcilePass {
   }
 
   /**
-   * Schedules the retry of an `ensure` step that the host refused earlier, if that is due in this
-   * reconcile. Returns whether it is.
+   * Schedules another attempt to write the StatefulSet and the cluster's other objects after that
+   * was refused, if the retry is due in this reconcile. Returns whether it is.
    */
   #scheduleEnsureRetry(observation: ClusterObservation): boolean {
     this.#retriesEnsure =
@@ -406,8 +421,8 @@ export class ReconcilePass {
   }
 
   /**
-   * Handles a call that the leader refused. The first refusal leads to another round, which plans
-   * the step from a fresh observation, and the second ends the reconcile.
+   * Handles a call that the Raft leader refused. After the first refusal, the action is planned
+   * again from a fresh observation. The second refusal ends the reconcile.
    */
   async #retryAfterLeaderRefusal(
     observation: ClusterObservation,
@@ -424,8 +439,8 @@ export class ReconcilePass {
   }
 
   /**
-   * Records that the host refused this kind of step, so that later rounds skip it and execute the
-   * steps that do not depend on it.
+   * Records that the host (such as the Kubernetes API server) refused this kind of action, so that
+   * the rest of the reconcile skips it and executes the actions that do not depend on it.
    */
   async #continueWithout(
     step: StepKind,
@@ -491,7 +506,8 @@ export class ReconcilePass {
   /**
    * Ends the reconcile and returns when the next one is due.
    *
-   * @throws HostError if the host refused a step and nothing else is in progress.
+   * @throws HostError if the host (such as the Kubernetes API server) refused an action and nothing
+   * else is in progress.
    */
   #finish(observation: ClusterObservation, plannedMs: number | null): ReconcileResult {
     const isSettled = plannedMs !== null && plannedMs > this.#options.progressRequeueMs;
@@ -502,7 +518,7 @@ export class ReconcilePass {
     if (!this.#skipped.has("deletePod")) {
       memory.podHold = null;
     }
-    // Earlier refusals that did not recur in this reconcile are over.
+    // Forget the actions that were refused in earlier reconciles but not in this one.
     memory.forgetOtherHostRefusals(this.#skipped);
     const nowMs = this.#dependencies.now();
     return {
@@ -534,8 +550,8 @@ export class ReconcilePass {
   }
 
   /**
-   * Whether somebody may have changed an object, such as a Service, that only the `ensure` step
-   * restores.
+   * Whether somebody may have changed an object that the operator does not read, such as a Service,
+   * so that only writing it again restores it.
    */
   get #isDamaged(): boolean {
     return this.#dependencies.looks.mayBeDamaged(this.#key);

@@ -9,9 +9,12 @@ export type StepOutcome =
   | { readonly kind: "done" }
   /** Nothing is wrong, but this reconcile ends, and the next one observes what has happened. */
   | { readonly kind: "again"; readonly requeueAfterMs: number }
-  /** The leader refused the call, which may have been planned on outdated facts. */
+  /** The leader refused the call, which may have been planned on an outdated Raft configuration. */
   | { readonly kind: "refusedByLeader"; readonly failure: StepFailure }
-  /** The host refused the step. Steps that do not depend on it are still executed. */
+  /**
+   * The host (such as the Kubernetes API server) refused the action. Actions that do not depend on
+   * it are still executed.
+   */
   | { readonly kind: "refusedByHost"; readonly failure: StepFailure; readonly error: HostError }
   | { readonly kind: "failed"; readonly failure: StepFailure; readonly error: Error }
   /**
@@ -32,9 +35,10 @@ interface Circumstances {
 }
 
 /**
- * Classifies the error of a step by what it means for the rest of the reconcile.
+ * Classifies the error of an operator action by what it means for the rest of the reconcile.
  *
- * @throws the error itself if it comes neither from a node nor from the host.
+ * @throws the error itself if it comes neither from a node nor from the host (Kubernetes or the
+ * local machine).
  */
 export function outcomeOfError(
   step: ActingStep,
@@ -86,7 +90,10 @@ function outcomeOfHostError(
   return { kind: "refusedByHost", failure, error };
 }
 
-/** Whether the step is an `ensure` whose workload already exists exactly as requested. */
+/**
+ * Whether the step writes the cluster's objects (`ensure`) and the StatefulSet already exists
+ * exactly as requested.
+ */
 function isInPlace(step: ActingStep, workload: WorkloadObservation | null): boolean {
   return (
     step.kind === "ensure" &&

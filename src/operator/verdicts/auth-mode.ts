@@ -126,8 +126,8 @@ function lastCall(
 }
 
 /**
- * Judges the condition Authenticated, which is True if every client must authenticate. Returns null
- * if `spec.auth` is unset.
+ * Computes the status condition Authenticated, which is True if every client must authenticate.
+ * Returns null if `spec.auth` is unset.
  */
 export function authenticatedVerdict(observation: ClusterObservation): Verdict | null {
   const { cluster, certificateState, authRefusal } = observation;

@@ -6,8 +6,8 @@ import type { Verdict } from "./transients.ts";
 import { conditionOf, type ConditionFacts, no, unknown, yes } from "./verdict.ts";
 
 /**
- * Judges the condition Initialized. A cluster is created exactly once, so the condition stays True
- * whatever happens later.
+ * Computes the status condition Initialized. A cluster is created exactly once, so the condition
+ * stays True whatever happens later.
  */
 export function initializedVerdict({ observation, assessment }: ConditionFacts): Verdict {
   const { cluster } = observation;
@@ -27,8 +27,8 @@ export function initializedVerdict({ observation, assessment }: ConditionFacts):
 }
 
 /**
- * Whether the bootstrap that the status records is complete: the first member responds with its
- * reserved identity and is the leader.
+ * Whether the bootstrap that the status records is complete: the first member responds with the ids
+ * that were reserved for it and is the leader.
  */
 export function bootstrapConfirmed(assessment: Assessment): boolean {
   return assessment.identity.kind === "established" && assessment.leader !== null;

@@ -4,8 +4,8 @@ import type { Verdict } from "./transients.ts";
 import { no, yes } from "./verdict.ts";
 
 /**
- * Judges the condition BackupsScheduled, which says whether the backups that the spec asks for will
- * be made. Returns null if the spec asks for none.
+ * Computes the status condition BackupsScheduled, which says whether the backups that the spec asks
+ * for will be made. Returns null if the spec asks for none.
  */
 export function backupsVerdict(
   { cluster, makesBackups }: ClusterObservation,

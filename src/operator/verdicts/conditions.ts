@@ -14,13 +14,13 @@ import { type ConditionFacts, conditionOf, no, unknown, yes } from "./verdict.ts
 import { volumeGrowth } from "./volume-growth.ts";
 
 /**
- * What each condition would say at this moment, before short-lived states are filtered out.
+ * What each status condition would say at this moment, before short-lived states are filtered out.
  * Progressing and Reconciling are not included, because they follow from what the status reports as
  * Ready and Stalled.
  */
 export type ConditionVerdicts = Readonly<
   Record<Exclude<ConditionType, "Progressing" | "Reconciling" | OptionalType>, Verdict> &
-    /** An optional condition is null if this cluster does not have it. */
+    /** An optional status condition is null if this cluster does not have it. */
     Record<OptionalType, Verdict | null>
 >;
 

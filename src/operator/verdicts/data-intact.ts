@@ -12,14 +12,17 @@ import {
 import type { Verdict } from "./transients.ts";
 import { type ConditionFacts, conditionOf, no, yes } from "./verdict.ts";
 
-/** These limits keep the message of a condition readable. `raftctl status` shows more keys. */
+/**
+ * These limits on listing damaged keys keep the message of a status condition readable. `raftctl
+ * status` shows more keys.
+ */
 const KEYS_MAX = 10;
 const KEY_BYTES_MAX = 100;
 const DESCRIPTION_LENGTH_MAX = 400;
 
 /**
- * Judges the condition DataIntact from the members' integrity checks. Returns null if no member
- * runs a release with such checks.
+ * Computes the status condition DataIntact from the members' checks of their stored data. Returns
+ * null if no member runs a release with such checks.
  */
 export function dataIntactVerdict(facts: ConditionFacts): Verdict | null {
   const {
@@ -41,8 +44,8 @@ export function dataIntactVerdict(facts: ConditionFacts): Verdict | null {
   const answers = members.map((member) => answerOf(observation, member)?.node);
   const isChecked = answers.some((node) => node?.integrity !== undefined);
   const before = conditionOf(observation.cluster, "DataIntact");
-  // Keep the previous verdict while a member does not respond: a restarting member cannot report
-  // its damage, but still has it.
+  // Keep the status condition as it was while a member does not respond: a restarting member cannot
+  // report its damaged data, but still has it.
   if (
     before !== undefined &&
     answers.includes(undefined) &&
@@ -63,8 +66,8 @@ function withDamage(
 }
 
 /**
- * Returns a message that names the members with permanent damage and says what the operator or the
- * user does about it. Returns null if there are none.
+ * Returns a message that names the members whose data is damaged beyond repair and says what the
+ * operator or the user does about it. Returns null if there are none.
  */
 export function permanentDamageSentence(facts: ConditionFacts): string | null {
   const damaged = withDamage(facts, "Permanent");
@@ -162,8 +165,8 @@ function repairSentence(facts: ConditionFacts): string | null {
 /** Names the best backup from which to restore data that was written up to this revision. */
 function backupFor({ cluster, latestBackup = null }: ClusterObservation, revision: number): string {
   const archive = cluster.status?.archive;
-  // Only the newest period counts. An abandoned timeline may have higher revisions, but with
-  // different data.
+  // Only the newest restorable period of the continuous backup counts. An earlier history that the
+  // cluster no longer continues may have higher revisions, but with different data.
   const archived = archive?.periods?.at(-1)?.untilRevision ?? -1;
   if (
     archive?.folder !== undefined &&

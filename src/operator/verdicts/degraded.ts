@@ -11,7 +11,7 @@ import {
 import { isRestarting } from "./restarting.ts";
 import { nameWithSilence } from "./silence.ts";
 
-/** The reasons of the condition Degraded, with the most serious first. */
+/** The reasons of the status condition Degraded, with the most serious first. */
 export const DEGRADED_REASONS = [
   "IdentityMismatch",
   "VolumeLost",
@@ -43,8 +43,8 @@ interface Problem extends Finding {
 const CRASH_LOOP_RESTARTS = 5;
 
 /**
- * For each reason of the condition Degraded, the function that detects the problem and says whether
- * it needs a person.
+ * For each reason of the status condition Degraded, the function that detects the problem and says
+ * whether it needs a person.
  */
 const FINDERS: Readonly<Record<DegradedReason, (facts: ConditionFacts) => Finding | null>> = {
   IdentityMismatch: ({ assessment: { identity } }) =>
@@ -55,8 +55,8 @@ const FINDERS: Readonly<Record<DegradedReason, (facts: ConditionFacts) => Findin
     const message = divergedSentence(observation);
     return message === "" ? null : { message, needsPerson: true };
   },
-  // If the member's replacement is merely blocked, the condition ScaleBlocked decides whether a
-  // person has to act.
+  // If replacing the damaged member is merely blocked, the status condition ScaleBlocked decides
+  // whether a person has to act.
   MemberDamaged: (facts) => {
     const message = permanentDamageSentence(facts);
     return message === null ? null : { message, needsPerson: hasTooManyDamagedVoters(facts) };
@@ -145,7 +145,8 @@ function shortageOf(report: ObservedPod["report"]): {
 
 /**
  * Finds unhealthy voters that are not just restarting. They do not need a person, because members
- * usually come back. If a pod cannot, the condition Stalled reports that with its own reason.
+ * usually come back. If a pod cannot, the status condition Stalled reports that with its own
+ * reason.
  */
 function findUnhealthy(facts: ConditionFacts): Finding | null {
   const { observation, assessment } = facts;

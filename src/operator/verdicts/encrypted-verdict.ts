@@ -4,8 +4,8 @@ import type { Verdict } from "./transients.ts";
 import { IN_FORCE, planPolicy } from "./tls-record.ts";
 
 /**
- * Judges the condition Encrypted: whether connections use TLS as the spec asks, and whether
- * anything is wrong with the certificates.
+ * Computes the status condition Encrypted: whether connections use TLS as the spec asks, and
+ * whether anything is wrong with the certificates.
  */
 export function encryptedVerdict(observation: ClusterObservation): Verdict {
   const { certificateState: state } = observation;

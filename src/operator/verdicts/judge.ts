@@ -8,30 +8,31 @@ import { type ConditionVerdicts, judgeConditions } from "./conditions.ts";
 interface Circumstances {
   readonly nowMs: number;
   /**
-   * Whether a member may be moved to another Kubernetes node. It is false while the host refuses a
-   * step or the eviction of a pod.
+   * Whether a member may be moved to another Kubernetes node. It is false while Kubernetes refuses
+   * an action of the operator or the eviction of a pod.
    */
   readonly mayMove: boolean;
 }
 
 /**
- * The conclusions that the operator draws from one observation of a cluster. The next step and the
- * status are based on them.
+ * The conclusions that the operator draws from one observation of a cluster. Its next action and
+ * the resource's status are based on them.
  */
 export interface Verdicts extends PlanFacts, Circumstances {
   readonly membership: MembershipDecision;
   /** The next step of moving a member to another Kubernetes node, or null if there is none. */
   readonly move: Move | null;
   /**
-   * The conditions as they would be without any step that the host has refused. A plan that saw
-   * such failures would retry the steps every few seconds.
+   * The status conditions as they would be if Kubernetes had refused none of the operator's
+   * actions. Planning from conditions that show such failures would retry the actions every few
+   * seconds.
    */
   readonly conditions: ConditionVerdicts;
 }
 
 /**
- * Draws the conclusions from an observation: the next membership change, the next move of a member,
- * and the conditions. It has no side effects.
+ * Draws the conclusions from an observation of a cluster: the next membership change, the next move
+ * of a member to another Kubernetes node, and the status conditions. It has no side effects.
  */
 export function judge(
   observation: ClusterObservation,

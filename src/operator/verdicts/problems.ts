@@ -51,8 +51,8 @@ export function degradedVerdict(facts: ConditionFacts): Verdict {
 }
 
 /**
- * The reasons of the condition ScaleBlocked that last until the user acts. The other reasons end
- * when a member comes back.
+ * The reasons of the status condition ScaleBlocked that last until the user acts. The other reasons
+ * end when a member comes back.
  */
 const NEEDS_PERSON: ReadonlySet<string> = new Set<ScaleBlockReason>([
   "JoinTimeout",
@@ -62,8 +62,8 @@ const NEEDS_PERSON: ReadonlySet<string> = new Set<ScaleBlockReason>([
 ]);
 
 /**
- * Judges the condition Stalled, which is True if the cluster needs human action. The message
- * describes the most serious such problem.
+ * Computes the status condition Stalled, which is True if the cluster needs human action. The
+ * message describes the most serious such problem.
  */
 export function stalledVerdict({
   facts,
@@ -79,8 +79,8 @@ export function stalledVerdict({
   if (problem !== undefined) {
     return yes(problem.reason, problem.message);
   }
-  // The condition Degraded only says that such a member is unhealthy. This message has the command
-  // that helps.
+  // The status condition Degraded only says that a member whose pod is stuck terminating is
+  // unhealthy. This message has the command that helps.
   const overdue = overduePods(facts);
   if (overdue !== "") {
     return yes("PodStuckTerminating", overdue);

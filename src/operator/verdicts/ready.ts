@@ -5,8 +5,8 @@ import type { Verdict } from "./transients.ts";
 import { type ConditionFacts, no, yes } from "./verdict.ts";
 
 /**
- * The facts about a cluster, and the verdicts of the other conditions that the condition Ready sums
- * up.
+ * The inputs of the status condition Ready: what the operator knows about the cluster, and the
+ * other conditions that Ready sums up.
  */
 interface ReadyFacts {
   readonly facts: ConditionFacts;
@@ -17,8 +17,8 @@ interface ReadyFacts {
 }
 
 /**
- * The reasons of the condition UpToDate which mean that a user's change to the spec has not been
- * applied yet.
+ * The reasons of the status condition UpToDate which mean that a user's change to the spec has not
+ * been applied yet.
  */
 const BY_SPEC: ReadonlySet<string> = new Set([
   "RollingUpdate",
@@ -27,8 +27,8 @@ const BY_SPEC: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Judges the condition Ready, which is True if the cluster serves clients and runs as specified.
- * Otherwise the verdict gives the most serious reason why it does not.
+ * Computes the status condition Ready, which is True if the cluster serves clients and runs as
+ * specified. Otherwise the result gives the most serious reason why it does not.
  */
 export function readyVerdict(input: ReadyFacts): Verdict {
   const { facts } = input;
@@ -44,8 +44,8 @@ export function readyVerdict(input: ReadyFacts): Verdict {
 }
 
 /**
- * Returns a False verdict if the cluster is being deleted, or if its volumes are lost or belong to
- * another cluster. Otherwise it returns null.
+ * Returns False for the status condition Ready if the cluster is being deleted, or if its volumes
+ * are lost or belong to another cluster. Otherwise it returns null.
  */
 function whyNoCluster(facts: ConditionFacts): Verdict | null {
   const { identity } = facts.assessment;
@@ -63,9 +63,9 @@ function whyNoCluster(facts: ConditionFacts): Verdict | null {
 }
 
 /**
- * Returns a False verdict if the cluster is unavailable, a step has failed, or the cluster does not
- * exist yet. They are checked in this order, because an outage is the most serious, and a failed
- * step may explain why there is no cluster yet.
+ * Returns False for the status condition Ready if the cluster is unavailable, an action of the
+ * operator has failed, or the cluster does not exist yet. They are checked in this order, because
+ * an outage is the most serious, and a failed action may explain why there is no cluster yet.
  */
 function whyNotServing({ facts, initialized, available }: ReadyFacts): Verdict | null {
   const isInitialized = initialized.status === "True";
@@ -82,8 +82,8 @@ function whyNotServing({ facts, initialized, available }: ReadyFacts): Verdict |
 }
 
 /**
- * Returns a False verdict if the cluster serves clients but its members or pods differ from the
- * spec. Otherwise it returns null.
+ * Returns False for the status condition Ready if the cluster serves clients but its members or
+ * pods differ from the spec. Otherwise it returns null.
  */
 function whyNotAsSpecified({ facts, scaleBlocked, upToDate }: ReadyFacts): Verdict | null {
   if (scaleBlocked.status === "True") {
@@ -97,9 +97,9 @@ function whyNotAsSpecified({ facts, scaleBlocked, upToDate }: ReadyFacts): Verdi
 }
 
 /**
- * Returns a False verdict if the operator is about to stop a member, even though all members are
- * ready. Otherwise, somebody who stops another member as soon as the cluster is Ready would cause a
- * loss of quorum.
+ * Returns False for the status condition Ready if the operator is about to stop a member, even
+ * though all members are ready. Otherwise, somebody who stops another member as soon as the cluster
+ * is Ready would cause a loss of quorum.
  */
 function whyNextRestart({ observation, move }: ConditionFacts): Verdict | null {
   if (move !== null) {
@@ -131,7 +131,10 @@ function whyMembersAreNotReady(facts: ConditionFacts): Verdict | null {
     : no("MembersNotReady", `${voters} voters, spec.replicas is ${replicas}`);
 }
 
-/** The membership change that is in progress or due; null if there is none. */
+/**
+ * Describes, for a status condition, the membership change that is in progress or due. Returns null
+ * if there is none.
+ */
 function changeVerdict({ observation, assessment, membership }: ConditionFacts): Verdict | null {
   if (membership.kind !== "act" && membership.kind !== "wait") {
     return null;
@@ -164,8 +167,8 @@ function changeVerdict({ observation, assessment, membership }: ConditionFacts):
 }
 
 /**
- * Judges the condition Progressing. `ready` and `stalled` are the verdicts that the status reports,
- * after short-lived states were filtered out.
+ * Computes the status condition Progressing. `ready` and `stalled` are the conditions Ready and
+ * Stalled as the status reports them, after short-lived states were filtered out.
  */
 export function progressingVerdict(input: {
   readonly facts: ConditionFacts;

@@ -4,8 +4,8 @@ import { overduePodSentence } from "../facts/overdue-pod.ts";
 /** How long a new pod may take to become a healthy member before that is reported as a problem. */
 const START_PATIENCE_MS = 60_000;
 /**
- * How long a member without a pod can count as restarting. The limit is generous, because the host
- * either creates a missing pod at once or reports why it cannot.
+ * How long a member without a pod can count as restarting. The limit is generous, because
+ * Kubernetes either creates a missing pod at once or reports why it cannot.
  */
 const MISSING_PATIENCE_MS = 600_000;
 
@@ -34,7 +34,8 @@ export function isRestarting(
 }
 
 /**
- * The reasons that the condition Ready has while the operator restarts one member after another.
+ * The reasons that the status condition Ready has while the operator restarts one member after
+ * another.
  */
 const STOPPING_A_MEMBER: ReadonlySet<string> = new Set([
   "RollingUpdate",
@@ -43,8 +44,8 @@ const STOPPING_A_MEMBER: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Whether the recorded condition Ready is True, or has been False only for a limited time because
- * of a planned restart.
+ * Whether the status condition Ready, as last written, is True, or has been False only for a
+ * limited time because of a planned restart.
  */
 function wasFine({ cluster }: ClusterObservation, nowMs: number): boolean {
   const ready = cluster.status?.conditions?.find(({ type }) => type === "Ready");

@@ -27,7 +27,7 @@ import type { Transients } from "./transients.ts";
 export function computeStatus(
   verdicts: Verdicts,
   context: {
-    /** The refused step that the conditions should report, if any. */
+    /** The operator's refused action that the status conditions should report, if any. */
     readonly failure: StepFailure | null;
     readonly image: string | undefined;
     /**
@@ -35,8 +35,8 @@ export function computeStatus(
      */
     readonly operator: string | null;
     /**
-     * The filter for short-lived states. Without it, the conditions report what is observed at this
-     * moment.
+     * The filter that keeps short-lived states out of the status conditions. Without it, they
+     * report what is observed at this moment.
      */
     readonly transients?: Transients | undefined;
     /** Why a rolling update cannot restart its next pod yet, as a clause for a message. */
@@ -101,8 +101,8 @@ export function computeStatus(
 }
 
 /**
- * Returns the operation in progress with its current phase, or null if there is none or it has just
- * completed.
+ * Returns the bootstrap or membership change in progress with its current phase, or null if there
+ * is none or it has just completed.
  */
 function operationOf({ observation, assessment, membership }: Verdicts): OperationStatus | null {
   const { operation } = observation.cluster.status ?? {};
