@@ -24,5 +24,5 @@ export function deleteVolume(
 
 /** Why the operator waits for a volume that is being deleted. */
 export function waitingForVolume({ name, problem }: VolumeObservation): string {
-  return `waiting until the volume ${name} is gone${problem === undefined ? "" : `: ${problem}`}`;
+  return `waiting until the volume ${name} is gone${problem === null ? "" : `: ${problem}`}`;
 }

@@ -128,14 +128,14 @@ describe("a volume that is being deleted and does not go", () => {
   const HELD = "its volume claim is being deleted, and the finalizer example.com/hold must go";
 
   /** A world whose third volume somebody holds on to. */
-  async function startHeld(): Promise<FakeWorld> {
+  async function startHeld(problem: string | null = HELD): Promise<FakeWorld> {
     const world = await startCluster(3, DELETE);
     const observe = world.observe.bind(world);
     world.observe = async () => {
       const seen = await observe();
       const volumes = seen?.volumes.map((volume) =>
         volume.ordinal === 2 && !world.pods.has(2)
-          ? { ...volume, terminating: true, problem: HELD }
+          ? { ...volume, terminating: true, problem }
           : volume,
       );
       return seen === null ? null : { ...seen, volumes: volumes ?? [] };
@@ -152,6 +152,15 @@ describe("a volume that is being deleted and does not go", () => {
     expect(world.message("Progressing")).toBe(
       `waiting until the volume data-demo-2 is gone: ${HELD}`,
     );
+  });
+
+  it("is named alone if nothing is known to hold it", async () => {
+    const world = await startHeld(null);
+    world.setReplicas(2);
+
+    await look(world);
+
+    expect(world.message("Progressing")).toBe("waiting until the volume data-demo-2 is gone");
   });
 
   it("is named with what holds it while the resource is deleted", async () => {
