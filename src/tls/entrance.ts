@@ -95,7 +95,10 @@ export class Entrance {
     this.#plaintext = new PlaintextLog(dependencies);
   }
 
-  /** Decides about a plaintext connection. Returns false if it was refused and closed. */
+  /**
+   * Checks whether the port's TLS settings allow this plaintext connection. Returns false if it was
+   * refused and closed.
+   */
   admitPlaintext(socket: Socket): boolean {
     return this.#judge(socket, { kind: "plaintext" });
   }
@@ -114,7 +117,7 @@ export class Entrance {
     return [...this.#open.values()].filter((security) => security.kind === kind).length;
   }
 
-  /** Closes the open connections that the current policy no longer allows. */
+  /** Closes the open connections that the node's current TLS settings no longer allow. */
   reconsider(): void {
     for (const [socket, security] of this.#open) {
       this.#judge(socket, security);
@@ -196,7 +199,8 @@ export class Entrance {
       ALPNCallback: ({ protocols }) => PROTOCOLS.find((protocol) => protocols.includes(protocol)),
       handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
       requestCert: asksForCertificate,
-      // `#judge` rejects bad certificates instead of Node.js, so that the log can say why.
+      // Bad certificates are rejected by this class after the handshake, and not by Node.js, so
+      // that the log can say why.
       rejectUnauthorized: false,
     });
     const authorities = {

@@ -11,7 +11,10 @@ import { readStoredPolicy, storePolicy } from "./stored-policy.ts";
 export interface NodeTlsOptions {
   /** The folder with the node's certificate, or null if this node has none. */
   readonly certificateDir: string | null;
-  /** The node's data folder, in which the TLS policy is stored. */
+  /**
+   * The node's data folder, in which it stores its TLS policy (which connections must use TLS or
+   * show a certificate).
+   */
   readonly dataDir: string;
 }
 
@@ -24,25 +27,40 @@ export interface NodeTlsDependencies {
 
 /** The TLS state that a node reports to the operator. */
 export interface NodeTlsStatus {
-  /** The policy in effect. A policy that was set more recently takes effect once it is stored. */
+  /**
+   * The TLS policy in effect, which says which connections must use TLS or show a certificate. A
+   * policy that was set more recently takes effect once it is stored on disk.
+   */
   readonly policy: TlsPolicy;
   /** The node's certificate, or null if it has no usable one. */
   readonly credentials: Credentials | null;
-  /** The reason why the present certificate files are not in use, or null if they are. */
+  /**
+   * The reason why the certificate files now on disk could not be loaded, or null if they were
+   * loaded.
+   */
   readonly problem: string | null;
 }
 
-/** The certificate of a node, and its rules for connections. */
+/**
+ * Holds a node's certificate and its TLS policy, which says which connections must use TLS or show
+ * a certificate.
+ */
 export class NodeTls {
   readonly #dataDir: string;
   readonly #folder: CertificateFolder | null;
   readonly #dependencies: NodeTlsDependencies;
   readonly #entrances = new Set<Entrance>();
   #policy: TlsPolicy;
-  /** A chain of promises that stores new policies one after another. */
+  /**
+   * A chain of promises that writes changes of the node's TLS settings to disk one after another.
+   */
   #storing: Promise<void> = Promise.resolve();
 
-  /** @throws StoredPolicyError */
+  /**
+   * Loads the node's TLS settings from its data folder.
+   *
+   * @throws StoredPolicyError if their file is damaged.
+   */
   constructor(options: NodeTlsOptions, dependencies: NodeTlsDependencies) {
     const { certificateDir: path, dataDir } = options;
     this.#dataDir = dataDir;
@@ -60,7 +78,8 @@ export class NodeTls {
   }
 
   /**
-   * Sets the policy, which takes effect once it is stored. If storing fails, it must be set again.
+   * Sets which connections must use TLS or show a certificate. The policy takes effect once it is
+   * stored on disk. If storing fails, it must be set again.
    */
   setPolicy(policy: TlsPolicy): void {
     const { logger } = this.#dependencies;

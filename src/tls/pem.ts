@@ -13,7 +13,10 @@ export interface Certificate {
   readonly x509: X509Certificate;
 }
 
-/** A text lacks the certificate or key that it must have, or one in it is damaged. */
+/**
+ * Thrown if a PEM text lacks the certificate or key that it must have, or if one of them is
+ * damaged.
+ */
 export class CertificateError extends Error {
   override readonly name = "CertificateError";
 }
@@ -59,7 +62,7 @@ export function readCertificates(text: string): readonly Certificate[] {
 }
 
 /**
- * Like `readCertificates`, for a text that must have one.
+ * Parses the certificates in a PEM text, which must contain at least one.
  *
  * @throws CertificateError, whose message continues a sentence that begins with the text's name.
  */
@@ -102,7 +105,8 @@ export function requireKey(text: string): KeyObject {
 }
 
 /**
- * Begins the message of a CertificateError with the name of what is read.
+ * Calls `read`. If that throws a CertificateError, puts `name` (such as `tls.crt`) at the beginning
+ * of its message.
  *
  * @throws CertificateError
  */

@@ -5,8 +5,8 @@ const INTERVAL_MS = 3_600_000;
 const HOSTS_MAX = 100;
 
 /**
- * Names the clients that connect in plaintext, each at most once an hour, so that they can be moved
- * to TLS.
+ * Logs the address of each client that connects in plaintext, at most once an hour, so that these
+ * clients can be moved to TLS.
  */
 export class PlaintextLog {
   readonly #dependencies: { readonly clock: Clock; readonly logger: Logger };

@@ -32,7 +32,11 @@ export function encodePolicy(policy: TlsPolicy): raft.v1.TlsPolicy.$Shape {
   };
 }
 
-/** @throws UnknownPolicyError */
+/**
+ * Converts a TlsPolicy from its protobuf message.
+ *
+ * @throws UnknownPolicyError if a field has a value that this release does not know.
+ */
 export function decodePolicy(message: raft.v1.TlsPolicy.$Properties): TlsPolicy {
   const { client, clientCertificates, peers } = message;
   return {

@@ -11,7 +11,7 @@ export type ClientCertificates = "None" | "Optional" | "Require";
  */
 export type PeerMode = "Off" | "Prefer" | "Require";
 
-/** A node's rules for connections. */
+/** Says which of a node's connections must use TLS, and which must show a certificate. */
 export interface TlsPolicy {
   readonly client: ClientMode;
   readonly clientCertificates: ClientCertificates;
@@ -22,7 +22,10 @@ export const CLIENT_MODES: readonly ClientMode[] = ["Off", "Allow", "Require"];
 export const CLIENT_CERTIFICATES: readonly ClientCertificates[] = ["None", "Optional", "Require"];
 export const PEER_MODES: readonly PeerMode[] = ["Off", "Prefer", "Require"];
 
-/** The policy until the operator sets another. It refuses nothing that worked without TLS. */
+/**
+ * The TLS settings of a node until the operator sets others. They refuse nothing that worked
+ * without TLS.
+ */
 export const INITIAL_POLICY: TlsPolicy = {
   client: "Allow",
   clientCertificates: "None",
@@ -38,7 +41,7 @@ export type Identity =
       readonly kind: "client";
       /** The certificate's common name; null if it has none. */
       readonly name: string | null;
-      /** When its validity began, in seconds since 1970. */
+      /** When the client's certificate became valid, in seconds since 1970. */
       readonly notBeforeSeconds: number;
     }
   /** The certificate is invalid. `problem` is a clause such as "the certificate has expired". */
@@ -51,7 +54,10 @@ export type Security =
 
 export type GuardedPort = "client" | "peer" | "admin";
 
-/** Why the port refuses such a connection; null if it accepts it. */
+/**
+ * Returns why the node's TLS policy refuses this connection on this port, or null if it is
+ * accepted.
+ */
 export function whyRefused(
   port: GuardedPort,
   policy: TlsPolicy,

@@ -3,8 +3,8 @@ import type { Logger } from "../utils/logger.ts";
 
 const LOG_INTERVAL_MS = 60_000;
 /**
- * The most distinct reasons to track. They can contain a client's data, so their number is
- * unbounded.
+ * The most distinct reasons for refused connections that are tracked. A reason can contain data
+ * from a client, so their number would otherwise be unbounded.
  */
 const REASONS_MAX = 100;
 

@@ -11,18 +11,19 @@ import {
 } from "./policy.ts";
 
 /**
- * The policy's file in the data folder. RocksDB and all our releases ignore unknown files there.
+ * The file in a node's data folder that holds its TLS settings. RocksDB and all our releases ignore
+ * unknown files there.
  */
 const FILE_NAME = "tls-policy.json";
 
-/** The stored policy is damaged. */
+/** Thrown if the file with a node's TLS settings is damaged. */
 export class StoredPolicyError extends Error {
   override readonly name = "StoredPolicyError";
 }
 
 /**
- * Reads the last policy that the operator set. A node applies it from its start, before the
- * operator can reach it.
+ * Reads the TLS settings that the operator last sent to this node. The node applies them from its
+ * start, before the operator can reach it.
  *
  * @throws StoredPolicyError if the file is damaged.
  */
@@ -46,7 +47,7 @@ export function readStoredPolicy(dataDir: string): TlsPolicy {
   return policy;
 }
 
-/** Writes the policy to the data folder. Once this resolves, it survives a crash. */
+/** Writes a node's TLS settings to its data folder. Once this resolves, they survive a crash. */
 export async function storePolicy(dataDir: string, policy: TlsPolicy): Promise<void> {
   await writeDurably(join(dataDir, FILE_NAME), `${JSON.stringify(policy)}\n`);
 }

@@ -54,7 +54,8 @@ function trustedNow(trusted: string): { readonly ca: string[]; readonly untilMs:
   const valid = certificates.filter((one) => one.notBeforeMs <= nowMs && nowMs < one.notAfterMs);
   const changes = certificates.flatMap(({ notBeforeMs, notAfterMs }) => [notBeforeMs, notAfterMs]);
   return {
-    // If none is valid, all are passed on, so that OpenSSL's error says what is wrong.
+    // If no trusted certificate is currently valid, all of them are passed to OpenSSL, so that its
+    // error says what is wrong.
     ca: [writeCertificates(valid.length === 0 ? certificates : valid)],
     untilMs: Math.min(...changes.filter((timeMs) => timeMs > nowMs)),
   };

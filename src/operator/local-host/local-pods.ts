@@ -194,9 +194,9 @@ export class LocalPods {
   ): Promise<readonly [string, ...string[]]> {
     const { resource, ...state } = await this.#store.read();
     const { stateMachine = state.stateMachine } = record;
-    // Until the RaftCluster's status has a cluster id, nodes are told to refuse a volume whose
-    // stored member addresses have other ports than this cluster's state file, because such a
-    // volume is a copy from elsewhere.
+    // Until the RaftCluster's status has a cluster id, a node is told to refuse a volume that the
+    // other members know under another peer address, because such a volume is a copy from
+    // elsewhere.
     const isKnown = resource?.status?.clusterID !== undefined;
     const ports = await this.#findPorts(record.ordinal, start);
     const location = {
