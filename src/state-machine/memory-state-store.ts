@@ -76,7 +76,7 @@ export class MemoryStateStore implements StateStore {
     this.#appliedIndex = appliedIndex;
   }
 
-  /** Makes the staged rows the current state. Open views keep the old one. */
+  /** Makes the rows of a received snapshot the current state. Open views keep the old state. */
   install(stage: MemoryStateStage, appliedIndex: LogIndex): void {
     this.#rows = stage.rows;
     this.#appliedIndex = appliedIndex;

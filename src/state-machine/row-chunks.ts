@@ -20,7 +20,10 @@ import type { StateStage } from "./types.ts";
  * | rest | a part of the stream of rows, {key, value} each with its length; a row may span chunks |
  */
 export interface ChunkFormat {
-  /** Three characters that identify the owner of the rows in each chunk. */
+  /**
+   * Three characters in each snapshot chunk that identify which component its rows belong to, such
+   * as "ses" for client sessions.
+   */
   readonly mark: string;
   readonly version: number;
   /** What error messages call the rows, in the plural, such as "client sessions". */
@@ -32,7 +35,7 @@ const MARK_OFFSET = 4;
 const FORMAT_OFFSET = 7;
 const LAST_OFFSET = 8;
 const NUMBER_OFFSET = 9;
-/** The most rows that are written to the stage in one call. */
+/** The most rows of a received snapshot that are written to its staging area in one call. */
 const STAGED_ROWS_MAX = 1000;
 
 /**
@@ -70,8 +73,9 @@ export async function* rowChunks(
 }
 
 /**
- * Reads the chunks of one owner from the front of `chunks` and writes their rows to `stage`. Later
- * chunks are left in the iterator.
+ * Reads the snapshot chunks of one component, such as the client sessions, from the front of
+ * `chunks`, and writes their rows to the staging area `stage`. Later chunks are left in the
+ * iterator.
  *
  * @throws StateMachineError CORRUPT_SNAPSHOT or NEWER_FORMAT, and the errors of `checkRow`.
  */
@@ -82,7 +86,7 @@ export async function stageRowChunks(
     readonly stage: StateStage;
     /** The size of the largest possible row. A longer row can only come from corruption. */
     readonly rowBytesMax: number;
-    /** Throws if the row does not belong to the owner. */
+    /** Throws if the row does not belong to the component whose snapshot chunks are being read. */
     readonly checkRow: (row: KeyValue, chunk: number) => void;
   },
 ): Promise<void> {

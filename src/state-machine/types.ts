@@ -18,15 +18,14 @@ export interface Command {
  */
 export type CommandResult =
   | { readonly kind: "applied"; readonly result: Uint8Array }
-  /**
-   * The machine's rules refused the command (deterministically), and nothing was written for it.
-   */
+  /** The state machine refused the command (deterministically), and nothing was written for it. */
   | {
       readonly kind: "rejected";
       readonly code: CommandRejection;
       readonly message: string;
       /**
-       * Set only if the client sessions refused the command, before it reached the state machine.
+       * Set only if the client session layer, which deduplicates retries, refused the command
+       * before it reached the state machine.
        */
       readonly session?: SessionRefusal;
     };
@@ -50,8 +49,8 @@ export type CommandRejection =
   | "UNIMPLEMENTED"
   | "RESOURCE_EXHAUSTED"
   /**
-   * A session's stored result may have the next two codes only on members that know format version
-   * 11.
+   * The results that a client session stores for retries may have the next two codes only on
+   * members that know format version 11.
    */
   | "PERMISSION_DENIED"
   | "UNAUTHENTICATED";
@@ -110,7 +109,10 @@ export interface SnapshotOptions {
 export interface RulesVersions {
   /** The newest version that this code knows. */
   readonly known: number;
-  /** The version that all members use, which is part of the state. */
+  /**
+   * The version of the state machine's code that all members use. It is part of the replicated
+   * state.
+   */
   used(): number;
   /**
    * Returns the command that switches to `version`. A member that does not know this version must
@@ -133,7 +135,8 @@ export interface StateMachine {
    */
   readonly keepsOwnStore?: boolean;
   /**
-   * The versions of the state machine's rules. Omit it if the meaning of a command never changes.
+   * Lets the cluster agree on which version of the state machine's code interprets commands. Omit
+   * it if the meaning of a command never changes.
    */
   readonly rulesVersions?: RulesVersions;
   /**
@@ -197,15 +200,15 @@ export interface StateMachine {
    */
   createSnapshot(options: SnapshotOptions): AsyncIterable<Uint8Array>;
   /**
-   * Verifies a received state and writes it to a stage, without touching the current state, which
-   * is read and changed meanwhile. The staged state becomes current with `installed`, or is dropped
-   * when a later call replaces it. Only one call runs at a time. Rejects if the chunks are invalid
-   * or incomplete.
+   * Verifies a received snapshot and writes it to the staging area `stage`, without touching the
+   * current state, which is read and changed meanwhile. The staged state becomes current with
+   * `installed`, or is dropped when a later call replaces it. Only one call runs at a time. Rejects
+   * if the chunks are invalid or incomplete.
    */
   applySnapshot(chunks: AsyncIterable<Uint8Array>, stage: StateStage): Promise<void>;
   /**
-   * Called when the state that the last `applySnapshot` staged has become current. Caches must be
-   * dropped and reloaded.
+   * Called when the snapshot that the last `applySnapshot` received has become the current state.
+   * Caches must be dropped and reloaded.
    */
   installed(index: LogIndex): void;
   close(): Promise<void>;

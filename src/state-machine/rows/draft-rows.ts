@@ -8,8 +8,8 @@ import { keyAfter, keyOfRow, rangeOf, rowKey } from "./row-layout.ts";
 import type { RowBounds, Rows } from "./types.ts";
 
 /**
- * The value that marks a row as deleted in the draft. It is unambiguous, because JSON is never
- * empty.
+ * The value that marks a row as deleted among the changes that are not written yet. It is
+ * unambiguous, because JSON is never empty.
  */
 const DELETED: Uint8Array = new Uint8Array(0);
 /** The first page is small, because many loops need only one row. */
@@ -34,7 +34,10 @@ export class DraftRows implements Rows {
   readonly #commandBytesMax: number;
   #changes = OrderedRows.EMPTY;
   #bytes = 0;
-  /** The state before the current command. */
+  /**
+   * The unwritten changes as they were before the current command, so that the command can be
+   * undone.
+   */
   #before = { changes: this.#changes, bytes: 0 };
   /**
    * A store error or an exceeded size limit in the current command. It is remembered, because it
@@ -48,7 +51,7 @@ export class DraftRows implements Rows {
     this.#view = view;
   }
 
-  /** The size of all changes. */
+  /** The size in bytes of all changes that are not written to the store yet. */
   get bytes(): number {
     return this.#bytes;
   }

@@ -6,7 +6,8 @@ import type { RowBounds } from "./types.ts";
 
 /**
  * A row-based state machine has two kinds of rows:
- * - Key `0`: the version of the rules in use, as JSON. It is missing for version 1.
+ * - Key `0`: the version of the user's state machine code that is in use, as JSON. It is missing
+ *   for version 1.
  * - Key `1, key as UTF-8`: a row of the application, with its value as JSON.
  */
 export const VERSION_KEY: Uint8Array = Uint8Array.of(0);
@@ -60,7 +61,7 @@ function endOfPrefix(prefix: Buffer): Buffer {
   return end;
 }
 
-/** The version of the rules that the cluster uses. */
+/** Returns the version of the user's state machine code that the cluster uses. */
 export function readVersion(view: Pick<KeyValueView, "get">): number {
   const row = view.get(VERSION_KEY);
   return row === null ? RULES_VERSION_FIRST : Number(asBuffer(row).toString());

@@ -1,8 +1,9 @@
 import type { CommandRejection, ProposalRefusal } from "../types.ts";
 
 /**
- * The refusal codes that an application's rules may use. They are limited to those of the first
- * release, because members of different releases must refuse a command with the same code.
+ * The error codes with which the user's state machine code may refuse a command. They are limited
+ * to those of the first release, because members of different releases must refuse a command with
+ * the same code.
  */
 type RuleCode = Exclude<CommandRejection, "PERMISSION_DENIED" | "UNAUTHENTICATED">;
 
@@ -21,15 +22,18 @@ const BUILT_IN = [TypeError, RangeError, SyntaxError, ReferenceError, URIError, 
 /** Matches the errors for running out of stack or memory, which may happen on only some members. */
 const OUT_OF_RESOURCES = /call stack|allocation failed/i;
 
-/** How an error that the application's rules have thrown is handled. */
+/** How an error that the user's state machine code has thrown is handled. */
 export type RulesFailure =
-  /** The rules refuse the command or the query. */
+  /** The user's state machine code refuses the command or the query. */
   | { readonly kind: "refused"; readonly refusal: ProposalRefusal }
-  /** The rules failed unexpectedly. Every member gets the same error, so the node continues. */
+  /**
+   * The user's state machine code failed unexpectedly. Every member gets the same error, so the
+   * node continues.
+   */
   | { readonly kind: "unexpected"; readonly refusal: ProposalRefusal }
   /**
-   * The rules ran out of stack or memory. Other members may get another result, so this one must
-   * stop.
+   * The user's state machine code ran out of stack or memory. Other members may get another result,
+   * so this member must stop.
    */
   | { readonly kind: "outOfResources" };
 

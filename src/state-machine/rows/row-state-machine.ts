@@ -32,7 +32,7 @@ import { explainFailure } from "./row-refusal.ts";
 import type { RowRules } from "./types.ts";
 import { MIB } from "../../utils/byte-units.ts";
 
-/** A batch ends after the command that reaches this size. */
+/** A batch of commands ends once their writes together reach this size. */
 const BATCH_BYTES_MAX: number = 8 * MIB;
 /**
  * The most bytes that one command may write. It must not vary, so that all members refuse alike.
@@ -44,8 +44,8 @@ const FORMAT: ChunkFormat = { mark: "row", version: 1, owner: "state machine's r
 /** The size of the largest row that a command can write, including its key. */
 const ROW_BYTES_MAX: number = COMMAND_BYTES_MAX + 64;
 /**
- * The prefix of the command that switches to another version of the rules. It is not valid JSON, so
- * no application command can look like it.
+ * The prefix of the command that switches the cluster to another version of the user's state
+ * machine code. It is not valid JSON, so no application command can look like it.
  */
 const SWITCH_MARK: Buffer = Buffer.from("\0rules ");
 const NOT_JSON: ProposalRefusal = {
@@ -58,8 +58,8 @@ const TOO_LARGE: ProposalRefusal = {
 };
 
 /**
- * Makes a state machine of rules that read and write rows. Use it like the `createStateMachine` of
- * a module.
+ * Builds a state machine from the user's `apply` and `query` functions, which read and write rows.
+ * Use the result as the `createStateMachine` export of a state machine module.
  */
 export function rowStateMachine(
   rules: RowRules,
@@ -84,8 +84,8 @@ class RowStateMachine implements StateMachine {
   readonly #logger: Logger | null;
   #appliedIndex: LogIndex;
   /**
-   * The version of the rules that this member, as the leader, has found all members to know. A
-   * proposal to switch to any other version is refused.
+   * The version of the user's state machine code that this member, as the leader, has found all
+   * members to know. A proposal to switch to any other version is refused.
    */
   #offered = 0;
 
@@ -242,7 +242,8 @@ class RowStateMachine implements StateMachine {
   }
 
   /**
-   * Converts an error that the rules have thrown into a refusal.
+   * Converts an error that the user's state machine code has thrown into a refusal of the command
+   * or query.
    *
    * @throws The error itself if this member must stop.
    */
@@ -328,7 +329,10 @@ function encodeSwitch(version: number): Buffer {
   return Buffer.concat([SWITCH_MARK, encodeVersion(version)]);
 }
 
-/** Returns the version in a command that switches the rules; null for any other command. */
+/**
+ * Returns the version in a command that switches the cluster to another version of the user's state
+ * machine code; null for any other command.
+ */
 function decodeSwitch(data: Uint8Array): number | null {
   const text = data[0] === SWITCH_MARK[0] ? asBuffer(data).toString("latin1") : "";
   const digits = /^\0rules ([1-9]\d{0,8})$/.exec(text)?.[1];

@@ -34,7 +34,9 @@ export interface CommandContext {
    * serve as a unique id.
    */
   readonly index: number;
-  /** The version of the rules that applies to this command; see `RowRules.version`. */
+  /**
+   * The version of your state machine code that applies to this command; see `RowRules.version`.
+   */
   readonly version: number;
 }
 
@@ -55,9 +57,9 @@ export interface RowRules {
   /** Answers a read. It must not take long, because the node does nothing else meanwhile. */
   query(request: unknown, rows: ReadableRows): unknown;
   /**
-   * The newest version of the rules that this code knows; default 1. Increase it when a command
-   * gets a new meaning, and choose the meaning by `context.version`. The cluster switches
-   * `context.version` to the new version once every member knows it.
+   * The newest version of your state machine's behaviour that this code implements; default 1.
+   * Increase it when a command gets a new meaning, and choose the meaning by `context.version`. The
+   * cluster switches `context.version` to the new version once every member knows it.
    */
   readonly version?: number;
   /** True for commands that free more space than they need: a full volume accepts only these. */

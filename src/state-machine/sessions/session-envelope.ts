@@ -12,7 +12,8 @@ export interface SessionRequest {
   /** The number of the proposal within its session, starting at 1. */
   readonly sequence: number;
   /**
-   * The client will not ask again for the results up to this sequence. It is lower than `sequence`.
+   * The client will not ask again for the results of its proposals up to this sequence number. It
+   * is lower than `sequence`.
    */
   readonly acknowledged: number;
 }
@@ -25,10 +26,16 @@ export type SessionEnvelope =
   | { readonly kind: "open" }
   | { readonly kind: "request"; readonly request: SessionRequest; readonly data: Uint8Array };
 
-/** The newest format of session envelopes, rows and snapshots that this code reads. */
+/**
+ * The newest format that this code reads for the log entries, rows and snapshots of client
+ * sessions.
+ */
 export const SESSION_FORMAT = 1;
 
-/** The first bytes of every envelope. The first one never occurs in UTF-8 text. */
+/**
+ * The first bytes of every session envelope (the header that ties a command to a client session).
+ * The first byte never occurs in UTF-8 text.
+ */
 const MARK: readonly number[] = [0xf5, 0x73, 0x65, 0x73];
 const HEADER_BYTES = 6;
 const KIND_PLAIN = 1;
@@ -36,15 +43,17 @@ const KIND_OPEN = 2;
 const KIND_REQUEST = 3;
 
 /**
- * True if the bytes begin like a session envelope. It runs for every command, so it must be fast.
+ * Returns true if the bytes begin like a session envelope (the header that ties a command to a
+ * client session). It runs for every command, so it must be fast.
  */
 export function hasMark(data: Uint8Array): boolean {
   return data[0] === MARK[0] && data[1] === MARK[1] && data[2] === MARK[2] && data[3] === MARK[3];
 }
 
 /**
- * Returns the bytes to propose for a command without a session. That is the command itself, unless
- * it begins like a session envelope and therefore has to be wrapped in one.
+ * Returns the bytes to propose for a command without a client session. That is the command itself,
+ * unless it begins like a session envelope (the header that ties a command to a session) and
+ * therefore has to be wrapped in one.
  */
 export function encodePlainProposal(data: Uint8Array): Uint8Array {
   return hasMark(data) ? Buffer.concat([header(KIND_PLAIN), data]) : data;
@@ -75,8 +84,8 @@ export function encodeSessionProposal(request: SessionRequest, data: Uint8Array)
 }
 
 /**
- * Decodes a log entry. Bytes without the envelope's mark are a plain command. `data` is a view of
- * `bytes`.
+ * Decodes a log entry that may have a client session header (envelope). Bytes that do not begin
+ * with the header's magic bytes are a plain command. `data` is a view of `bytes`.
  *
  * @throws StateMachineError UNDECODABLE for an invalid envelope; NEWER_FORMAT.
  */

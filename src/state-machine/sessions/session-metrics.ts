@@ -1,10 +1,10 @@
 import { Counter, Gauge, type Registry } from "prom-client";
 
-/** The effect of one applied batch on the sessions. */
+/** The effect of one applied batch of log entries on the client sessions. */
 export interface SessionActivity {
   /**
-   * The numbers of requests that the inner state machine applied, of retries that were answered
-   * with the earlier result, and of refused requests.
+   * The numbers of requests in client sessions that the state machine applied, of retries that were
+   * answered with the earlier result, and of refused requests.
    */
   readonly applied: number;
   readonly repeated: number;

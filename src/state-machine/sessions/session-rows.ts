@@ -62,7 +62,8 @@ export interface SessionRow {
 export type StoredResult = CommandResult | { readonly kind: "notKept"; readonly bytes: number };
 
 export function isSessionKey(key: Uint8Array): boolean {
-  // The first byte alone is enough for almost every row of almost every machine.
+  // The rows of client sessions begin with 0xff. Checking the first byte alone rules out almost
+  // every row of almost every state machine.
   return key[0] === 0xff && compareBytes(key, SESSION_ROWS_START) >= 0;
 }
 
@@ -150,7 +151,8 @@ export function decodeSessionRow(row: KeyValue):
 }
 
 /**
- * Wraps the store for the inner state machine, so that it does not see the rows of the sessions.
+ * Wraps the store for the application's state machine, so that it does not see the rows of the
+ * client sessions.
  */
 export function hideSessionRows(store: StateStore): StateStore {
   const { readRows } = store;
@@ -189,8 +191,8 @@ function withoutSessions({ keys }: RowsRequest, rows: readonly RowRead[]): reado
 }
 
 /**
- * Wraps the batch for the inner state machine. A write to the rows of the sessions is a bug in that
- * machine, so it throws and stops the node.
+ * Wraps a write batch for the application's state machine. A write to the rows of the client
+ * sessions is a bug in that state machine, so it throws and stops the node.
  */
 export function guardBatch(batch: StateBatch): StateBatch {
   return {
@@ -202,7 +204,8 @@ export function guardBatch(batch: StateBatch): StateBatch {
 }
 
 /**
- * Wraps the stage for the inner state machine, and throws if it writes to the rows of the sessions.
+ * Wraps a snapshot's staging area for the application's state machine, and throws if that writes to
+ * the rows of the client sessions.
  */
 export function guardStage(stage: StateStage): StateStage {
   return {
@@ -216,7 +219,7 @@ export function guardStage(stage: StateStage): StateStage {
   };
 }
 
-/** All rows of the sessions, in pages. */
+/** Yields all stored rows of the client sessions, in pages. */
 export function* sessionRows(view: KeyValueView): Generator<readonly KeyValue[], void, void> {
   let start = SESSION_ROWS_START;
   for (;;) {

@@ -6,8 +6,8 @@ import { SESSION_FORMAT } from "./session-envelope.ts";
 import { decodeSessionRow, isSessionKey, sessionRows } from "./session-rows.ts";
 
 /**
- * The chunk format of the sessions. In a snapshot, their chunks come before those of the inner
- * state machine, which are passed on unchanged.
+ * The format of the snapshot chunks that hold the client sessions. They come before the chunks of
+ * the application's state machine, which are passed on unchanged.
  */
 const FORMAT: ChunkFormat = { mark: "ses", version: SESSION_FORMAT, owner: "client sessions" };
 /**
@@ -16,7 +16,10 @@ const FORMAT: ChunkFormat = { mark: "ses", version: SESSION_FORMAT, owner: "clie
  */
 const ROW_BYTES_MAX: number = 64 * 1024;
 
-/** The sessions of `view` in chunks of at most `chunkBytesMax`; at least one chunk. */
+/**
+ * Encodes the client sessions in `view` as snapshot chunks of at most `chunkBytesMax`. It yields at
+ * least one chunk.
+ */
 export function sessionChunks(
   view: KeyValueView,
   options: { readonly chunkBytesMax: number; readonly signal: AbortSignal },
@@ -25,8 +28,8 @@ export function sessionChunks(
 }
 
 /**
- * Reads the chunks of the sessions from the front of `chunks` and writes their rows to `stage`. The
- * remaining chunks are left for the inner machine.
+ * Reads the snapshot chunks of the client sessions from the front of `chunks` and writes their rows
+ * to the staging area `stage`. The remaining chunks are left for the application's state machine.
  *
  * @throws StateMachineError CORRUPT_SNAPSHOT or NEWER_FORMAT.
  */

@@ -37,7 +37,8 @@ import { SESSION_LIMITS, SessionDraft, type SessionLimits, SessionTable } from "
 
 /**
  * How one command of a batch gets its result: by being applied, from the stored result of an
- * earlier attempt, or directly from the sessions.
+ * earlier attempt, or directly from the client session layer, as when a session is opened or a
+ * request is refused.
  */
 type Step =
   | { readonly kind: "apply"; readonly data: Uint8Array; readonly request: SessionRequest | null }
@@ -64,7 +65,7 @@ export class SessionStateMachine implements StateMachine {
   readonly #inner: StateMachine;
   readonly #table: SessionTable;
   readonly #metrics: SessionMetrics | null;
-  /** The batch that has been applied but may not be written to the store yet. */
+  /** The batch of log entries that has been applied but may not be written to the store yet. */
   #pending: Plan | null = null;
 
   /**
@@ -100,8 +101,8 @@ export class SessionStateMachine implements StateMachine {
     const whole = this.#plan(commands);
     const toApply = innerCommands(commands, whole.steps);
     const results = toApply.length === 0 ? [] : await this.#inner.apply(toApply, guarded);
-    // The inner machine may stop early. Everything before the first command that it did not apply
-    // is done.
+    // The wrapped state machine may apply only the first commands of a batch. Everything before the
+    // first command that it did not apply is done.
     const left = toApply[results.length];
     const plan =
       left === undefined
@@ -210,7 +211,7 @@ export class SessionStateMachine implements StateMachine {
     return { steps: commands.map((command) => planStep(command, draft)), draft };
   }
 
-  /** Assigns the results to the commands and writes the rows of the sessions. */
+  /** Assigns the results to the commands and writes the rows of the client sessions. */
   #finish(
     { steps, draft }: Plan,
     done: {

@@ -32,7 +32,10 @@ export const SESSION_LIMITS: SessionLimits = {
 export interface Session {
   readonly lastIndex: LogIndex;
   readonly acknowledged: number;
-  /** The indexes where unacknowledged requests were applied, by sequence. */
+  /**
+   * The log indexes at which the session's unacknowledged requests were applied, by sequence
+   * number.
+   */
   readonly results: ReadonlyMap<number, LogIndex>;
 }
 
@@ -43,7 +46,7 @@ export type SessionDecision =
   | { readonly kind: "repeat"; readonly index: LogIndex }
   | { readonly kind: "refuse"; readonly result: CommandResult };
 
-/** All sessions, as of the last written batch. */
+/** All client sessions, as of the last batch of log entries that was written to the store. */
 export class SessionTable {
   readonly limits: SessionLimits;
   readonly #sessions = new Map<number, Session>();
@@ -96,7 +99,10 @@ export class SessionTable {
     }
   }
 
-  /** Applies the changes of a draft to the table. */
+  /**
+   * Applies the session changes that one batch of commands has collected in `draft` to this table
+   * of all client sessions.
+   */
   take(draft: SessionDraft): void {
     for (const [clientId, session] of draft.touched) {
       this.#resultCount -= this.#sessions.get(clientId)?.results.size ?? 0;
@@ -117,9 +123,9 @@ interface DraftSession extends Session {
 }
 
 /**
- * The changes that the commands of one batch make, kept apart from the table because the batch may
- * have to be repeated with fewer commands. Its decisions depend only on the table and the commands,
- * never on results, which are not known yet.
+ * The changes that the commands of one batch make to the client sessions. They are kept apart from
+ * the `SessionTable`, because the batch may have to be repeated with fewer commands. Its decisions
+ * depend only on that table and the commands, never on results, which are not known yet.
  */
 export class SessionDraft {
   readonly #table: SessionTable;
@@ -134,14 +140,14 @@ export class SessionDraft {
     this.#resultCount = table.resultCount;
   }
 
-  /** Sessions that this draft ended to make space. */
+  /** The number of client sessions that this batch of commands has ended to make space. */
   get evictedCount(): number {
     return this.#evictedCount;
   }
 
   /**
-   * The sessions that differ from the table, by client id. The value is null if the session has
-   * ended.
+   * The client sessions that this batch of commands has changed, by client id. The value is null if
+   * the session has ended.
    */
   get touched(): ReadonlyMap<number, Session | null> {
     return this.#touched;
@@ -206,7 +212,7 @@ export class SessionDraft {
     }
   }
 
-  /** A copy of the table's session that can be changed; null if there is none. */
+  /** Returns a changeable copy of a client's session; null if the client has none. */
   #touch(clientId: number): DraftSession | null {
     const touched = this.#touched.get(clientId);
     if (touched !== undefined) {

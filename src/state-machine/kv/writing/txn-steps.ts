@@ -53,7 +53,7 @@ export interface TxnState {
 /** The branch that each transaction takes. It is decided before anything is written. */
 interface Decision {
   readonly succeeded: boolean;
-  /** The decisions for the nested transactions of that branch, in order. */
+  /** Which branch each transaction that is nested in the chosen branch takes, in order. */
   readonly inner: readonly Decision[];
 }
 

@@ -12,8 +12,8 @@ interface WrittenKey {
 }
 
 /**
- * The state of a key in a batch, saved for undoing a transaction. `record` and `moved` are
- * undefined if the batch had not changed them.
+ * What a batch of commands had written for a key, saved for undoing a transaction. `record` and
+ * `moved` (the change in the number of rows) are undefined if the batch had not changed them.
  */
 interface WrittenState {
   readonly keyString: string;
@@ -42,18 +42,25 @@ export class WrittenRecords {
   }
 
   /**
-   * Returns the key's new record: null if the batch deleted it, undefined if it has not changed it.
+   * Returns the key's new record: null if this batch of commands deleted the key, undefined if it
+   * has not changed it.
    */
   get(keyString: string): Uint8Array | null | undefined {
     return this.#records.get(keyString);
   }
 
-  /** Returns, for each key, the change in its number of rows since before the batch. */
+  /**
+   * Returns, for each key, whether this batch of commands has added its row (1), removed it (-1),
+   * or neither (0).
+   */
   moved(): Iterable<readonly [string, number]> {
     return this.#moved;
   }
 
-  /** Returns the total change in the number of rows within `bounds` since before the batch. */
+  /**
+   * Returns the total change in the number of rows within `bounds` that this batch of commands has
+   * caused.
+   */
   movedWithin(bounds: KeyBounds): number {
     const start = toByteString(bounds.start);
     const end = bounds.end === null ? null : toByteString(bounds.end);
@@ -100,8 +107,8 @@ export class WrittenRecords {
   }
 
   /**
-   * Merges these records into `stored`, which must be the stored records within `bounds` in key
-   * order.
+   * Merges the records that this batch of commands has written into `stored`, which must be the
+   * stored records within `bounds` in key order.
    */
   *merged(
     stored: Iterable<readonly LocatedRecord[]>,
