@@ -9,9 +9,9 @@ export class InvariantError extends Error {
 export type Fact = number | string | null | undefined;
 
 /**
- * Checks an invariant of this process. Each `{}` in `message` is replaced by the next of `facts`,
- * but only on failure: where a check runs for every entry, building the message would cost more
- * than the work that it guards. So a template with values does not compile here.
+ * Checks an invariant of this process. Each `{}` in `message` is replaced by the next value in
+ * `facts`, but only on failure: where a check runs for every log entry, building the message would
+ * cost more than the work that it guards. So a template string with values does not compile here.
  *
  * @throws InvariantError if the invariant is broken. Only the programs in `cli/` catch it, to log
  * it and exit.

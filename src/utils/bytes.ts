@@ -16,8 +16,8 @@ export function viewOf(bytes: Uint8Array): DataView {
 
 /**
  * Integers are big-endian, so that the bytes sort like the numbers. They are written by hand,
- * because this runs for every entry and row: the methods of a Buffer take three times as long, and
- * a new DataView eight times.
+ * because this runs for every log entry and database row: the methods of a Buffer take three times
+ * as long, and a new DataView eight times.
  */
 export function writeUint32(target: Uint8Array, offset: number, value: number): number {
   target[offset] = value >>> 24;

@@ -30,7 +30,7 @@ export class CallDeadline implements Disposable {
     return this.#controller.signal;
   }
 
-  /** True if the timeout came before the parent's abort. */
+  /** True if the timeout expired before the parent signal was aborted. */
   get expired(): boolean {
     return this.#expired;
   }

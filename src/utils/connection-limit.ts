@@ -23,7 +23,8 @@ const FILES_SHARE = 0.5;
 const TLS_CONNECTION_BYTES = 120 * 1024;
 /**
  * The share of the node's memory limit for TLS connections. It can be this high because most of
- * their memory is outside the heap, and the heap then needs little of its own share.
+ * their memory is outside the JavaScript heap, which then needs little of the memory planned for
+ * it.
  */
 const TLS_MEMORY_SHARE = 0.65;
 const LOG_INTERVAL_MS = 60_000;

@@ -1,14 +1,18 @@
 import { killOwnProcess } from "./kill-own-process.ts";
 
 /**
- * A hook for crash tests, called with the name of each crash point that the program passes. At the
- * point where the process is to be killed, it does not return.
+ * A hook for crash tests, called with the name of each crash point (a place in the code where a
+ * test may kill the process) that the program passes. At the point where the process is to be
+ * killed, it does not return.
  */
 export type CrashPointHook<Name extends string = string> = (name: Name) => void;
 
 export const NO_CRASH_POINTS: CrashPointHook = () => undefined;
 
-/** Kill the process the `occurrence`th time that it passes the point, counted from 1. */
+/**
+ * Tells a process to kill itself, for a crash test, the `occurrence`th time (counted from 1) that
+ * it passes the place in the code called `name`.
+ */
 export interface CrashPoint {
   readonly name: string;
   readonly occurrence: number;
@@ -19,8 +23,9 @@ export type CrashPointResult =
   | { readonly kind: "invalid"; readonly problem: string };
 
 /**
- * Reads the value of RAFT_CRASH_AT: `point` or `point@n`, or nothing. `names` are the points that
- * the program has.
+ * Parses the environment variable RAFT_CRASH_AT, which names the place in the code where a crash
+ * test kills the process: `point`, `point@n` for its nth pass, or nothing. `names` are the places
+ * that the program has.
  */
 export function parseCrashPoint(
   text: string | undefined,
@@ -46,8 +51,9 @@ export function parseCrashPoint(
 }
 
 /**
- * Calls `kill` when the point is passed for the nth time. In production that is SIGKILL to this
- * process: as in a crash, nothing is flushed, closed or answered.
+ * Returns a hook that calls `kill` when the program passes the place in the code that `point` names
+ * for the nth time. In production that is SIGKILL to this process: as in a crash, nothing is
+ * flushed, closed or answered.
  */
 export function createCrashPointHook(
   point: CrashPoint | null,

@@ -13,7 +13,8 @@ const WORD_BYTES = 4;
 const WORDS_BYTES_MIN = 128;
 
 /**
- * `SLICES` consecutive tables: table k has the effect of a byte that is followed by k more bytes.
+ * Builds `SLICES` consecutive CRC lookup tables: table k has the effect of a byte that is followed
+ * by k more bytes.
  */
 function createTables(): Int32Array {
   const tables = new Int32Array(SLICES * TABLE_ENTRIES);

@@ -6,13 +6,16 @@ const TIMER_MS_MAX = 2 ** 31 - 1;
 
 export interface DeadlineTimersOptions {
   /**
-   * A callback may run up to this much after its deadline, never before. Deadlines within one step
-   * share a timer.
+   * The timers' resolution: a callback may run up to this much after its deadline, never before.
+   * Deadlines within one interval of this length share a timer.
    */
   readonly stepMs: number;
 }
 
-/** The deadlines that fall into one time step, as a doubly linked list with the oldest first. */
+/**
+ * The deadlines that fall into one interval of `stepMs` and so expire together, as a doubly linked
+ * list with the oldest first.
+ */
 class Step {
   readonly number: number;
   first: Deadline | null = null;
@@ -31,7 +34,8 @@ class Deadline implements Disposable {
   readonly expire: () => void;
   readonly #steps: NumberMap<Step>;
   /**
-   * The step whose list contains this deadline; null once the deadline has expired or is cancelled.
+   * The list of deadlines that expire together with this one; null once the deadline has expired or
+   * is cancelled.
    */
   #step: Step | null;
   #before: Deadline | null;
@@ -70,8 +74,8 @@ class Deadline implements Disposable {
     this.#before = null;
     this.#after = null;
     if (step.first === null && this.#steps.get(step.number) === step) {
-      // The timer stays. At worst it wakes up once for nothing, which is cheaper than setting it
-      // again for each request.
+      // The shared timer is not cancelled. At worst it wakes up once for nothing, which is cheaper
+      // than setting it again for each request.
       this.#steps.delete(step.number);
     }
   }
@@ -150,7 +154,8 @@ export class DeadlineTimers {
       .filter(({ number }) => number <= now)
       .sort((left, right) => left.number - right.number);
     for (const step of due) {
-      // Remove the step first, so that deadlines added by the callbacks wait for the next timer.
+      // Remove this group of due deadlines first, so that deadlines added by the callbacks wait for
+      // the next timer.
       this.#steps.delete(step.number);
       endStep(step, ({ expire }) => expire());
     }
@@ -164,8 +169,8 @@ export class DeadlineTimers {
 }
 
 /**
- * Removes the deadlines of a step one at a time and calls `end` for each, because a callback may
- * cancel other deadlines of the step.
+ * Removes the deadlines of one time interval one at a time and calls `end` for each, because a
+ * callback may cancel other deadlines of that interval.
  */
 function endStep(step: Step, end: (deadline: Deadline) => void): void {
   for (let deadline = step.first; deadline !== null; deadline = step.first) {

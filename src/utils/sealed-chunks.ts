@@ -18,8 +18,9 @@ export function sealChunk(chunk: Uint8Array): void {
 }
 
 /**
- * Returns the CRC-32C of a whole chunk. For a sealed chunk it is derived from the seal, so the
- * receiver also detects corruption that happened in this process after sealing.
+ * Returns the CRC-32C of a whole snapshot chunk. If `sealChunk` has written a checksum into the
+ * chunk's first four bytes, the result is derived from that, so the receiver also detects
+ * corruption that happened in this process afterwards.
  */
 export function checksumToSend(chunk: Uint8Array): number {
   return SEALED.has(chunk) ? checksumBySeal(chunk) : crc32c(chunk);
@@ -38,7 +39,10 @@ export function isSealIntact(chunk: Uint8Array): boolean {
   return (RECEIVED_CHECKSUMS.get(chunk) ?? crc32c(chunk)) === checksumBySeal(chunk);
 }
 
-/** The checksum that the whole chunk has if its seal is intact. */
+/**
+ * Returns the CRC-32C that the whole snapshot chunk has if the checksum in its first four bytes
+ * matches the other bytes.
+ */
 function checksumBySeal(chunk: Uint8Array): number {
   return combineCrc32c(crc32c(chunk, { end: SEAL_BYTES }), {
     checksum: viewOf(chunk).getUint32(0, true),

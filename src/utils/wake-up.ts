@@ -1,6 +1,6 @@
 /**
- * Wakes one waiting caller. A `ring` before `wait` is not lost, and several rings wake it only
- * once.
+ * Wakes one waiting caller. A call of `ring` before `wait` is not lost, and several calls of `ring`
+ * wake the caller only once.
  */
 export class WakeUp {
   #isRung = false;

@@ -7,7 +7,10 @@ export const FIXED64 = 1;
 export const LENGTH_DELIMITED = 2;
 export const FIXED32 = 5;
 
-/** Encoded size of an integer field with a number below 16; 0 if it has proto3's default value. */
+/**
+ * Encoded size of a protobuf integer field with a field number below 16; 0 if it has proto3's
+ * default value.
+ */
 export function integerFieldBytes(value: number): number {
   return value === 0 ? 0 : 1 + varintBytes(value);
 }
@@ -17,13 +20,14 @@ export function int64FieldBytes(value: Int64): number {
   return value === 0 ? 0 : 1 + int64Bytes(value);
 }
 
-/** Encoded size of a field with a number below 16 that holds `length` bytes. */
+/** Encoded size of a protobuf field with a field number below 16 that holds `length` bytes. */
 export function lengthFieldBytes(length: number): number {
   return 1 + varintBytes(length) + length;
 }
 
 /**
- * Encoded size of a bytes field with a number below 16; 0 if it is empty and therefore not written.
+ * Encoded size of a protobuf bytes field with a field number below 16; 0 if it is empty and
+ * therefore not written.
  */
 export function bytesFieldBytes(value: Uint8Array): number {
   return value.length === 0 ? 0 : lengthFieldBytes(value.length);

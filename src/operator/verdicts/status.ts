@@ -153,7 +153,7 @@ export function differsMaterially(
 /**
  * Returns the status without the parts that do not justify a write: undefined fields, the
  * transition times, which follow from the rest, the operator's heartbeat, which has its own
- * schedule, and the times of scrubs, which can wait for the next heartbeat.
+ * schedule, and the times of the members' last data checks, which can wait for the next heartbeat.
  */
 function comparable(status: RaftClusterStatus): unknown {
   const { conditions = [], operator: _seen, ...rest } = status;
@@ -164,8 +164,9 @@ function comparable(status: RaftClusterStatus): unknown {
 }
 
 /**
- * Returns `status.abandoned` without the volumes that have been deleted since, or undefined if no
- * cluster was ever abandoned.
+ * Returns `status.abandoned`, which lists what earlier clusters left behind when they were replaced
+ * after losing their quorum, without the volumes that have been deleted since. Returns undefined if
+ * no cluster was ever replaced.
  */
 function stillAbandoned({
   cluster,

@@ -1,13 +1,13 @@
 /**
- * A step of a reconcile that failed because the host or a node refused it. The conditions report it
- * until it succeeds.
+ * An action of the operator that failed because Kubernetes (or the local machine) or a Raft node
+ * refused it. The resource's status conditions report it until it succeeds.
  */
 export interface StepFailure {
   readonly step: string;
   readonly message: string;
   /**
    * True if only the user can fix the failure, as with a missing permission or an object that the
-   * host rejects as invalid.
+   * Kubernetes API server rejects as invalid.
    */
   readonly needsPerson: boolean;
   /**
@@ -16,10 +16,13 @@ export interface StepFailure {
    */
   readonly blocksScaling: boolean;
   /**
-   * If the step has not failed but only takes long, this is the reason that the conditions report
-   * meanwhile.
+   * If the operator's action has not failed but only takes long, this is the reason that the status
+   * conditions report meanwhile.
    */
   readonly progress?: string;
-  /** True if the failed step would only have written what already exists. The default is false. */
+  /**
+   * True if the operator's failed action would only have written what already exists. The default
+   * is false.
+   */
   readonly changesNothing?: boolean;
 }

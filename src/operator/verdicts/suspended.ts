@@ -23,8 +23,8 @@ function suspensionSentence({ cluster, pods }: ClusterObservation, nowMs: number
 }
 
 /**
- * Returns the verdicts of a suspended cluster for the conditions that normally describe its
- * members.
+ * Returns what a suspended cluster (one scaled to zero) reports in the status conditions that
+ * normally describe its members.
  */
 export function suspendedVerdicts(
   observation: ClusterObservation,

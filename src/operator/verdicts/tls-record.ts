@@ -6,7 +6,9 @@ import { assignedPods } from "../members/identity.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
 import { type MemberTls, type NextPolicy, nextPolicy } from "./next-policy.ts";
 
-/** The reason of the condition Encrypted once every member enforces the wanted TLS policy. */
+/**
+ * The reason of the status condition Encrypted once every member enforces the wanted TLS policy.
+ */
 export const IN_FORCE = "InForce";
 
 /**
@@ -27,7 +29,7 @@ export function firstRecord({
   if (isNew && (encryptsByDefault || spec.tls !== undefined)) {
     return { peersByDefault: encryptsByDefault || spec.tls?.peers?.enabled === true };
   }
-  // The status may have been lost, so the workload shows whether the nodes already have
+  // The status may have been lost, so the StatefulSet shows whether the nodes already have
   // certificates.
   const isUsed = workload?.hasCertificates ?? false;
   return spec.tls !== undefined || isUsed ? {} : null;

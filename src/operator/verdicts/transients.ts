@@ -1,6 +1,9 @@
 import type { Condition } from "../crd/api-types.ts";
 
-/** The content of one condition, without the fields that all conditions share. */
+/**
+ * The content of one status condition of a RaftCluster, without its type, generation and transition
+ * time.
+ */
 export interface Verdict {
   readonly status: "True" | "False" | "Unknown";
   readonly reason: string;
@@ -9,7 +12,7 @@ export interface Verdict {
 
 export type FilteredType = "Ready" | "Available" | "Degraded" | "ScaleBlocked" | "Stalled";
 
-/** The status of each condition while all is well. */
+/** The value that each status condition has while all is well. */
 const GOOD: Readonly<Record<FilteredType, Verdict["status"]>> = {
   Ready: "True",
   Available: "True",
@@ -19,14 +22,15 @@ const GOOD: Readonly<Record<FilteredType, Verdict["status"]>> = {
 };
 
 /**
- * The conditions that describe whether the spec is met. After a change of the spec, their new
- * verdict is reported at once.
+ * The status conditions that describe whether the spec is met. After a change of the spec, their
+ * new value is reported at once.
  */
 const ABOUT_SPEC: ReadonlySet<FilteredType> = new Set(["Ready", "ScaleBlocked"]);
 
 /**
- * Reasons that are reported at once: changes that somebody has started, and problems that do not
- * end by themselves. A deletion also relies on finding a diverged member in the status.
+ * The reasons of status conditions that are reported without delay: changes that somebody has
+ * started, and problems that do not end by themselves. Deleting a cluster also relies on the status
+ * to show a member whose data has diverged, so that the volumes are kept.
  */
 const AT_ONCE: ReadonlySet<string> = new Set([
   "Deleting",
@@ -44,46 +48,52 @@ const AT_ONCE: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * A good state that is seen for less than this time does not restart the timer of a bad state, and
- * vice versa. This is needed because a reconcile whose step keeps failing sees nothing wrong before
- * that step.
+ * A status condition only changes once its new state has lasted for a while. A good state that is
+ * seen for less than this time does not restart the timer of a bad state, and vice versa. This is
+ * needed because a reconcile in which an action keeps failing sees nothing wrong before that
+ * action.
  */
 const GLIMPSE_MS = 1000;
 
-/** An observed state, good or bad, that differs from what the condition currently reports. */
+/**
+ * An observed state of the cluster, good or bad, that differs from what a status condition
+ * currently reports.
+ */
 interface Change {
   readonly isGood: boolean;
   readonly sinceMs: number;
   /**
-   * When this state was last replaced by the state that the condition reports, or null while it is
-   * still observed.
+   * When the cluster last went back from this state to the one that the status condition reports,
+   * or null while this state is still observed.
    */
   readonly goneMs: number | null;
 }
 
 /**
- * Filters short-lived states, such as an election or a refused call, out of a cluster's conditions.
- * A bad state is only reported once it has lasted for a set time, and the good state after it once
- * that has lasted as long. The timers are only kept in memory, so a new operator waits again before
- * it reports a problem.
+ * Filters short-lived states, such as an election or a refused call, out of a cluster's status
+ * conditions. A bad state is only reported once it has lasted for a set time, and the good state
+ * after it once that has lasted as long. The timers are only kept in memory, so a new operator
+ * waits again before it reports a problem.
  */
 export class Transients {
   readonly #changes = new Map<FilteredType, Change>();
   /**
-   * The conditions that report a bad state which is not part of a requested change. They only
-   * become good again after the delay.
+   * The status conditions that report a bad state which is not part of a requested change. They
+   * only become good again once the good state has lasted for `#lastMs`.
    */
   readonly #bad = new Set<FilteredType>();
   readonly #lastMs: number;
 
-  /** `lastMs` is how long a state has to last before a condition reports it. */
+  /**
+   * `lastMs` is how long a state of the cluster has to last before a status condition reports it.
+   */
   constructor(lastMs: number) {
     this.#lastMs = lastMs;
   }
 
   /**
-   * Returns what the condition should report: the new verdict if it has lasted long enough or is
-   * urgent, and otherwise the previous one.
+   * Returns what a status condition should report: its new value if that has lasted long enough or
+   * is urgent, and otherwise the previous one.
    */
   filter(
     type: FilteredType,
@@ -92,8 +102,8 @@ export class Transients {
       readonly next: Verdict;
       readonly generation: number;
       /**
-       * True if the cluster has just become Ready again, so that no other condition may still
-       * report a bad state.
+       * True if the cluster has just become Ready again, so that no other status condition may
+       * still report a bad state.
        */
       readonly isReadyAgain: boolean;
       readonly nowMs: number;
@@ -137,8 +147,8 @@ export class Transients {
   }
 
   /**
-   * Returns the time until the next pending state has lasted long enough to be reported, or
-   * Infinity if none is pending.
+   * Returns the time until the next delayed change of a status condition has lasted long enough to
+   * be reported, or Infinity if none is pending.
    */
   dueInMs(nowMs: number): number {
     const waits = [...this.#changes.values()]

@@ -6,7 +6,7 @@ import type {
   ClusterEvent,
 } from "../crd/api-types.ts";
 
-/** The conditions whose changes are recorded as events, which `kubectl describe` shows. */
+/** The status conditions whose changes are recorded as events, which `kubectl describe` shows. */
 const REPORTED: ReadonlySet<ConditionType> = new Set([
   "Ready",
   "Initialized",
@@ -21,8 +21,8 @@ const REPORTED: ReadonlySet<ConditionType> = new Set([
 ]);
 
 /**
- * Conditions that are a problem when True. A change to Unknown is not reported, because it happens
- * during every start and election.
+ * Status conditions that are a problem when True. A change to Unknown is not reported, because it
+ * happens during every start and election.
  */
 const BAD_WHEN_TRUE: ReadonlySet<ConditionType> = new Set(["Degraded", "ScaleBlocked", "EvenSize"]);
 
@@ -44,8 +44,8 @@ const ASKED_FOR: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Matches the reasons of Encrypted, Authenticated, UsersDeclared and BackupsScheduled that need
- * human action. They cause a warning event even if the condition is new.
+ * Matches the reasons of the status conditions Encrypted, Authenticated, UsersDeclared and
+ * BackupsScheduled that need human action. They cause a warning event even if the condition is new.
  */
 const NEEDS_ACTION =
   /^Certificate|^AuthModeRefused$|^AnonymousClients$|^UsersWithoutRaftUser$|^InvalidSchedule$|^BackupsNotSupported$/;
@@ -80,8 +80,8 @@ function repairEvents(
 }
 
 /**
- * Returns an event if the reason of the condition DataIntact has changed. A cluster whose data has
- * always been intact gets none.
+ * Returns a Kubernetes event if the reason of the status condition DataIntact has changed. A
+ * cluster whose data has always been intact gets none.
  */
 function damageEvents(before: Condition | undefined, now: Condition): readonly ClusterEvent[] {
   const type = now.status === "True" ? "Normal" : "Warning";
@@ -99,8 +99,9 @@ function restoreEvents(before: Condition | undefined, now: Condition): readonly 
 }
 
 /**
- * Returns an event for each reported condition whose status has changed, or that is True for a new
- * reason. A new condition that is not True gets no event, unless somebody has to act.
+ * Returns a Kubernetes event for each status condition in `REPORTED` whose value has changed, or
+ * that is True for a new reason. A new condition that is not True gets no event, unless somebody
+ * has to act.
  */
 export function transitionEvents(
   cluster: RaftCluster,

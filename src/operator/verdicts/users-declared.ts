@@ -4,8 +4,9 @@ import type { Verdict } from "./transients.ts";
 import { conditionOf, no, yes } from "./verdict.ts";
 
 /**
- * Names the managed users that have no RaftUser, for example after a restore. A cluster has this
- * condition only once such a user was found.
+ * Computes the status condition UsersDeclared, which names the operator-managed users that have no
+ * RaftUser resource, for example after a restore. A cluster has this condition only once such a
+ * user was found.
  */
 export function usersDeclaredVerdict({
   cluster,

@@ -6,7 +6,7 @@ import type { MembershipDecision } from "../members/decision.ts";
 import type { Condition, ConditionType, RaftCluster } from "../crd/api-types.ts";
 import type { Verdict } from "./transients.ts";
 
-/** The facts from which a cluster's conditions are judged. */
+/** What the operator knows about a cluster, as the input for computing its status conditions. */
 export interface ConditionFacts {
   readonly observation: ClusterObservation;
   readonly assessment: Assessment;
@@ -14,7 +14,7 @@ export interface ConditionFacts {
   /** The next step of moving a member to another Kubernetes node, or null if there is none. */
   readonly move: Move | null;
   readonly nowMs: number;
-  /** The refused step that the conditions should report, if any. */
+  /** The operator's refused action that the status conditions should report, if any. */
   readonly failure: StepFailure | null;
 }
 
@@ -34,7 +34,7 @@ export const unknown = (reason: string, message: string): Verdict => ({
   message,
 });
 
-/** Returns the condition of this type from the resource's current status. */
+/** Returns the status condition of this type that the resource currently has. */
 export function conditionOf({ status }: RaftCluster, type: ConditionType): Condition | undefined {
   return status?.conditions?.find((condition) => condition.type === type);
 }
