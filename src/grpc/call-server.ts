@@ -82,7 +82,10 @@ export interface CallServerDependencies {
 interface ServedMethod {
   readonly path: string;
   readonly calls: MethodCalls;
-  /** True if a graceful stop waits for the calls of this method. */
+  /**
+   * True if a graceful stop of the server waits until the running calls of this gRPC method have
+   * been answered.
+   */
   readonly isCounted: boolean;
   readonly toStatus: (error: unknown) => RpcError;
   readonly admit: RpcService["admit"];
@@ -382,7 +385,8 @@ export class CallServer {
 
   #failure(error: unknown, path: string, toStatus: ServedMethod["toStatus"]): RpcError {
     const rpcError = toStatus(error);
-    // Both codes need an operator's attention, and the client may not report them.
+    // Failures with the status INTERNAL or DATA_LOSS are logged, because they need an
+    // administrator's attention and the client may not report them.
     if (rpcError.code === RPC_CODE.INTERNAL || rpcError.code === RPC_CODE.DATA_LOSS) {
       this.#dependencies.logger.error("call failed", { path, error: rpcError.cause ?? rpcError });
     }

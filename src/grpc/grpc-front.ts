@@ -216,8 +216,9 @@ export class GrpcFront {
     this.#http1?.drain();
     this.#settleDrain();
     await answered;
-    // An answer that was written to a stream may not be sent yet; a closed connection has sent
-    // everything. Health watches never end, hence the time limit.
+    // All calls are answered now, but some responses may still be unsent. So wait until all
+    // connections have closed, because a closed connection has sent everything. The wait has a time
+    // limit, because a health watch never ends and keeps its connection open.
     await new Promise<void>((resolve) => {
       this.#notifyClosed = resolve;
       this.#timers.add(this.#dependencies.clock.now() + FLUSH_TIMEOUT_MS, resolve);
@@ -300,7 +301,8 @@ export class GrpcFront {
         this.#unserved.delete(socket);
       },
     };
-    // This listener covers the time until a server takes over the connection and adds its own.
+    // An error event without a listener would crash the process. This listener handles socket
+    // errors until the HTTP/1.1 or HTTP/2 server takes over the connection and adds its own.
     socket.on("error", () => socket.destroy());
     socket.once("close", closed);
     this.#unserved.set(socket, wait);

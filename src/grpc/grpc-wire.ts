@@ -142,7 +142,8 @@ export class MessageReader {
       rest = this.#held.subarray(0, this.#heldBytes);
     }
     for (let end = this.#endIn(rest); end !== null; end = this.#endIn(rest)) {
-      // The yielded messages are views of the reader's buffer, so the reader must not reuse it.
+      // The message yielded below may be a view of this reader's buffer. The reader drops that
+      // buffer, so that later chunks cannot overwrite the message.
       this.clear();
       this.#longestBytes = Math.max(this.#longestBytes, end);
       isRestHeld = false;
@@ -188,9 +189,11 @@ export class MessageReader {
   }
 
   /**
-   * Chooses the new size of the buffer: twice its present size or that of the longest earlier
-   * message, but no more than the current message needs. As a result, the similar messages of a
-   * stream, such as a leader's entries, are copied only once.
+   * Chooses the new size of the buffer that collects an incomplete gRPC message. The size is twice
+   * the buffer's present size or twice the longest earlier message, whichever is larger, but no
+   * more than the current message needs. So when a stream carries messages of similar size, such as
+   * a leader's entries, the buffer does not have to grow in steps and each message is copied only
+   * once.
    */
   #sizeAhead(added: Buffer): number {
     const [start, known] =

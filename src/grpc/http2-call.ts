@@ -131,7 +131,10 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
     this.#settleEnd();
   }
 
-  /** True if the response is complete but not sent yet, and an `onEnd` callback waits for that. */
+  /**
+   * True if the response is complete but not sent yet, and a callback that was registered with
+   * `onEnd` is waiting for it to be sent.
+   */
   get isAnswerHeld(): boolean {
     return this.#endCallbacks !== null && this.#isAnswered && !this.#hasLeft;
   }
@@ -217,7 +220,10 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
     this.fail(error);
   }
 
-  /** Closes the whole connection, because HTTP/2 would keep the unread answers in memory. */
+  /**
+   * Closes the whole connection of a client that does not read this call's responses. Ending only
+   * the call would leave the unread responses in memory.
+   */
   destroyConnection(): void {
     this.stream.destroyConnection();
   }

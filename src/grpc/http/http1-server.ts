@@ -58,7 +58,8 @@ export class Http1Server {
     this.#server = createServer({
       maxHeaderSize: HEADER_LIST_BYTES_MAX,
       headersTimeout: options.headersTimeoutMs,
-      // A stream's requests may come in for as long as its client wants.
+      // Node.js's timeout for receiving a whole request is turned off, because the body of a
+      // streaming call may keep arriving for as long as its client wants.
       requestTimeout: 0,
       connectionsCheckingInterval: 1000,
       keepAliveTimeout: options.idleTimeoutMs ?? 0,
@@ -66,7 +67,9 @@ export class Http1Server {
     this.#server.on("request", (request, response) => this.#receive(request, response, false));
     this.#server.on("checkContinue", (request, response) => this.#receive(request, response, true));
     this.#server.on("clientError", refuseGarbage);
-    // This server never listens itself. The event makes Node.js start checking the timeouts.
+    // This HTTP server never listens itself, because it is handed sockets that another server has
+    // accepted. Node.js only starts checking timeouts on the "listening" event, so that event is
+    // emitted by hand.
     this.#server.emit("listening");
   }
 

@@ -72,7 +72,10 @@ export class ClientStream {
   #isEnding = false;
   #isEnded = false;
   #isClosed = false;
-  /** The first error; later ones are its consequences. */
+  /**
+   * The first error on this connection, or null if there was none. Later errors are not kept,
+   * because they are consequences of the first.
+   */
   #failure: Error | null = null;
 
   constructor(

@@ -39,8 +39,8 @@ export class FrameOutput {
   readonly #onWritten: () => void;
   #slab: Buffer | null = null;
   /**
-   * `#from` and `#at` delimit the bytes of the current pooled output buffer (`#slab`) that are not
-   * yet queued in `#chunks` for the socket.
+   * Frames are assembled in a pooled output buffer. `#from` and `#at` are the start and end offsets
+   * of the bytes in that buffer that are not yet queued for the socket.
    */
   #from = 0;
   #at = 0;
@@ -197,7 +197,8 @@ export class FrameOutput {
   readonly #written = (error?: Error | null): void => {
     this.#isWriting = false;
     if (this.#isClosed || (error !== null && error !== undefined)) {
-      // The socket's close event follows. The pooled output buffers are not reused, since a write
+      // The socket write has failed or the output is closed, and the socket's close event will do
+      // the cleanup. The output buffers are not returned to their pool, because an unfinished write
       // may still read them.
       return;
     }
@@ -228,7 +229,10 @@ export class FrameOutput {
 
   readonly #flushScheduled = (): void => this.flush();
 
-  /** Returns an output buffer that has at least this many free bytes at `#at`. */
+  /**
+   * Returns the pooled output buffer to write to next, which has at least `bytes` free bytes after
+   * the write position. If the current buffer is too full, a new one is taken from the pool.
+   */
   #slabFor(bytes: number): Buffer {
     if (this.#slab !== null && this.#at + bytes <= SLAB_BYTES) {
       return this.#slab;

@@ -22,7 +22,10 @@ export class FrameReader {
   type = 0;
   flags = 0;
   streamId = 0;
-  /** The payload is `bytes` from `start` to `end`. It stays valid after the next chunk. */
+  /**
+   * The current frame's payload is the part of `bytes` between the offsets in the fields `start`
+   * and `end`. These bytes are not overwritten when the next chunk arrives from the socket.
+   */
   bytes: Buffer = NOTHING;
   start = 0;
   end = 0;

@@ -89,8 +89,8 @@ export class FrameReceiver {
   #hasSettings = false;
   #lastStreamId = 0;
   /**
-   * The number of streams that the client has opened and not reset. This many RST_STREAM frames do
-   * not count against the connection's rate limit for frame floods.
+   * The number of streams that the client has opened and not reset. The client may send this many
+   * more RST_STREAM frames before they count against the connection's rate limit for frame floods.
    */
   #resettableCount = 0;
   #window: number;
@@ -305,8 +305,9 @@ export class FrameReceiver {
     }
     const isOpen = this.#streams.get(streamId) !== undefined;
     if (!isOpen && this.#streams.closedBy(streamId) !== "peer") {
-      // The client did not know yet that we closed the stream. That is common: many requests may be
-      // refused before their first body arrives.
+      // We closed this stream, and the client sent the frame before it learned of that, so the
+      // frame is ignored. That is common: many requests may be refused before their body starts to
+      // arrive.
       this.spend(WORK.frame);
       return;
     }
@@ -482,7 +483,8 @@ export class FrameReceiver {
     this.spend(WORK.settings);
     const settings = parseSettings(bytes.subarray(start, end));
     this.#hasSettings = true;
-    // The acknowledgement goes first, because applying the settings may release queued data.
+    // The client's SETTINGS are acknowledged before they are applied. Applying them may enlarge
+    // flow control windows and send queued data, which should follow the acknowledgement.
     this.#sender.acknowledgeSettings();
     this.#sender.applySettings(settings, this.#streams.open);
   }

@@ -15,15 +15,17 @@ import {
 } from "./protocol.ts";
 
 /**
- * While this many bytes are unsent, no more data is put into frames. It stays in its stream's
- * queue, where a reset can still discard it.
+ * While a connection has this many bytes of frames that are not yet written to its socket, no more
+ * response data is put into frames. That data stays in its stream's queue, where a reset of the
+ * stream can still discard it.
  */
 const OUTPUT_HIGH_BYTES = 128 * 1024;
 /** The largest DATA frame, even if the client allows more, so that streams take turns. */
 const DATA_FRAME_BYTES_MAX = 64 * 1024;
 /**
- * A DATA frame below this size counts against the client's rate limit for frame floods, unless it
- * is the last of the queued data.
+ * A client can force us to send tiny DATA frames by keeping its flow control window small. So each
+ * DATA frame that we send below this size counts against the client's rate limit for frame floods,
+ * unless it carries the last of the stream's queued data.
  */
 const SMALL_FRAME_BYTES = 64;
 
@@ -225,7 +227,8 @@ export class FrameSender {
 
   /** Sends as many frames as windows and socket allow, one for each stream in turn. */
   pump(): void {
-    // A stream with more data moves to the end of the map, so this loop reaches it again.
+    // This loop takes streams from the front of the round-robin queue `#ready`. A stream that still
+    // has data after sending one frame is put back at the end, so the loop reaches it again.
     for (let stream = this.#ready.first(); stream !== undefined; stream = this.#ready.first()) {
       if (this.#window <= 0 || this.#output.pendingBytes >= OUTPUT_HIGH_BYTES) {
         return;
@@ -253,7 +256,10 @@ export class FrameSender {
     }
   }
 
-  /** Sends one DATA frame from the queue. */
+  /**
+   * Sends one DATA frame with as much of the stream's queued data as the flow control windows and
+   * the frame size limit allow.
+   */
   #sendQueued(stream: Http2Stream): void {
     const allowed = Math.min(this.#window, stream.sendWindow);
     const length = Math.min(allowed, this.#frameBytesMax, DATA_FRAME_BYTES_MAX, stream.queuedBytes);

@@ -86,7 +86,8 @@ export class HpackDecoder {
         hasField = true;
       }
     }
-    // Keeping the block would keep the socket's whole read buffer alive.
+    // The decoded header block is a view of the socket's read buffer. The reference is dropped so
+    // that the whole buffer can be garbage collected.
     this.#block = NOTHING;
     return {
       names: this.#names,

@@ -123,7 +123,8 @@ export class Http2Connection implements StreamOwner, Arriving {
     // A client that closes its sending side cannot send WINDOW_UPDATE frames any more, so its
     // pending responses are lost.
     this.#socket.once("end", () => this.#finish());
-    // The socket's close event follows and informs the streams.
+    // After a socket error it is enough to destroy the socket. Its close event follows, and the
+    // handler of that event closes the connection's streams.
     this.#socket.on("error", () => this.#socket.destroy());
     this.#socket.once("close", () => this.#closed());
     this.#sender.settings([
