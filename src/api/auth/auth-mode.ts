@@ -72,9 +72,10 @@ export function toAuthStatus(status: AuthStatus): raft.v1.AuthStatus.$Shape {
 }
 
 /**
- * Replaces a change to the authentication mode Require with a `requireUsers` command if the change
- * would be refused, as it is when no root user exists. That command also requires authentication
- * and needs no root user, but fewer releases understand it, so it is only the fallback.
+ * Returns the change to propose when an admin sets the authentication mode. Setting the mode
+ * Require is refused while no root user exists. In that case this returns a `requireUsers` change
+ * instead, which also makes clients authenticate but needs no root user. Fewer releases understand
+ * `requireUsers`, so it is only the fallback.
  */
 function withoutNeedOfRoot(change: AuthChange, state: AuthState): AuthChange | ManagedChange {
   const isRequired = change.type === "setMode" && change.mode === "Require";

@@ -141,8 +141,8 @@ export function whyNotCall(rule: MethodRule, caller: Caller, auth: AuthState): R
   if (rights.kind === "refused") {
     return rejectionError(rights.code, rights.message);
   }
-  // Root loses its root permissions while it acts as a tenant, because it then expects to reach
-  // only that tenant's data.
+  // A root user can ask to act as a tenant (a user that is confined to its own key prefix). It then
+  // expects to reach only that tenant's data, so it may not call methods that are only for root.
   const isAllowed =
     tenantOfCaller(caller) === null
       ? rights.isRoot || (rule !== "root" && rule !== "tenant")

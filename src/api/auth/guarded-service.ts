@@ -22,7 +22,8 @@ export function guardService(service: RpcService, dependencies: GuardDependencie
       return {
         kind: "unary",
         name: method.name,
-        // This is not an async function, because most calls are admitted without waiting.
+        // Checks the caller's permissions and then runs the method. This is not an async function,
+        // because most permission checks finish at once and need no promise.
         call: (request, context) => {
           const waiting = guard.admit(context);
           return waiting === null

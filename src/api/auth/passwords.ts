@@ -72,8 +72,8 @@ export class Passwords {
       return true;
     }
     return await this.#inTurn(call, async (bcrypt) => {
-      // Another client of the same user may have had the same password verified while this check
-      // was queued.
+      // Look in the cache of correct passwords again. While this login waited for its turn to run
+      // bcrypt, another client may have had the same password verified.
       if (this.#checked.has(proof)) {
         return true;
       }

@@ -58,8 +58,9 @@ export class JsonCalls {
     try {
       using body = new RequestBody(requested);
       const request = messageFromJson(method.request, await this.#readBody(body));
-      // From here on, the gRPC call instead of the HTTP body counts this request against the
-      // memory budget that all requests share.
+      // The request has been parsed. From here on, the gRPC call that is opened for it counts it
+      // against the memory budget that all requests share, and the buffered HTTP body no longer
+      // does.
       call = openCall(requested);
       void call.send(request);
     } catch (error) {
@@ -198,7 +199,8 @@ async function answerStream(
   try {
     for await (const answer of stream.call.answers()) {
       begin(200);
-      // Clients parse a line in one step if it arrives in one HTTP chunk, so short lines are not
+      // Each response of the stream is one line of JSON. Clients parse a line in one step if it
+      // arrives in one HTTP chunk, so pieces of text are collected here and only long lines are
       // split.
       let line = '{"result":';
       for (const piece of jsonFromMessage(stream.type, answer)) {

@@ -149,7 +149,8 @@ function encodeMessage(type: MessageType, value: unknown, position: JsonPosition
   if (position.depth > DEPTH_MAX) {
     throw nestedTooDeep();
   }
-  // A message type without fields accepts any object, because it has no field name to misspell.
+  // Unknown JSON fields are normally refused, to catch misspelled names. A message type without
+  // fields has no name to misspell, so it accepts any JSON object.
   if (type.fieldsById.size === 0) {
     return new Uint8Array(0);
   }

@@ -39,7 +39,8 @@ export class ResponseReader {
   varint(): number | bigint {
     let value = 0;
     let scale = 1;
-    // Seven octets are 49 bits, which a number holds exactly.
+    // Decode the first seven bytes of the varint without bigint. They carry 7 bits each, and a
+    // JavaScript number holds 49 bits exactly.
     for (let count = 0; count < 7; count += 1) {
       const octet = this.#octet();
       value += (octet & 0x7f) * scale;

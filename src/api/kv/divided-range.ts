@@ -34,7 +34,9 @@ export class LimitedPages<Item> implements AsyncIterable<readonly Item[]> {
     this.#limit = options.limit;
   }
 
-  /** True if the key range has more records than the request's limit allowed to return. */
+  /**
+   * True if the key range has further records that were left out because of the request's limit.
+   */
   get more(): boolean {
     return this.#more;
   }

@@ -80,8 +80,9 @@ export async function proposeBehindDeletions(
 }
 
 /**
- * Counts the keys of a range and proposes their deletion as a `deleteLargeRange` command. If some
- * member does not support that command yet, `steps.refusal` is thrown, if it was given.
+ * Deletes a range that has too many keys for an ordinary deletion: counts the keys, and proposes a
+ * `deleteLargeRange` command. If some member does not support that command yet and the caller
+ * passed `steps.refusal` (the error with which the ordinary deletion failed), that error is thrown.
  */
 export async function proposeLargeDeletion(
   deletion: Omit<KvDeleteLargeRangeCommand, "type" | "counted">,
@@ -111,10 +112,11 @@ export async function proposeLargeDeletion(
 }
 
 /**
- * Finishes removing the keys of a large range deletion from storage, by proposing `sweep` commands
- * that each remove a batch. The leader would propose them anyway, but proposing them here reveals
- * when the removal is complete. If a sweep fails, for example at the deadline, the original
- * `refusal` is thrown.
+ * Finishes removing the keys of an earlier large range deletion from storage, because they block a
+ * client's write. It proposes `sweep` commands that each remove a batch. The leader would propose
+ * them anyway, but proposing them here reveals when the removal is complete. If a sweep fails, for
+ * example at the deadline, this throws `refusal`, the error with which the client's write was
+ * refused.
  */
 async function removeDeleted({
   machine,

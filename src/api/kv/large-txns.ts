@@ -45,8 +45,9 @@ export async function proposeTxn(command: KvTxnCommand, steps: TxnSteps): Promis
 }
 
 /**
- * Proposes a transaction with the variant of the log command that has higher size limits. Throws
- * `steps.refusal` if some member does not support that variant yet.
+ * Proposes a transaction with the variant of the log command that has higher size limits. If some
+ * member does not support that variant yet, throws `steps.refusal`, the error that says why the
+ * transaction is too large for the ordinary variant.
  */
 async function proposeLarge(
   command: KvTxnCommand,

@@ -116,8 +116,9 @@ export class RangeReader {
         throw rejectionError(result.code, result.message);
       }
     } catch (error) {
-      // Release the reserved memory now, because the caller may retry after a corrupt stored
-      // value is repaired, and the retry must not wait for the memory of this attempt.
+      // The read failed, so release the memory reserved for its response now instead of when the
+      // call ends. The same call may retry the read after a corrupt stored value is repaired, and
+      // the retry must not wait for the memory of this attempt.
       reservation?.release();
       throw error;
     }

@@ -65,7 +65,10 @@ export function encodeStreamPart(part: RangePart): Uint8Array {
 
 function encodePart(
   { kvs, end }: RangePart,
-  /** `field` is the field number under which the part is wrapped in an outer message, or null. */
+  /**
+   * `field` is the protobuf field number under which the encoded RangeResponse is wrapped in an
+   * outer message, or null if it is not wrapped.
+   */
   { field }: { readonly field: number | null },
 ): Uint8Array {
   const head =
