@@ -47,7 +47,8 @@ export async function offerBuffer(
 ): Promise<Disposable & { readonly address: HostPort }> {
   const options = { ...TLS, pskCallback: () => keyOf(buffer), handshakeTimeout: SILENCE_MAX_MS };
   const server = createServer(options, (request, response) => {
-    // The other archiver reports the broken connection, and tries again.
+    // If a buffered file cannot be sent, the connection is closed without logging. The archiver
+    // that asked for the file reports the broken connection and tries again.
     respond(buffer.disk, request, response).catch(() => response.destroy());
   });
   server.maxConnections = CONNECTIONS_MAX;

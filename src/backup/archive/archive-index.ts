@@ -59,7 +59,10 @@ export interface ChangeFileEntry {
   readonly name: string;
   readonly first: number;
   readonly last: number;
-  /** With this file, the archive has every change up to this time. */
+  /**
+   * Once this change file is stored, the archive has every change that the cluster made up to this
+   * time.
+   */
   readonly untilMs: number;
   /** The archiver polled the cluster without a break from this time to `untilMs`. */
   readonly sinceMs: number;
@@ -228,8 +231,9 @@ function withPlaces(
     } else {
       unplacedUntilMs = Math.max(unplacedUntilMs, file.untilMs);
     }
-    // The first file that an archiver process wrote holds the changes that it had missed before it
-    // started, and no times for them.
+    // The first file that an archiver process of release 0.3.0 wrote holds the changes that were
+    // made before the process started. Their times are unknown, so that file does not count as a
+    // period in which the cluster was polled.
     const isFirst = own === undefined && file.last >= file.first;
     const sinceMs = Math.min(own?.untilMs ?? beforeMs, file.untilMs);
     const isObserved = !isFirst && file.untilMs - sinceMs <= UNPLACED_APART_MAX_MS;

@@ -46,7 +46,10 @@ export interface ArchiverOptions {
   readonly fileBytes: number;
   /** How far into the past restores must remain possible. With Infinity, nothing is deleted. */
   readonly keepMs: number;
-  /** A snapshot is saved once the newest one is this old. */
+  /**
+   * The archiver saves a new snapshot of the cluster once the newest one in the archive is this
+   * old.
+   */
   readonly snapshotAgeMaxMs: number;
 }
 
@@ -182,7 +185,10 @@ export class Archiver {
     }
   }
 
-  /** True if the changes that are being read cannot be restored until a snapshot is complete. */
+  /**
+   * Returns true if the changes that the archiver is now reading from the cluster cannot be
+   * restored yet, because no complete snapshot exists to apply them to.
+   */
   #awaitsSnapshot(): boolean {
     const own = this.#ownHistory();
     const isConnected = (this.#recorder?.proved ?? null) !== null;
@@ -363,7 +369,8 @@ export class Archiver {
 
   async #saveIfNeeded(bases: BaseSnapshots, signal: AbortSignal): Promise<void> {
     const { report } = this.#dependencies;
-    // Another program may already have saved a snapshot that can be used.
+    // Before the archiver saves a snapshot itself, it lists the archive's folder, because another
+    // program may already have saved a snapshot there that can be used.
     if (this.#needsSnapshot()) {
       await this.#listAndAdopt(bases);
     }
@@ -383,8 +390,9 @@ export class Archiver {
   }
 
   /**
-   * Returns true if a new snapshot is due. That is never the case before changes are being
-   * recorded, so that the changes continue the snapshot however long it takes to save.
+   * Returns true if the archiver should save a new snapshot. That is never the case before it
+   * records the cluster's changes. Recording must start first, so that no change after the snapshot
+   * is missed, however long the snapshot takes to save.
    */
   #needsSnapshot(): boolean {
     const own = this.#connectedHistory();
@@ -413,8 +421,9 @@ export class Archiver {
     let done = 0;
     try {
       while (done < names.length && !signal.aborted) {
-        // Snapshots are deleted one by one, so that the changes after a snapshot are kept if its
-        // deletion is refused.
+        // Outdated change files are deleted in parallel, but snapshots one by one, and they come
+        // first. If the storage refuses to delete a snapshot, deleting stops there, so the change
+        // files that follow that snapshot are kept.
         const count = names[done]?.startsWith("changes/") === true ? DELETIONS_AT_ONCE : 1;
         const some = names.slice(done, done + count);
         await Promise.all(some.map((name) => destination.delete(`${key}${name}`)));

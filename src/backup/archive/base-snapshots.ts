@@ -42,9 +42,10 @@ export class BaseSnapshots {
    */
   async save(signal: AbortSignal): Promise<string> {
     const proved = this.#proved();
-    // Both before and after the snapshot's state is fixed, this checks that the member still has
-    // the archived history. The marker file that links the snapshot to the archived changes is
-    // written first, so that a crash cannot leave a complete snapshot without that link.
+    // The member must still have the archived history when the snapshot's state is fixed, so this
+    // is checked both before the snapshot starts and in the callback. The callback also writes the
+    // marker file that links the snapshot to the archived changes. It runs before the snapshot is
+    // written, so that a crash cannot leave a complete snapshot without that link.
     return await this.#dependencies.source.saveSnapshot(signal, async (name) => {
       await this.#proved(proved.run).connection.observe([]);
       await this.#mark(name, proved);
@@ -100,7 +101,10 @@ export class BaseSnapshots {
       if (!(error instanceof BackupError) || error.code === "UNAVAILABLE") {
         throw error;
       }
-      // An archiver that only has the public encryption key cannot read the snapshot.
+      // REFUSED occurs if the archiver only has the public encryption key, and so cannot read the
+      // snapshot's hash. The snapshot is then accepted if the archiver saw the cluster at the
+      // snapshot's revision when it was saved, and is otherwise left undecided (null). A damaged or
+      // missing snapshot is rejected.
       return error.code === "REFUSED" ? wasObserved(snapshot, history) || null : false;
     }
     const hash = await this.#proved(proved.run).connection.hash(snapshot.revision);

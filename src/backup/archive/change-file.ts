@@ -64,7 +64,10 @@ export interface Fingerprint {
   readonly revision: number;
   /** The cluster's response to `HashKV` for `revision`. */
   readonly hash: number;
-  /** A chained SHA-256 of all changes after `revision`. It is empty if there are none. */
+  /**
+   * A chained SHA-256 of all changes from the revision at which the cluster's keys were hashed
+   * (exclusive) to the end of the change file. It is empty if there are no such changes.
+   */
   readonly digest: Uint8Array;
 }
 
@@ -76,11 +79,14 @@ export interface LeaseReading {
   readonly timeMs: number;
   readonly revision: number;
   /**
-   * The cluster's revision when the leases were read, which happens after the poll that gave
-   * `revision`.
+   * The cluster's revision at the moment when the leases were read. The archiver first polls the
+   * cluster's revision and then reads the leases, so this may be later than the polled revision.
    */
   readonly readRevision: number;
-  /** True if `rows` has all leases of the cluster. */
+  /**
+   * True if this reading lists all leases of the cluster, and false if it has only the differences
+   * from earlier readings.
+   */
   readonly isComplete: boolean;
   /**
    * The rows of newly granted leases, and of the leases attached to keys that have changed since
@@ -120,8 +126,9 @@ export interface ChangeFileHead {
   /** The last revision in the file, or `first - 1` if no key has changed. */
   readonly last: number;
   /**
-   * The results of polling the cluster's revision, oldest first. The last one has revision `last`,
-   * or a later revision if the archiver was still catching up.
+   * The times and revisions that the archiver saw when it polled the cluster, oldest first. The
+   * last poll has the change file's last revision, or a later one if the archiver was still
+   * catching up.
    */
   readonly marks: readonly Mark[];
   /**

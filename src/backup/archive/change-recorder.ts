@@ -60,7 +60,10 @@ export interface ChangeRecorderOptions {
    * cluster will do.
    */
   readonly clusterIds: readonly string[];
-  /** A file is closed once its changes have this size. */
+  /**
+   * The archiver finishes a change file and starts the next one once the changes in it have this
+   * size.
+   */
   readonly fileBytes: number;
 }
 
@@ -182,8 +185,9 @@ export class ChangeRecorder {
       throw new SourceError("the connection to the cluster was interrupted");
     }
     this.#run.baseRevision = Math.max(this.#run.baseRevision, revision);
-    // The snapshot may contain a lease that began and ended between two polls of the leases, so the
-    // next poll must list all leases.
+    // The snapshot that restores will start from may contain a lease that began and ended between
+    // two of the archiver's polls, so that its end would never be recorded. The next poll therefore
+    // reports the complete list of leases.
     this.#leases?.reportAll();
   }
 
@@ -243,8 +247,9 @@ export class ChangeRecorder {
     }
     const ranThroughout = uptimeMs > this.#sinceAskedMs() + UPTIME_MARGIN_MS;
     const found = await run.fingerprints.compare(connection, last);
-    // Rolling volumes back stops all members, so a member that has kept running has the same
-    // history.
+    // If the comparison of the cluster's data with the archive is inconclusive, the member's uptime
+    // decides. Rolling volumes back stops all members, so a member that has run without a break
+    // since the last poll still has the archived history.
     return found.kind === "unknown" && ranThroughout ? { kind: "same" } : found;
   }
 
@@ -348,7 +353,8 @@ export class ChangeRecorder {
     const asked = { nowMs: clock.now(), steadyMs: clock.steadyMs() };
     const observation = await this.#observeOwnCluster(connection);
     const { revision, users } = observation;
-    // A proxy may hide a restart of the member from all calls but the watch.
+    // If the member has restarted behind a proxy, the poll may still succeed, and only the watch
+    // stream breaks. The watch is therefore checked before the poll's result is trusted.
     watch.check();
     if (revision < run.file.last) {
       throw new SourceError(`the member went back from revision ${run.file.last} to ${revision}`);

@@ -87,9 +87,9 @@ function newestHistories(histories: readonly History[]): readonly History[] {
   if (newest === undefined) {
     return [];
   }
-  // Another archiver's files or a standalone snapshot may have the same state as the newest
-  // history. An equal revision does not prove that, since a rolled-back cluster reuses revisions,
-  // so the state must also be from the same moment.
+  // Several histories may end with the archive's newest state, for example the files of a second
+  // archiver or a standalone snapshot. An equal revision does not prove an equal state, since a
+  // rolled-back cluster reuses revisions, so the histories must also end at the same moment.
   const equals = histories.filter(
     (other) =>
       other === newest ||

@@ -123,7 +123,8 @@ async function compareStored(
     if (code !== "REFUSED") {
       throw error;
     }
-    // An archiver that only has the public encryption key cannot read its own files.
+    // An archiver that only has the public encryption key cannot read back a file that it has
+    // written, so it can only check that the file is listed.
     const listed = await destination.list(key.slice(0, key.lastIndexOf("/") + 1));
     return listed.includes(key) ? "stored" : "missing";
   }

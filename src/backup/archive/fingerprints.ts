@@ -24,7 +24,10 @@ export type Continuity =
 export class Fingerprints {
   readonly #clock: WallClock;
   #current: Fingerprint | null;
-  /** The digest of the changes after the revision whose hash is being computed. */
+  /**
+   * While a `HashKV` call is in progress, this collects the digest of the changes after the
+   * revision that is being hashed. It is null at other times.
+   */
   #next: { digest: Uint8Array } | null = null;
   #renewal: Promise<void> = Promise.resolve();
   #dueMs = -Infinity;

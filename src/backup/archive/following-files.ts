@@ -44,8 +44,10 @@ export function filesAfterHoles(
       if (continues(file, before)) {
         return false;
       }
-      // The first change file after an outage of the archiver does not tell when the previous file
-      // ended, and that file may have been deleted as outdated.
+      // A change file with no predecessor in the list does not always follow a hole. If it is the
+      // first file after an outage of the archiver, its name does not tell when the previous file
+      // ended. That file may have been older than the snapshot and deleted as outdated, so no hole
+      // is reported.
       const isUnknown = before === undefined && file.sinceMs === file.untilMs;
       return at > 0 || (file.first > base.revision && file.sinceMs >= begunMs(base) && !isUnknown);
     }),

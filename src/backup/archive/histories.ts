@@ -40,9 +40,12 @@ export interface History {
 export interface Reach {
   readonly base: SnapshotEntry;
   readonly untilRevision: number;
-  /** The base snapshot, and all later snapshots up to `untilRevision`. */
+  /**
+   * The snapshots that lie in this restorable range of revisions, beginning with the one at which
+   * the range starts.
+   */
   readonly snapshots: readonly SnapshotEntry[];
-  /** The index of `files[0]` in the history's list of files. */
+  /** The position of this range's first change file among all change files of its history. */
   readonly start: number;
   readonly files: readonly ChangeFileEntry[];
 }

@@ -79,7 +79,8 @@ export class KnownIndex {
   async list(): Promise<void> {
     const before = new Set(this.#uploaded);
     this.#listed = await listArchive(this.#folder);
-    // The listing may lack what was uploaded meanwhile.
+    // A file that was uploaded while the folder was being listed may be missing from the listing,
+    // so such files stay in the archiver's own list of uploads.
     this.#uploaded = this.#uploaded.filter((file) => !before.has(file));
     this.#derived = {};
   }

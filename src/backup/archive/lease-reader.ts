@@ -10,7 +10,10 @@ const LIST_INTERVAL_MIN_MS = 1000;
  * very many leases, that limits listing to 5% of one member's time.
  */
 const PAUSE_PER_LIST_TIME = 20;
-/** After each listing, this many of the known leases are read again, in rotation. */
+/**
+ * Each time the archiver lists the cluster's lease ids, it also reads up to this many already known
+ * leases again, in rotation, because an id may have been revoked and granted again.
+ */
 const CHECKED_AGAIN_MAX = 2000;
 const ID_BYTES = 8;
 
@@ -23,7 +26,10 @@ type Reading = Omit<LeaseReading, "timeMs" | "revision">;
 export class LeaseReader {
   readonly #connection: SourceConnection;
   readonly #clock: WallClock;
-  /** The rows of the reported leases that have not ended, the least recently read first. */
+  /**
+   * The leases that have been recorded in the archive and have not ended, with the stored value of
+   * each. The least recently read lease comes first.
+   */
   readonly #known = new Map<Int64, string>();
   #mustReportAll = true;
   readonly #named = new Set<Int64>();

@@ -97,7 +97,8 @@ export class OpenFile {
     const marks = this.#marks.at(-1) === latest ? this.#marks : [...this.#marks, latest];
     const leaseReadings = this.#leaseReadings;
     const history = { place: placeText(entry), hasDiverged, fingerprint, leaseReadings };
-    // Release 0.3.0 reads the leases from this field.
+    // Release 0.3.0 does not know `leaseReadings`, so the lease rows are repeated in the change
+    // file's `leases` field, where that release looks for them.
     const leases = leaseReadings.flatMap(({ rows }) => rows);
     const head = { clusterId, formatVersion, first, last, marks, leases, history };
     return { entry, bytes: encodeChangeFile(head, this.#changes) };

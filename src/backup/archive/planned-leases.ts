@@ -23,8 +23,9 @@ export function plannedLeases(
   }
   return history.leaseReadings.map(({ timeMs, ...reading }) => ({
     ...reading,
-    // Leases polled at a revision beyond the change file's end may be from a history that later
-    // files do not continue.
+    // A poll of the leases is applied only if it is not later than the restore's target, nor than
+    // the last revision of its change file. A poll beyond the file's end may be from a history that
+    // was rolled back before the next file was written.
     isRestored:
       reading.revision <= Math.min(plan.revision, last) &&
       (entry.isAnyTimeRestored || timeMs <= plan.timeMs),

@@ -29,8 +29,9 @@ export async function* readChangeFiles<Entry extends ChangeFileEntry>(
   const reads: Promise<ReadFile<Entry>>[] = [];
   for (const entry of entries) {
     const read = readChangeFile(folder, entry);
-    // This prevents an unhandled rejection. The error is thrown when the read is awaited below,
-    // unless the caller stops before that.
+    // Files are read ahead, so a read may fail before anything awaits it. This empty handler
+    // prevents an unhandled rejection. The error is still thrown when the read is awaited, unless
+    // the caller stops before that.
     read.catch(() => undefined);
     reads.push(read);
     for (const oldest of reads.splice(0, reads.length - READ_AHEAD)) {

@@ -44,7 +44,7 @@ export interface PlannedFile extends ChangeFileEntry {
  */
 export interface RestorePlan {
   readonly revision: number;
-  /** A time at which the cluster had reached `revision`. */
+  /** A time at which the cluster had reached the revision that will be restored. */
   readonly timeMs: number;
   /** The rows of users, roles and tenants to restore, or null to keep those of the snapshot. */
   readonly users: readonly KeyValue[] | null;
@@ -139,8 +139,9 @@ class Walk {
   readonly #request: PlanRequest;
   readonly #isSequence: boolean;
   /**
-   * The change files before the one that covers the time to be restored. The clock that timestamped
-   * them may have been ahead.
+   * The change files that were written before the one that covers the time to be restored. They are
+   * replayed in full whatever their timestamps say, because the archiver's clock may have been
+   * ahead.
    */
   readonly #earlier: ReadonlySet<Extent>;
   /** The target revision, or Infinity if the target is a time. */
@@ -149,11 +150,15 @@ class Walk {
   readonly #timeMs: number;
   readonly #files: PlannedFile[] = [];
   /**
-   * The files that cannot be used, with the reasons. The files of another archiver may have the
-   * same changes.
+   * The change files that the restore cannot use, for example because they are damaged, with the
+   * reasons. That need not fail the restore, since the files of another archiver may have the same
+   * changes.
    */
   readonly #skipped: { readonly entry: Extent; readonly why: string }[] = [];
-  /** All changes up to this revision are intact. */
+  /**
+   * The highest revision that the snapshot and the intact change files read so far reach without a
+   * gap.
+   */
   #reach: number;
   #untilMs: number;
   #formatVersion = 0;
@@ -171,7 +176,10 @@ class Walk {
    * restored.
    */
   #after: Mark | null = null;
-  /** The first revision of the change file that follows a gap in the archived revisions. */
+  /**
+   * If the search for the state to restore has stopped at a gap in the archived revisions, this is
+   * the first revision after the gap. Otherwise it is null.
+   */
   #afterHole: number | null = null;
 
   constructor(request: PlanRequest) {
@@ -258,8 +266,9 @@ class Walk {
       return mark.revision > before.revision;
     }
     if (before.users === null) {
-      // The best state so far is the snapshot, which has no exact time. The archiver keeps polling
-      // after a snapshot, so its recorded polls are preferred.
+      // Without recorded users, the best state to restore so far is the snapshot itself, whose time
+      // is only known to the second. A poll of the same revision replaces it, unless the poll is
+      // from before the snapshot was begun.
       return mark.timeMs >= begunMs(this.#request.base);
     }
     return this.#isSequence || mark.timeMs > before.timeMs;
@@ -293,8 +302,9 @@ class Walk {
   #pointAt(): Point {
     const revision = this.#revision;
     const point = this.#before.revision === revision ? this.#before : this.#after;
-    // Even a change file in which no key changed may have the only record that a user's access or a
-    // lease was revoked.
+    // The newest state cannot be restored safely if a damaged or missing change file is newer than
+    // all intact ones. Even if no key changed in that file, it may have the only record that a
+    // user's access or a lease was revoked.
     const isUnsure =
       this.#request.target.kind === "newest" &&
       this.#skipped.some(({ entry }) => entry.untilMs > this.#untilMs);
