@@ -61,8 +61,9 @@ export interface User {
   /** The names of the user's roles, sorted. */
   readonly roles: readonly string[];
   /**
-   * The auth revision (a counter of changes to users and roles) at which the user was created or
-   * last changed its password. Logins from before that revision are invalid.
+   * The value of the auth revision (a counter of changes to users and roles) when the user was
+   * created or last changed its password. A login is invalid if it happened while the counter was
+   * lower.
    */
   readonly since: number;
   /**

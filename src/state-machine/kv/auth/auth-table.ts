@@ -27,8 +27,9 @@ export class AuthTable {
   }
 
   /**
-   * The current users and roles. They may be one batch of log entries ahead of the reported applied
-   * index, so that no read uses permissions that were revoked before the state that it reads.
+   * The current users and roles. While a batch of log entries is being applied, they may already
+   * include that batch, although the reported applied index does not. This way, a read that sees
+   * the batch's keys never uses a permission that the batch revoked.
    */
   get state(): AuthState {
     return this.#state;

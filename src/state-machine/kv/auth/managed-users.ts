@@ -2,7 +2,10 @@ import type { ProposalRefusal } from "../../types.ts";
 import type { Access, ManagedChange, Management } from "../commands/managed-change.ts";
 import { USER_EXISTS } from "./auth-texts.ts";
 
-/** The fields of a user that decide whether a login is valid. They are described in `User`. */
+/**
+ * The fields of a user that decide whether a login is valid: the password hash, the auth revision
+ * before which logins are invalid, and the settings of a user that is declared outside the cluster.
+ */
 interface Login {
   readonly hash: string | null;
   readonly since: number;

@@ -18,16 +18,17 @@ import { writesTwice } from "./txn-writes.ts";
 export const TXN_OPERATIONS_MAX = 128;
 
 /**
- * Maximum nesting of transactions: as deep as the limit of operations allows, and not too deep for
- * the stack.
+ * The maximum nesting depth of transactions. It is the deepest nesting that the limit on the number
+ * of operations allows, and is low enough that recursion does not overflow the stack.
  */
 export const TXN_DEPTH_MAX: number = TXN_OPERATIONS_MAX + 1;
 
 /**
- * How many operations a transaction with `isLarge` may have in all its branches and nested
- * transactions together, and how many compares. Every member applies them without a pause, in about
- * as long as a deletion of as many keys. A range may take a hundred times longer than a key, even
- * if it is empty, so there may be fewer ranges.
+ * The maximum number of operations in a transaction that is marked as large, counting all its
+ * branches and nested transactions. The same limit applies to its compares. Every member applies
+ * such a transaction without a pause, which takes about as long as deleting that many keys.
+ * Operations on key ranges have a lower limit, because one may take a hundred times longer than an
+ * operation on one key, even if the range is empty.
  */
 export const LARGE_TXN_OPERATIONS_MAX = 10_000;
 export const LARGE_TXN_RANGES_MAX = 128;

@@ -25,7 +25,10 @@ export const TYPE_DELETE_LARGE_RANGE = 11;
 export const TYPE_AUTH = 12;
 /** A wrapper that names the caller on whose behalf the command inside it was proposed. */
 export const TYPE_CALLED = 13;
-/** The next three types are used only for commands, never for results. */
+/**
+ * The type byte of a command that changes users who are declared outside the cluster. This type and
+ * the two after it are used only for commands, never for results.
+ */
 export const TYPE_MANAGED = 14;
 export const TYPE_OWNED_LEASE_GRANT = 15;
 export const TYPE_DELETE_TENANT = 16;

@@ -137,8 +137,9 @@ export function encodeCalled(caller: Caller, command: Uint8Array): Uint8Array {
   }
   // No user has an empty name, so the empty name stands for the cluster itself.
   const { name, revision } = caller.kind === "user" ? caller : { name: "", revision: 0 };
-  // The wrapper that names the caller needs at least the format version of the command inside it,
-  // because only the outer version is compared with what all members support.
+  // A command is wrapped in a header that names its caller. That header must carry at least the
+  // format version of the wrapped command, because only the outer version is compared with what all
+  // members support.
   const format = Math.max(KV_FORMAT_USERS, command[MAGIC.length] ?? 0);
   const head = writeName(commandWriter(format).byte(TYPE_CALLED), name);
   return Buffer.concat([head.varint(revision).finish(), command]);
@@ -342,8 +343,9 @@ function readHead(reader: ByteReader, what: "command" | "result"): Head {
     (type < TYPE_AUTH || format >= KV_FORMAT_USERS) &&
     (type < TYPE_MANAGED || format >= KV_FORMAT_TENANTS);
   if (!isKnown) {
-    // Releases that do not know this type use the same message. It must match, because all members
-    // must produce the same result.
+    // The type is newer than the format version that the bytes claim. Older releases, which do not
+    // know the type at all, refuse it with this same message. The message must match, because all
+    // members must produce the same result for a log entry.
     throw undecodable(`there is no ${what} of type ${type}`);
   }
   return { format, type };

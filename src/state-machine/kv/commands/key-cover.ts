@@ -22,7 +22,9 @@ export class KeyCover {
     }
     const from = this.#countBefore(start);
     const to = this.#countUpTo(end);
-    // A bound that lies inside an existing interval is not a bound of the union.
+    // When a new interval is merged into the set, its start and end are stored only if they lie
+    // outside all existing intervals. An even position in the list of starts and ends means
+    // outside.
     const bounds = [...(from % 2 === 0 ? [start] : []), ...(to % 2 === 0 ? [end] : [])];
     this.#bounds.splice(from, to - from, ...bounds);
   }

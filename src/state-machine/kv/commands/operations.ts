@@ -47,8 +47,9 @@ export interface KvDeleteLargeRangeCommand {
   /** The exclusive end of the range, with the same special values as in KvDeleteRangeCommand. */
   readonly rangeEnd: Uint8Array;
   /**
-   * How many keys the range had at a revision. Counting all keys would take too long while the
-   * entry is applied, so members only correct this number by the changes since that revision.
+   * The number of keys that the range to delete had at `revision`, counted before the command was
+   * proposed. Counting all keys would take too long while the entry is applied, so members only
+   * correct this number by the changes since that revision.
    */
   readonly counted: { readonly revision: number; readonly keys: number };
   /**
@@ -97,15 +98,17 @@ export interface KvTxnCommand {
   readonly success: readonly KvTxnOperation[];
   readonly failure: readonly KvTxnOperation[];
   /**
-   * If set, keys that are only counted, not read, do not count against the transaction's read
-   * limit. Older releases do not know this field, so a transaction is proposed with it only after
-   * it was refused without it. Only the outermost transaction has it.
+   * If set, only keys that are actually read count against the transaction's limit on keys read;
+   * keys that a range request merely counts do not. Older releases do not know this field, so a
+   * transaction is proposed with it only after it was refused without it. Only the outermost
+   * transaction has it.
    */
   readonly paysForReadKeys?: true;
   /**
-   * If set, the transaction has higher limits (`LARGE_TXN_LIMITS`), and `paysForReadKeys` applies
-   * too. Older releases do not know this field either, so it is used and stored like
-   * `paysForReadKeys`.
+   * If set, the transaction may have more operations and a larger result, and keys that it only
+   * counts do not use up its limit on keys read. Older releases do not know this field, so a
+   * transaction is proposed with it only after it was refused without it. Only the outermost
+   * transaction has it.
    */
   readonly isLarge?: true;
 }
@@ -158,8 +161,8 @@ export interface KvLeaseRevokeCommand {
 export interface NumberedLease {
   readonly id: LeaseId;
   /**
-   * The lease's serial number (see `Lease`), which distinguishes it from other leases with the same
-   * id.
+   * The serial number that the lease got when it was granted. It distinguishes the lease from
+   * earlier or later leases with the same id.
    */
   readonly number: number;
 }

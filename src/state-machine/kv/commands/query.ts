@@ -63,7 +63,7 @@ export interface KvRange {
 
 export type KvRangeResult = KvRange | ({ readonly kind: "rejected" } & ProposalRefusal);
 
-/** The decoded form of what `StateMachine.query` receives. */
+/** A read request to the key-value state machine, after it was decoded from bytes. */
 export interface KvQuery {
   readonly type: "range";
   readonly request: KvRangeRequest;

@@ -11,7 +11,8 @@ interface BranchWrites {
 /** True if the operations would put a key twice, or put and delete it. */
 export function writesTwice(operations: readonly KvTxnOperation[]): boolean {
   const [first, second] = operations;
-  // Most transactions write a single key.
+  // A single operation cannot write a key twice, unless it is a nested transaction. Most
+  // transactions have only one operation, so they skip the full check.
   const isSingle = second === undefined && first?.type !== "txn";
   return !isSingle && branchWrites(operations) === null;
 }

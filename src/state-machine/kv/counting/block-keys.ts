@@ -16,14 +16,14 @@ const BLOCK_BYTES_MAX: number = 192 * 1024;
  */
 const KEY_OVERHEAD_BYTES = 32;
 /**
- * The maximum number of blocks (runs of consecutive keys) whose keys are cached. Each cached block
- * adds to the cost of writing a new key.
+ * The maximum number of blocks (runs of consecutive keys) whose keys are cached in memory. It is
+ * limited because each cached block makes writing a new key a little slower.
  */
 const BLOCKS_MAX = 256;
 /**
- * How many requests for uncached blocks (runs of consecutive keys) are remembered. A block is
- * cached on its second request, so with a higher number, ranges that are seldom listed would be
- * read as whole blocks too.
+ * A block (a run of consecutive keys) is read into the key cache the second time that a list
+ * request needs it. This is how many blocks are remembered as having been needed once. With a
+ * higher number, ranges that are seldom listed would be read as whole blocks too.
  */
 const REQUESTS_MAX = 32;
 
@@ -39,8 +39,9 @@ export class BlockKeys {
    */
   readonly #blocks: Map<string, readonly string[] | null>;
   /**
-   * The uncached blocks (runs of consecutive keys) that list requests have needed, by their start
-   * key.
+   * The blocks (runs of consecutive keys) that list requests have needed but that are not cached,
+   * by their start key. A block marked "once" is cached on its next request, and one marked
+   * "dismissed" is not.
    */
   readonly #requests: Map<string, "once" | "dismissed">;
 

@@ -16,18 +16,25 @@ import { countable, type KeyCounts } from "./key-counts.ts";
 
 export interface CountRequest {
   readonly bounds: KeyBounds;
-  /** The count need not be exact above this number, so counting may stop once it is exceeded. */
+  /**
+   * The number of keys above which the caller does not need an exact count, so counting may stop
+   * once it is exceeded.
+   */
   readonly max: number;
 }
 
 export interface CountedRecords extends PastRecords {
-  /** The key counts that belong to the same state of the store as `view`. */
+  /**
+   * The number of keys in each part of the key space, kept in memory. These counts describe the
+   * same state of the store as the database view that is passed with them.
+   */
   readonly counts: KeyCounts;
 }
 
 /**
- * To count the keys of a past revision, at most this many later changes are read; if there are
- * more, all keys are read instead.
+ * The number of keys at a past revision is computed from the current number by undoing the changes
+ * since then. At most this many changes are read for that; if there are more, all keys of the range
+ * are read instead.
  */
 const CHANGES_TO_COUNT_MAX = 10_000;
 const CHANGES_PAGE = 256;
@@ -114,8 +121,9 @@ export function* countAt(
   if (isEmpty(bounds)) {
     return 0;
   }
-  // Undoing the changes since `revision` can lower the current key count by one for each change
-  // that is read, so count that much beyond `max`.
+  // The key count at a past revision is the current count with the later changes undone, and must
+  // be exact up to `max`. Undoing a change can lower the count by one, so the current keys are
+  // counted beyond `max` by the most changes that may be undone.
   const latest = yield* countLatest(records, { bounds, max: max + CHANGES_TO_COUNT_MAX });
   const changesMax = Math.min(Math.max(latest, CHANGES_PAGE), CHANGES_TO_COUNT_MAX);
   const increase = yield* countSince(records, { bounds, revision, changesMax });
@@ -134,8 +142,9 @@ export function* countAt(
 }
 
 /**
- * How many more keys there are within `bounds` than there were at `revision`. Null if more changes
- * than `changesMax` have followed, or some that are not written yet.
+ * Returns how many more keys there are within `bounds` now than there were at `revision`. Returns
+ * null if more than `changesMax` changes have followed that revision, or if a later large deletion
+ * is still being written out in the background.
  */
 export function* countSince(
   records: PastRecords,

@@ -24,8 +24,9 @@ export interface BlockOfRange extends KeyBlock {
 }
 
 /**
- * A block (a run of consecutive keys) that has become empty is normally not merged with a non-empty
- * one. Above this many blocks, it is merged with any neighbour, so that memory use is bounded.
+ * Keys are counted in blocks (runs of consecutive keys). An empty block is normally not merged with
+ * a non-empty one, whose readers would then have to skip its tombstones. Above this many blocks, it
+ * is merged with any neighbour, so that memory use is bounded.
  */
 const SEPARATE_BLOCKS_MAX = 32_768;
 

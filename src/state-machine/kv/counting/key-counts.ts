@@ -38,12 +38,12 @@ export interface CountedState {
 }
 
 /**
- * The number of LATEST rows in each block of neighbouring keys, so that a large range is counted
- * without being read. It lives in memory: a node begins with a single block that it has not
+ * Holds the number of current keys in each block of neighbouring keys, so that a large range is
+ * counted without being read. It lives in memory: a node begins with a single block that it has not
  * counted, and `countNext` counts and divides it step by step.
  *
- * Rows that were deleted with their range do not count. So the blocks of the range are known to be
- * empty at once, and are not read.
+ * After a range deletion, the rows that still await background removal do not count. So the blocks
+ * of the range are known to be empty at once, and are not read.
  *
  * The counts of an object never change, so it always belongs to one state of the store.
  */
@@ -210,7 +210,10 @@ export class KeyCounts {
     return joined === null ? null : new KeyCounts(joined);
   }
 
-  /** Like `countNext`, but only for the keys within `bounds`. Null if all of them are counted. */
+  /**
+   * Does one step of counting the keys within `bounds`, and returns the new counts. Returns null if
+   * all of those keys are already counted.
+   */
   countNextWithin(
     bounds: KeyBounds,
     state: CountedState & { readonly blockKeys: number },
