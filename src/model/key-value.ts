@@ -13,7 +13,10 @@ export const LARGE_VALUE_BYTES = 3072;
  */
 export interface SplitValue {
   readonly head: Uint8Array;
-  /** The end of the value. It is a view into the data of the log entry that is being applied. */
+  /**
+   * The part of a large value that follows its first bytes (the head). It shares its memory with
+   * the data of the Raft log entry that is being applied.
+   */
   readonly tail: Uint8Array;
 }
 

@@ -33,7 +33,10 @@ function isKeyBelow(rows: Chunk, position: number, key: Uint8Array): boolean {
 export class OrderedRows {
   static readonly EMPTY: OrderedRows = new OrderedRows([]);
 
-  /** No chunk is empty; keys are ascending within and across chunks. */
+  /**
+   * All rows, divided into small arrays (chunks). No chunk is empty, and keys ascend within and
+   * across chunks.
+   */
   readonly #chunks: readonly Chunk[];
 
   private constructor(chunks: readonly Chunk[]) {
@@ -127,7 +130,8 @@ function rewrite(chunk: Chunk, write: KeyValueWrite): readonly Chunk[] {
   if (write.op === "delete") {
     rows.splice(at, found ? 1 : 0);
   } else {
-    // The bytes belong to the writer, so a copy is stored, as on a disk.
+    // The caller of a put may reuse its key and value buffers afterwards, so copies are stored, as
+    // a disk would do.
     const copy = { key: new Uint8Array(write.key), value: new Uint8Array(write.value) };
     rows.splice(at, found ? 1 : 0, copy);
   }

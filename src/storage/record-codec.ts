@@ -17,8 +17,9 @@ export const RECORD_VERSION = 1;
  */
 const MEMBER_BOOK_VERSION = 2;
 /**
- * The record version of the applied index once the rows were deleted to make space for a snapshot.
- * It keeps older programs from opening the volume, since they would serve the remaining rows.
+ * The record that stores the applied index is written with this version once the state machine's
+ * rows have been discarded to make space for a snapshot. Older programs reject this version and so
+ * cannot open the volume, where they would serve whatever rows remain.
  */
 const MISSING_STATE_VERSION = 2;
 /** The newest supported version of each kind of record that has more than one version. */
@@ -164,7 +165,7 @@ export function decodeIdentity(bytes: Uint8Array): StoreIdentity {
 
 export function encodeHardState({ term, vote, commit }: HardState): Uint8Array {
   return writeRecord("hardState", (writer) =>
-    // A node id is never 0, so 0 stands for none.
+    // A vote of 0 is stored if the node has not voted in this term. No node has the id 0.
     writer
       .uint64(term)
       .uint64(vote ?? 0)

@@ -19,7 +19,10 @@ export interface RocksDbStorageOptions {
    * from the database.
    */
   readonly windowBytesMax: number;
-  /** The size that the folder may reach. Default, and at most, the whole file system. */
+  /**
+   * The size that the database folder may reach. The default, and the upper limit, is the size of
+   * the whole file system.
+   */
   readonly diskBytesMax?: number;
   /**
    * Whether large log entries may be stored in value files outside RocksDB, to which the log and

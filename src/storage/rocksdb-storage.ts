@@ -105,14 +105,18 @@ export class RocksDbStorage implements Storage {
   #state: StoreState;
   #generationHighest: number;
   /**
-   * The first entry that a write in progress removes. From there on, the database may already be
-   * ahead of what reads return.
+   * While a write in progress replaces the end of the Raft log, this is the index of the first
+   * entry that it removes; otherwise null. From that index on, the database may already hold the
+   * new entries, while the in-memory state still describes the old ones.
    */
   #truncating: LogIndex | null = null;
   /** The database snapshot that `stateView` returns to all callers until the rows change. */
   #frozen: FrozenState | null = null;
   #frozenAtMs = -Infinity;
-  /** True if rows have been deleted since the last `reclaim`. */
+  /**
+   * True if state machine rows have been deleted since the store last flushed RocksDB's memtables
+   * to free disk space.
+   */
   #hasDeleted = false;
   #reclaimedAtMs = -Infinity;
   #closing: Promise<void> | null = null;
@@ -246,9 +250,9 @@ export class RocksDbStorage implements Storage {
   }
 
   /**
-   * Makes rows that were written in advance through `stage` the state of a volume that belongs to
-   * no cluster yet: a cluster created on it begins with them. Durable when it resolves; before that
-   * the volume is empty.
+   * Gives initial data to a volume that belongs to no cluster yet, so that a cluster created on it
+   * begins with that data. The rows must have been written beforehand through the method `stage`.
+   * They are durable when this resolves; until then the volume counts as empty.
    */
   async fillWith(filling: Filling): Promise<void> {
     this.#checkOpen();
@@ -324,8 +328,9 @@ export class RocksDbStorage implements Storage {
       if (snapshot !== null) {
         this.#generationHighest = Math.max(this.#generationHighest, snapshot.generation);
         this.#values.readers.rowsReplaced();
-        // The old rows are deleted before the files that hold their large values, because open
-        // views still look some of them up.
+        // A snapshot has replaced the log and the state machine's rows. The old rows are deleted
+        // first, and the files with their large values afterwards, because open views still look
+        // some of those rows up and must not find a row whose file is gone.
         await this.#deleteRanges(
           generationRanges(before.log.generation, before.log.generation + 1),
         );
@@ -348,8 +353,9 @@ export class RocksDbStorage implements Storage {
       await this.#measured("apply", writes, { sync: operations.confState !== null });
       this.#crashPoint("after-apply");
       this.#become(next);
-      // Applied entries leave the cache, since only a lagging peer needs them again. If they were
-      // kept, each would live long enough for the garbage collector to move it twice.
+      // Applied log entries are removed from the in-memory cache, since only a lagging peer needs
+      // them again. If they were kept, each would live long enough for V8's garbage collector to
+      // move it twice.
       this.#window.compact(next.applied.index + 1);
       if (operations.stateWrites.some(({ op }) => op === "delete")) {
         this.#hasDeleted = true;
@@ -365,8 +371,8 @@ export class RocksDbStorage implements Storage {
     const generation = this.#generationHighest;
     const values = this.#usesValueFiles(options) ? this.#values.stage(generation) : null;
     let isDiscarded = false;
-    // Another incoming snapshot, begun after this one, may have been installed meanwhile; that does
-    // not matter here.
+    // Asserts that the rows of this incoming snapshot have been neither discarded nor installed. It
+    // is not an error if another snapshot, begun later, has been installed meanwhile.
     const checkStaged = (): void => {
       this.#checkOpen();
       assert(
@@ -539,8 +545,8 @@ export class RocksDbStorage implements Storage {
       if (this.#latch.failure === null) {
         throw error;
       }
-      // After a failed write RocksDB refuses to flush. The caller already has the error of that
-      // write.
+      // After a failed write, RocksDB refuses to flush, so closing it fails too. That is only
+      // logged, because the caller has already received the error of the failed write.
       this.#logger.warn("the database was closed after a failed write", { error });
     }
   }
@@ -609,8 +615,9 @@ export class RocksDbStorage implements Storage {
       await this.#write(operations, { sync: false });
       if (unused !== null) {
         await this.#deleteRanges([unused.range]);
-        // The values still in use were copied to another file. The rows' references to those copies
-        // must be durable before the old file is deleted.
+        // Garbage collection has copied the values still in use from an old file of large values to
+        // another file. This empty synced write makes the rows' references to the copies durable
+        // before the old file is deleted.
         await this.#write([], { sync: true });
         this.#values.remove(unused.file);
         this.#values.readers.renewCurrent();
@@ -659,8 +666,9 @@ export class RocksDbStorage implements Storage {
   }
 
   /**
-   * Flushes all column families, since the write-ahead log shrinks only once none of them needs it.
-   * Each batch writes to the default column family, so that one comes last.
+   * Flushes all RocksDB column families, since the write-ahead log shrinks only once none of them
+   * needs it. A flush is forced by writing padding, and every write also touches the default column
+   * family, so that one is flushed last.
    */
   async #flushAll(): Promise<void> {
     for (const column of COLUMN_NAMES.toReversed()) {

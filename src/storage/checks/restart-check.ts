@@ -8,8 +8,8 @@ import { StorageError } from "../types.ts";
 import { checkWriteAheadLog } from "../wal/wal-check.ts";
 
 /**
- * How many checks in a row must find the same problem before it counts. RocksDB changes its files
- * while they are checked, so a single check can be wrong.
+ * How many consecutive checks of RocksDB's files must find the same problem before it is reported
+ * as corruption. RocksDB changes its files while they are checked, so a single check can be wrong.
  */
 const ATTEMPTS = 3;
 const PAUSE_MS = 1000;

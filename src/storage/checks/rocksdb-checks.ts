@@ -120,8 +120,9 @@ export class RocksDbChecks implements StoreChecks {
       }
       throw SHORTAGE_CODES.has(errorCode(error)) ? error : this.#notKept(value, errorText(error));
     }
-    // If garbage collection deleted the file meanwhile, the repair's write has created it again. It
-    // is then collected a second time.
+    // A repair writes a good copy of a damaged value into its file of large values, which may make
+    // the file longer, so the size is recorded. If garbage collection deleted the file meanwhile,
+    // that write has created it again, and it will be collected a second time.
     files.grew(value.file, Math.max(end, files.sizes.get(value.file) ?? 0));
     files.reopen(value.file);
     if (this.isStillDamaged(value)) {
@@ -157,8 +158,9 @@ export class RocksDbChecks implements StoreChecks {
     yield* this.#checkLogValues();
     const next = (first: number): number | null =>
       nextNamedFile(db, readableLog().generation, first);
-    // Files created after this point are skipped, or this full check of the data would never end
-    // under heavy writes. The garbage collector verifies each value that it moves to such a file.
+    // This full check of the stored data skips the files of large values that are created from now
+    // on, or it would never end under heavy writes. The garbage collector verifies each value that
+    // it moves to such a file.
     const isEarlier = files.existingNow();
     for (let file = next(0); file !== null; file = next(file + 1)) {
       if (isEarlier(file)) {
@@ -186,8 +188,8 @@ export class RocksDbChecks implements StoreChecks {
       try {
         const rows = cursor.next(ROWS_PER_STEP);
         const last = rows.at(-1);
-        // The Raft log keeps growing at its end, so the check stops as soon as a read reaches the
-        // current end.
+        // The check of a column family ends when no rows are left. The Raft log keeps growing, so
+        // its check ends as soon as one read reaches the current last entry.
         if (last === undefined || (column === "log" && cursor.next(1).length === 0)) {
           return;
         }
@@ -215,9 +217,9 @@ export class RocksDbChecks implements StoreChecks {
   }
 
   /**
-   * Reads large values, and reports the damaged ones. The garbage collector may delete a file
-   * meanwhile. The false report that results is dropped later, since nothing refers to the value's
-   * location any more.
+   * Reads large values from their files, and reports the damaged ones for repair. If the garbage
+   * collector deletes a file meanwhile, its values are wrongly reported as damaged. Such a report
+   * is dropped later, since no row or log entry refers to that file any more.
    */
   async *#checkValues(values: readonly DamageReport[]): CheckSteps {
     const { files } = this.#dependencies;

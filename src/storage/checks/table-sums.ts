@@ -33,8 +33,9 @@ export class TableSums {
   }
 
   /**
-   * Computes the checksums of new files. It skips those that the previous call has not seen, since
-   * many files are merged into others within seconds.
+   * Computes and remembers the checksums of RocksDB's table (SST) files that have none yet. A file
+   * is skipped unless it already existed at the previous call, since RocksDB merges many files into
+   * others within seconds.
    */
   async *learn(): CheckSteps {
     const seenBefore = this.#seenBefore;
@@ -46,7 +47,11 @@ export class TableSums {
     }
   }
 
-  /** @throws StorageError CORRUPTION for the first file that has changed. */
+  /**
+   * Compares each of RocksDB's table (SST) files with the checksum that was remembered for it.
+   *
+   * @throws StorageError CORRUPTION for the first file that has changed.
+   */
   async *verify(): CheckSteps {
     for (const name of await this.#list()) {
       yield* this.#check(name);

@@ -46,7 +46,10 @@ export function entryRecordBytes({ context, data }: Entry): number {
   return OVERHEAD_BYTES + context.byteLength + data.byteLength;
 }
 
-/** Encodes entries one after another. `files` knows which of them have their data in a file. */
+/**
+ * Encodes Raft log entries one after another, as a single database value. If `files` has already
+ * stored the data of a large entry in a separate file, only a reference to that data is encoded.
+ */
 export function encodeRun(entries: readonly Entry[], files: Pick<ValueFiles, "find">): Uint8Array {
   const places = entries.map(({ data }) =>
     data.byteLength < LARGE_VALUE_BYTES ? null : files.find(data),

@@ -6,7 +6,10 @@ import { entryPayloadBytes } from "./log-bounds.ts";
  * the limit.
  */
 const ENTRY_OVERHEAD_BYTES = 200;
-/** The array of entries is shortened once this many slots at its front are unused. */
+/**
+ * Removing the oldest cached log entries leaves unused slots at the front of the cache's array. The
+ * array is shortened once there are this many.
+ */
 const DROPPED_MAX = 1024;
 
 /**
@@ -20,7 +23,8 @@ const DROPPED_MAX = 1024;
 export class EntryWindow {
   readonly #bytesMax: number;
   /**
-   * The cached entries. Slots below `#head` are undefined, so that removed entries can be freed.
+   * The cached Raft log entries, oldest first. The slots of entries that were removed from the
+   * front are set to undefined, so that their memory can be freed.
    */
   #entries: (Entry | undefined)[] = [];
   /** The position in `#entries` of the oldest cached log entry. */

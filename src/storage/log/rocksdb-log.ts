@@ -177,14 +177,20 @@ export function* readEntries(
 }
 
 export interface StoredEntry {
-  /** If the data is damaged, the entry has zeros instead, and only its other fields are valid. */
+  /**
+   * The log entry as read from disk. If its data, which large entries keep in a separate file, is
+   * damaged, the data is replaced by zeros and only the other fields are valid.
+   */
   readonly entry: Entry;
   readonly isDamaged: boolean;
   /** The file and offset of a large entry's data, or null if the data is in the database. */
   readonly place: ValuePlace | null;
 }
 
-/** Like `readEntries`, but it continues after damaged data, which it reports for repair. */
+/**
+ * Yields the log entries of the range. If a large entry's data is damaged in its separate file,
+ * this reports it for repair, yields the entry marked as damaged, and continues.
+ */
 export function* readStoredEntries(
   { db, files }: LogStore,
   generation: number,
@@ -195,7 +201,8 @@ export function* readStoredEntries(
     const read: ReadData = (place) => {
       try {
         const data = files.read(place);
-        // Remembering the location lets the state machine's rows refer to the data without a copy.
+        // Remembers where in a file this log entry's data is stored. When the entry is applied, the
+        // state machine's rows can then refer to that place instead of storing a copy.
         files.remember(data, place);
         return data;
       } catch (error) {
@@ -266,10 +273,11 @@ function* readRecords(
 }
 
 /**
- * Returns the index of the first large entry whose data was only partly written to its file because
- * of a power failure (a torn write), or null if there is none. Only entries of the last batch,
- * which were never acknowledged, can be torn: their data is at or after `synced`, and they are not
- * applied.
+ * Returns the index of the first large log entry whose data was only partly written to its separate
+ * file because of a power failure (a torn write), or null if there is none. Only entries of the
+ * last write before the failure, which were never acknowledged, can be torn. They are not applied,
+ * and their data lies at or after `synced`, the position up to which the file is known to be
+ * durable.
  */
 export function findTornEntry(
   { db, files }: LogStore,

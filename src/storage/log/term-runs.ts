@@ -5,8 +5,8 @@ import type { Entry, LogIndex, Term } from "../../raft/types.ts";
  */
 export class TermRuns {
   /**
-   * The first index of each term, in ascending order. The first element may start below the log's
-   * first index.
+   * For each Raft term in the log, the index of its first entry, in ascending order. After a
+   * compaction, the oldest term's index may be below the log's first index.
    */
   #runs: { readonly firstIndex: LogIndex; readonly term: Term }[] = [];
 

@@ -10,8 +10,8 @@ import { type StoreState, stateTorn } from "../store-state.ts";
 export interface MemoryImage {
   readonly state: StoreState;
   /**
-   * The Raft log. Only the first `entryCount` entries belong to this version of the simulated
-   * disk's contents, because later versions may have appended to the same array.
+   * The Raft log on the simulated disk. Later versions of the disk's contents may share this array
+   * and append to it, so only its first `entryCount` entries belong to this version.
    */
   readonly entries: Entry[];
   readonly entryCount: number;
@@ -24,8 +24,9 @@ export interface MemoryImage {
 }
 
 /**
- * The most unsynced versions of the simulated disk's contents that are kept. Beyond that, the
- * oldest counts as written to disk, as would happen on a real disk.
+ * The simulated disk keeps one version of its contents for each unsynced write, so that a crash can
+ * return to any of them. Beyond this many versions, the oldest becomes durable, as would happen on
+ * a real disk.
  */
 const UNSYNCED_IMAGES_MAX = 1024;
 
@@ -102,11 +103,14 @@ export class MemoryDisk {
   }
 
   /**
-   * Simulates a killed process or a power failure. Of the unsynced writes, the oldest
-   * `unsyncedKept` survive, complete and in order, as with a write-ahead log. If all of them
-   * survive, the write in progress may survive too, without the last `tornEntries` of the entries
-   * that it appends: the data of large entries is not part of the batch. The store that used the
-   * disk must not be used any more.
+   * Simulates a killed process or a power failure. The store that used this disk must not be used
+   * any more.
+   *
+   * Of the unsynced writes, the oldest `unsyncedKept` survive, complete and in order, as with a
+   * write-ahead log. If all of them survive and `inFlightKept` is set, the write in progress
+   * survives too, but loses the last `tornEntries` log entries that it appends. That can happen to
+   * the real store, which writes the data of large entries to a separate file, outside RocksDB's
+   * atomic write.
    */
   crash({
     unsyncedKept,

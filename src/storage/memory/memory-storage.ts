@@ -371,8 +371,8 @@ function imagePersisted(image: MemoryImage, operations: PersistOperations): Memo
   const first = operations.entries[0];
   if (first !== undefined) {
     kept = first.index - state.log.firstIndex;
-    // Older versions of the disk's contents share this array, so it is copied unless the new
-    // entries go at its very end.
+    // Older versions of the simulated disk's contents share the array of log entries, and must not
+    // change. So the array is copied unless the new entries go at its very end.
     if (kept !== entries.length) {
       entries = entries.slice(0, kept);
     }

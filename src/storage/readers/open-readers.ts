@@ -38,11 +38,14 @@ export interface Reader {
    */
   doWithout(file: number): void;
   /**
-   * Reopens the reader on the store's current files, which releases the old ones. No row may have
-   * changed since the reader was opened.
+   * Reopens this read snapshot on the store's current files, so that the outdated files that it
+   * kept on disk can be deleted. Call it only if no row has changed since the snapshot was opened.
    */
   renew(): void;
-  /** Ends the reader and frees everything that it holds. Every later read throws `error`. */
+  /**
+   * Aborts this read snapshot and releases the files that it keeps on disk. Every later read from
+   * it throws `error`.
+   */
   end(error: StorageError): void;
 }
 
@@ -69,8 +72,9 @@ export class OpenReaders {
   }
 
   /**
-   * Sets the store's applied index, which tells which readers see the current rows. Call it before
-   * `renewCurrent` and `lasting`, at a time when no entries are being applied.
+   * Records the store's applied Raft index, which tells which open read snapshots still show the
+   * current rows. Call it before the methods `renewCurrent` and `lasting`, at a time when no
+   * entries are being applied.
    */
   applied(index: LogIndex): void {
     this.#appliedIndex = index;

@@ -28,8 +28,8 @@ const JUDGED_AFTER_MS = 5000;
  */
 const SPEED_LOOKS = 10;
 /**
- * The decision to abort reads that hold disk space uses the highest free space among this many
- * recent samples.
+ * On a nearly full volume, long-running reads may be aborted to free disk space. That decision uses
+ * the highest of this many recent samples of the free space, so that a brief dip aborts nothing.
  */
 const FREE_SPACE_LOOKS = 10;
 
@@ -39,7 +39,10 @@ interface Progress {
 }
 
 interface Watched {
-  /** The size of the store when the reader began, which is about the most that it has to read. */
+  /**
+   * The size of the store when this long-running read was first sampled, which is about the most
+   * that it has to read.
+   */
   readonly storeBytes: number;
   /** The most recent samples of how much the reader has read, oldest first. */
   readonly progress: Progress[];
@@ -151,8 +154,9 @@ export class ReaderWatch {
     try {
       const { live, obsolete } = await this.#tableFiles.read();
       const all = [...this.#watched.values()];
-      // An obsolete SST file that no older read snapshot keeps is attributed to the new snapshots.
-      // RocksDB compacted it before they were first sampled.
+      // An open read snapshot keeps on disk the SST files that were live when it began. If no
+      // snapshot seen earlier accounts for an obsolete file, the newly seen snapshots are assumed
+      // to keep it: RocksDB compacted it after they began, but before they were first sampled.
       const unexplained = [...obsolete.keys()].filter(
         (table) => !all.some(({ tables }) => tables?.has(table) === true),
       );
@@ -162,8 +166,9 @@ export class ReaderWatch {
       }
       this.#obsolete = obsolete;
     } catch (error) {
-      // The store works without knowing which SST files its readers keep, and a broken disk fails
-      // the store's own writes.
+      // A failure to find out which SST files the open read snapshots keep is only logged, once.
+      // The store works without that knowledge, and if the disk is broken, the store's own writes
+      // will fail.
       if (!this.#hasWarned) {
         this.#hasWarned = true;
         this.#dependencies.logger.warn("the table files that readers keep cannot be found", {

@@ -23,7 +23,10 @@ export interface Tables {
   readonly live: ReadonlySet<number>;
   /** The files that were merged into others but are still on disk, with their sizes. */
   readonly obsolete: ReadonlyMap<number, number>;
-  /** The live files that are not in the folder. RocksDB may have deleted them a moment ago. */
+  /**
+   * The SST files that RocksDB's manifest lists as live but that are not in the database folder.
+   * RocksDB may have deleted them a moment ago.
+   */
   readonly missing: readonly number[];
   /** The first record of the manifest that fails its check. RocksDB may still be writing it. */
   readonly unreadable: { readonly manifest: string; readonly offset: number } | null;
@@ -54,8 +57,8 @@ export class TableFiles {
   async read(): Promise<Tables> {
     const manifest = (await readFile(join(this.#path, "CURRENT"), "utf8")).trim();
     if (manifest !== this.#manifest) {
-      // A new manifest begins by listing all live files. The files known so far count as obsolete
-      // until it lists them again.
+      // RocksDB has switched to a new manifest, which begins by listing all live SST files. The
+      // files that were live in the old manifest count as obsolete until the new one lists them.
       for (const [number, bytes] of this.#live) {
         this.#obsolete.set(number, bytes);
       }
@@ -63,8 +66,9 @@ export class TableFiles {
       this.#manifest = manifest;
       this.#offset = 0;
     }
-    // The folder is listed after the manifest's size is read, so that the listing has every file
-    // that the manifest names up to that size.
+    // The size of RocksDB's manifest is read before the database folder is listed. In the other
+    // order, the manifest could name an SST file created after the listing, which would then seem
+    // to be missing.
     const { size } = await stat(join(this.#path, manifest));
     const names = await readdir(this.#path);
     const onDisk = new Set(names.map((name) => Number(TABLE_FILE.exec(name)?.[1])));
@@ -130,7 +134,8 @@ export class TableFiles {
         }
         this.#live.delete(number);
       } else if (tag === TAG_NEW_FILE) {
-        // A file that moves to another level is deleted and then added by the same edit.
+        // When RocksDB moves an SST file to another level, one manifest record first deletes the
+        // file and then adds it again. So an added file must no longer count as obsolete.
         const { number, bytes } = readNewFile(reader);
         this.#live.set(number, bytes);
         this.#obsolete.delete(number);
@@ -146,7 +151,8 @@ function readNewFile(reader: ByteReader): { readonly number: number; readonly by
   const file = { number: reader.varint("the file"), bytes: reader.varint("the size") };
   reader.bytes("the first key");
   reader.bytes("the last key");
-  // A file with only range deletions may have sequence numbers above 2^53.
+  // The sequence numbers of an SST file are read as 64-bit integers, because in a file with only
+  // range deletions they may exceed 2^53.
   reader.int64("the first sequence number");
   reader.int64("the last sequence number");
   while (reader.varint("a field") !== FIELD_END) {

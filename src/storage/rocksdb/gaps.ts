@@ -8,14 +8,16 @@ import type { WriteJournal } from "./write-journal.ts";
 const GAPS_MAX = 64;
 const KEY_BYTES_MAX = 4096;
 /**
- * A gap (a long run of tombstones) is remembered for this many times as long as it took to cross.
- * It must expire, because RocksDB drops tombstones when it merges files. For example, a gap that
- * took 100 ms is kept for 500 s, which makes the cost of finding it again negligible.
+ * A long run of RocksDB tombstones is remembered, so that scans can skip it, for this many times as
+ * long as an iterator took to cross it. It must be forgotten eventually, because RocksDB drops
+ * tombstones when it merges files. For example, a run that took 100 ms is remembered for 500 s,
+ * which makes the cost of finding it again negligible.
  */
 const KEPT_PER_CROSSING = 5000;
 /**
- * Scans use slower methods to avoid running into a gap (a long run of tombstones) only if it takes
- * at least this long to cross.
+ * If a known run of RocksDB tombstones takes at least this long to cross, scans of the keys before
+ * it take precautions against running into it. For shorter runs, the precautions are not worth
+ * their cost.
  */
 const LONG_CROSSING_MS = 0.5;
 
@@ -33,8 +35,9 @@ const DELETIONS_PER_BOUNDED_SCAN = 16;
 const BOUNDED_SCANS_MAX = 100_000;
 
 /**
- * After a slow read that was not caused by tombstones, this many further slow reads are not
- * examined. A cold disk makes all reads slow, and reading each of them twice would make that worse.
+ * A slow read is normally repeated to find out whether a long run of RocksDB tombstones caused it.
+ * If none is found, this many further slow reads are not repeated. A cold disk makes all reads
+ * slow, and doing each of them twice would make that worse.
  */
 const READS_IGNORED_AFTER_FAILURE = 16;
 const IGNORED_READ_MS_MAX = 10;
@@ -51,10 +54,11 @@ export interface Gap extends Span {
   readonly crossingMs: number;
   readonly foundAtMs: number;
   /**
-   * Which part of this run of tombstones (a gap) stays remembered when a key inside it is put. Only
-   * the first put divides a gap into two ("both"). Later puts keep only the wider part, because a
-   * series of puts would otherwise displace all other gaps. "start" or "end" is the part to prefer
-   * if neither is wider.
+   * Says what happens to this remembered run of tombstones when a key inside it is put, which
+   * splits it in two. With "both", the initial setting, both parts stay remembered. After that,
+   * only the part with the wider key range stays, because a series of puts would otherwise fill the
+   * limited list of runs with fragments. "start" or "end" names the part to keep if neither is
+   * wider.
    */
   readonly keeps: "both" | "start" | "end";
   /**
@@ -62,8 +66,9 @@ export interface Gap extends Span {
    */
   readonly wasOverrun: boolean;
   /**
-   * The state of the WriteJournal (the in-memory record of recently written keys) when a row was
-   * last known to lie directly before these tombstones, or null if that was never known.
+   * A live row directly before this run of tombstones stops iterators from running into it. This
+   * field holds the store's counters of writes and deletions at the time when such a row was last
+   * known to exist, or null if none was ever known.
    */
   readonly anchored: { readonly position: number; readonly deletions: number } | null;
 }
@@ -130,7 +135,10 @@ export class Gaps {
     return this.all.every(isRecent) ? this : new Gaps(this.all.filter(isRecent));
   }
 
-  /** The parts of `span` that may have rows, in key order. */
+  /**
+   * Returns the parts of the key range `span` that lie outside all known runs of tombstones, and so
+   * may have rows, in key order.
+   */
   partsOf({ start, end }: Span): readonly Span[] {
     const parts: Span[] = [];
     let from = start;
@@ -184,19 +192,21 @@ export class LatestGaps {
   }
 
   /**
-   * Extends each gap (a long run of tombstones) within `rows` that an iterator has run into, down
-   * to the row before it. An iterator without bounds that starts below the gap then finds that row,
-   * instead of running into the gap again. This is repeated whenever that row is deleted.
+   * Extends each known run of tombstones in the key range `rows` that an iterator has run into,
+   * back to the last live row before it. An iterator without bounds that starts earlier then finds
+   * that row, instead of running into the tombstones again. This is repeated whenever that row is
+   * deleted.
    *
-   * Nothing is extended if the database has changed since `position`.
+   * Nothing is extended if the database has changed since `position`, a position in the in-memory
+   * journal of writes.
    */
   anchor(
     { rows, position }: { readonly rows: Span; readonly position: number },
     lastKeyWithin: (span: Span) => string | null,
   ): void {
     this.#catchUp();
-    // An extended run of tombstones may join the one before it, so the later runs are processed
-    // first.
+    // Each known run of tombstones is extended backwards to the previous live row, and may then
+    // merge with the run before it. So the list is processed from its end.
     for (let at = this.#gaps.all.length - 1; at >= 0; at -= 1) {
       const { [at]: gap, [at - 1]: before } = this.#gaps.all;
       if (
@@ -265,7 +275,9 @@ export class LatestGaps {
       this.#readsToIgnore -= 1;
       return false;
     }
-    // This assumes that no run of tombstones will be found. If one is, `add` resets the counter.
+    // The slow read will now be repeated to search for a long run of tombstones. On the assumption
+    // that none is found, the next slow reads are exempted from such a search. If one is found,
+    // `add` resets this counter.
     this.#readsToIgnore = READS_IGNORED_AFTER_FAILURE;
     return true;
   }
@@ -304,8 +316,9 @@ function partsAround(gap: Gap, key: string): readonly Gap[] {
   if (gap.keeps === "both") {
     return [before, after].filter(isKeepable);
   }
-  // Of the two key ranges, the one whose start and end keys share a shorter prefix has room for
-  // more tombstones.
+  // A put has split a run of tombstones into two key ranges, and only the wider one stays
+  // remembered. The range whose start and end keys share the shorter prefix counts as wider, since
+  // it has room for more tombstones.
   const narrowerBefore = sharedLength(gap.start, key) - sharedLength(key, gap.end);
   const keepsAfter = narrowerBefore === 0 ? gap.keeps === "end" : narrowerBefore > 0;
   return [keepsAfter ? after : before].filter(isKeepable);

@@ -11,10 +11,12 @@ const MEMTABLES_PER_FLUSH = 2;
  */
 const PADDING_FACTOR = 1.1;
 /**
- * A column family is flushed by force, by filling its memtables with padding, once all column
- * families together have written this many times its memtable size. The padding then adds at most
- * an eighth to the writes. For the Raft log it adds a fifth, because its large memtables would
- * otherwise keep too much of the write-ahead log while a snapshot arrives.
+ * A column family that is seldom written keeps RocksDB's write-ahead log from being deleted. So it
+ * is flushed by force, by filling its memtables with padding, once all column families together
+ * have written this many times its memtable size. The padding then adds at most an eighth to the
+ * writes. The Raft log's column family has a lower limit, at which padding adds a fifth, because
+ * its large memtables would otherwise keep too much of the write-ahead log while a snapshot
+ * arrives.
  */
 const HELD_MEMTABLES_MAX: Readonly<Record<ColumnName, number>> = {
   default: 16,
@@ -79,9 +81,10 @@ export class HeldLogs {
   }
 
   /**
-   * These batches, written one after another and unsynced, make RocksDB flush the column's
-   * memtables in the background. Until it has done so, they take `flushBytes` of the write-ahead
-   * log, which the other columns may keep.
+   * Returns write batches of padding that make RocksDB flush the column family's memtables in the
+   * background. Write them one after another, unsynced. The padding takes space in the write-ahead
+   * log (the method `flushBytes` says how much) until the flush is done, or longer if other column
+   * families still need that part of the log.
    */
   flushBatches(column: ColumnName): readonly (readonly WriteOperation[])[] {
     const key = paddingKey(column);
