@@ -7,14 +7,18 @@ import { nodeCommand } from "./raftctl/shell/node-command.ts";
 import { findOwnNode } from "./raftctl/shell/own-node.ts";
 import { processTerminal } from "./raftctl/shell/terminal.ts";
 
-/** After Ctrl-C, the reader of standard output gets this long to take the remaining output. */
+/**
+ * After Ctrl-C, raftctl waits this long for the program that reads its standard output (through a
+ * pipe) to take the remaining output, and then exits anyway.
+ */
 const LAST_OUTPUT_MS = 2000;
 
 const stop = new AbortController();
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
   process.on(signal, () => {
     if (stop.signal.aborted) {
-      // A second Ctrl-C: the user does not want to wait for the processes to end.
+      // This is the second Ctrl-C or termination signal: the user does not want to wait for the
+      // graceful shutdown that the first one began, so exit at once.
       process.exit(EXIT_CODE.interrupted);
     }
     stop.abort(new Error(`stopped by ${signal}`));

@@ -41,8 +41,9 @@ export async function checkedForWriting(
       pause(FIRST_CHECK_MAX_MS, AbortSignal.any([signal, answered.signal])),
     ]);
   } catch (error) {
-    // A BackupError is ignored here, because the archiver gets the same error when it first lists
-    // the folder, and reports it then.
+    // If the backup folder cannot be read during the startup check of the encryption keys, the
+    // BackupError is ignored. The continuous backup gets the same error when it first lists the
+    // folder, and reports it then.
     if (!(error instanceof BackupError)) {
       throw error;
     }

@@ -57,7 +57,8 @@ export async function archive(context: CommandContext): Promise<ExitCode> {
   const address = listenAddress(command);
   const found = await findFolder(context, path);
   using _closing = { [Symbol.dispose]: () => found.destination[Symbol.dispose]?.() };
-  // A new archiver pod that fails this encryption check never becomes ready, so the old pod keeps
+  // Check that the encryption keys fit the backup folder before the continuous backup starts.
+  // During a rollout, a new pod with wrong keys then never becomes ready, so the old pod keeps
   // running and keeps the changes that it has not uploaded yet.
   const folder = await checkedForWriting(found, context.signal);
   const source = await ClusterSource.find(context, folder);
@@ -106,7 +107,10 @@ export async function archive(context: CommandContext): Promise<ExitCode> {
   }
 }
 
-/** Removes the unfinished files of killed processes, at once and then every ten minutes. */
+/**
+ * Removes the partly written backup files that killed processes have left in `folders`, at once and
+ * then every ten minutes.
+ */
 async function keepClean(
   { terminal }: CommandContext,
   folders: readonly string[],

@@ -45,8 +45,9 @@ export async function takeOverBuffers(
   const { destination, key } = folder;
   const buffer = { disk, folder: destination.locationOf(key), secret };
   if ((await findOffers(context, buffer, peers)).length > 0) {
-    // Kubernetes stops the old pod once the new pod is ready. Test the access to the bucket first,
-    // so that a new pod without access fails here and the old pod keeps archiving.
+    // An older pod of the continuous backup is still running, and Kubernetes stops it once this new
+    // pod is ready. Test the access to the S3 bucket first, so that a new pod without access fails
+    // here and the old pod keeps working.
     await destination.list(`${key}access-check/`);
     for (const offer of await findOffers(context, buffer, peers)) {
       const count = await copyOffer(buffer, offer);

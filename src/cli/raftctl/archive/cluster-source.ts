@@ -90,7 +90,9 @@ export class ClusterSource implements ChangeSource {
    * different member, and uses the current certificates and members.
    */
   async #nextOptions(signal: AbortSignal): Promise<KvClientOptions> {
-    // In Kubernetes the endpoints are not looked up again, because their port-forwards stay open.
+    // On a reconnect, look up the cluster's members and certificates again, since they may have
+    // changed. This is skipped for a cluster in Kubernetes, because the port-forwards of the first
+    // lookup stay open.
     if (this.#attempts > 0 && !isInKubernetes(this.#context)) {
       this.#options = (await clientTarget({ ...this.#context, signal })).options;
     }

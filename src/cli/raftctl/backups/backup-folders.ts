@@ -21,7 +21,10 @@ export interface EarlierFolder {
   /** The folder's display name: `s3://BUCKET/PATH` or `volume CLAIM: PATH`. */
   readonly folder: string;
   readonly knownFrom: "status" | "RaftBackup" | "recovery" | "restore";
-  /** The folder's backups are known to cover at least up to this time. Null if no time is known. */
+  /**
+   * The latest time that the backups in this folder are known to cover; they may reach further.
+   * Null if no time is known.
+   */
   readonly until: string | null;
   readonly restore: FolderAccess;
 }
@@ -113,8 +116,10 @@ function mentionedBy(
     const key = folderOf(backup.destination, { ...metadata, clusterID });
     return [mention(accessTo(backup, key), "recovery")];
   });
-  // The folder that the cluster was restored from counts only if it has this cluster's namespace
-  // and name. It may instead hold an uploaded file, or the backups of another cluster.
+  // A cluster that was created from a backup names the folder of that backup in its spec. That
+  // folder is listed among the cluster's own earlier backup folders only if its path has this
+  // cluster's namespace and name, because it may instead hold an uploaded file or the backups of
+  // another cluster.
   const parts = parentOf(path).split("/");
   const isOwn = parts.at(-4) === metadata.namespace && parts.at(-3) === metadata.name;
   const restored = restoredFrom.map((one) => mention(accessTo(one, parentOf(path)), "restore"));

@@ -24,8 +24,9 @@ import { listFolder, type UnreadableFiles, unreadableText } from "../snapshot/un
  */
 export async function backups(context: CommandContext): Promise<ExitCode> {
   const [given] = context.command.arguments;
-  // The argument is a folder or a cluster name. A name never has a slash or a leading dot, and only
-  // a cluster in Kubernetes is selected by name.
+  // The argument of `raftctl backups` is either a backup folder or the name of a cluster in
+  // Kubernetes. A cluster name never has a slash or a leading dot. Outside Kubernetes, any existing
+  // path counts as a folder too.
   const isFolder = (path: string): boolean =>
     /^\.|\//.test(path) || (!isInKubernetes(context) && existsSync(path));
   if (given !== undefined && isFolder(given)) {

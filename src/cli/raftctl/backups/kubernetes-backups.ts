@@ -24,7 +24,7 @@ const NAME_LENGTH_MAX = 40;
 interface KnownBackups {
   readonly name: string;
   readonly namespace: string;
-  /** Null if the cluster was deleted. */
+  /** The RaftCluster resource, or null if it was deleted and only its backups remain. */
   readonly cluster: RaftCluster | null;
   /** Sorted by the time of their creation, from the oldest to the newest. */
   readonly backups: readonly RaftBackup[];
@@ -228,7 +228,8 @@ function restoreLines(
   { what, restore }: { readonly what: string; readonly restore: Restore },
 ): readonly string[] {
   const { replicas, storage, image, tls, auth } = cluster?.spec ?? {};
-  // `replicas: 0` is not copied, because the restored cluster would then be suspended too.
+  // The printed manifest for a restored cluster copies these settings from the original cluster.
+  // `replicas: 0` is left out, because it suspends a cluster, and the restored cluster should run.
   const kept = { replicas: replicas === 0 ? undefined : replicas, storage, image, tls, auth };
   const fields = (values: object, indent: string): string[] =>
     Object.entries(values)

@@ -72,10 +72,11 @@ export async function startCheck(
 }
 
 /**
- * Returns true if the integrity check was requested after the request ids in `oldIds` were
- * collected. Such a check has read all data after that moment, so its result is as good as that of
- * our own request. Insisting on our own id would let two users who check at once overwrite each
- * other's results for ever.
+ * Returns true if a member's integrity check serves at least one request whose id is not in
+ * `oldIds`, the request ids that existed before this command sent its own. Such a check began to
+ * read the data after that moment, so its result is acceptable even if another user requested it.
+ * Insisting on our own request id would let two users who check at once overwrite each other's
+ * results for ever.
  */
 export function isNewerThan(
   oldIds: ReadonlySet<string>,
@@ -97,8 +98,9 @@ export class Polling {
   }
 
   /**
-   * Waits until the next poll. Returns false instead if `state` has not changed for `patienceMs`.
-   * Throws the signal's reason after Ctrl-C.
+   * Waits until a member should be polled again. `state` summarizes the member's progress so far.
+   * If it has stayed the same for the whole timeout, returns false without waiting. Throws the
+   * abort signal's reason after Ctrl-C.
    */
   async next(state: string): Promise<boolean> {
     const { clock, patienceMs, signal } = this.#run;

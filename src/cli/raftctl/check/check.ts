@@ -140,8 +140,9 @@ function membersOf({ name, resource }: Asked, all: readonly NodeAnswer[]): Membe
     if (role !== "-") {
       return role === "Leader" || role === "Voter" || role === "Learner";
     }
-    // A node that did not respond can be found in the Raft configuration only by its peer address.
-    // If that address is unknown, the node may be a member and is kept.
+    // A node that did not respond has no known node ID, so only its peer address can show whether
+    // it is in the Raft configuration. If that address is unknown too, the node may be a member,
+    // and it stays in the list of members to check.
     const endpoint = own.find((answer) => answer.endpoint.name === pod)?.endpoint;
     return nodeId !== null || !isConfigurationKnown || endpoint?.peerAddress === null;
   });

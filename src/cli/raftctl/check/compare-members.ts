@@ -100,9 +100,9 @@ function chooseCoordinator(
 }
 
 /**
- * Returns the request ids of the running and the last state hash comparison of every member. They
- * all count as older than our request, whichever member runs them, because each result is sent to
- * every member.
+ * Returns the request ids of every member's running and last finished comparison of state hashes,
+ * so that results from before our own request can be recognized and ignored. The ids of all members
+ * are needed, because the member that runs a comparison sends the result to all others.
  */
 function idsIn(answers: readonly NodeAnswer[]): ReadonlySet<string> {
   return new Set(
@@ -140,8 +140,9 @@ async function compareAt(
       runningComparison: running,
       runningScrub: scrub,
     } = assignedOf(answer)?.integrity ?? {};
-    // Accept a new result only once the hash comparison that we requested has ended, because the
-    // result of another user's comparison may be less complete.
+    // The member reports a newly finished comparison of state hashes, which another user may have
+    // requested. Accept it only if our own request (`id`) is no longer running, because the other
+    // user's result may be less complete.
     if (last && isNewerThan(oldIds, last) && !running?.ids.includes(id)) {
       return { kind: "finished", comparison: last };
     }

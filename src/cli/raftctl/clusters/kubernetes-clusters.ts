@@ -24,8 +24,8 @@ import { type Command, usage } from "../shell/command-line.ts";
 import { kubernetesAccess } from "./kubernetes-access.ts";
 
 /**
- * A write is retried after a conflict, because another program may write the resource at the same
- * time.
+ * The most attempts to update a Kubernetes resource. An update fails with a conflict, and is
+ * retried, if another program writes the resource at the same time.
  */
 const WRITE_ATTEMPTS_MAX = 5;
 

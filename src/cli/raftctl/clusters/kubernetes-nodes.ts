@@ -68,8 +68,9 @@ export class KubernetesNodes {
       endpoints: await Promise.all(
         names.map((pod) => this.#forward({ podName: pod, port: CLIENT_PORT }, failed)),
       ),
-      // Use TLS only if the cluster requires it. Plaintext needs no permission to read the Secret,
-      // and the port-forward itself is encrypted.
+      // Connect to the members with TLS only if the cluster requires it. With plaintext, the user
+      // needs no permission to read the Secret with the certificates, and the port-forward itself
+      // is encrypted anyway.
       security: tls?.policy?.client === "Require" ? await this.#security() : null,
     };
   }

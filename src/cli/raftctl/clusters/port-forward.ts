@@ -50,7 +50,8 @@ async function connect(
   socket.on("error", () => undefined);
   const problems = new Writable({
     write: (chunk: Buffer, _encoding, done) => {
-      // The API server opens this stream with an empty message.
+      // The API server reports the errors of a port-forward on a separate stream. It opens that
+      // stream with an empty message, which is not an error.
       if (chunk.length > 0) {
         failed(`${podName} port ${port}: ${chunk.toString().trim()}`);
         socket.destroy();

@@ -48,7 +48,10 @@ export interface LongRead<Prepared, Result> {
    * passes an empty list.
    */
   readonly roundPausesMs?: readonly number[];
-  /** Checks that the member can serve the read. A member that fails here gets no second round. */
+  /**
+   * Checks that a member can serve a long read, such as a backup, before the read begins. A member
+   * that fails this check is not tried again.
+   */
   readonly prepare: (
     member: PinnedConnection,
     limit: { readonly timeoutMs: number },
@@ -63,16 +66,19 @@ export interface LongRead<Prepared, Result> {
 type Attempt<Result> =
   | { readonly kind: "done"; readonly result: Result }
   | { readonly kind: "unreachable" }
-  /** "refused" means that the member failed before the read, and "broken" during it. */
+  /**
+   * The outcome of a failed attempt to do a long read, such as a backup, from one member: "refused"
+   * if the member failed before the read began, and "broken" if it failed during the read.
+   */
   | { readonly kind: "refused" | "broken"; readonly error: CliError };
 
 /**
- * Runs the read on one member after another until it succeeds. Members that broke off the read are
- * tried again in up to two more rounds. A failure that is not a member's, such as a full disk on
- * this machine, ends the read at once.
+ * Runs a long read, such as a backup, on one member after another until it succeeds. Members that
+ * broke off the read are tried again in up to two more rounds. A failure that is not a member's,
+ * such as a full disk on this machine, ends the read at once.
  *
- * The read itself has no time limit. In each round, the members share `timeoutMs` for connecting
- * and preparing: each may use half of what is left, and the last one all of it.
+ * The read itself has no time limit. In each round, the members share `job.options.timeoutMs` for
+ * connecting and preparing: each may use half of what is left, and the last one all of it.
  *
  * @throws CliError that names each member, if all have failed.
  */
@@ -124,8 +130,8 @@ async function attemptAt<Prepared, Result>(
   { endpoint, deadline }: { readonly endpoint: string; readonly deadline: number },
   { options, prepare, read }: LongRead<Prepared, Result>,
 ): Promise<Attempt<Result>> {
-  // Cancel all calls when the attempt ends. Otherwise they would keep the member reading, and this
-  // process alive.
+  // Cancel all gRPC calls to this member when the attempt to read from it ends. A call that stayed
+  // open would keep the member reading data, and would keep this process alive.
   const ended = new AbortController();
   const client = new KvClient({
     ...options,
@@ -171,7 +177,8 @@ function allFailed(endpoints: readonly string[], errors: ReadonlyMap<string, Cli
     (endpoint, at) =>
       `(${at + 1}) ${errors.get(endpoint)?.message ?? `cannot connect to ${endpoint}`}`,
   );
-  // If any member was only unavailable, running the command again may succeed.
+  // The command failed on every member, and one exit code must be chosen. "Unavailable" wins if it
+  // applies to any member, because running the command again may then succeed.
   const codes = endpoints.map(
     (endpoint): ExitCode => errors.get(endpoint)?.exitCode ?? EXIT_CODE.unavailable,
   );

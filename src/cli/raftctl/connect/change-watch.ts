@@ -39,11 +39,17 @@ export class GrpcChangeWatch implements ChangeWatch {
   readonly #endpoint: string;
   readonly #listening: Disposable;
   readonly #woken = new WakeUp();
-  /** The revisions that `next` returns first, in reverse order so that it can use `pop`. */
+  /**
+   * The batch of revisions received from the watch that `next()` is currently handing out, before
+   * any that arrived later. They are stored newest first, so that `pop` returns the oldest.
+   */
   #taken: Received[] = [];
   #waiting: Received[] = [];
   #waitingBytes = 0;
-  /** The revision that is being received. More of its changes may follow in the next response. */
+  /**
+   * The changes received so far for the watch's newest revision. A large revision is split across
+   * several watch responses, so more of its changes may follow.
+   */
   #partial: Received | null = null;
   #end: WatchStep | SourceError | null = null;
 
