@@ -14,12 +14,13 @@ export const NODE_CRASH_POINTS = [
   "node-before-answer",
   "node-before-compact",
   "node-after-compact",
-  // These two points are passed while a peer's snapshot is received and written to disk,
-  // independently of the processing of Readies.
+  // The two `stage` crash points are passed while a peer's snapshot is received and written to
+  // disk. That happens independently of the run loop's processing of Readies (batches of Raft
+  // work).
   "node-before-stage",
   "node-after-stage",
-  // These two points are passed only by a member whose volume has no space for a second copy of the
-  // state.
+  // The two `give-up` crash points are passed only by a member that deletes its applied state
+  // before it receives a snapshot, because its volume has no space for both.
   "node-before-give-up",
   "node-after-give-up",
 ] as const;

@@ -160,8 +160,9 @@ export class LogCompactor {
     if (index !== null) {
       await this.#compact(index);
     }
-    // Reclaim space here when any member is short of it: members with volumes of the same size have
-    // about as little left, and would run short next.
+    // Ask the storage to reclaim disk space when any member of the cluster is short of space, even
+    // if this one is not. Members with volumes of the same size have about as little left, and
+    // would run short next.
     await storage.reclaim?.({ isAsked: this.#dependencies.isClusterShort() });
   }
 

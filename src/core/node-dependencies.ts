@@ -25,8 +25,9 @@ export interface RaftNodeDependencies {
    */
   readonly yieldToIo?: () => Promise<void>;
   /**
-   * Called before the state machine's results are written. If it returns an error, the results are
-   * discarded and the node stops with that error.
+   * Called after the state machine has applied commands and before their results are written to
+   * disk. If it returns an error, the results cannot be trusted: they are discarded, and the node
+   * stops with that error.
    */
   readonly whyUntrusted?: () => Error | null;
 }

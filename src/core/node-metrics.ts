@@ -26,7 +26,10 @@ export class NodeMetrics {
   readonly applyDurationSeconds: Histogram;
   /** Raft messages from peers that were dropped because the run loop's input queue was full. */
   readonly messagesDroppedTotal: Counter;
-  /** Snapshots that were not sent because the applied index had moved on; a newer one follows. */
+  /**
+   * Counts snapshots that the Raft algorithm asked for but that were not sent, because this node
+   * had applied more entries in the meantime. A newer snapshot is sent instead.
+   */
   readonly snapshotsOutdatedTotal: Counter;
   /** Snapshots passed to the transport; label `outcome`: finished or failed. */
   readonly snapshotsSentTotal: Counter<"outcome">;

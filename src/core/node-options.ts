@@ -30,15 +30,17 @@ export interface RaftNodeLimits {
  */
 export const DEFAULT_RAFT_NODE_LIMITS: RaftNodeLimits = {
   inboxMessagesMax: 4096,
-  // Together with the memory for proposals, this stays below what `raft-node` leaves free when it
-  // divides up the memory of a 256 MiB container.
+  // The most bytes of Raft messages that may wait for the run loop. Together with the limit on
+  // pending proposals, this fits in the memory that the program `raft-node` leaves free in a 256
+  // MiB container.
   inboxBytesMax: 32 * 1024 * 1024,
   proposalsPendingMax: 5000,
   proposalsPendingBytesMax: 64 * 1024 * 1024,
   proposalBytesMax: 1.5 * 1024 * 1024,
   readsPendingMax: 10_000,
   configChangesPendingMax: 16,
-  // The entries of a batch already share one fsync. A larger batch would only take longer.
+  // The most proposals that are appended to the log with one fsync. With this many the cost of the
+  // fsync is already shared, and a larger batch would only take longer.
   batchEntriesMax: 2048,
   batchBytesMax: 4 * 1024 * 1024,
 };

@@ -65,7 +65,9 @@ export interface OutputProcessorDependencies {
 interface ApplySlice {
   readonly entries: readonly Entry[];
   readonly commands: readonly Command[];
-  /** The state machine's result for each of `commands`, in the same order. */
+  /**
+   * The state machine's result for each command of this batch of committed entries, in log order.
+   */
   readonly results: readonly CommandResult[];
   readonly stateWrites: readonly KeyValueWrite[];
   /** When the commands were passed to the state machine. */
@@ -140,9 +142,9 @@ export class OutputProcessor {
       this.#send(message);
     }
     if (output.persistOps.entries.length > 0) {
-      // Flush now, so that the peers write the entries at the same time as this node. Waking the
-      // writer thread can take the CPU away from this thread for longer than a message needs to
-      // reach the peers.
+      // The leader is about to write new entries to its own disk. Flush the append messages first,
+      // so that the peers write the entries at the same time. Waking the disk writer thread can
+      // take the CPU away from this thread for longer than a message needs to reach the peers.
       this.#dependencies.transport.flush?.();
     }
   }
@@ -158,11 +160,13 @@ export class OutputProcessor {
   }
 
   /**
-   * Step 3: writes the Raft output's entries, HardState and snapshot in one atomic batch, which is
-   * durable afterwards if the output requires it. If only the commit index changes and step 5
-   * applies entries up to it, the write is left to step 5's batch, which raises the stored commit
-   * index to the applied one. That saves a write, and the stored commit index is never behind the
-   * applied one.
+   * Step 3 of processing a Raft output: writes its entries, HardState and snapshot in one atomic
+   * batch, which is durable afterwards if the output requires it.
+   *
+   * If only the commit index changes, and the output's committed entries reach that index, nothing
+   * is written here. The batch that applies those entries raises the stored commit index to the
+   * applied one anyway. That saves a write, and the stored commit index is never behind the applied
+   * one.
    */
   async persist(output: RaftOutput, staged: StagedSnapshot | null): Promise<void> {
     const { storage, stateMachine, peers, listener, metrics, clock, crashPoint } =
@@ -230,8 +234,9 @@ export class OutputProcessor {
       const stateWrites: KeyValueWrite[] = [];
       const results = await this.#applyCommands(commands, stateWrites);
       const next = commands[results.length];
-      // The batch also takes the entries up to the next unapplied command, so that they need no
-      // batch of their own.
+      // The state machine may have stopped before the last command; `next` is the first command
+      // that it has not applied. Write all entries before `next` in this batch, so that those that
+      // are not commands (such as configuration changes) need no batch of their own.
       const length =
         next === undefined ? rest.length : rest.findIndex(({ index }) => index === next.index);
       await this.#writeSlice({
@@ -357,8 +362,9 @@ export class OutputProcessor {
   }
 
   /**
-   * Returns the results of the commands that the state machine took into the batch; it may stop
-   * before the last one.
+   * Passes committed commands to the state machine, collects its writes in `stateWrites`, and
+   * returns one result for each applied command. The state machine may stop early, so there can be
+   * fewer results than commands.
    */
   async #applyCommands(
     commands: readonly Command[],
@@ -417,8 +423,9 @@ export class OutputProcessor {
 const REPLAY_BYTES_MAX = 8 * 1024 * 1024;
 
 /**
- * True if only the commit index would be written, unsynced, and the output's last committed entry
- * is at that index.
+ * Returns true if a Raft output needs no write of its own before its committed entries are applied.
+ * That is so if only a new commit index would be written, without fsync, and the entries reach that
+ * index, because applying them stores the commit index too.
  */
 function isCoveredByApply({ persistOps, snapshot, committedEntries }: RaftOutput): boolean {
   const { entries, hardState, commitIndex, mustSync } = persistOps;

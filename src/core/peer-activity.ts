@@ -14,7 +14,10 @@ interface Sign {
 export class PeerActivity {
   readonly #recentTicks: number;
   readonly #isForgotten: boolean;
-  /** The last response of each sender. The transport has checked that the sender is a member. */
+  /**
+   * The term and tick of each member's last append or heartbeat response to this leader. The
+   * transport has checked that each sender is a member.
+   */
   readonly #signs = new Map<NodeId, Sign>();
   #tick = 0;
 
@@ -38,8 +41,9 @@ export class PeerActivity {
   }
 
   /**
-   * Returns `progress` with `recentActive` corrected by the responses recorded here. It also
-   * forgets members that have left.
+   * Returns the members' replication progress with `recentActive` also set for those that have
+   * recently responded in this term. It also forgets the responses of members that have left the
+   * cluster.
    */
   amend(progress: readonly ProgressStatus[], term: Term): readonly ProgressStatus[] {
     const ids = new Set(progress.map(({ id }) => id));

@@ -311,13 +311,15 @@ export class RaftCore {
   #lightOutput(ready: Ready, light: LightReady): RaftOutput {
     this.#commit = light.commitIndex ?? this.#commit;
     const last: Entry | undefined = light.committedEntries.at(-1);
-    // The batch that applies the entries also raises the stored commit index, which saves a write.
+    // A new commit index needs no write of its own if the committed entries reach it, because the
+    // batch that applies those entries also raises the stored commit index.
     const isCommitCovered = light.commitIndex === null || last?.index === light.commitIndex;
     return {
       kind: "light",
       number: ready.number,
-      // A candidate's own durable vote may just have made it the leader, before any Ready reports
-      // that.
+      // If there are messages to send, read the current role instead of the one from the last
+      // Ready. A candidate counts its own vote once that is durable, and may just have become the
+      // leader before any Ready reports it.
       role: light.messages.length > 0 ? this.#rawNode.status().role : this.#softState.role,
       term: this.#hardState.term,
       outboundMessages: light.messages.map((message) => this.#outbound(message, false)),
@@ -335,9 +337,10 @@ export class RaftCore {
   }
 
   /**
-   * Adds the term to forwarded proposals, which the algorithm sends without one; `receiveForwarded`
-   * explains why it is needed. Nothing has stepped the algorithm since, so the term is still the
-   * right one.
+   * Wraps a message of the Raft algorithm for sending. A forwarded proposal, which the algorithm
+   * creates without a term, gets the current term, because the leader accepts it only in that term.
+   * Nothing has stepped the algorithm since it produced the Ready, so the term is still the right
+   * one.
    */
   #outbound(message: Message, requirePersistence: boolean): OutboundMessage {
     const sent = message.type === "propose" ? { ...message, term: this.#hardState.term } : message;

@@ -28,9 +28,9 @@ export interface RaftOutput {
   readonly term: Term;
   readonly outboundMessages: readonly OutboundMessage[];
   /**
-   * The writes that must be made in one atomic batch. Their `snapshot` is always null here:
-   * OutputProcessor fills it in from the snapshot data that was received and written to disk
-   * beforehand.
+   * The log entries and Raft state that must be written in one atomic batch. The `snapshot` field
+   * of these operations is always null here: OutputProcessor fills it in from the snapshot data
+   * that was received and written to disk beforehand.
    */
   readonly persistOps: PersistOperations;
   readonly committedEntries: readonly Entry[];

@@ -1,9 +1,10 @@
 import type { Entry, LogIndex, NodeId, Snapshot, Term } from "./types.ts";
 
 /**
- * The fields that all Raft messages have. The message types are those of eraftpb (the protobuf
- * schema of raft-rs), each with only the fields that it uses. The transport maps their names to
- * eraftpb's numbers.
+ * The fields that all Raft messages have: sender, recipient and term. The messages themselves
+ * follow the protobuf schema of the raft-rs library (eraftpb), except that each message type has
+ * only the fields that it uses, and is identified by a name instead of a number. The transport
+ * converts between the names and the numbers.
  */
 interface Envelope {
   readonly from: NodeId;

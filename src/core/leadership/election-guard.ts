@@ -23,10 +23,11 @@ const LEADERLESS_ELECTIONS = 5;
 const WAIT_ELECTIONS = 5;
 const WAIT_ATTEMPTS = 2;
 /**
- * How long a node delays elections when a member now belongs to another cluster. If that member
- * runs a release that does not send the `raft-abandoned` gRPC trailer, only the list of abandoned
- * clusters (those that a disaster recovery replaced) tells whether this cluster was replaced.
- * Kubernetes takes up to 100 seconds to update that list.
+ * How long a node without a leader delays elections when one of its peers now belongs to another
+ * cluster, which may mean that a disaster recovery has replaced this cluster. A peer normally says
+ * so in the `raft-abandoned` gRPC trailer. If its release does not send that trailer, the node
+ * finds out only from the list of replaced clusters, which Kubernetes takes up to 100 seconds to
+ * update.
  */
 const WAIT_ELSEWHERE_MS = 120_000;
 
@@ -120,7 +121,8 @@ export class ElectionGuard {
       "this node was paused or blocked for several election timeouts, and reconnects to its peers",
       { pausedMs },
     );
-    // Replay the missed ticks, so that a leader without a quorum steps down.
+    // The process was paused, so the Raft algorithm has missed ticks and still believes in the old
+    // leader. Replay the ticks until it knows no leader; a leader without a quorum then steps down.
     for (let left = 3 * this.#options.electionTicks; left > 0; left -= 1) {
       if (core.status().leader === null) {
         break;
@@ -200,8 +202,9 @@ export class ElectionGuard {
     }
     if (this.#quorumSinceMs === null) {
       this.#quorumSinceMs = nowMs;
-      // The network has probably just come back. Reconnect now, because the next regular attempt to
-      // reach these members may be seconds away.
+      // This node has just regained contact with a quorum, so the network has probably come back.
+      // Reconnect to the members that are still unreachable now, because the next regular attempt
+      // may be seconds away.
       for (const [nodeId, contact] of contacts) {
         if (contact !== "member") {
           transport.redial?.(nodeId);

@@ -2,9 +2,9 @@ import type { Message, MessageOf, NodeId } from "../../raft/index.ts";
 import type { Clock } from "../../utils/clock.ts";
 
 /**
- * How long a spare heartbeat (one to a peer that is probably not needed to confirm a read) is held
- * back. This is far longer than a fast peer needs to respond, and short enough for a read to wait
- * if that peer does not respond.
+ * A linearizable read needs heartbeat responses from a quorum only, so the leader delays the
+ * heartbeats to the other peers by this long. It is far longer than a fast peer needs to respond,
+ * and short enough for a read to wait if a peer of the quorum does not respond.
  */
 const HELD_MS = 5;
 

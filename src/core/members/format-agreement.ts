@@ -110,7 +110,8 @@ export class FormatAgreement {
         reason: "noLeader",
       });
     }
-    // The change adds the leader, which is a voter already, so the configuration stays the same.
+    // A switch of the data format version travels in the context of a configuration change. That
+    // change adds the leader, which is a voter already, so the membership stays the same.
     return {
       kind: "propose",
       change: {
@@ -122,8 +123,9 @@ export class FormatAgreement {
   }
 
   /**
-   * Returns true if this leader may append the entries that another member has forwarded. The only
-   * configuration changes that it accepts are the format switches made by `plan`.
+   * Returns true if this leader may append the entries that another member has forwarded. Normal
+   * entries are always accepted. A configuration change is accepted only if it switches to a data
+   * format version that all members support.
    */
   admits(entries: readonly Pick<Entry, "type" | "data">[]): boolean {
     return entries.every((entry) => entry.type === "normal" || this.#admitsChange(entry));

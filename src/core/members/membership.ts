@@ -196,8 +196,9 @@ function planAddPeer(
       `node ${nodeId} is not in the configuration: add it as a learner first`,
     );
   }
-  // A new member counts as active before its first response, and if the log is short it hardly
-  // lags. Promoting such a member could cost the quorum, so it must have acknowledged something.
+  // Refuse to promote a learner that has not acknowledged any entry. A new learner counts as active
+  // before its first response, and if the log is short it hardly lags, so the other checks would
+  // pass. Promoting it could cost the quorum if it is in fact unreachable.
   if (progress.match === 0) {
     throw createRefused(
       "learnerBehind",

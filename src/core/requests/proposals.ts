@@ -254,8 +254,9 @@ export class Proposals {
   }
 
   /**
-   * Records why the queue is blocked, or null if it is not. Proposals that expire in the queue
-   * report this reason to their callers.
+   * Records why queued proposals cannot be appended to the log at the moment (for example, there is
+   * no leader), or null if they can. Proposals that expire in the queue report this reason to their
+   * callers.
    */
   hold(reason: ProposalDropReason | null): void {
     this.#heldReason = reason ?? "expired";

@@ -15,8 +15,9 @@ export interface RequestId {
 }
 
 /**
- * The start nonce is made of two random halves below this bound. That gives 2^48 values, so two
- * starts of a node are very unlikely to get the same nonce.
+ * At each start, a node draws a random nonce that makes its request ids differ from those of
+ * earlier runs. The nonce consists of two random halves below this bound. That gives 2^48 values,
+ * so two starts are very unlikely to get the same nonce.
  */
 const NONCE_BOUND_HALF = 2 ** 24;
 

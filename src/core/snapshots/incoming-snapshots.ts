@@ -137,8 +137,9 @@ export class IncomingSnapshots {
   }
 
   /**
-   * Returns the message of the snapshot that has arrived, to be passed to the algorithm, or null if
-   * there is none. Call `settle` once the algorithm's next output has been processed.
+   * Returns the Raft message of a snapshot that has been fully received, to be passed to the Raft
+   * algorithm, or null if there is none. Once the algorithm's next output has been processed, call
+   * `settle`, which discards the snapshot if it was not accepted.
    */
   offer(): SnapshotMessage | null {
     assert(this.#offered === null, "one snapshot is offered at a time");
@@ -163,8 +164,8 @@ export class IncomingSnapshots {
   }
 
   /**
-   * Discards the snapshot from `offer` if the Raft algorithm did not accept it. It is called once
-   * the Ready that followed `offer` has been processed.
+   * Discards the received snapshot that was last passed to the Raft algorithm, unless the algorithm
+   * accepted it. It is called once the algorithm's next Ready has been processed.
    */
   settle(): void {
     const offered = this.#offered;
