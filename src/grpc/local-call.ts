@@ -30,7 +30,10 @@ export interface LocalCallOptions {
 export class LocalCall implements ResponseStream {
   readonly headers: RequestHeaders;
   readonly peerName: string;
-  /** Responses must not be written in parts, because each one is converted to one JSON document. */
+  /**
+   * A service must write each response of an in-process call in one piece, because the caller
+   * converts each response to one JSON document.
+   */
   readonly takesParts = false;
   readonly #destroyConnection: () => void;
   #listener: Http2StreamListener | null = null;

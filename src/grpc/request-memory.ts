@@ -74,7 +74,10 @@ export class RequestMemory {
     this.#newest = request;
   }
 
-  /** Removes a request that is complete or has ended from the eviction list. It may be repeated. */
+  /**
+   * Removes a request that is complete or has ended from the list of incomplete requests, which can
+   * be evicted when memory runs out. It does nothing if the request is not in that list.
+   */
   leave(request: Arriving): void {
     const { older, newer } = request;
     if (older !== null) {

@@ -23,8 +23,9 @@ export interface RpcContext {
    */
   readonly signal: AbortSignal;
   /**
-   * Aborted when the server ends a stream before its client does. It is missing if the server never
-   * will. `signal` is aborted then too, but costs an allocation for each call that uses it.
+   * Aborted when the server ends a streaming call before its client does, and missing if the server
+   * never will. The call's general abort signal (`signal`) fires then too, but it is created on
+   * first use, which costs an allocation for each call.
    */
   readonly serverLimit?: AbortSignal;
   /** Aborted when the process stops: a stream then reads no new requests and ends. */

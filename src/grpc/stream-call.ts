@@ -45,7 +45,10 @@ export class StreamCall extends Http2Call {
   /** True when nobody will read the remaining requests. */
   #isAbandoned = false;
   #takingLimit: Disposable | null = null;
-  /** True if the process is stopping and the client has read no response for some time. */
+  /**
+   * True if the process is stopping and this stream's client has read no response for one second.
+   * The call then fails with UNAVAILABLE instead of waiting longer.
+   */
   #isGivenUp = false;
 
   constructor(options: Http2CallOptions, dependencies: StreamCallDependencies) {
@@ -141,7 +144,8 @@ export class StreamCall extends Http2Call {
 
   override closed(): void {
     super.closed();
-    // No answer can be sent any more, so no request needs to be read.
+    // The HTTP/2 stream is closed, so no response can be sent any more. Requests that were received
+    // but not read yet are therefore discarded.
     this.#abandon();
     this.#arrived.ring();
     this.#taken.ring();

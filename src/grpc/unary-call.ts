@@ -62,7 +62,8 @@ export class UnaryCall extends Http2Call {
         }
       }
     } catch (error) {
-      // A status cannot follow an incomplete message, so the stream is reset instead.
+      // Producing a part of the response failed after the length of the whole message was sent. A
+      // gRPC status cannot follow an incomplete message, so the stream is reset instead.
       this.stream.reset(ERROR_CODE.INTERNAL_ERROR);
       throw error;
     }

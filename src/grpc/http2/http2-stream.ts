@@ -58,8 +58,9 @@ export interface ResponseStream {
   /** Reopens the client's flow control window by this many processed bytes of the request. */
   consume(bytes: number): void;
   /**
-   * Marks the request as finished. Until then it counts as unfinished work, even if its stream is
-   * closed.
+   * Tells the connection that the server has finished working on this stream's request. Until then
+   * the request counts against the connection's limit of cancelled calls that still run, once its
+   * stream is closed.
    */
   release(): void;
   /** Closes the whole connection. */

@@ -3,8 +3,9 @@ import { HUFFMAN_CODE_BITS } from "./hpack-tables.ts";
 const END_OF_STRING = 256;
 const NIBBLES = 16;
 /**
- * The flags of a decoder transition. They are stored above the 9 bits of the next state and the 8
- * bits of the symbol.
+ * Each entry of the Huffman decoder's transition table is one integer: 9 bits for the next state, 8
+ * bits for the decoded symbol, and two flags above them. `EMITS` says that a symbol is complete,
+ * and `FAILS` that the input is invalid.
  */
 const EMITS = 1 << 17;
 const FAILS = 1 << 18;
@@ -18,8 +19,9 @@ interface TreeNode {
   /** The node's index among the inner nodes, which is its state in the decoder's table. */
   state: number;
   /**
-   * True if fewer than 8 bits, all 1, lead here: such bits may pad a string's last octet, RFC 7541
-   * section 5.2.
+   * True if the path from the root of the Huffman tree to this node has fewer than 8 bits, which
+   * are all 1. A string may end at such a node, because those bits are valid padding for its last
+   * byte (RFC 7541 section 5.2).
    */
   readonly isPadding: boolean;
 }
@@ -41,8 +43,9 @@ function insert(root: TreeNode, code: { bits: number; length: number; symbol: nu
 }
 
 /**
- * Builds the canonical code: ordered by length, then by symbol, each code is the previous one plus
- * 1.
+ * Builds the tree of HPACK's Huffman code from the code lengths alone. The code is canonical: with
+ * the symbols sorted by code length and then by value, each code is the previous one plus 1,
+ * extended with zero bits to its own length.
  */
 function buildTree(): TreeNode {
   const root = newNode(true);
@@ -75,8 +78,9 @@ function innerNodes(root: TreeNode): readonly TreeNode[] {
 }
 
 /**
- * Follows four bits from a node. They complete at most one symbol, because the shortest code has
- * five bits.
+ * Computes one entry of the Huffman decoder's transition table, by following four input bits from a
+ * node of the code tree. Four bits complete at most one symbol, because the shortest code has five
+ * bits.
  */
 function transition(
   root: TreeNode,

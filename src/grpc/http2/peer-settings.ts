@@ -45,8 +45,8 @@ export function parseSettings(payload: Buffer): PeerSettings {
     const value = payload.readUInt32BE(at + 2);
     switch (payload.readUInt16BE(at)) {
       case SETTING.HEADER_TABLE_SIZE:
-        // The smallest table size counts, even if a later setting raises it again, RFC 7541 section
-        // 4.2.
+        // If one SETTINGS frame sets the size of the HPACK table several times, the smallest size
+        // counts, even if a later value raises it again (RFC 7541 section 4.2).
         settings.headerTableBytes = Math.min(value, settings.headerTableBytes ?? value);
         break;
       case SETTING.ENABLE_PUSH:

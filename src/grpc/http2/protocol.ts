@@ -52,7 +52,10 @@ export const SETTING = {
 export const PREFACE: Buffer = Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n", "latin1");
 export const FRAME_HEAD_BYTES = 9;
 export const WINDOW_BYTES_MAX = 0x7fff_ffff;
-/** The defaults until the peer's SETTINGS change them. */
+/**
+ * HTTP/2's initial flow control window, frame size limit and HPACK table size. They apply until the
+ * peer's SETTINGS change them.
+ */
 export const DEFAULT_WINDOW_BYTES = 65_535;
 export const DEFAULT_FRAME_BYTES_MAX = 16_384;
 export const DEFAULT_HEADER_TABLE_BYTES = 4096;

@@ -2,7 +2,8 @@ import { keptCopy } from "../../utils/bytes.ts";
 import type { HeaderList, HpackDecoder } from "./hpack-decoder.ts";
 
 /**
- * How many header blocks are cached. This is enough for a client that alternates several methods.
+ * How many request header blocks each connection caches in decoded form. This is enough for a
+ * client that alternates between several gRPC methods.
  */
 const CACHED_BLOCKS_MAX = 4;
 const CACHED_BLOCK_BYTES_MAX = 256;

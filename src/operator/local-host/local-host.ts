@@ -469,8 +469,9 @@ export class LocalHost implements Host {
           firstOrdinal: null,
           image: workload.image,
           upToDate: workload.template.hash === buildTemplate(resource).hash,
-          // Leftover certificates count too, because the volumes of a deleted cluster may belong to
-          // nodes that still require TLS.
+          // Certificate files that a deleted cluster has left in this folder count as having
+          // certificates too, because its retained volumes may belong to nodes that still require
+          // TLS.
           hasCertificates: workload.template.hasCertificates === true || this.certificates.exist(),
           version: null,
           nodeImages: null,

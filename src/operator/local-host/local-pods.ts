@@ -73,8 +73,9 @@ export class LocalPods {
   }
 
   /**
-   * Adopts the node processes that an earlier run of this program left running, ends those that the
-   * state file does not list, and starts the missing ones.
+   * Takes control of the local cluster's node processes when this program starts. It adopts the
+   * processes that an earlier run left running, ends those that the state file does not list, and
+   * starts a process for each pod that then has none.
    */
   async takeOver(signal: AbortSignal): Promise<void> {
     this.#trimming = this.#dependencies.clock.every(TRIM_LOGS_EVERY_MS, () => {
@@ -88,7 +89,8 @@ export class LocalPods {
       const pods = before.pods.filter(({ ordinal }) => ordinal < size);
       return pods.length === before.pods.length ? before : { ...before, pods };
     }, signal);
-    // A resource that is being deleted needs no new processes.
+    // Start the node processes that are not running, unless the RaftCluster is gone or is being
+    // deleted.
     if (resource !== null && resource.metadata.deletionTimestamp === undefined) {
       await this.start(signal);
     }

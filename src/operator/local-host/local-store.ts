@@ -118,8 +118,8 @@ export class LocalStore {
   readonly #path: string;
   readonly #lock: FileLock;
   /**
-   * The most recent write of the state file by this process. The next write waits for it, so that
-   * they run one at a time.
+   * The most recently queued change of the state file by this process. The next change waits for
+   * it, so that the changes run one at a time.
    */
   #last: Promise<unknown> = Promise.resolve();
 

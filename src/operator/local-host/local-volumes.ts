@@ -10,8 +10,9 @@ const DOOMED_PREFIX = "deleting-";
 const KEPT_PREFIX = "kept-";
 
 /**
- * The fields that are the same for every local volume. A folder has no size, so the node enforces
- * its own disk limit.
+ * The fields of a volume's reported state that are the same for all volumes of a local cluster. The
+ * sizes are null because such a volume is a plain folder, and the node enforces its disk limit
+ * itself.
  */
 const FOLDER = {
   terminating: false,
@@ -70,8 +71,8 @@ export class LocalVolumes {
     }
     const uid = randomUUID();
     await mkdir(this.dataFolder(ordinal), { recursive: true, mode: 0o700 });
-    // The uid file is written last and atomically, because a folder only counts as a volume once it
-    // has one.
+    // The file with the volume's uid is written last and atomically, because a folder only counts
+    // as a volume once it has that file. A crash therefore cannot leave a half-created volume.
     await writeDurably(join(this.#folder, String(ordinal), UID_FILE), `${uid}\n`);
     await syncFolder(this.#folder);
     return uid;

@@ -72,7 +72,10 @@ export class PodProcess {
   readonly #dependencies: PodProcessDependencies;
   #state: State = { kind: "idle" };
   #restarts = 0;
-  /** The last failure. It is reset to null once a process has run for `RAN_WELL_MS`. */
+  /**
+   * The last time that this pod's process exited unexpectedly or could not be started. It is reset
+   * to null once a restarted process has run for 10 seconds (`RAN_WELL_MS`).
+   */
   #failure: PodFailure | null = null;
   #isPreparing = false;
   /**
@@ -87,7 +90,10 @@ export class PodProcess {
     this.#dependencies = dependencies;
   }
 
-  /** The number of restarts since the process last ran for at least `RAN_WELL_MS`. */
+  /**
+   * How often the pod's process was restarted since it last ran for at least 10 seconds
+   * (`RAN_WELL_MS`).
+   */
   get restarts(): number {
     return this.#ranWell() ? 0 : this.#restarts;
   }
@@ -148,8 +154,8 @@ export class PodProcess {
     const from = logEnd(logFile);
     let child: ChildProcess;
     try {
-      // Starts it in its own session, so that Ctrl-C in the terminal reaches only this program,
-      // which then stops its children in order.
+      // The node process is started in its own session, so that Ctrl-C in the terminal reaches only
+      // this program, which then stops its children in order.
       child = spawn(program, args, {
         detached: true,
         stdio: ["ignore", log, log],
@@ -163,8 +169,9 @@ export class PodProcess {
     );
     const identity = child.pid === undefined ? null : identify(child.pid);
     if (identity === null) {
-      // Without a pid the "error" event above follows. With a pid, the process died before it could
-      // be identified.
+      // The child process that was just spawned is not running. If it has no pid, it could not be
+      // started, and its "error" event reports that. If it has a pid, it died at once, and its
+      // "exit" event gives the reason.
       child.once("exit", (code, signal) =>
         this.#died(describeExit({ code, signal, logFile, from })),
       );

@@ -23,8 +23,9 @@ export function holdPort(port: number): Promise<boolean> {
     const socket = createSocket("udp4");
     socket.once("error", (error) => {
       socket.close();
-      // Any other error means that UDP is unavailable. No process can reserve the port then, and
-      // the first one to listen gets it.
+      // EADDRINUSE means that another process has reserved the port by binding its UDP counterpart.
+      // Any other error means that UDP is unavailable. No process can reserve the port then, so it
+      // counts as ours, and the first process to listen on it gets it.
       resolve(errorCode(error) !== "EADDRINUSE");
     });
     socket.bind({ port, address: "127.0.0.1", exclusive: true }, () => {

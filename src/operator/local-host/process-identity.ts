@@ -59,7 +59,8 @@ function linuxStartTime(pid: number): string | null {
   if (stat === null) {
     return null;
   }
-  // The program name in parentheses may contain anything, so fields are counted after the last ")".
+  // A line of /proc/PID/stat has the program name in parentheses as its second field. That name may
+  // contain spaces and parentheses, so the other fields are counted from the last ")".
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
   const [state] = fields;
   const ticks = fields[19];

@@ -27,7 +27,8 @@ export async function replaceFolder(
   }
   await rename(link, path);
   await syncFolder(parent);
-  // Remove the old version, and anything that an interrupted replacement has left behind.
+  // The symbolic link now points to the new folder. Remove the folder with the previous files, and
+  // anything that an interrupted replacement has left behind.
   const others = (await readdir(parent)).filter((one) => one.startsWith(prefix) && one !== name);
   for (const other of others) {
     await rm(join(parent, other), { recursive: true, force: true });

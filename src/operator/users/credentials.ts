@@ -24,11 +24,14 @@ export function ownSecret({ user, secret }: UserFacts): KubeObject | null {
 }
 
 /**
- * Returns the generation of the user's credentials, and the time from which they are valid. When
- * `spec.authentication.generation` changes, that time is set after the start of all certificates
- * issued so far, which revokes them. The same holds for a new user, because an earlier one may have
- * had its name. If a restore of the namespace has lost the RaftUser's status, both values are taken
- * from its Secret.
+ * Returns the generation of a RaftUser's credentials, and their cutoff time `validFrom`. The
+ * cluster refuses every client certificate of this user whose validity starts before the cutoff.
+ *
+ * When `spec.authentication.generation` changes, the cutoff is moved past the start of all
+ * certificates issued so far, so they are all revoked. A new RaftUser gets such a cutoff too, so
+ * that the certificates of a deleted user with the same name do not work for it. If a restore of
+ * the namespace has lost the RaftUser's status, the generation and the cutoff are read from its
+ * Secret.
  */
 export function recordOf(facts: UserFacts, nowMs: number): CredentialsRecord {
   const { user, leader } = facts;

@@ -62,8 +62,9 @@ export type UserStep =
 export interface UserPlanContext {
   readonly nowMs: number;
   /**
-   * Whether exactly this user definition was recently sent to the cluster. It has to be remembered,
-   * because passwords cannot be read back.
+   * Returns true if exactly this user definition was recently sent to the Raft cluster. The
+   * operator has to remember what it sent, because it cannot read a password back from the cluster
+   * to compare it.
    */
   readonly wasPut: (user: ManagedUser) => boolean;
   /**
@@ -71,7 +72,10 @@ export interface UserPlanContext {
    * Secret.
    */
   readonly isOwnerRefused: boolean;
-  /** True if the namespace is being deleted, and the operator is about to lose its rights there. */
+  /**
+   * True if the RaftUser's namespace is being deleted, so that the operator is about to lose its
+   * permissions there and cannot retry later.
+   */
   readonly isLastChance: boolean;
 }
 

@@ -93,8 +93,9 @@ export class SharedClusters {
     if (seen === null) {
       return null;
     }
-    // A status request to a node can also carry new settings for it. Send none here, because only
-    // the RaftCluster's own reconcile knows the latest ones.
+    // These status requests ask the Raft nodes for their state on behalf of RaftUsers. A status
+    // request can also carry new settings for the node, but none are sent here, because only the
+    // RaftCluster's own reconcile knows the latest ones.
     const status: AdminApi["status"] = (target, { deadlineMs }) =>
       admin.status(target, { deadlineMs, signal });
     const [observation, files] = await Promise.all([

@@ -42,8 +42,9 @@ export async function findUndeclaredUsers(
   const { metadata, status } = observation.cluster;
   const version = `${status?.clusterID} ${leader.appliedIndex}`;
   const known = memory.managedUsers;
-  // The cached list of the cluster's users is only trusted if each of them has a RaftUser, since a
-  // user without one may have been deleted a moment ago.
+  // The cluster's users were listed earlier, and that list is reused if the cluster has applied no
+  // log entry since and every listed user has a RaftUser. Otherwise the leader is asked again,
+  // since a listed user without a RaftUser may have been deleted a moment ago.
   if (known?.version === version && undeclared(known.names, metadata, before).length === 0) {
     return [];
   }
@@ -59,7 +60,8 @@ export async function findUndeclaredUsers(
     throw error;
   }
   memory.managedUsers = { version, names };
-  // A RaftUser that was created or deleted during the call counts as well.
+  // RaftUsers may have been created or deleted while the leader was listing its users. So a user
+  // counts as declared if it had a RaftUser either before or after that call.
   return undeclared(names, metadata, [...before, ...(raftUsers() ?? [])]);
 }
 

@@ -44,7 +44,9 @@ import { eventOf, statusWith } from "./user-status.ts";
  */
 const STEADY_MS = 60_000;
 const WAITING_MS = 3000;
-/** How often a user is reconciled once it has not been ready for `PATIENCE_MS`. */
+/**
+ * How often a RaftUser is reconciled once it has not been ready for five minutes (`PATIENCE_MS`).
+ */
 const BLOCKED_MS = 20_000;
 const PATIENCE_MS = 300_000;
 /**
@@ -82,8 +84,9 @@ type Change = Exclude<UserStep, { kind: "report" | "nothing" }>;
 export class UserReconciler implements Reconciler {
   readonly #dependencies: UserReconcilerDependencies;
   /**
-   * For each RaftUser, a hash of the definition that was last sent to its cluster. Losing an entry
-   * only costs one more call.
+   * For each RaftUser, a hash of the user definition that was last sent to its Raft cluster, so
+   * that an unchanged user is not sent in every reconcile. If an entry is lost, the user is merely
+   * sent once more.
    */
   readonly #put = new Map<string, { readonly digest: string; readonly atMs: number }>();
   /**
@@ -219,8 +222,9 @@ export class UserReconciler implements Reconciler {
     const { users, nowMs, onCreated } = this.#dependencies;
     const put = { user, previousUntilMs: nowMs() + PASSWORD_OVERLAP_MS };
     const key = keyText(facts.user.metadata);
-    // Forget which user definition was last sent to the cluster, because a call that gets no
-    // response may still take effect.
+    // Forget which user definition was last sent to the cluster before sending the new one. If this
+    // call gets no response it may still take effect, and the remembered definition would then be
+    // wrong.
     this.#put.delete(key);
     await users.putUser(target, put, { deadlineMs: CALL_DEADLINE_MS, signal });
     this.#put.set(key, { digest: digestOf(facts, user), atMs: nowMs() });
@@ -250,8 +254,10 @@ export class UserReconciler implements Reconciler {
       if (!isForbidden || isOwnerRefused || secret === null || hasController(secret)) {
         throw error;
       }
-      // Under OwnerReferencesPermissionEnforcement, as on OpenShift, only those who may delete a
-      // Secret may change its owners. The next step writes the Secret without an owner.
+      // The API server has forbidden adding an owner reference to the user's existing Secret. With
+      // the admission plugin OwnerReferencesPermissionEnforcement, as on OpenShift, only those who
+      // may delete a Secret may change its owners. Remember the refusal, so that the next step
+      // writes the Secret without an owner.
       this.#refusedOwners.set(keyText(user.metadata), secret.metadata.uid);
       return;
     }
@@ -332,8 +338,9 @@ function refOf({ metadata: { namespace, name } }: RaftUser): ObjectRef {
 }
 
 /**
- * Hashes a user definition together with the cluster's id, because a restored or recovered cluster
- * may hold an older version of the user.
+ * Returns a hash by which the operator recognizes that it has already sent this user definition to
+ * the cluster. The hash includes the cluster's id, so that the user is sent again to a restored or
+ * recovered cluster, which may hold an older version of the user.
  */
 function digestOf({ cluster }: UserFacts, user: ManagedUser): string {
   const id = cluster.kind === "found" ? cluster.observation.cluster.status?.clusterID : null;
