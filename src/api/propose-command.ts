@@ -53,7 +53,8 @@ export async function proposeCommand(
   let outcome: Awaited<ReturnType<ServedNode["propose"]>> | null = null;
   for (let attempt = 1; outcome === null; attempt += 1) {
     try {
-      // Cancelling the call does not withdraw the proposal: the client's signal is not passed on.
+      // The client's abort signal is deliberately not passed to Raft, so cancelling the gRPC call
+      // does not withdraw the proposal.
       outcome = await node.propose(data, { deadlineMs, client: peer });
     } catch (error) {
       if (attempt >= ATTEMPTS_MAX || !hasLostItsPlace(error)) {

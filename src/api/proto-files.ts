@@ -56,7 +56,8 @@ export class ProtoFiles {
     if (!this.#files.has(name)) {
       return null;
     }
-    // Iterating over a Set also visits the names that are added during the loop.
+    // Collect the proto file's name and the names of all its transitive imports. One loop is
+    // enough, because iterating over a Set also visits the names that are added during the loop.
     const names = new Set([name]);
     for (const one of names) {
       for (const imported of this.#files.get(one)?.imports ?? []) {

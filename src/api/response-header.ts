@@ -14,8 +14,8 @@ export function etcdClusterId(clusterId: string): number {
 /** Makes the header that etcd's services put into every response. */
 export class ResponseHeaders {
   /**
-   * Caches the numeric id for the cluster's name. A process serves only one cluster, but the name
-   * is not known until the first request.
+   * Maps our cluster id (a string) to the number that etcd's response headers carry. A process
+   * serves only one cluster, but its id is not known until the first request.
    */
   readonly #clusterIds = new Map<string, number>();
 

@@ -1,10 +1,16 @@
-/** The heap is rebuilt only when it holds at least this many deleted items. */
+/**
+ * Deleted items stay in the expiry queue's binary heap until it is rebuilt. It is rebuilt only when
+ * it holds at least this many of them.
+ */
 const GONE_MIN = 1024;
 
 /** An item with an expiry time, which may be postponed at any moment. */
 export interface Expiring {
   expiresMs: number;
-  /** The time by which the queue orders this item, at or before `expiresMs`. The queue sets it. */
+  /**
+   * The time by which the expiry queue orders this item. The queue copies it from `expiresMs`, and
+   * it lags behind when the expiry is postponed.
+   */
   queuedMs: number;
   /** The queue sets this when the item is deleted. The item may stay in the heap for a while. */
   isGone: boolean;

@@ -40,8 +40,8 @@ export function toLeftMs(times: readonly LeaseTime[]): number[] {
 
 /**
  * Converts the leader's response to one result for each of the `questions` (requests to renew a
- * lease or to read its remaining time), in their order. The response itself lists the renewed
- * leases first.
+ * lease or to read its remaining time), in their order. The results must be reordered, because the
+ * response (`leftMs`) lists all renewals first.
  */
 export function fromAnswer(
   questions: readonly LeaseQuestion[],

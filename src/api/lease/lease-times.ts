@@ -69,7 +69,8 @@ interface Waiting {
  */
 export class LeaseTimes implements Disposable {
   /**
-   * The timeout of the first attempt to ask a leader. After it, another member may be the leader.
+   * The timeout of the first attempt to send lease renewals and TTL lookups to a leader. It is one
+   * election timeout, because after that time another member may be the leader.
    */
   readonly #attemptMs: number;
   /**
@@ -149,9 +150,9 @@ export class LeaseTimes implements Disposable {
         this.#waiting.push(...left);
         await this.#pause();
       } else {
-        // The clients that were just answered will renew their leases again soon. Wait for only
-        // half of them, so that one half can be answered while the other half prepares its next
-        // requests.
+        // A batch of lease renewals has just been answered, and its clients will renew again soon.
+        // Before sending the next batch to the leader, wait for only half as many requests, so that
+        // one half of the clients can be answered while the other half prepares its next requests.
         await this.#gather(Math.floor(batch.length / 2));
       }
     }
@@ -171,8 +172,8 @@ export class LeaseTimes implements Disposable {
       }
       const count = this.#failed?.leader === leader ? this.#failed.count : 0;
       this.#failed = { leader, count: count + 1 };
-      // The timeout grows with each attempt. Otherwise a slow leader could never respond in time,
-      // and leases would expire.
+      // The timeout for sending lease renewals to the leader doubles with each failed attempt, up
+      // to a limit. Otherwise a slow leader could never respond in time, and leases would expire.
       const attemptMs = this.#attemptMs * 2 ** Math.min(count, DOUBLED_MAX);
       const askedMs = clock.now();
       const answer = (leader === nodeId ? lessor : member(leader)).answer(
@@ -182,8 +183,9 @@ export class LeaseTimes implements Disposable {
       const times = await this.#whileLeading(leader, answer);
       this.#failed = null;
       const tookMs = clock.now() - askedMs;
-      // A response delay of up to one election timeout is not subtracted from the reported TTLs,
-      // because a new leader extends every lease by that much.
+      // If the leader's response about leases was slow, its delay is subtracted from the TTLs that
+      // clients are told. A delay of up to one election timeout is ignored, because a new leader
+      // extends every lease by that much.
       const lateMs = tookMs > this.#attemptMs ? tookMs : 0;
       const unanswered = batch.filter((waiting, at) => {
         const leftMs = leftOf(times[at] ?? "unknown", lateMs);

@@ -13,12 +13,14 @@ import { RunningTime } from "./running-time.ts";
 /** How often the leader checks for expired leases. etcd uses the same interval. */
 const LOOK_INTERVAL_MS = 500;
 /**
- * The most that leases are counted down between two expiry checks. The rest of a longer pause of
- * the process is ignored.
+ * The most time that is subtracted from the leases' TTLs between two checks for expired leases. If
+ * the process was paused for longer, the rest of the pause is ignored, because clients could not
+ * renew their leases then.
  */
 const STEP_MAX_MS: number = 2 * LOOK_INTERVAL_MS;
 /**
- * The most lease timers that a new leader creates in one expiry check, so that each check is short.
+ * A new leader creates the timers of all existing leases gradually, during its periodic checks for
+ * expired leases. Each check creates at most this many, so that it stays short.
  */
 const BEGUN_MAX = 10_000;
 /** The most expired leases in one log entry. If they have many keys, the entry revokes fewer. */
@@ -98,8 +100,9 @@ export class Lessor implements Disposable {
     const { node } = this.#dependencies;
     const { term } = node.position();
     if (node.isLeader()) {
-      // A majority confirms that there is no newer leader, which could have expired the leases. Any
-      // future leader will count from its own election, which is after this moment.
+      // Before reporting or renewing TTLs, confirm with a linearizable read that there is no newer
+      // leader, which could have expired the leases. The reported TTLs then stay valid, because any
+      // future leader restarts them at its own election, which is after this moment.
       await node.read(options);
     }
     const reign = this.#currentReign();
@@ -167,7 +170,8 @@ export class Lessor implements Disposable {
       if (!isUsual || err.code !== "OUTCOME_UNKNOWN") {
         reign.keepOthers();
       }
-      // The next periodic check tries again. A fatal error stops the node without help from here.
+      // Revoking the expired leases failed. Logging is enough, because the next periodic check for
+      // expired leases tries again, and after a fatal error the node stops by itself.
       logger[isUsual ? "debug" : "error"]("revoking expired leases failed and will be retried", {
         err,
       });
@@ -187,8 +191,8 @@ class Reign {
   readonly #leases: ReturnType<KvStateMachine["leases"]>;
   readonly #sinceMs: number;
   /**
-   * Iterates over the leases that may have no timer yet. Their TTL counts from the start of this
-   * leadership.
+   * A new leader creates the timers of existing leases gradually. This iterates over the leases
+   * that it has not reached yet. Their TTL counts from the start of this leadership.
    */
   readonly #others: Iterator<readonly [LeaseId, Lease]>;
   readonly #timers = new Map<LeaseId, LeaseTimer>();
@@ -212,7 +216,10 @@ class Reign {
     this.#others = leases.entries()[Symbol.iterator]();
   }
 
-  /** Creates the timers for up to `max` more of the existing leases. */
+  /**
+   * Creates expiry timers for up to `max` more of the leases that existed when this node became the
+   * leader.
+   */
   begin(max: number): void {
     for (let count = 0; count < max; count += 1) {
       const next = this.#others.next();

@@ -90,8 +90,9 @@ export class MemberLeases implements Disposable {
       });
       return fromAnswer(questions, leftMs);
     } catch (error) {
-      // Drop the failed channel, because its reconnect backoff would keep growing. Skip this if a
-      // channel to another member has already replaced it.
+      // The call to the leader failed. Close its gRPC channel, so that the next attempt opens a new
+      // one instead of waiting for a growing reconnect backoff. Skip this if a channel to another
+      // member has already replaced it.
       if (this.#open === open) {
         this.#disconnect();
       }

@@ -11,7 +11,10 @@ export class RunningTime {
   #countedMs = 0;
   #countedAtMs: number;
 
-  /** `count` must be called more often than every `stepMaxMs`. */
+  /**
+   * The owner must call this object's `count()` method at intervals shorter than `stepMaxMs`,
+   * because a longer gap is taken for a pause of the process.
+   */
   constructor(
     { stepMaxMs }: { readonly stepMaxMs: number },
     { clock }: { readonly clock: Pick<Clock, "now"> },

@@ -17,8 +17,8 @@ const LOOK_INTERVAL_MS = 250;
  */
 export class ClientLimit {
   /**
-   * This limit needs no deadline of its own. When the client's deadline passes, the server resets
-   * the call, which aborts `signal`.
+   * Reading this member's own data has no deadline here. The client's deadline still applies,
+   * because when it passes, the gRPC server resets the call, which aborts this object's `signal`.
    */
   readonly deadlineMs: number = Number.POSITIVE_INFINITY;
   readonly #call: RpcContext;
@@ -47,9 +47,10 @@ export class ClientLimit {
   }
 
   /**
-   * Handles the abort of the call's own signal. If the client has ended the call, `ended` is
-   * aborted too. If only the server's timeout has passed, the call continues until the client
-   * leaves or the server stops.
+   * Handles the abort of a gRPC call's signal, which fires both when the client ends the call and
+   * when the server's request timeout passes. In the first case this aborts `ended`, which stops
+   * the call's read of local data. In the second case the read continues until the client leaves or
+   * the server stops.
    */
   #outlast(ended: AbortController | null): void {
     const { signal, stopping } = this.#call;

@@ -3,7 +3,10 @@ import { DeadlineTimers } from "../../utils/deadline.ts";
 import { NumberMap } from "../../utils/number-map.ts";
 import { onAbort } from "../../utils/on-abort.ts";
 
-/** How late the deadline of a waiting read may fire. */
+/**
+ * The resolution of the timers for reads that wait for memory. Such a read may fail up to this long
+ * after its deadline.
+ */
 const DEADLINE_STEP_MS = 20;
 
 export interface RangeBudgetOptions {
@@ -80,7 +83,10 @@ export class RangeBudget {
     this.#timers = new DeadlineTimers({ stepMs: DEADLINE_STEP_MS }, dependencies);
   }
 
-  /** Bytes reserved now. Only `resize` and `hold` can push them above the limit. */
+  /**
+   * The bytes currently reserved for responses. They can exceed the budget only through `resize`
+   * and `hold`, which count memory that is already in use.
+   */
   get bytes(): number {
     return this.#bytes;
   }
@@ -160,8 +166,9 @@ export class RangeBudget {
       };
       const abandon = (): void => {
         if (this.#clock.now() >= deadlineMs) {
-          // The gRPC server also aborts at the deadline. The error must be the same whichever timer
-          // fires first.
+          // This read was aborted while it waited for memory, and its deadline has passed. The gRPC
+          // server aborts calls at their deadline, which races with the read's own timer. Report an
+          // expiry, so that the client gets the same error whichever fires first.
           expire();
           return;
         }
@@ -192,7 +199,8 @@ export class RangeBudget {
   }
 
   #grantNext(): void {
-    // Granting removes the waiter from the queue, so `first()` then returns the next waiter.
+    // Give memory to the waiting reads in order of arrival, as long as they fit into the budget.
+    // Granting removes a read from the queue, so `first()` then returns the next one.
     let waiter = this.#waiters.first();
     while (waiter !== undefined && this.#fits(waiter.bytes)) {
       waiter.grant(this.hold(waiter.bytes));

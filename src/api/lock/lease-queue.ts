@@ -64,7 +64,10 @@ export interface QueueEntry {
   /** The key's creation revision, which determines its position in the queue. */
   readonly revision: number;
   readonly lease: LeaseId;
-  /** The key's existing value if the lease was already in the queue, or null if the key is new. */
+  /**
+   * If a key with the same lease was already in the queue of the lock or election, this is that
+   * key's value. It is null if the key was newly created.
+   */
   readonly valueBefore: Uint8Array | null;
   readonly header: etcdserverpb.ResponseHeader.$Shape;
 }
@@ -147,8 +150,9 @@ export class LeaseQueue {
     const { signal } = call;
     for (let isFirstLook = true; ; isFirstLook = false) {
       const { node, machine } = runningKv(access);
-      // A stale read is safe here, because keys ahead of this entry in the lock's queue can only be
-      // deleted, never added.
+      // Find the key directly ahead of this client's key in the lock's queue, which is the newest
+      // key created before it. A stale read is safe, because keys ahead can only be deleted, never
+      // added.
       const { kvs, revision } = await this.#read(
         {
           ...withPrefix(prefixOfKey(entry.key)),
@@ -189,10 +193,10 @@ export class LeaseQueue {
     try {
       return await this.untilFirst(entry, wait);
     } catch (error) {
-      // The client's call has ended, so the deletion of its queue key gets its own signal and
-      // deadline. It runs with the cluster's own root permissions, because the user may have lost
-      // its permissions meanwhile. If the deletion fails too, the key disappears when its lease
-      // ends.
+      // The wait for the lock or election failed, so delete the client's key from the queue. The
+      // client's call may have ended, so the deletion gets its own signal and deadline. It runs
+      // with the cluster's root permissions, because the user may have lost its own meanwhile. If
+      // the deletion fails too, the key disappears when its lease ends.
       const { signal } = new AbortController();
       const caller = wait.call.caller === null ? null : CLUSTER;
       const call = { deadlineMs: Number.POSITIVE_INFINITY, signal, caller };

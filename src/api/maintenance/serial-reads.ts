@@ -26,7 +26,8 @@ export class SerialReads {
       signal.throwIfAborted();
       return await task();
     });
-    // A failed task must not fail the next one.
+    // The next queued task starts when this promise settles. The error is swallowed here, so that a
+    // failed task does not fail the next one.
     this.#last = turn.catch(() => undefined);
     try {
       return await turn;

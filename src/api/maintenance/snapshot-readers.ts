@@ -15,8 +15,9 @@ const PROVEN_MAX = 1;
 /** How long a client may read nothing of its snapshot before it is disconnected. */
 const TAKE_TIMEOUT_MS: number = 5 * 60_000;
 /**
- * How often the progress of snapshot downloads is measured. A client that read less than
- * `PROGRESS_BYTES_MIN` in the last interval loses its slot when another client needs one.
+ * How often the progress of snapshot downloads is measured. Only a few downloads may run at once,
+ * so a client that read too little in the last interval is disconnected when another client wants
+ * to start one.
  */
 const LOOK_INTERVAL_MS = 60_000;
 const PROGRESS_BYTES_MIN: number = 1024 * 1024;

@@ -60,9 +60,10 @@ async function observe(
   });
   const isKnown = version === request.usersVersion;
   if (!isKnown) {
-    // The users may come from a batch of log entries that is not yet reported as applied and that
-    // is the first to use a newer data format version. Wait for that batch, so that the format
-    // version in the response covers it.
+    // The response will include the list of users, and must report a data format version that is
+    // new enough to read them. The users may come from a batch of log entries that is still being
+    // applied and is the first to use a newer format. A second linearizable read waits for that
+    // batch, so that the node's status shows the newer version.
     await node.read({ deadlineMs });
   }
   const { clusterId, formats } = node.status();

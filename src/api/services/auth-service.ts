@@ -234,7 +234,7 @@ class AuthService {
     if (options?.noPassword === true) {
       return await this.change(change, context);
     }
-    // Validate the change first, because hashing the password is expensive.
+    // Check that the user can be added before hashing its password, because hashing is expensive.
     await this.#checkChange(change, context);
     const hash = await this.#dependencies.passwords.hash(password, context);
     return await this.change({ ...change, hash }, context);
@@ -307,9 +307,10 @@ class AuthService {
   }
 
   /**
-   * Throws if a change to users or roles would be refused. Returns a response header if the change
-   * would have no effect, and null if it must be proposed. The members would refuse it too, but the
-   * first log entry about users makes a downgrade to an older release impossible.
+   * Checks a change to users or roles before it is proposed. Throws if the change would be refused,
+   * returns a response header if it would have no effect, and returns null if it must be proposed.
+   * Useless changes are kept out of the log because the first log entry about users, even a refused
+   * one, makes a downgrade to an older release impossible.
    */
   async #checkChange(change: AuthChange, context: RpcContext): Promise<Header | null> {
     const { machine } = runningKv(this.#dependencies.access);

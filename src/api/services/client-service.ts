@@ -267,8 +267,8 @@ async function query(
     reservation?.resize(result.byteLength);
     return { index, result };
   } catch (error) {
-    // A state machine may throw anything when its signal is aborted; the signal holds the real
-    // reason.
+    // If the query was aborted, report the reason for the abort, because a state machine may throw
+    // any error when it is interrupted.
     throw limit.signal.aborted && !(error instanceof RangeBudgetError)
       ? limit.signal.reason
       : error;

@@ -40,8 +40,9 @@ export function createClusterService(dependencies: ClusterServiceDependencies): 
             // As in etcd, the header of a member list has no revision.
             header: headers.create(node, { revision: 0, term: null }),
             members: listMembers(node.status(), access.transport().introductions(), {
-              // Clients may switch to these URLs, so they get the scheme that the client is using
-              // now. A TLS client is never redirected to plaintext.
+              // Clients may switch to the URLs in the member list, so the client URLs get the
+              // scheme of the current request. That way a TLS client is never redirected to
+              // plaintext.
               client: context.header(":scheme") === "https" ? "https" : "http",
               peer: control.status().tls.policy.peers === "Off" ? "http" : "https",
             }),

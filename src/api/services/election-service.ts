@@ -162,7 +162,9 @@ class ElectionService {
           : new KeyValue(toKeyValue(record));
       for (; kv !== null; kv = await this.#queue.nextValue(kv.key, since)) {
         since = { revision: Math.max(since.revision, kv.modRevision), signal, caller };
-        // After a compaction has interrupted the wait, the same value may be read again. Skip it.
+        // If a compaction interrupts the watch for the election leader's next value, the leader's
+        // key is read afresh, which may return the value that was already sent. Do not send it
+        // twice.
         if (seen === null || !isSame(kv, seen)) {
           seen = kv;
           yield {
