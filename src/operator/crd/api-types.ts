@@ -157,7 +157,8 @@ export interface ScrubRequest {
   readonly id: string;
   /**
    * The generation of the spec when the scrub (a full check of the stored data) was requested. The
-   * results only count while this generation and `configurationIndex` are current.
+   * scrub's results only count while neither the spec nor the Raft configuration has changed since
+   * the request.
    */
   readonly generation: number;
   readonly configurationIndex: string;
@@ -280,7 +281,7 @@ export interface AuthStatus {
 }
 
 export interface BackupScheduleStatus {
-  /** The cron schedule from which `nextTime` was computed. */
+  /** The cron schedule from which the time of the next backup was computed. */
   readonly schedule?: string;
   readonly nextTime?: string;
   readonly lastSuccessTime?: string;
@@ -309,7 +310,10 @@ export interface ArchiveStatus {
   readonly folder?: string;
   readonly recoverableFrom?: string;
   readonly recoverableUntil?: string;
-  /** Why nothing after `recoverableUntil` can be restored, as one word for programs. */
+  /**
+   * Why the continuous backup cannot restore anything after its latest recoverable time, as one
+   * word that programs can compare.
+   */
   readonly reason?: string;
   readonly message?: string;
   readonly periods?: readonly ArchivePeriod[];
@@ -331,7 +335,10 @@ export interface ArchiveStatus {
    */
   readonly targetRevision?: number;
   readonly trialRestore?: {
-    /** The cron schedule from which `nextTime` was computed. */
+    /**
+     * The cron schedule from which the time of the next trial restore (a test of the backups) was
+     * computed.
+     */
     readonly schedule: string;
     readonly nextTime: string;
     /** The name of the Job that is currently testing a backup by restoring it, if any. */
@@ -379,12 +386,13 @@ export interface RaftClusterStatus {
    */
   readonly nodeImages?: { readonly repository: string; readonly architectures: readonly string[] };
   /**
-   * The id of the Raft cluster. It is written before the bootstrap that uses it, and once it is
-   * set, the cluster is never bootstrapped again.
+   * The id of the Raft cluster. The operator records it here before it bootstraps the first node
+   * with it. Once it is set, the operator never creates another empty cluster for this resource.
    */
   readonly clusterID?: string;
   /**
-   * The lowest node id that has never been reserved. It is increased before a reserved id is used.
+   * The next Raft node id to give to a new member. The operator stores the increased value before
+   * it uses an id, so that no id is given out twice.
    */
   readonly nextNodeID?: string;
   /**

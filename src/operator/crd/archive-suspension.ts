@@ -8,8 +8,9 @@ import { isSuspended, type RaftCluster } from "./api-types.ts";
 export type SuspensionStage = "CatchingUp" | "Finishing";
 
 /**
- * The timeout of each stage of suspending a cluster (scaling it to zero), counted from the moment
- * at which the cluster became unavailable.
+ * How long the suspension of a cluster (scaling it to zero) waits for the continuous backup to save
+ * the last writes: before the members stop (`CatchingUp`) and afterwards (`Finishing`). Both
+ * timeouts count from the moment at which the cluster became unavailable.
  */
 export const STAGE_LIMITS_MS: Readonly<Record<SuspensionStage, number>> = {
   CatchingUp: 60_000,
@@ -17,8 +18,9 @@ export const STAGE_LIMITS_MS: Readonly<Record<SuspensionStage, number>> = {
 };
 
 /**
- * Returns the stage that the suspension of a cluster with a continuous backup is in. Returns null
- * if the cluster is not suspended, or if its continuous backup has nothing left to upload.
+ * Returns how far the continuous backup of a suspended (scaled to zero) cluster is with saving the
+ * last writes: "CatchingUp" before the members stop, and "Finishing" afterwards. Returns null if
+ * the cluster is not suspended, or if its continuous backup has nothing left to upload.
  */
 export function suspensionStage({ spec, status }: RaftCluster): SuspensionStage | null {
   const { folder, reason } = status?.archive ?? {};
@@ -49,8 +51,10 @@ export function isStageOverdue(
 }
 
 /**
- * Returns the stage of the continuous backup that a suspension still has to wait for, or null if
- * there is none or the stage has timed out.
+ * When a cluster is suspended (scaled to zero), the operator waits for its continuous backup to
+ * save the last writes: before the members stop ("CatchingUp") and afterwards ("Finishing").
+ * Returns the stage that is being waited for, or null if there is nothing to wait for or that stage
+ * has timed out.
  */
 export function awaitedStage(cluster: RaftCluster, nowMs: number): SuspensionStage | null {
   const stage = suspensionStage(cluster);

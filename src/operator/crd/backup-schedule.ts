@@ -17,8 +17,9 @@ export function scheduleProblem(schedule: Schedule, nowMs: number): string | nul
 type NextTime = { readonly ms: number } | { readonly problem: string };
 
 /**
- * Returns when the next backup after `afterMs` is due. An `@every` interval is counted from
- * `lastDueMs`, so that a backup that started late does not shift the following ones.
+ * Returns when the next backup after `afterMs` is due. For a schedule such as `@every 1h`, the
+ * interval is counted from `lastDueMs`, the time at which the previous backup was due, so that a
+ * backup that started late does not shift the following ones.
  */
 export function nextTime(
   { schedule, timeZone }: Schedule,

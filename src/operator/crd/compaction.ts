@@ -13,8 +13,9 @@ export interface HistoryBounds {
  */
 const NEW_MAX_AGE_SECONDS = 24 * 3600;
 /**
- * A new cluster keeps one revision for this many bytes of its volume. With values of up to 4 KiB on
- * average, the history then leaves half of the volume free, however much is written in a day.
+ * By default, a new cluster keeps one old revision of key history for every this many bytes of its
+ * volume's size. With values of up to 4 KiB on average, the history then leaves half of the volume
+ * free, however much is written in a day.
  */
 const NEW_BYTES_A_REVISION = 8 * 1024;
 /** The range of `maxRevisions` that the CRD allows. Nodes refuse limits outside it. */

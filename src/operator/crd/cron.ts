@@ -9,7 +9,8 @@ const MINUTE_MS = 60_000;
 const HOUR_MS = 3_600_000;
 const DAY_MS = 86_400_000;
 /**
- * How far ahead to search for the next due time. The longest possible wait is for a 29 February.
+ * How far ahead to search for the next time that matches a cron schedule. The rarest schedule is
+ * one for 29 February, which can be eight years away.
  */
 const SEARCH_MS = 9 * 366 * DAY_MS;
 /**
@@ -46,7 +47,10 @@ interface Bounds {
   readonly what: string;
   readonly min: number;
   readonly max: number;
-  /** Names that may be used instead of numbers, such as `jan`. The first name stands for `min`. */
+  /**
+   * Names that a cron field accepts instead of numbers, such as `jan` for a month. The first name
+   * stands for the field's lowest value.
+   */
   readonly names?: readonly string[];
 }
 
@@ -154,7 +158,8 @@ function parseRange(text: string, bounds: Bounds): CronField {
   const [low = "", high, ...moreEnds] = span.split("-");
   const isStar = low === "*" || low === "?";
   const start = isStar ? min : valueOf(low, bounds);
-  // A single value with a step, such as 0/6, continues to the highest value.
+  // In a cron field, a single value with a step continues to the field's highest value: the hour
+  // 0/6 means 0, 6, 12 and 18.
   const isOpen = isStar || (high === undefined && stepText !== undefined);
   const end = isOpen ? max : valueOf(high ?? low, bounds);
   const step = integerOf(stepText ?? "1");

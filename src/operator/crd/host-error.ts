@@ -20,8 +20,8 @@ export class HostError extends Error {
   override readonly name = "HostError";
   readonly detail: HostErrorDetail;
   /**
-   * Set by `Host.ensure` if the PodDisruptionBudget currently allows drains to stop too many pods.
-   * Until that is corrected, no member may be added or removed.
+   * True if the error has left the cluster's PodDisruptionBudget in a state that allows node drains
+   * to stop too many pods. Until the budget is corrected, no member may be added or removed.
    */
   readonly budgetTooLoose: boolean;
   /**

@@ -29,18 +29,19 @@ export const CLUSTER_LABEL = "raft.crabmq.io/cluster";
  */
 export const TEMPLATE_HASH_ANNOTATION = "raft.crabmq.io/template-hash";
 /**
- * An annotation with the hash of the inputs from which the pod template was built. If it is
- * unchanged while `TEMPLATE_HASH_ANNOTATION` differs, only the operator's own defaults have
+ * An annotation with the hash of the inputs (spec and image) from which the pod template was built.
+ * If this hash is unchanged although the template differs, only the operator's own defaults have
  * changed.
  */
 export const TEMPLATE_INPUT_HASH_ANNOTATION = "raft.crabmq.io/template-input-hash";
 /**
- * An annotation on the StatefulSet with a copy of `status.nodeImages`, in case the status is lost.
+ * An annotation on the StatefulSet that records which CPU architectures the node image supports. It
+ * is a copy of `status.nodeImages`, in case the resource's status is lost.
  */
 export const NODE_IMAGES_ANNOTATION = "raft.crabmq.io/node-images";
 /**
- * An annotation on the StatefulSet of a recovered cluster. It holds the lowest ordinal that gets a
- * pod.
+ * An annotation on the StatefulSet of a cluster that was recovered after losing its quorum. It
+ * holds the lowest ordinal that gets a pod.
  */
 export const FIRST_ORDINAL_ANNOTATION = "raft.crabmq.io/first-ordinal";
 /**
@@ -68,8 +69,8 @@ export const SCHEDULED_LABEL = "raft.crabmq.io/scheduled-for";
  */
 export const USER_ANNOTATION = "raft.crabmq.io/user";
 /**
- * An annotation on the Secret of a RaftUser. It holds `status.credentials` as it was when the
- * Secret was written.
+ * An annotation on the Secret with a RaftUser's password or certificate. It holds a copy of the
+ * RaftUser's `status.credentials` from the time at which the Secret was written.
  */
 export const CREDENTIALS_ANNOTATION = "raft.crabmq.io/credentials";
 

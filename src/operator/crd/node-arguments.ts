@@ -54,9 +54,10 @@ export function specArguments({
 }
 
 /**
- * Returns the node's `--shutdown-grace-ms`, which is 40 % of what is left of the pod's grace period
- * after `STOP_DELAY_SECONDS`. The node may need this time twice, to transfer leadership and to
- * finish open requests, and then still has to close its storage.
+ * Returns the node's `--shutdown-grace-ms` for a pod whose termination grace period is `seconds`. A
+ * deleted pod first keeps serving for a short delay, and the result is 40 % of the time that is
+ * left after it. The node may need this time twice, to transfer leadership and to finish open
+ * requests, and then still has to close its storage.
  */
 function shutdownGraceMs(seconds: number): number {
   return (seconds - STOP_DELAY_SECONDS) * 400;
@@ -84,8 +85,8 @@ export function nodeArguments(
 }
 
 /**
- * Returns the `--data-dir` argument of a node. It also identifies the node's process if the pid was
- * not recorded.
+ * Returns the `--data-dir` argument of a node. In a local cluster, the operator also finds a node's
+ * process by this argument if its pid was not recorded.
  */
 export function dataFolderArgument(dataFolder: string): string {
   return `--data-dir=${dataFolder}`;

@@ -60,9 +60,9 @@ const ENVIRONMENT = new Environment({ unlistedVariablesAreDyn: false, enableOpti
 const compiled = new Map<string, ReturnType<typeof ENVIRONMENT.parse>>();
 
 /**
- * Returns every CEL validation rule of the CRD that the value breaks, like the API server. `shape`
- * is the result of `whyNotMatchingSchema`: a rule about a value that does not match the schema is
- * skipped. Any other rule that cannot be evaluated counts as broken.
+ * Returns every CEL validation rule of the CRD that the value breaks, as the API server would.
+ * `shape` lists the fields that were already found not to match the schema, and rules about those
+ * fields are skipped. Any other rule that cannot be evaluated counts as broken.
  */
 export function whyNotMeetingRules(
   schema: Schema,

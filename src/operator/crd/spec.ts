@@ -25,8 +25,8 @@ export type ManifestResult =
 const TOP_FIELDS = ["apiVersion", "kind", "metadata", "spec", "status"];
 const METADATA_FIELDS = ["name", "namespace", "labels", "annotations"];
 /**
- * The part of the CRD's schema that has `admissionRules`, which Kubernetes enforces with an
- * admission policy.
+ * The part of the CRD's schema (`spec.resources`) whose validation rules Kubernetes enforces with a
+ * separate admission policy instead of with the CRD.
  */
 const POLICY_SCHEMA = only(RESOURCE_SCHEMA, ["spec", "resources"]);
 
@@ -49,8 +49,9 @@ export function parseManifest(
   const { metadata, spec } = value;
   const hasMetadata = isJsonObject(metadata);
   const resource = withDefaults(RESOURCE_SCHEMA, {
-    // A missing name is reported as an invalid name. If the whole metadata is missing, only that is
-    // reported.
+    // If the manifest's metadata has no name, the empty default makes validation report an invalid
+    // name. If the whole metadata is missing, a valid placeholder name avoids a second error about
+    // the name.
     metadata: hasMetadata ? { name: "", ...pick(metadata, METADATA_FIELDS) } : { name: "none" },
     spec,
   });

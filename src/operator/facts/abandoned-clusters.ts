@@ -9,8 +9,9 @@ export function parseAbandoned(list: string): readonly string[] {
 }
 
 /**
- * Returns the list of abandoned clusters (those replaced after losing their quorum) with this
- * cluster id added, or removed if `isOver` is true.
+ * Adds a cluster id to the list of abandoned clusters (those replaced after losing their quorum),
+ * or removes it from the list if `isOver` is true. Both `before` and the result are that list as
+ * text, with one id on each line.
  */
 export function changeAbandoned(
   before: string,

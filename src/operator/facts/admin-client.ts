@@ -66,8 +66,8 @@ export type NodeStatus =
       readonly highestNodeId: number;
       readonly joint: boolean;
       /**
-       * Whether the log may hold a membership change that `members` does not show yet. Only the
-       * leader knows this.
+       * Whether the Raft log may hold a membership change that this node's reported member list
+       * does not show yet. Only the leader knows this.
        */
       readonly changePending: boolean;
       /**
@@ -184,13 +184,13 @@ export interface StatusCallOptions extends AdminCallOptions {
    */
   readonly scaleCommand?: string;
   /**
-   * How much key history the node keeps. It is sent here instead of on the command line, so that
-   * changing it needs no restart.
+   * How much key history the node keeps. The operator sends this with its status request instead of
+   * putting it on the node's command line, so that changing it needs no restart.
    */
   readonly historyBounds?: HistoryBounds;
   /**
-   * True if the user has not chosen `historyBounds`. A cluster with tenants (users that each have
-   * their own key space) then keeps fewer old revisions.
+   * True if the limits on key history in this request are defaults that the user has not chosen. A
+   * cluster with tenants (users that each have their own key space) then keeps fewer old revisions.
    */
   readonly historyBoundsAreDefault?: boolean;
   /** The TLS policy that the node must enforce on its connections. */
@@ -258,11 +258,14 @@ export type RemoveNodeCall = FencedCall;
 export type TransferLeadershipCall = FencedCall;
 
 export interface SetAuthModeCall {
-  /** The authentication mode to enforce. Null keeps the current mode and lets clients change it. */
+  /**
+   * The authentication mode that the cluster must enforce. Null keeps the current mode and lets
+   * clients change it.
+   */
   readonly mode: AuthMode | null;
   /**
-   * The command that changes the mode. The node suggests it in the error when a client tries to
-   * change the mode.
+   * The shell command with which a user changes the authentication mode through the operator. The
+   * node suggests it in the error when a client tries to change the mode directly.
    */
   readonly command: string;
 }
@@ -381,7 +384,10 @@ export type AdminErrorDetail =
   | { readonly code: "REFUSED"; readonly address: string; readonly grpcCode: number }
   /** The admin token is wrong or missing. */
   | { readonly code: "UNAUTHENTICATED"; readonly address: string }
-  /** The response violates the contract, e.g. an id above 2^53 or an unknown state. */
+  /**
+   * The node's response to an admin call is invalid, for example because it has an id above 2^53 or
+   * an unknown state.
+   */
   | { readonly code: "INVALID_ANSWER"; readonly address: string; readonly field: string };
 
 export class AdminError extends Error {

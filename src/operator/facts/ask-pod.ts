@@ -83,9 +83,10 @@ function waysToReach(
   if (policy !== undefined) {
     return policy.peers === "Off" ? plaintext : tls;
   }
-  // `peersByDefault` is only in the status before the TLS policy if the cluster was created with
-  // certificates. No node needs plaintext then, and an attacker who makes TLS fail must not get the
-  // admin token.
+  // The resource's status has no TLS policy yet, so it is unknown whether the node expects TLS. If
+  // `peersByDefault` is already recorded, the cluster was created with certificates, and no node
+  // needs plaintext unless the spec turns TLS off. The operator then does not fall back to
+  // plaintext, because an attacker who makes TLS fail would get the admin token.
   const isCreatedWithTls = peersByDefault !== undefined && spec.tls?.peers?.enabled !== false;
   return isCreatedWithTls ? tls : [...tls, ...plaintext];
 }
@@ -134,8 +135,8 @@ async function askPod(
   } catch (error) {
     signal.throwIfAborted();
     if (error instanceof AdminError) {
-      // If the process is in a crash loop, the reason that it has logged says more than the
-      // connection error.
+      // If the node cannot be reached because its process is in a crash loop, the reason that the
+      // process has logged tells the user more than the connection error.
       const isSilent = error.code === "UNREACHABLE" && pod.problem !== null;
       return { kind: "unreachable", reason: isSilent ? pod.problem : describe(error) };
     }

@@ -65,7 +65,10 @@ export interface ClusterObservation
  * The names of the users that the operator manages in a cluster, as its leader last listed them.
  */
 export interface ListedUsers {
-  /** The cluster's id and the leader's applied index. The list is valid until either changes. */
+  /**
+   * The cluster's id and the leader's applied index at the time when the users were listed. The
+   * cached list of users is valid until either changes.
+   */
   readonly version: string;
   readonly names: readonly string[];
 }
@@ -93,7 +96,8 @@ export async function ask(
   signal: AbortSignal,
 ): Promise<ClusterObservation> {
   const { cluster, volumes, adminToken } = seen;
-  // Unusable certificates are ignored here. They are reported when the certificates are checked.
+  // If the stored TLS certificates are unusable, the nodes are called as if there were none. A
+  // separate step of the reconcile checks the certificates and reports the problem.
   const certificates = seen.certificates === null ? null : credentialsOf(seen.certificates);
   const settings = settingsOf(seen);
   const answers = new Map<string, PodAnswer>();
@@ -125,8 +129,9 @@ function settingsOf(
   const peerPlaces = podsToAsk(seen).flatMap(({ peerAddress: address, peerFoundAt: foundAt }) =>
     foundAt === null ? [] : [{ address, foundAt }],
   );
-  // The nodes of a paused cluster keep their current settings. The same holds for a cluster whose
-  // status was lost, until the status records the settings again.
+  // The operator sends no new limits on key history while the cluster is paused, so the nodes keep
+  // their current ones. It also sends none if the resource's status was lost (it has no cluster
+  // id), until the status records those limits again.
   const hasNewSettings = !spec.paused && status?.clusterID !== undefined;
   return {
     peerPlaces,

@@ -82,9 +82,9 @@ export interface PodObservation {
   /** How often the pod's process has restarted since it last ran for a long time. */
   readonly restarts: number;
   /**
-   * When the pod's process was started, in RFC 3339. It is null if the process is not running, and
-   * in a local cluster (without Kubernetes), where the operator itself resets `restarts` during a
-   * long run.
+   * When the pod's process was started, in RFC 3339. The operator uses it to tell that a crash loop
+   * has ended. It is null if the process is not running, and in a local cluster (without
+   * Kubernetes), where the restart count is reset directly after a long run.
    */
   readonly runsSince: string | null;
   /**
@@ -107,18 +107,20 @@ export interface PodObservation {
   /** The `host:port` at which the other members reach the pod's peer port. */
   readonly peerAddress: string;
   /**
-   * The pod's peer port with its IP address instead of its DNS name. It is null if the pod has no
-   * IP address yet, and in a local cluster, where `peerAddress` can never resolve to an earlier
-   * pod.
+   * The `ip:port` of the pod's peer port. Other members use it while the pod's DNS name still
+   * resolves to an earlier pod. It is null if the pod has no IP address yet, and in a local cluster
+   * (without Kubernetes), where addresses are never stale.
    */
   readonly peerFoundAt: string | null;
   /** True if the pod was created from the template that the current spec asks for. */
   readonly upToDate: boolean;
   /**
-   * Why `upToDate` is false, else null. "spec": a field of the spec, or the image, has changed
-   * since the pod was created. "operatorDefaults": only a newer operator's defaults differ. Pods
-   * are replaced only for "spec", so an upgrade of the operator restarts nothing. (Kubernetes
-   * compares a hash of spec and image in an annotation.)
+   * Why the pod was not created from the current pod template, or null if it was.
+   * - "spec": a field of the RaftCluster's spec, or the image, has changed since the pod was
+   *   created. On Kubernetes, a hash of both in an annotation shows this.
+   * - "operatorDefaults": the template only differs because a newer operator has other defaults.
+   *
+   * The operator only replaces pods for "spec", so upgrading the operator restarts nothing.
    */
   readonly outdatedBy: "spec" | "operatorDefaults" | null;
   /**
@@ -151,8 +153,8 @@ export interface WorkloadObservation {
   /** True if the cluster's pods have a folder with TLS certificates. */
   readonly hasCertificates: boolean;
   /**
-   * The value of `status.nodeImages` when the pod template was written, or null if the status had
-   * none.
+   * The node image's repository and CPU architectures, as they were copied from the resource's
+   * status to the StatefulSet when its pod template was written. It is null if the status had none.
    */
   readonly nodeImages: NonNullable<RaftClusterStatus["nodeImages"]> | null;
   /** True if the StatefulSet is being deleted, but something such as a finalizer still keeps it. */
@@ -160,8 +162,8 @@ export interface WorkloadObservation {
   /** The image in the StatefulSet's pod template. */
   readonly image: string;
   /**
-   * True if the StatefulSet has the pod template that `Host.ensure` would write for the current
-   * spec and image.
+   * True if the StatefulSet has the pod template that the operator would write for the current spec
+   * and image.
    */
   readonly upToDate: boolean;
   /**
@@ -175,8 +177,8 @@ export interface WorkloadObservation {
    */
   readonly whyPodIsMissing: string | null;
   /**
-   * True if somebody has changed fields of the StatefulSet outside its pod template, which
-   * `Host.ensure` restores.
+   * True if somebody has changed fields of the StatefulSet outside its pod template, so that the
+   * operator has to restore them.
    */
   readonly needsRepair: boolean;
   /**
@@ -230,8 +232,8 @@ export interface HostObservation {
 export interface WorkloadRequest {
   readonly size: number;
   /**
-   * The lowest ordinal that gets a pod. Request more than 0 only after a `firstOrdinal` was
-   * observed on the StatefulSet, which shows that the platform supports it.
+   * The lowest ordinal that gets a pod. Not every Kubernetes version lets a StatefulSet start above
+   * 0, so request more than 0 only after the observed StatefulSet has reported a first ordinal.
    */
   readonly firstOrdinal?: number | undefined;
   readonly image: string;
@@ -241,13 +243,17 @@ export interface WorkloadRequest {
    * The size that the StatefulSet had when this request was planned, or null if it did not exist.
    */
   readonly observedSize: number | null;
-  /** The `version` that the StatefulSet had when this request was planned. */
+  /**
+   * The version of the StatefulSet (a number that changes whenever its size does) that the operator
+   * saw when it planned this request. The request may only shrink the StatefulSet if it still has
+   * this version.
+   */
   readonly observedVersion: number | null;
 }
 
 /** The files that every node of a cluster is given. In Kubernetes, they are in one Secret. */
 export interface SharedFiles {
-  /** The token for the nodes' admin ports, or null until `Host.ensure` has created it. */
+  /** The token for the nodes' admin ports, or null until the operator has created it. */
   readonly adminToken: string | null;
   /**
    * The ids of the clusters that were replaced after losing their quorum. Their members must not
@@ -317,8 +323,8 @@ export interface Host {
     signal: AbortSignal,
   ): Promise<void>;
   /**
-   * Requests a new size for a volume that reports `requestedBytes`. `size` is a Kubernetes
-   * quantity, such as 10Gi.
+   * Requests a new size for a volume. This only applies to volumes that have a size of their own,
+   * unlike the folders of a local cluster. `size` is a Kubernetes quantity, such as 10Gi.
    * @throws HostError INVALID if the volume cannot have that size.
    */
   resizeVolume(
@@ -355,8 +361,9 @@ export interface Host {
   ): Promise<void>;
   /**
    * Takes this cluster id off the list of abandoned clusters (those replaced after losing their
-   * quorum) if it is there by mistake. The resource is read again after the list, and
-   * `isWronglyAbandoned` must hold for it. Returns whether the id was taken off.
+   * quorum) if it is there by mistake, as after a cancelled recovery. To be sure of that, it reads
+   * the list first and then the resource, whose status must show that this cluster is still the
+   * current one and is not being recovered. Returns whether the id was taken off.
    * @throws HostError CONFLICT if the list was written after it was read.
    */
   clearWrongAbandonment(

@@ -43,15 +43,15 @@ function lastReason(lines: readonly Line[]): string | null {
   if (line?.kind !== "wrongCommand") {
     return line?.kind === "reason" ? line.text : null;
   }
-  // Each invalid option has its own line, so all consecutive lines of this kind belong to the
-  // reason.
+  // The process ended because of an invalid command line. It prints one line for each invalid
+  // option, so the reason includes all such lines directly before the last one.
   const first = lines.slice(0, last).findLastIndex(({ kind }) => kind !== "wrongCommand") + 1;
   return textOf(lines.slice(first, last + 1));
 }
 
 /**
- * Joins all plain lines that the process printed. If that is too long, only the last line is
- * returned, because it says more than the beginning.
+ * Joins all log lines of an ended process that are not JSON records, as the reason why it ended. If
+ * that text is too long, only the last line is returned, because it says more than the beginning.
  */
 function everythingPrinted(lines: readonly Line[]): string {
   const printed = lines.filter(({ kind }) => kind === "printed");

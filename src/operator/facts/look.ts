@@ -8,8 +8,8 @@ import type { Host, HostObservation, PodObservation } from "./host.ts";
  */
 export interface Look extends HostObservation {
   /**
-   * The token for the nodes' admin ports. It is null if there is no node to call, or until
-   * `Host.ensure` has created it.
+   * The token for the nodes' admin ports. It is null if there is no node to call, or until the
+   * operator has created the token.
    */
   readonly adminToken: string | null;
   /**

@@ -27,7 +27,8 @@ function reportsOf({ pods }: ClusterObservation): readonly MemberReport[] {
         return [{ name: pod.name, leaf: null, trusted: [], clientAuthorities: [] }];
       }
       const { tls } = report.status;
-      // A pod that was created before the cluster got certificates has none that need replacing.
+      // A pod that was created before the cluster got TLS certificates has loaded none, so it is
+      // left out of the reports that a certificate rotation waits for.
       return tls === undefined || (tls.certificate === null && !pod.upToDate)
         ? []
         : [

@@ -22,7 +22,9 @@ export interface NodeDamage {
   readonly values: number;
   readonly keys: readonly { readonly key: Uint8Array; readonly modRevision: number }[];
   readonly foundAtSeconds: number;
-  /** True if the member neither votes nor replicates. */
+  /**
+   * True if the member has stopped voting and replicating because of the damage to its stored data.
+   */
   readonly stopped: boolean;
 }
 

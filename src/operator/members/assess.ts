@@ -146,8 +146,9 @@ function roundedLag(entries: number): number {
 }
 
 /**
- * The ordinal in `<pod>-<ordinal>.<service>...`, or -1 if the address has none. Such a member's pod
- * is found by its address.
+ * Returns the pod ordinal in a member's address of the form `<name>-<ordinal>.<service>...`, or -1
+ * if the address has another form. In that case, the member's pod can only be found by comparing
+ * addresses.
  */
 function ordinalFrom(address: string): number {
   return Number(/^[^.]*-(\d+)\./.exec(address)?.[1] ?? -1);

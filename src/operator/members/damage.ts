@@ -74,8 +74,8 @@ export function differenceSentence(
 }
 
 /**
- * Whether the comparison `one` is more recent than `other`. The log index decides first, because
- * the members' clocks may differ.
+ * Whether `one` is the more recent of two comparisons of the members' state hashes. The log index
+ * at which the states were hashed decides first, because the members' clocks may differ.
  */
 function isLater(one: NodeComparison, other: NodeComparison): boolean {
   return one.index === other.index

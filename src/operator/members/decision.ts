@@ -14,7 +14,9 @@ export type ScaleBlockReason =
 export type MembershipDecision =
   /** The members match the spec. */
   | { readonly kind: "idle" }
-  /** A change is in progress or due, but there is no leader. */
+  /**
+   * A membership change is in progress or due, but it cannot proceed because no leader is known.
+   */
   | { readonly kind: "leaderUnknown" }
   | {
       readonly kind: "act";

@@ -34,8 +34,8 @@ export type Identity =
   | { readonly kind: "adoptable"; readonly leader: AssignedPod | null; readonly clusterId: string }
   | { readonly kind: "mismatch"; readonly message: string }
   /**
-   * The ids for a new cluster are recorded in the resource's status, but the first pod's node has
-   * not been bootstrapped with them yet.
+   * The operator has recorded the cluster id and first node id of a new cluster in the resource's
+   * status, but has not yet bootstrapped the first pod's node with them.
    */
   | {
       readonly kind: "bootstrapDue";
@@ -45,8 +45,8 @@ export type Identity =
     }
   | { readonly kind: "bootstrapUnknown"; readonly message: string }
   /**
-   * The data that the status refers to is gone. The operator never creates an empty cluster in its
-   * place.
+   * The resource's status records a cluster, but the volumes with that cluster's data are gone. The
+   * operator never creates an empty cluster in its place.
    */
   | { readonly kind: "volumeLost"; readonly message: string }
   | { readonly kind: "established" };
