@@ -94,7 +94,8 @@ export async function copyOffer(buffer: SharedBuffer, { address, names }: Offer)
   const own = new Set(await buffer.disk.list(""));
   let copied = 0;
   for (const name of names.filter((one) => !own.has(one))) {
-    // A file that is gone by now has been uploaded.
+    // The download returns null if the other archiver no longer has the file. It has then uploaded
+    // the file itself, so nothing needs copying.
     const bytes = await download(buffer, address, pathOf(name));
     if (bytes !== null) {
       await buffer.disk.write(name, onePiece(bytes));
@@ -113,7 +114,8 @@ async function download(
   const agent = new Agent({
     ...TLS,
     pskCallback: () => ({ identity: "archive", psk: keyOf(buffer) }),
-    // There is no certificate whose name could be checked.
+    // The two archivers authenticate each other with a pre-shared key, so there is no certificate
+    // whose host name could be checked.
     checkServerIdentity: () => undefined,
   });
   try {

@@ -141,8 +141,8 @@ async function createFolder(path: string): Promise<void> {
   try {
     await mkdir(path, { recursive: true, mode: 0o700 });
   } catch (error) {
-    // The code EXISTS is avoided, because it would tell the caller that the new file already
-    // exists.
+    // EEXIST from `mkdir` means that a file has the folder's name. It is reported as REFUSED,
+    // because the code EXISTS would tell the caller that the backup file itself already exists.
     throw errorCode(error) === "EEXIST"
       ? new BackupError("REFUSED", `${path} is a file, not a folder`, { cause: error })
       : error;

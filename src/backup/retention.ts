@@ -91,8 +91,9 @@ export async function pruneFolder(
  */
 function snapshotsOfArchive(names: readonly string[]): ReadonlySet<string> {
   const { snapshots, files, markers } = archiveIndexOf([...storedNames(names).keys()]);
-  // Release 0.3.0 writes no marker files that link snapshots to archived changes, so its snapshots
-  // are recognized by time. Its next change file may not be uploaded yet.
+  // Release 0.3.0 writes no marker files that link snapshots to archived changes. A snapshot
+  // therefore counts as part of its archive if it is not newer than that release's last change
+  // file, plus a margin for a change file that is not uploaded yet.
   const unmarkedUntilMs = files
     .filter(({ place }) => place.run === UNPLACED_RUN)
     .reduce((last, { untilMs }) => Math.max(last, untilMs + UNPLACED_APART_MAX_MS), -Infinity);

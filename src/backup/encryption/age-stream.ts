@@ -26,7 +26,9 @@ export async function* encryptStream(
   for (const recipient of options.recipients) {
     encrypter.addRecipient(recipient);
   }
-  // This recipient adds nothing to the header. It only learns the file key.
+  // The age library generates a random key for each file and passes it to every recipient. This
+  // extra recipient only captures that key, so that the writer can read its own file back, and adds
+  // nothing to the file's header.
   encrypter.addRecipient({
     wrapFileKey: (fileKey) => {
       options.onFileKey(fileKey);
@@ -76,7 +78,8 @@ function decrypterFor(name: string, key: DecryptionKey): Decrypter {
   for (const identity of key.identities) {
     decrypter.addIdentity(identity);
   }
-  // Identities are tried in order, so this one is only asked if no real one fits.
+  // The age library tries private keys (identities) in order, so this dummy is only reached if none
+  // of the configured keys fits. It throws an error that tells the user what to do.
   decrypter.addIdentity({
     unwrapFileKey: (stanzas: readonly Stanza[]) => {
       throw new BackupError(

@@ -10,8 +10,9 @@ import { checkRecipient, type Keys, readKeys } from "./key-files.ts";
  */
 const RECIPIENTS_MAX = 64;
 /**
- * How many keys of recently written files are remembered. A file is read back right after it is
- * written, so only the latest ones are needed.
+ * The age format encrypts each file with its own random key. This many of those keys are
+ * remembered, so that a writer can read its files back to verify them. That happens right after the
+ * write, so only the latest keys are needed.
  */
 const FILE_KEYS_MAX = 64;
 
@@ -92,8 +93,8 @@ export class BackupEncryption {
   }
 
   /**
-   * Forgets the key of a written file. It must be called after a failed write, since the name may
-   * then belong to another file.
+   * Forgets the random encryption key that was remembered for reading this file back. It must be
+   * called after a failed write, since the name may then belong to another file with another key.
    */
   forget(name: string): void {
     this.#fileKeys.delete(name);

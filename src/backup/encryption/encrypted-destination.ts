@@ -55,9 +55,9 @@ export class EncryptedDestination implements BackupDestination, Disposable {
       this.#encryption.forget(name);
       throw error;
     }
-    // The folder need not be checked for encrypted backups again. This write has succeeded, so if
-    // the check could not read the earlier backups, the account lacks that permission and did not
-    // just have wrong credentials.
+    // Before plaintext is written, the folder is checked for encrypted backups, and the check is
+    // repeated as long as reading is denied. A successful write ends that: the credentials are
+    // valid, so the account simply lacks read permission and another check would be denied too.
     this.#uncheckedFolder = null;
   }
 

@@ -46,7 +46,8 @@ export async function commitObject(client: S3Client, wanted: NewObject): Promise
       if (ETag !== undefined) {
         return;
       }
-      // Every S3 server sends an ETag, so this response may be a page of a proxy.
+      // The upload was acknowledged without an ETag. Every S3 server sends one, so the response may
+      // have come from a proxy, and is not trusted.
       failure = notStored(wanted.object, "was acknowledged, but the server does not have it");
     } catch (error) {
       if (!mayBeStored(error)) {
@@ -86,7 +87,9 @@ async function isStored(client: S3Client, wanted: NewObject, failure: unknown): 
     if (statusOf(error) === 404) {
       return null;
     }
-    // A conflict alone proves nothing, so the error of the HEAD request is reported instead.
+    // The upload has failed, and so has the HEAD request that checks whether the object exists. If
+    // the upload failed with a conflict (409 or 412), that does not prove that the object exists,
+    // so the HEAD request's error is reported. Otherwise the upload's error is.
     throw CONFLICTS.has(statusOf(failure)) ? error : failure;
   });
   if (found === null) {
@@ -97,7 +100,8 @@ async function isStored(client: S3Client, wanted: NewObject, failure: unknown): 
     throw new BackupError("EXISTS", message, { cause: failure });
   }
   if (found.ContentLength !== bytes) {
-    // The truncated object is deleted, because the next attempt would take it for the complete one.
+    // The server has stored fewer or more bytes than were uploaded. The object is deleted, because
+    // the next upload attempt would find it and take it for complete.
     await client.send(new DeleteObjectCommand(object));
     throw notStored(object, `was cut off after ${found.ContentLength} of ${bytes} bytes`);
   }

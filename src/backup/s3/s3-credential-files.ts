@@ -42,7 +42,8 @@ export async function readCredentialFiles(
     accessKeyId: required("AWS_ACCESS_KEY_ID"),
     secretAccessKey: required("AWS_SECRET_ACCESS_KEY"),
     ...(sessionToken === null ? {} : { sessionToken }),
-    // The S3 client caches credentials until they expire, so it asks again for every request.
+    // The S3 client caches credentials until they expire. An expiration in the past makes it read
+    // the files again for every request, so that rotated credentials take effect at once.
     expiration: new Date(0),
   };
 }

@@ -60,9 +60,9 @@ export class FormatSwitch implements Disposable {
 
   #poll(atMs: number): ChoreProposal | null {
     const { used, known } = this.#dependencies.node.status().formats;
-    // The newest storage format that a disconnected member supports is unknown (null), which does
-    // not restart the delay before the switch. That member is asked again before the new format is
-    // used.
+    // The switch to the new storage format is delayed anew whenever a member is seen that does not
+    // support it. A disconnected member, whose supported version is unknown (null), does not
+    // restart the delay, because it is asked again before the switch.
     if ([...known.values()].some((version) => version !== null && version < this.#version)) {
       this.#seenOlderAtMs = atMs;
     }

@@ -58,7 +58,9 @@ export class KeyCounter implements Disposable {
       this.#timer = this.#stepAfter(isCounting ? pauseMs : POLL_INTERVAL_MS);
     } catch (error) {
       if (error instanceof StorageError) {
-        // The store has reported its error, and the process decides whether it can go on.
+        // Counting the keys has failed on a storage error, and is retried later. The store has
+        // already reported that error to the node process, which decides whether it can keep
+        // running.
         this.#timer = this.#stepAfter(RETRY_MS);
       } else {
         failed(error);

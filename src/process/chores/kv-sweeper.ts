@@ -114,7 +114,8 @@ export class KvSweeper implements Disposable {
         }
       }
     } catch (err) {
-      // The next poll tries again. A fatal error stops the node anyway.
+      // A failed proposal to remove old rows is only logged, because the periodic timer proposes it
+      // again. A fatal error stops the node anyway.
       const isUsual = err instanceof RaftError;
       logger[isUsual ? "debug" : "error"]("removing old rows failed and will be retried", { err });
     } finally {

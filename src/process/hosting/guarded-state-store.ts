@@ -23,8 +23,9 @@ export function guardStateStore(dependencies: {
   readonly storage: Pick<Storage, "stateView" | "readRows" | "isStateMissing">;
   readonly failed: (error: unknown) => void;
   /**
-   * Returns false while the state machine is being created. If the state was deleted to make room
-   * for a snapshot, the state machine then sees an empty store instead of an error.
+   * Returns false while the state machine is being created. A member may have deleted its state to
+   * make room for a snapshot. Reading such a store normally throws, but during creation it looks
+   * empty, so that the node can start and receive the snapshot.
    */
   readonly isServing?: () => boolean;
 }): StateStore {

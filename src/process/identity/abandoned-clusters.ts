@@ -23,8 +23,9 @@ const NOTED_FILE = "abandoned-clusters.json";
  */
 const RECHECK_MS = 1000;
 /**
- * How many cancelled recoveries are remembered. A delayed Recover request can only belong to one of
- * the last few, because each recovery is started by a person.
+ * How many cancelled disaster recoveries a node remembers, in order to refuse a delayed Recover
+ * request for one of them. Such a request can only belong to one of the last few, because each
+ * recovery is started by a person.
  */
 const GIVEN_UP_MAX = 16;
 
@@ -56,8 +57,8 @@ const NOTHING: Notes = { told: [], heard: [], left: [], givenUp: [] };
 
 export interface AbandonedClustersOptions {
   /**
-   * The file that lists clusters replaced in a disaster recovery is in the same folder as this
-   * file. Null means that there is no such list.
+   * The path of the admin token. Its folder also holds the file that lists the clusters replaced in
+   * a disaster recovery. If the path is null, there is no such list.
    */
   readonly adminTokenFile: string | null;
   readonly dataDir: string;
@@ -103,8 +104,9 @@ export class AbandonedClusters {
   }
 
   /**
-   * Returns true if a peer from the given cluster may be told that its cluster was replaced. Unlike
-   * `has`, this includes clusters that this node has left in a recovery.
+   * Returns true if a peer from the given cluster may be told that its cluster was replaced in a
+   * disaster recovery. This covers the clusters reported as replaced, and also those that this node
+   * has itself left for a new cluster.
    */
   isReplaced(clusterId: string): boolean {
     return this.has(clusterId) || this.#notes.left.includes(clusterId);
@@ -184,7 +186,8 @@ export class AbandonedClusters {
       await writeDurably(this.#notesPath, `${JSON.stringify(this.#notes)}\n`);
       this.#isStored = true;
     });
-    // A failed write must not fail the next one.
+    // Writes of the file are chained, so that they run one at a time. The chain ignores errors, so
+    // that a failed write does not fail the next one.
     this.#writes = write.catch(() => undefined);
     await write;
   }
@@ -214,13 +217,14 @@ export class AbandonedClusters {
     }
     const { told, heard, left, givenUp } = parseNotes(text);
     if (told === null || heard === null || left === null) {
-      // The node can learn the ids of replaced clusters again from the other members, the mounted
-      // Secret and the operator.
+      // A damaged file of replaced clusters is only logged and does not stop the node, which can
+      // learn their ids again from the other members, the mounted Secret and the operator.
       this.#logger.error("the file of abandoned clusters is damaged, so they are learned again", {
         path: this.#notesPath,
       });
     }
-    // Older releases do not write `givenUp`.
+    // A list that is missing from the file counts as empty. That is normal for `givenUp` (the
+    // cancelled recoveries), which older releases do not write.
     return { told: told ?? [], heard: heard ?? [], left: left ?? [], givenUp: givenUp ?? [] };
   }
 

@@ -13,7 +13,10 @@ export interface RecoveryFacts {
   readonly isAbandoned: boolean;
   /** Why the member has stopped serving clients, or null if it has not. */
   readonly withdrawn: string | null;
-  /** The time since a leader was last known, or since the start. */
+  /**
+   * How long this member has been without a leader, counted from the start of its process if it has
+   * not known one since.
+   */
   readonly leaderlessMs: number;
   readonly electionTimeoutMs: number;
   readonly givenUpClusterIds: readonly string[];

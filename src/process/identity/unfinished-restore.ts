@@ -55,7 +55,8 @@ export async function deleteUnfinishedRestore(dataDir: string): Promise<void> {
     return;
   }
   await RocksDb.checkUnlocked(dataDir);
-  // The marker is deleted last, so that this cleanup can safely be interrupted too.
+  // The file that marks the folder as an unfinished restore is deleted last. If this cleanup is
+  // interrupted too, the remaining files are then still recognized as unfinished.
   const names = (await dataIn(dataDir)).filter((name) => name !== MARK_FILE);
   for (const name of [...names, MARK_FILE]) {
     await rm(join(dataDir, name), { recursive: true, force: true });
@@ -73,7 +74,8 @@ export async function isRestoreUnfinished(dataDir: string): Promise<boolean> {
     await lstat(join(dataDir, MARK_FILE));
     return true;
   } catch {
-    // Errors of the folder itself are reported when it is opened next.
+    // Any failure to find the marker file counts as "no unfinished restore". If the data folder
+    // itself is unusable, that is reported when it is opened next.
     return false;
   }
 }

@@ -109,8 +109,9 @@ export class Comparer {
       this.#progress = { round: 2, bytesHashed: 0 };
       const second = await this.#round(signal);
       outvotedNodeIds = outvotedInBoth(first, second);
-      // If a member returns no hash in the second round, that round does not disprove the
-      // difference found in the first.
+      // The members' state hashes differed in a first round, so they were compared again. If a
+      // member returned no hash the second time, that does not disprove the difference, and the
+      // first result is reported.
       last = outcomeOf(second) === "incomplete" ? first : second;
     }
     const { index, members } = last;
