@@ -153,8 +153,9 @@ async function givenEndpoints(context: CommandContext): Promise<GivenEndpoints |
     .split(",")
     .some((endpoint) => !local.includes(endpoint.trim().replace(/^https?:\/\//, "")));
   if (isOther) {
-    // ETCDCTL_ENDPOINTS may come from the shell's profile. A user who tries a local cluster must
-    // not write to another cluster by accident.
+    // ETCDCTL_ENDPOINTS names another cluster than the ones on this machine. It is ignored with a
+    // warning, because it may come from the shell's profile, and a user who is trying out a local
+    // cluster must not write to that other cluster by accident.
     context.terminal.note(
       `ETCDCTL_ENDPOINTS is ignored, because there is a local cluster: to use it, add --endpoints ${fromEnvironment}`,
     );
@@ -179,9 +180,10 @@ async function endpointsOf(
 }
 
 /**
- * Returns the admin token for these endpoints: the token of the local cluster that they belong to,
- * the token in `$RAFT_ADMIN_TOKEN_FILE` (set in backup pods), or that of the member in whose pod
- * raftctl runs. A token must never be sent to any other server.
+ * Returns the admin token to send to the given endpoints: the token of the local cluster that they
+ * belong to, the token in `$RAFT_ADMIN_TOKEN_FILE` (set in backup pods), or the token of the member
+ * in whose pod raftctl runs. Otherwise returns undefined, because a token must never be sent to any
+ * other server.
  */
 async function ownToken(
   { environment, ownNode = null }: Pick<CommandContext, "environment" | "ownNode">,

@@ -33,7 +33,10 @@ export interface KvClientOptions {
   readonly timeoutMs: number;
   /** Cancels the current call; the outcome of a write is unknown then. */
   readonly signal: AbortSignal;
-  /** Maximum time for connecting to one endpoint, if that is less than its share of `timeoutMs`. */
+  /**
+   * The most time for connecting to one endpoint. Without it, each endpoint may use an equal share
+   * of the time that is left of the request's timeout.
+   */
   readonly connectMaxMs?: number;
   /** How long a member may be silent during a request before its machine is assumed to be gone. */
   readonly silenceMaxMs?: number;
@@ -106,7 +109,10 @@ export class KvClient {
     return await this.#call(RANGE, request);
   }
 
-  /** Reads the state of this one member, from `key` to the end. @throws CliError */
+  /**
+   * Reads up to `limit` keys, from `key` to the end of the key space. The read is serializable, so
+   * the member answers from its own state. @throws CliError
+   */
   async getFrom(key: Uint8Array, limit: number): Promise<readonly KeyValueRow[]> {
     const rangeEnd = Uint8Array.of(0);
     const answer = await this.#call(RANGE, { key, rangeEnd, limit, serializable: true });
@@ -120,9 +126,10 @@ export class KvClient {
   }
 
   /**
-   * Tests whether a put of ordinary size would succeed, without changing data or revision. `key`
-   * must not exist: the put is sent in a transaction whose condition is that it does. @throws
-   * CliError
+   * Tests whether a put of ordinary size would succeed, without changing data or revision. The put
+   * is sent in a transaction that runs it only if `key` exists, so the caller must pass a key that
+   * does not exist.
+   * @throws CliError
    */
   async tryPut(key: Uint8Array): Promise<void> {
     const { CompareTarget, CompareResult } = etcdserverpb.Compare;
@@ -181,8 +188,9 @@ export class KvClient {
   }
 
   /**
-   * Connects to one of the endpoints, and logs in. Returns null if the endpoint accepts no
-   * connection within its share of the time limit.
+   * Connects to `endpoint`, and logs in. Returns null if no connection is accepted before
+   * `deadline`, or within this endpoint's share of the client's timeout, which is divided equally
+   * among all endpoints.
    *
    * @throws CliError
    */

@@ -60,7 +60,8 @@ export class PinnedConnection implements Disposable {
         request,
         metadata,
         { deadline: Date.now() + timeoutMs },
-        // gRPC reports a failure before the "status" event, so the rejection wins.
+        // If the call fails, gRPC runs this callback before it emits the "status" event, whose
+        // handler resolves the promise. The promise is therefore rejected, as it should be.
         (error) => error !== null && reject(this.#failure(method, error)),
       );
       const listening = onAbort(signal, () => running.cancel());

@@ -295,8 +295,8 @@ export class DemoTour {
   }
 
   /**
-   * Updates a step and reports it to the display. The stored `seconds` is the start time while the
-   * step runs, and its duration afterwards.
+   * Updates a step of the demo and reports it to the display. A stored step's `seconds` field holds
+   * its start time while the step runs, and its duration afterwards.
    */
   #changeStep(name: StepName, change: Partial<DemoStep>): void {
     const before = this.#steps.get(name);
@@ -354,7 +354,8 @@ export class DemoTour {
       const seen = withVolumes(answered, volumes);
       const { view, changes } = this.#changes.observe(seen, this.#clock.now());
       this.#view = view;
-      // Membership changes are not shown here, because the operator reports them as events.
+      // Log only the observed changes in a member's reachability or leadership. Membership changes
+      // would appear twice, because the operator reports them to the demo's log as events.
       for (const { kind, pod, text } of changes) {
         if (kind === "contact" || kind === "leadership") {
           this.#display.event(`${pod} ${text}`);

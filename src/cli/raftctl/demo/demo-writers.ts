@@ -31,15 +31,15 @@ export interface RangeReader {
 }
 
 /**
- * Timeout of the first attempt at a write. It doubles with each further one, because the machine
- * may only be slow.
+ * The timeout of the first attempt at one of the demo's writes. It doubles with each retry, because
+ * the machine may only be slow.
  */
 const PUT_TIMEOUT_MS = 1500;
 const PUT_TIMEOUT_MS_MAX = 24_000;
 const RETRY_MS = 25;
 /**
- * The pause after a write, as a multiple of the time that it took. On a busy machine, this leaves
- * more CPU to the nodes.
+ * After each write, a client of the demo pauses for this multiple of the time that the write took.
+ * On a busy machine, this leaves more CPU to the nodes.
  */
 const PAUSE_SHARE = 3;
 const PAUSE_MS_MAX = 1000;

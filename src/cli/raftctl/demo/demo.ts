@@ -121,8 +121,9 @@ function tellResult({ terminal }: CommandContext, result: DemoResult, json: bool
 }
 
 /**
- * Rejects if `ended` rejects, and never resolves. In a `Promise.race`, it therefore wins only if
- * the operator fails.
+ * Turns the promise of the demo's running operator (`ended`) into one that rejects if the operator
+ * fails, and never resolves. In a `Promise.race` with the demo's steps, it therefore wins only on a
+ * failure.
  */
 function failEarly(ended: Promise<unknown>): Promise<never> {
   return new Promise((_resolve, reject) => {

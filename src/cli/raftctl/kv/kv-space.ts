@@ -9,7 +9,7 @@ import type { KvClient } from "../connect/kv-client.ts";
 import type { LocalCluster } from "../clusters/local-clusters.ts";
 import { findTroubles, troubleSentence } from "../status/local-trouble.ts";
 
-/** The members that a command about keys is sent to. */
+/** The cluster that a command about keys, such as `kv put`, is sent to, with a client for it. */
 export interface KvTarget {
   readonly client: KvClient;
   /**
@@ -54,8 +54,9 @@ function isShortOfSpace(cause: unknown): boolean {
 }
 
 /**
- * The options that select the cluster. A suggested command must repeat them, or it would change the
- * data of a local cluster instead.
+ * The command-line options that select a cluster. When an error message suggests another raftctl
+ * command, that command must repeat these options, or it would change the data of a local cluster
+ * instead.
  */
 const PLACE = [
   "endpoint",

@@ -120,7 +120,8 @@ function requireKey(key: string): void {
 }
 
 /**
- * Prints a single value as its bytes and a line end, and the rows of a prefix as key, tab, value.
+ * Prints the result of a read. A single key's value is printed as its bytes and a line end. With
+ * `--prefix`, each row is printed as key, tab, value.
  */
 export function printRows(
   terminal: Terminal,
@@ -153,8 +154,8 @@ export function printRows(
 }
 
 /**
- * Bytes that are not UTF-8 are encoded as base64 under another field name, so that nothing is
- * changed silently.
+ * Converts a key and its value to the JSON that `--json` prints. Bytes that are not UTF-8 are
+ * encoded as base64 under `keyBase64` or `valueBase64`, so that nothing is changed silently.
  */
 export function rowToJson(
   { key, value, modRevision }: KeyValueRow,

@@ -101,8 +101,9 @@ async function ask(
 }
 
 /**
- * Converts an error of the client to the error that ends the command. A request that was
- * interrupted and had no effect is not a failure, so the signal's reason is returned for it.
+ * Converts the error of a request to a custom state machine into the error that ends the command. A
+ * request that the user interrupted and that had no effect is not a failure, so the abort signal's
+ * reason is returned for it.
  */
 function toCliError(error: RaftClientError, signal: AbortSignal): unknown {
   if (error.outcome === "unknown") {

@@ -53,8 +53,9 @@ export class KubernetesKeys implements KeyStore {
     const policy = status?.tls?.policy;
     const isSecure = policy?.client === "Require";
     const needsCertificate = isSecure && policy.clientCertificates === "Require";
-    // Authenticate even if `spec.auth.mode` is Allow, which accepts anonymous clients, because the
-    // cluster's owner uses that mode to find clients that are still anonymous.
+    // Read keys with the admin token whenever authentication is not off, even in the mode Allow,
+    // which accepts anonymous clients. The cluster's owner uses that mode to find clients that are
+    // still anonymous, and `raftctl ui` must not show up as one.
     const hasUsers = this.#needsUser || (status?.auth?.mode ?? "Off") !== "Off";
     if (needsCertificate || hasUsers || spec.networkPolicy?.clients !== undefined) {
       return await this.#readForwarded(metadata.name, request, signal);
@@ -90,7 +91,8 @@ export class KubernetesKeys implements KeyStore {
   }
 
   /**
-   * Opens the port-forwards once and reuses them, because each one occupies a port of this machine.
+   * Returns the endpoints and credentials for reading from the members through port-forwards. The
+   * port-forwards are opened once and reused, because each one occupies a port of this machine.
    */
   async #forwards(name: string): Promise<Clients> {
     this.#clients ??= KubernetesNodes.find(this.#context, name).then(async (nodes) => ({

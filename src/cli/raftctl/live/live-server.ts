@@ -6,7 +6,10 @@ import type { PageFile } from "./page-files.ts";
 import { isOwnRequest, pathBehind } from "./request-guard.ts";
 
 const HEADERS_TIMEOUT_MS = 10_000;
-/** The limit for request headers is large because the URL contains the key that the user views. */
+/**
+ * The size limit for the HTTP request headers of `raftctl ui`. It is large because the URL contains
+ * the stored key that the user views, which can be long.
+ */
 const HEADER_BYTES_MAX = 64 * 1024;
 
 /**
@@ -105,7 +108,8 @@ export class LiveServer {
     const url = URL.canParse(target, "http://page") ? new URL(target, "http://page") : null;
     const path = url === null ? null : pathBehind(this.#options.token, url.pathname);
     if (url === null || path === null || !isOwnRequest(request.headers)) {
-      // Every rejected request gets the same response, whatever the reason or the path.
+      // A request with an invalid URL, a wrong secret token or a foreign origin always gets the
+      // same empty 404, so that the response reveals neither the reason nor which paths exist.
       response.writeHead(404, { ...SECURITY_FIELDS, "content-length": 0 }).end();
       return;
     }

@@ -17,7 +17,10 @@ export interface LiveMember extends MemberView {
  */
 export interface LiveState {
   readonly cluster: string;
-  /** Says where the cluster runs, so that users can tell several clusters apart. */
+  /**
+   * A description of where the cluster runs, such as its Kubernetes namespace or its local folder,
+   * so that users can tell several clusters apart.
+   */
   readonly place: string;
   readonly writes: WriteState;
   readonly members: readonly LiveMember[];
@@ -69,7 +72,10 @@ export interface Change {
   readonly id: string;
   readonly unixMs: number;
   readonly subject: string;
-  /** The rest of a sentence that begins with `subject`. */
+  /**
+   * Describes the change. It is displayed after the name of the pod or the operator that it is
+   * about, and continues that sentence.
+   */
   readonly text: string;
   readonly isWarning: boolean;
 }

@@ -52,7 +52,7 @@ export function conditionsOf({ status }: RaftCluster): readonly LiveCondition[] 
 
 /**
  * Derives from a RaftCluster's status conditions the events that the operator would have reported.
- * This is needed because only Kubernetes stores events.
+ * It is used where no Kubernetes events are available, for example for a cluster on this machine.
  */
 export function reportsOf(cluster: RaftCluster): readonly Change[] {
   const { conditions = [], ...rest } = cluster.status ?? {};

@@ -34,7 +34,10 @@ export function pathBehind(token: string, pathname: string): string | null {
   return path !== undefined && timingSafeEqual(digest(given), digest(token)) ? path : null;
 }
 
-/** Digests have the same length, which timingSafeEqual needs. */
+/**
+ * Hashes a secret token before it is compared, because `timingSafeEqual` needs inputs of equal
+ * length.
+ */
 function digest(text: string): Buffer {
   return createHash("sha256").update(text).digest();
 }

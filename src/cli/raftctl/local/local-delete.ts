@@ -28,7 +28,8 @@ export async function localDelete(context: CommandContext): Promise<ExitCode> {
     await finishDeletion(context, { root, key, timeoutMs: timeout * 1000 });
   }
   const retains = resource.spec.storage.retentionPolicy.whenDeleted === "Retain";
-  // A cluster that never ran has no data to keep.
+  // Tell the user that the deleted cluster's volumes are kept only if there are any. A cluster that
+  // never ran has none, even if its retention policy is Retain.
   const keeps = retains && (await hasVolumes(clusterFolder(root, key), key));
   const verb = command.flags.has("no-wait") ? "is being deleted" : "deleted";
   terminal.out(

@@ -17,8 +17,8 @@ export type LocalUse =
    */
   | { readonly kind: "refused"; readonly why: string }
   /**
-   * `prepareCluster` decides whether to refuse the spec field or to print a warning, depending on
-   * the existing cluster.
+   * A local cluster does not always support this spec field. Depending on the cluster that already
+   * exists, `raftctl local up` refuses the manifest or prints a warning (see `prepareCluster`).
    */
   | { readonly kind: "depends" };
 
@@ -36,9 +36,10 @@ function applying(parent: string, names: string): readonly (readonly [string, Lo
 }
 
 /**
- * Says for every field of the CRD's spec how a local cluster treats it. The entry with the longest
- * matching path counts. Entries of kind "applies" name single values rather than objects (except
- * `spec.options`), so that each new field needs an explicit decision.
+ * Says for every field of the RaftCluster spec how a cluster outside Kubernetes treats it. The
+ * entry with the longest matching path counts. Supported fields (kind "applies") are listed one by
+ * one rather than by their parent object, except `spec.options`, so that each new field needs an
+ * explicit decision.
  */
 export const LOCAL_USES: ReadonlyMap<string, LocalUse> = new Map([
   ...applying("spec", "replicas terminationGracePeriodSeconds logLevel connectionsMax"),

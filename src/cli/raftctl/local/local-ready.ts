@@ -56,8 +56,8 @@ export async function untilReady(request: ReadyRequest): Promise<LocalCluster | 
     }
     const sentence = servingSentence(cluster.resource);
     if (isFull(cluster.resource) && areAllThere(cluster) && !hasReportedFull) {
-      // Report the endpoints now: the cluster accepts no write until the user frees space, and the
-      // user needs the endpoints to do so.
+      // A volume is full, so the cluster accepts no write and will not become ready until the user
+      // frees space. Report its client endpoints now, because the user needs them to delete data.
       hasReportedFull = true;
       partly?.("serving only reads and deletions, because a volume is full", clientUrls(cluster));
     }
