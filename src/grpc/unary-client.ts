@@ -105,14 +105,16 @@ export function openChannel(
 ): Client {
   const { isShared, answerBytesMax, silenceMaxMs, security = null } = options;
   const host = parseHostPort(address)?.host ?? address;
-  // TLS cannot send an IP address as the server's name.
+  // Choose the server name for the TLS handshake (SNI). It must be a host name, because SNI does
+  // not allow IP addresses.
   const serverName = [host, ...(security?.hosts ?? [])].find((one) => isIP(one) === 0);
   return new Client(address, credentialsOf(security, host), {
     ...(security === null ? {} : { "grpc.ssl_target_name_override": serverName ?? "localhost" }),
     "grpc.use_local_subchannel_pool": isShared ? 0 : 1,
     "grpc.enable_http_proxy": 0,
-    // Otherwise each name is also looked up as a TXT record. A DNS server that is slow to say that
-    // there is none would keep a finished program alive for seconds.
+    // Without this option, grpc-js also looks up a DNS TXT record with a service config for each
+    // host name. A DNS server that is slow to say that there is none would keep a finished program
+    // alive for seconds.
     "grpc.service_config_disable_resolution": 1,
     ...(answerBytesMax === undefined ? {} : { "grpc.max_receive_message_length": answerBytesMax }),
     ...(silenceMaxMs === undefined

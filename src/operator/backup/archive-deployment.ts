@@ -23,8 +23,9 @@ import type { Destination } from "./raft-backup.ts";
 const START_SETTINGS_ANNOTATION = "raft.crabmq.io/start-settings";
 const BUFFER_PATH = "/buffer";
 /**
- * The size limit of the buffer volume. `raftctl archive` buffers at most 2 GiB, and the kubelet
- * evicts a pod that exceeds this limit.
+ * The size limit of the volume in which the continuous backup's pod buffers changes until they are
+ * uploaded. Its program, `raftctl archive`, buffers at most 2 GiB, and the kubelet evicts a pod
+ * that exceeds this limit.
  */
 const BUFFER_SIZE = "3Gi";
 /**
@@ -34,9 +35,10 @@ const BUFFER_SIZE = "3Gi";
  */
 const SNAPSHOT_HOURS = 8 * 24;
 /**
- * Tolerations that move the continuous backup's pod off a dead Kubernetes node after 20 seconds.
- * The default is five minutes, and a cluster with tenants keeps no more history than that, so a
- * later pod would miss changes.
+ * Tolerations that move the continuous backup's pod off a dead Kubernetes node after 20 seconds
+ * instead of the default five minutes. A cluster with tenants compacts its history after five
+ * minutes, so a replacement pod that started that late could no longer read the changes made
+ * meanwhile.
  */
 const LEAVES_DEAD_NODE = ["unreachable", "not-ready"].map((taint) => ({
   key: `node.kubernetes.io/${taint}`,
@@ -102,8 +104,9 @@ export function buildArchiveDeployment(
       command: ["raftctl"],
       resources: { requests: { cpu: "50m", memory: "128Mi" }, limits: { memory: "512Mi" } },
       ports: [{ name: "http", containerPort: HTTP_PORT, protocol: "TCP" }],
-      // The startup probe waits long, because a new pod responds only after it has copied the
-      // changes that the old pod has buffered but not yet uploaded.
+      // The startup probe allows 30 minutes. When the continuous backup's pod is replaced, the new
+      // pod responds only after it has copied the changes that the old pod has buffered but not yet
+      // uploaded.
       startupProbe: { ...alive, periodSeconds: 2, failureThreshold: 900 },
       readinessProbe: { ...alive, periodSeconds: 5 },
       livenessProbe: { ...alive, periodSeconds: 20, failureThreshold: 6 },
@@ -122,8 +125,9 @@ export function buildArchiveDeployment(
     },
     spec: { ...pod, restartPolicy: "Always", tolerations },
   };
-  // The old pod normally keeps working until the new one is ready. But once encryption is turned
-  // on, a pod that writes plaintext must stop, even if the new one cannot start.
+  // When the continuous backup's pod is replaced, the old pod normally keeps working until the new
+  // one is ready. But if backup encryption has just been turned on, the old pod would keep writing
+  // plaintext, so it must stop even if the new one cannot start.
   const endsPlaintext = facts.encryption !== undefined && writesPlaintext(present.found);
   const rollingUpdate = { maxSurge: 1, maxUnavailable: endsPlaintext ? 1 : 0 };
   return {
@@ -161,8 +165,9 @@ export function buildArchiveService(cluster: RaftCluster): Manifest & { readonly
     metadata: ownedMeta(cluster, archiveName(name)),
     spec: {
       clusterIP: "None",
-      // A pod that is being deleted must stay reachable, because its successor needs the changes
-      // that it has not uploaded yet.
+      // A continuous backup pod that is being deleted is no longer ready. It must stay reachable
+      // through this Service, because the pod that replaces it fetches the changes that it has not
+      // uploaded yet.
       publishNotReadyAddresses: true,
       selector: { [ARCHIVE_LABEL]: name },
       ports: [{ name: "tcp-handover", port: PEER_PORT, protocol: "TCP" }],

@@ -122,8 +122,9 @@ export class ArchiveReconciler implements Reconciler {
       return { report: last.report, events: [...gaps, ...last.events] };
     }
     const { progress: _notInStatus, ...report } = seen;
-    // While the cluster is suspended, keep the earlier `status.archive`, because its message tells
-    // whether the last changes were uploaded.
+    // If the continuous backup was already suspended and still has the same backup folder, keep the
+    // stored `status.archive` instead of the new report. The stored message tells whether the last
+    // changes before the suspension were uploaded.
     const stays = before.reason === "Suspended" && report.reason === "Suspended";
     const isSame = stays && before.folder === report.folder;
     return { report: isSame ? before : report, events: archiveEvents(before, report) };
@@ -142,8 +143,9 @@ export class ArchiveReconciler implements Reconciler {
       await deleteArchive(cluster, this.#dependencies.client, signal);
       return {};
     }
-    // A new backup folder is written to `status.archive` before the continuous backup's Deployment
-    // is created, because only that status shows that a Deployment may exist.
+    // If the backup folder is new, only record it in `status.archive` now, and create the
+    // continuous backup's Deployment in a later reconcile. That status is the operator's only sign
+    // that a Deployment may exist and may have to be deleted, so it must be written first.
     if (before.folder !== target.folder) {
       const state = target.isSuspended
         ? { reason: "Suspended", message: "the cluster or its backups are suspended" }

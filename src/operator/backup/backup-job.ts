@@ -76,8 +76,9 @@ function podSpec(
       "snapshot",
       "save",
       locationIn(destination, folder),
-      // The client Service may route to a damaged member every time, so `raftctl snapshot save`
-      // also gets the address of each voter.
+      // The backup Job reads the snapshot through the cluster's client Service, which may route to
+      // the same damaged member every time. So `raftctl snapshot save` also gets the address of
+      // each voter as an alternative.
       `--endpoint=${[endpoint, ...voterEndpoints(cluster)].join(",")}`,
       "--json",
       `--timeout=${ANSWER_MAX_SECONDS}`,

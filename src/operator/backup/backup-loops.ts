@@ -71,7 +71,8 @@ export function createBackupLoops(
     Pick<BackupReconcilerDependencies, "events"> & { readonly unixMs: () => number },
 ): readonly MainLoop[] {
   const { client, events, unixMs: nowMs } = dependencies;
-  // One worker is enough, because a reconcile is only a few requests and the Job does the work.
+  // The controllers for RaftBackups and for backup schedules need only one worker each. A reconcile
+  // is only a few API requests, and the backup itself runs in a Kubernetes Job.
   const shared = { ...options, workers: 1 };
   return [
     new MainLoop(
@@ -91,8 +92,8 @@ export function createBackupLoops(
       { ...dependencies, reconciler: new ScheduleReconciler({ client, nowMs }) },
     ),
     new MainLoop(
-      // Several workers are needed, because an unresponsive archive pod blocks a worker for
-      // seconds.
+      // The controller for continuous backups needs several workers. It polls the backup pod of
+      // each cluster, and a pod that does not respond blocks a worker for seconds.
       { ...options, workers: 4, controller: "raftarchive", watched: [CLUSTER_SPECS] },
       {
         ...dependencies,

@@ -122,8 +122,9 @@ export class BackupReconciler implements Reconciler {
       const { namespace } = backup.metadata;
       await forgetDeletedBackups(this.#client, { namespace, oldestKept }, signal);
     }
-    // When the deadline passes, Kubernetes deletes the pod and the reason why it did not start. So
-    // the last known message is kept.
+    // When a backup Job exceeds its deadline, Kubernetes deletes its pod, and with it the reason
+    // why that pod did not start. So the failure message includes the last message from the
+    // RaftBackup's status.
     const isLate = outcome.kind === "failed" && outcome.reason === "DeadlineExceeded";
     const before = messageOf(backup);
     return this.#statusAfter(

@@ -36,9 +36,9 @@ const ENCRYPTION_PATH = "/etc/raft/encryption";
 const CREDENTIAL_KEYS = ["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN"];
 
 /**
- * The path of the backup encryption key is passed as a command-line option, not as an environment
- * variable. An older image would ignore a variable and write plaintext, but it refuses an option
- * that it does not know.
+ * The raftctl option that tells a backup pod where its encryption key is mounted. It is not an
+ * environment variable, because an older image would ignore an unknown variable and write
+ * plaintext, whereas it refuses an unknown option.
  */
 export const ENCRYPTION_OPTION: string = `--encryption-key=${ENCRYPTION_PATH}`;
 
@@ -109,8 +109,8 @@ export function buildDestinationPod(
   { image, args, encryption, env = [], mounts, volumes, container }: Program,
 ): Readonly<Record<string, unknown>> {
   const members = buildPodTemplate(cluster, image).spec;
-  // Only the node affinity is copied. The members' anti-affinity would keep this pod off their
-  // Kubernetes nodes.
+  // A backup or restore pod copies only the node affinity from the Raft members' pods. Copying
+  // their pod anti-affinity too would keep it off all Kubernetes nodes that run a member.
   const nodeAffinity = valueAt(members, "affinity", "nodeAffinity");
   const secrets = mountedSecrets(s3, encryption);
   return {
@@ -180,8 +180,9 @@ function mountedSecrets(
         secretName: s3?.credentialsSecretName,
         defaultMode: 0o400,
         items: CREDENTIAL_KEYS.map((key) => ({ key, path: key })),
-        // The mount is optional because the Secret may have no session token. A missing Secret is
-        // still reported, since the environment variables refer to it too.
+        // The volume with the S3 credentials is optional, because it lists the key
+        // AWS_SESSION_TOKEN, which the Secret may lack. Kubernetes still reports a missing Secret,
+        // since the pod's environment variables refer to it too.
         optional: true,
       },
     },
@@ -197,8 +198,9 @@ const SAME_AS_MEMBERS = [
   "serviceAccountName",
   "automountServiceAccountToken",
   "enableServiceLinks",
-  // Without a shared process namespace, a pod that is stopped just after its start would miss
-  // SIGTERM and run until its grace period ends.
+  // Backup and restore pods share their process namespace, like the members' pods, so that raftctl
+  // is not PID 1. Otherwise a pod that is stopped just after its start would miss SIGTERM and run
+  // until its grace period ends.
   "shareProcessNamespace",
   "securityContext",
   "imagePullSecrets",

@@ -8,8 +8,9 @@ import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { isHeld, isOver, type JobOutcome, outcomeOf, podsOf } from "./job-outcome.ts";
 
 /**
- * The `activeDeadlineSeconds` that is set to stop a pod. It counts from the pod's start, so a pod
- * that has already been running is stopped at once.
+ * The operator stops a Job's pod without deleting its logs by setting the pod's
+ * `activeDeadlineSeconds` to this value. That deadline counts from the pod's start, so a pod that
+ * has already been running is stopped at once.
  */
 const ENDS_AFTER_SECONDS = 1;
 

@@ -27,8 +27,9 @@ export type JobOutcome =
       readonly problem: string | null;
     }
   /**
-   * The Job has succeeded. `saved` is null if the pod was deleted together with its result, in
-   * which case only the folder is known.
+   * The backup Job has succeeded. `saved` describes the snapshot file. It is null if the Job's pod,
+   * whose termination message holds that description, was deleted; then only the backup folder is
+   * known.
    */
   | { readonly kind: "complete"; readonly saved: SavedFile | null; readonly folder: string }
   | { readonly kind: "failed"; readonly reason: string; readonly message: string };

@@ -17,7 +17,7 @@ import { startSettingsHash } from "./start-settings.ts";
 
 /**
  * The values of `status.archive.reason` (the state of the continuous backup) that need no human
- * action, and so cause no warning.
+ * action, and so cause no Warning event.
  */
 const HARMLESS = new Set(["Archiving", "Starting", "SavingSnapshot", "Suspended"]);
 
@@ -146,8 +146,9 @@ export async function deleteArchive(
 }
 
 /**
- * Adds to the report's message why the newest pod has not taken over from an older pod that still
- * works.
+ * During an update of the continuous backup, an older pod keeps working until the newest pod takes
+ * over. If the newest pod has a problem, this returns the older pod's status message with that
+ * problem appended.
  */
 function whyNotReplaced(
   newest: KubeObject | undefined,
@@ -200,7 +201,8 @@ export function archiveEvents(before: ArchiveReport, now: ArchiveReport): readon
     action: "Archive",
     message: text,
   });
-  // It is no problem if a pod that has just started does not respond yet.
+  // Decide whether the continuous backup's state deserves a Warning event. A backup pod that has
+  // just started and does not respond yet does not.
   const isProblem =
     !HARMLESS.has(reason) && !(reason === "NoAnswer" && before.reason === "Starting");
   const known = new Set(before.gaps?.map(({ from }) => from));

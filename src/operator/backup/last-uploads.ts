@@ -7,7 +7,11 @@ import {
 import type { ArchiveReport } from "./archive-report.ts";
 
 export interface LastUploads {
-  /** The new `status.archive`. With the reason `Suspended`, the archive's pod is stopped next. */
+  /**
+   * The new `status.archive`, which is the state of the continuous backup. If its reason is
+   * `Suspended`, the wait for the last uploads is over, and the next reconcile stops the backup
+   * pod.
+   */
   readonly report: ArchiveReport;
   readonly events: readonly ClusterEvent[];
 }
@@ -44,8 +48,9 @@ export function judgeLastUploads(cluster: RaftCluster, facts: Facts): LastUpload
   if (stage === "Finishing") {
     return { report: { ...known, ...FINISHING }, events: [] };
   }
-  // The revision that the continuous backup must reach before the members stop is chosen only once.
-  // Otherwise clients that continue to write could keep the backup from ever reaching it.
+  // Before a cluster is suspended, its continuous backup must catch up to a target revision. The
+  // target is the cluster's revision when it was first reported, and is not raised later. Otherwise
+  // clients that continue to write could keep the backup from ever reaching it.
   const target = targetRevision ?? (isConnected ? progress?.clusterRevision : undefined);
   const trouble = isConnected ? "" : `; ${seen.message ?? ""}`;
   const message = `the members stop once the archive has their last changes${trouble}`;

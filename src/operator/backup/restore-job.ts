@@ -7,7 +7,10 @@ import { ATTEMPTS, buildDestinationPod, jobLabels, locationIn } from "./destinat
 import type { Encryption } from "./encryption-secret.ts";
 import type { Destination } from "./raft-backup.ts";
 
-/** A snapshot of etcd, or a zip file, is downloaded here before it is read. */
+/**
+ * The scratch folder in the restore Job's pod. An etcd snapshot or a zip file is downloaded there
+ * before it is read.
+ */
 const SPOOL_PATH = "/spool";
 
 /**

@@ -19,7 +19,10 @@ import { listClaims } from "../kubernetes-host/claims.ts";
 import { isOwned, type OwnedObjects } from "../kubernetes-host/owned-objects.ts";
 
 const LOOK_EVERY_MS = 2000;
-/** A new pod may wait this long for its volume or a Kubernetes node before that is a problem. */
+/**
+ * The pod of a restore Job may wait this long for its volume or for a Kubernetes node before the
+ * operator reports that as a problem.
+ */
 const START_MAX_MS = 120_000;
 /** What Kubernetes says about a pod that starts normally, for example while it pulls an image. */
 const STARTING = new Set(["Pending", "ContainerCreating", "PodInitializing"]);

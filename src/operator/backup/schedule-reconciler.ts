@@ -72,8 +72,9 @@ export class ScheduleReconciler implements Reconciler {
     }
     await this.#write(cluster, status, signal);
     const nextMs = Date.parse(status.nextTime ?? "") - nowMs;
-    // An overdue backup needs no timer. It waits for another backup to end, and the watch reports
-    // that.
+    // Reconcile again when the next scheduled backup is due. If that time has already passed, no
+    // timer is needed: the backup is waiting for an earlier RaftBackup to end, and the watch on
+    // RaftBackups triggers a reconcile when it does.
     return { requeueAfterMs: nextMs > 0 ? Math.min(nextMs, SLEEP_MAX_MS) : null };
   }
 
@@ -96,8 +97,9 @@ export class ScheduleReconciler implements Reconciler {
         clusterName: name,
         destination,
         ...(encryption === undefined ? {} : { encryption }),
-        // With a continuous backup, `keep` is left out: the archive pod deletes old snapshots
-        // itself, together with the changes that depend on them.
+        // `keep` makes a backup Job delete all but that many snapshots. It is left out if the
+        // cluster has a continuous backup, whose pod deletes old snapshots itself, together with
+        // the archived changes that depend on them.
         ...(continuous === undefined ? { keep } : {}),
         ...(keepDays === undefined ? {} : { keepDays }),
       },

@@ -90,7 +90,8 @@ export async function keepTrial(
     if (!(error instanceof HostError) || error.code === "UNAVAILABLE") {
       throw error;
     }
-    // A conflict is not a failure. The Job's name is derived from the scheduled time, so this
+    // Creating the Job of the trial restore has failed. A conflict does not count as a failed
+    // trial: the Job's name is derived from the scheduled time, so a conflict means that this
     // trial's Job already exists.
     if (error.code !== "CONFLICT") {
       return { ...ended(false, error.message), trialRestore };

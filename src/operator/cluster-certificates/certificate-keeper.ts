@@ -251,8 +251,9 @@ function usableFiles(
     key: data["tls.key"] ?? "",
     trusted: data["ca.crt"] ?? "",
   };
-  // Members that run as local processes instead of pods are reached by IP address, so the
-  // certificate must be valid for that address.
+  // The host name or address that a certificate from the user or from cert-manager must be valid
+  // for. It is the first member's actual host if that is known, because members that run as local
+  // processes are reached by IP address and not by a pod's DNS name.
   const expected = members.host ?? podHost(cluster.metadata, 0);
   const wrong =
     whyNotValidPair(files, { names: [expected], nowMs }) ??

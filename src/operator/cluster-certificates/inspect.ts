@@ -79,8 +79,9 @@ export function isFor({ x509 }: Certificate, name: string): boolean {
   if (isIP(name) !== 0) {
     return x509.checkIP(name) !== undefined;
   }
-  // The exact comparison is only needed for short wildcards such as `*.demo-peers`, which OpenSSL
-  // ignores.
+  // OpenSSL's host name check (`checkHost`) ignores a wildcard that is followed by only one label,
+  // such as `*.demo-peers`. So the name is also compared literally with the certificate's DNS
+  // names.
   return (
     dnsNamesOf(x509.subjectAltName).includes(name) ||
     x509.checkHost(name, { subject: "never" }) !== undefined
@@ -195,7 +196,9 @@ function whyNotAcceptedByOpenSsl({ certificate, key, trusted }: CertificateFiles
 }
 
 function dnsNamesOf(subjectAltName: string | undefined): readonly string[] {
-  // A quoted entry contains a comma or a quote, so it is not a DNS name but may look like several.
+  // Node.js gives a certificate's subject alternative names as one comma-separated text, and quotes
+  // entries that contain a comma or a quote. Such an entry is not a DNS name, but could look like
+  // several after splitting, so quoted parts are removed first.
   const unquoted = (subjectAltName ?? "").replaceAll(/"(?:[^"\\]|\\.)*"/g, "");
   return unquoted
     .split(", ")

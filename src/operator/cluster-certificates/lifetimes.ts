@@ -30,12 +30,14 @@ export interface Threshold {
 }
 
 /**
- * When to warn that a certificate expires. Automatic renewal would have replaced it long before, so
- * the user has to act.
+ * How close to its expiry a certificate must be for the operator to warn: 14 days, or a sixth of
+ * its lifetime if that is shorter. Automatic renewal would have replaced it long before, so the
+ * user has to act.
  */
 export const WARNING: Threshold = { leftMs: 14 * DAY_MS, part: 1 / 6 };
 /**
- * When a certificate rotation stops waiting for unreachable members. This close to expiry, an
- * expired certificate is the greater risk.
+ * A certificate rotation normally waits for unreachable members. It stops waiting once the current
+ * certificate has only one day left, or a twentieth of its lifetime if that is shorter, because
+ * letting it expire is then the greater risk.
  */
 export const LAST_RESORT: Threshold = { leftMs: DAY_MS, part: 1 / 20 };

@@ -38,8 +38,9 @@ export function certificateNames(
     `${name}.${namespace}`,
     name,
   ]);
-  // OpenSSL and curl ignore a wildcard before a single label, so the short pod names are listed one
-  // by one. All possible members are included, so that scaling out needs no new certificate.
+  // OpenSSL and curl ignore a wildcard that is followed by only one label, such as `*.demo-peers`.
+  // So the certificate lists each pod's short name, such as `demo-0.demo-peers`. All possible
+  // members are included, so that scaling out needs no new certificate.
   const pods = Array.from(
     { length: MEMBERS_MAX },
     (_, ordinal) => `${podName(clusterName, ordinal)}.${peers}`,

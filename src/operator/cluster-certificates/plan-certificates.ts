@@ -190,8 +190,9 @@ function findAwaited(current: Current, { reports, nowMs }: CertificateState): st
     ({ leaf, trusted: loaded }) =>
       leaf !== null && (leaf !== current.leaf.fingerprint || !isSame(new Set(loaded), trusted)),
   );
-  // Shortly before expiry, stop waiting for unreachable members. One lost member must not let the
-  // certificate of all the others expire.
+  // Each step of a certificate rotation normally waits for unreachable members too, but not when
+  // the current certificate is about to expire. One lost member must not let the certificate of all
+  // the others expire.
   const unreached = isPast(current.leaf, LAST_RESORT, nowMs)
     ? []
     : reports.filter(({ leaf }) => leaf === null);
