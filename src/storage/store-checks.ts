@@ -2,14 +2,20 @@ import type { LogIndex } from "../raft/types.ts";
 
 /** The row or log entry that a large value belongs to. */
 export type ValueOwner =
-  /** The value is the end of the state machine's row, and `head` is the rest of that row. */
+  /**
+   * The large value belongs to a row of the state machine. The row's content is `head`, which is
+   * stored in the database, followed by the large value.
+   */
   | { readonly kind: "row"; readonly key: Uint8Array; readonly head: Uint8Array }
   /** The value is the data of a log entry. */
   | { readonly kind: "entry"; readonly index: LogIndex };
 
 /** A large value whose bytes are missing or do not match their checksum. */
 export interface DamagedValue {
-  /** The `valueId` of the errors that reads of this value fail with. */
+  /**
+   * Identifies this damaged value. A read of it fails with a StorageError that has the same string
+   * as its `valueId`.
+   */
   readonly id: string;
   readonly owner: ValueOwner;
   /**
@@ -29,9 +35,15 @@ export type RepairOutcome =
    * written.
    */
   | "wrongCopy"
-  /** The value is intact again, or nothing refers to it any more. */
+  /**
+   * No repair was needed, because the damaged value is intact again, or no row or log entry refers
+   * to it any more.
+   */
   | "unneeded"
-  /** The value's file would have to grow, and the volume has no space for that. */
+  /**
+   * The repair was not made, because it would extend the file that holds the damaged value, and the
+   * volume has no space for that.
+   */
   | "noSpace";
 
 /**

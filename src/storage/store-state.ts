@@ -44,8 +44,8 @@ export interface AppliedState extends EntryId {
   readonly confState: ConfState;
   readonly memberBook: MemberBook;
   /**
-   * Set if the rows were deleted to make space for a snapshot. The other fields still describe the
-   * last applied entry.
+   * Set if the state machine's rows were deleted to make disk space for an incoming snapshot. The
+   * applied index, term and configuration still describe the last applied entry.
    */
   readonly isMissing?: true;
 }
@@ -163,8 +163,9 @@ export function statePersisted(state: StoreState, operations: PersistOperations)
 }
 
 /**
- * Returns `next` with the given commit index. If that equals `stored`, it returns `stored` itself,
- * because only changed objects are written to disk.
+ * Returns the HardState `next` with the given commit index. If the result equals `stored`, it
+ * returns the object `stored` itself, because the store compares objects by identity to decide
+ * which to write to disk.
  */
 function withCommit(stored: HardState, next: HardState, commit: LogIndex): HardState {
   return stored.term === next.term && stored.vote === next.vote && stored.commit === commit
@@ -242,7 +243,10 @@ export function stateGivenUp(state: StoreState): StoreState {
 
 export interface Filling {
   readonly generation: number;
-  /** The format version that a program must know to read the rows. */
+  /**
+   * The data format version that a program must support to read the rows that are restored onto
+   * this volume.
+   */
   readonly formatVersion: number;
 }
 
@@ -302,8 +306,8 @@ export function stateAssigned(state: StoreState, assignment: IdentityAssignment)
     return { ...state, identity };
   }
   const { metadata } = assignment.initial;
-  // If the volume was filled from a snapshot, its rows may need a newer format version. The cluster
-  // then uses that version from its start.
+  // If the volume was filled with the rows of a restored snapshot, those rows may need a newer data
+  // format version than the default. The new cluster then uses that version from its start.
   const { formatVersion } = state.applied.memberBook;
   const memberBook = {
     ...assignment.initial.memberBook,

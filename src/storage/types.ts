@@ -82,7 +82,10 @@ export interface ClusterRecovery {
   readonly term: Term;
   readonly confState: ConfState;
   readonly memberBook: MemberBook;
-  /** Entries that replace the stored entries with the same indexes. Their terms stay the same. */
+  /**
+   * Log entries that overwrite the stored entries with the same indexes when a new cluster is
+   * recovered from this volume. Their terms stay the same.
+   */
   readonly replaced: readonly Entry[];
 }
 

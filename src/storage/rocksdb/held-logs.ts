@@ -97,8 +97,8 @@ export class HeldLogs {
       written.all += this.flushBytes(column);
     }
     this.#written[column] = { own: 0, all: 0 };
-    // The empty batch is needed because RocksDB closes a full memtable only at the next write to
-    // any column.
+    // Two batches of padding fill two memtables, which forces a flush. An empty batch follows,
+    // because RocksDB closes a full memtable only at the next write to any column family.
     return [batch, batch, []];
   }
 

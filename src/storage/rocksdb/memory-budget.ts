@@ -6,10 +6,11 @@ import { KIB, MIB } from "../../utils/byte-units.ts";
 export const MEMORY_BUDGET_BYTES_MIN: number = 8 * MIB;
 
 /**
- * The shares of the memory budget for the six memtables that RocksDB may keep of the log column and
- * of the state column. Together they exceed the budget, because more than three are full only while
- * RocksDB falls behind. With a quarter of this size for the log and half for the others, files are
- * merged more often, and a put takes a third more CPU.
+ * The shares of the store's memory budget for the six memtables that RocksDB may keep for the Raft
+ * log (LOG_SHARE) and for the state machine's rows (ROWS_SHARE). Together they exceed the budget,
+ * which is acceptable because more than three memtables are full only while RocksDB falls behind.
+ * With memtables a quarter of this size for the log and half for the other column families, files
+ * are compacted more often, and a put takes a third more CPU.
  */
 const LOG_SHARE = 1.4;
 const ROWS_SHARE = 0.7;

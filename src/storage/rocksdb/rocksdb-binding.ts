@@ -127,7 +127,10 @@ const BLOCK_BYTES: number = 16 * 1024;
 /** The highest value that the native RocksDB binding accepts for its size and count limits. */
 const INT32_MAX = 2 ** 31 - 1;
 
-/** About how many bytes one `next` of a cursor copies; the last row may exceed it. */
+/**
+ * About how many bytes of rows one read from a RocksDB cursor returns at most. The last row may
+ * exceed this limit.
+ */
 const CURSOR_BYTES_MAX = 1024 * 1024;
 
 /**
@@ -234,9 +237,9 @@ export class RocksDb {
         cacheSize: memory.cacheBytes,
         cacheIndexAndFilterBlocks: true,
         blockSize: BLOCK_BYTES,
-        // Files from the second level on are compressed anyway. Turning this on would only train a
-        // dictionary for each of them, which takes a third of the CPU that a put costs the
-        // database.
+        // RocksDB compresses SST files from the second level on even with this option off. Turning
+        // it on would only train a compression dictionary for each such file, which takes a third
+        // of the CPU that a put costs the database.
         compression: false,
       },
     ]);
@@ -267,8 +270,9 @@ export class RocksDb {
       );
     });
     const synced = new SyncedSequence(new SharedArrayBuffer(JOURNAL_OFFSET + WriteJournal.BYTES));
-    // Before the database is open, RocksDB writes everything that it recovers from its write-ahead
-    // log to tables.
+    // While RocksDB opens, it flushes everything that it recovers from its write-ahead log to SST
+    // files. So all writes up to the latest sequence number are durable, and are recorded as
+    // synced.
     synced.raise(binding.db_get_latest_sequence(db));
     return new RocksDb(binding, { db, columns: opened, path, synced });
   }
@@ -317,14 +321,19 @@ export class RocksDb {
     });
   }
 
-  /** Notes that other code has synced all writes up to this sequence number. */
+  /**
+   * Records that all writes up to this RocksDB sequence number are durable. It is called by code
+   * that has synced the write-ahead log file itself, bypassing RocksDB.
+   */
   syncedThrough(sequence: number): void {
     this.#synced.raise(sequence);
   }
 
   /**
-   * Writes one atomic batch in the given order; with `sync` it is durable when this returns. No two
-   * threads may write at a time: everything up to the last sequence number then counts as synced.
+   * Writes the operations to RocksDB as one atomic batch, in the given order. With `sync`, they are
+   * durable when this returns. Two threads must never write at the same time, because after a
+   * synced write everything up to RocksDB's latest sequence number is recorded as durable, which
+   * could include the other thread's unsynced write.
    */
   write(operations: readonly WriteOperation[], options: { readonly sync: boolean }): void {
     this.#run("write to", { code: "WRITE_FAILED" }, () => {
@@ -366,9 +375,10 @@ export class RocksDb {
   }
 
   /**
-   * Deletes all keys of the range by one small write, however many there are; not synced. That
-   * write cannot carry a sync mark (our record of how far the write-ahead log is synced), so one is
-   * written before it.
+   * Deletes all keys of the range with one RocksDB range tombstone, without a sync. Every ordinary
+   * batch records how far the write-ahead log is synced, for the corruption check at the next
+   * start. A range deletion cannot carry that record, so an otherwise empty batch is written before
+   * it.
    */
   deleteRange({ column, start, end }: KeyRange): void {
     this.write([], { sync: false });
@@ -438,8 +448,10 @@ export class RocksDb {
         gte: start,
         lt: end,
         limit,
-        // When the binding reaches `limit`, it steps to one more row, across any tombstones. It
-        // does not do that when it stops at the byte limit, so a query for one row uses that limit.
+        // When the RocksDB binding reaches the row limit, it still steps to one more row, which is
+        // slow if many tombstones lie in between. It does not do that when it stops at the byte
+        // limit. So a query for one row sets the byte limit to 0, which stops it after the first
+        // row.
         highWaterMarkBytes: limit === 1 ? 0 : INT32_MAX,
         reverse,
         keyEncoding: "buffer",
@@ -543,8 +555,9 @@ export class RocksDbCursor {
   readonly #host: CursorHost;
   #isOpen = true;
   /**
-   * Prevents further reads, because the binding aborts the process if an iterator is moved past its
-   * end or after an error.
+   * True once this cursor has reached its end or failed. It prevents further reads, because the
+   * native RocksDB binding aborts the process if an iterator is moved past its end or after an
+   * error.
    */
   #isFinished = false;
 

@@ -38,7 +38,8 @@ export type NativeRow = Uint8Array | null | undefined;
 
 export interface NativeRows {
   /**
-   * A flat list in which keys and values alternate. Those that were not requested are undefined.
+   * The rows that the native RocksDB binding has read, as a flat list in which keys and values
+   * alternate. If the read asked for no keys or no values, their slots are undefined.
    */
   readonly rows: readonly NativeRow[];
   readonly finished: boolean;

@@ -32,8 +32,8 @@ function stateRecord(generation: number, name: StateRecordName, value: Uint8Arra
 }
 
 /**
- * The operations that change the records of `stored` to those of `next`; `stored` is null for a new
- * database.
+ * Returns the database writes that update the store's metadata (such as identity, HardState, log
+ * bounds and applied index) from `stored` to `next`. For a new database, `stored` is null.
  */
 export function recordOperations(
   stored: StoreState | null,

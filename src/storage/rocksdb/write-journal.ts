@@ -3,31 +3,34 @@ import { readUint32 } from "../../utils/bytes.ts";
 import { generationKey, rowsEnd } from "../key-layout.ts";
 
 /**
- * The size of the ring buffer, which holds the keys of roughly the last 10,000 puts. This size and
- * MARKS, the size of the hash table of written key prefixes, must be powers of two.
+ * The size of the ring buffer that remembers recently put keys. It holds the keys of roughly the
+ * last 10,000 puts. This size and MARKS, the size of the hash table of written key prefixes, must
+ * be powers of two.
  */
 const RING_BYTES: number = 512 * 1024;
 const MARKS: number = 64 * 1024;
 /**
- * Only this many leading bytes of a key are hashed, which limits the cost of long keys. Keys that
- * agree in these bytes count as the same key.
+ * The store keeps a hash table of written key prefixes, to tell readers whether a key may have
+ * changed. Only this many leading bytes of a key are hashed, which limits the cost of long keys.
+ * Keys that agree in these bytes count as the same key.
  */
 const MARKED_BYTES_MAX = 128;
 const LENGTH_BYTES = 4;
 
 /**
- * The index in `#positions` of the byte position up to which the writing thread may be overwriting
- * the ring buffer of recently put keys.
+ * The slot, in an array of counters shared between threads, that says up to which byte position the
+ * writing thread may be overwriting the ring buffer of recently put keys. A reader checks it to
+ * detect that what it has copied was overwritten.
  */
 const RESERVED = 0;
 /**
- * The index in `#positions` of the byte position up to which the ring buffer has the keys of all
- * write batches that have begun.
+ * The slot, in an array of counters shared between threads, that holds the end position of the
+ * journal of written keys. Each write batch is added to that journal before RocksDB gets it.
  */
 const RECORDED = 1;
 /**
- * The index in `#positions` of the journal position up to which all write batches are in the
- * database.
+ * The slot, in an array of counters shared between threads, that says up to which position in the
+ * journal of written keys RocksDB has completed all writes.
  */
 const SETTLED = 2;
 const POSITIONS = 3;
@@ -53,10 +56,16 @@ export class WriteJournal {
   static readonly BYTES: number = 8 * (POSITIONS + 2 + MARKS) + RING_BYTES;
 
   readonly #positions: BigInt64Array;
-  /** The position of the last deletion of a range of rows, which counts as a write of every key. */
+  /**
+   * The position in this journal of written keys at which a range of rows was last deleted. Such a
+   * deletion is treated as if it had changed every key.
+   */
   readonly #rangeDeletedAt: Float64Array;
   readonly #deletions: Float64Array;
-  /** For the hash of each prefix of a key, the position of the last batch that wrote such a key. */
+  /**
+   * A hash table that tells whether keys with a given prefix may have changed. For the hash of each
+   * prefix of a written key, it holds the journal position of the last batch that wrote such a key.
+   */
   readonly #marks: Float64Array;
   /** A ring buffer with the keys of the latest puts, each preceded by its length. */
   readonly #ring: Uint8Array;
@@ -69,12 +78,18 @@ export class WriteJournal {
     this.#ring = new Uint8Array(shared, offset + WriteJournal.BYTES - RING_BYTES, RING_BYTES);
   }
 
-  /** An iterator that is created from now on sees at least the writes up to this position. */
+  /**
+   * The position in this journal of written keys up to which RocksDB has completed all writes. An
+   * iterator that is created from now on sees at least those writes.
+   */
   get settled(): number {
     return this.#load(SETTLED);
   }
 
-  /** An iterator that exists already sees at most the writes up to this position. */
+  /**
+   * The position in this journal of written keys after the last write that has begun. An iterator
+   * that already exists sees no write beyond it.
+   */
   get recorded(): number {
     return this.#load(RECORDED);
   }
@@ -87,7 +102,9 @@ export class WriteJournal {
   /** Records a batch that is about to be written. Call `settle` afterwards. */
   record(writes: readonly { readonly key: Uint8Array; readonly value: unknown }[]): void {
     let at = this.recorded;
-    // An empty key ends each batch, so that a batch of deletions also gets a position of its own.
+    // The journal's position advances by the bytes of the keys that are put, and deleted keys add
+    // none. An empty key is therefore appended after each batch, so that a batch with only
+    // deletions advances the position too.
     let end = at + LENGTH_BYTES;
     let { deletions } = this;
     for (const { key, value } of writes) {
@@ -106,8 +123,10 @@ export class WriteJournal {
   /** Records that a range is about to be deleted. Call `settle` afterwards. */
   recordDeletion({ start, end }: Bounds): void {
     this.record([]);
-    // The garbage collector often deletes ranges of the index of large values, whose keys lie after
-    // the state machine's rows. No view reads those, so such a deletion does not count as a write.
+    // A range deletion normally tells open read snapshots that any row may have changed. But the
+    // garbage collector often deletes ranges of the index that maps files of large values to rows.
+    // Those keys lie after the state machine's rows and no snapshot reads them, so such a deletion
+    // is ignored.
     const generation = readUint32(start, 0);
     if (
       Buffer.compare(start, rowsEnd(generation)) < 0 ||
@@ -153,7 +172,8 @@ export class WriteJournal {
       this.#ring.subarray(start, end),
       this.#ring.subarray(0, Math.max(0, end - RING_BYTES)),
     ]);
-    // This is checked after the copy, because the other thread may have written during it.
+    // Checks whether the writer thread has overwritten the part of the ring buffer that was just
+    // copied. The check must follow the copy, because that thread may have written during it.
     if (Number(Atomics.add(this.#positions, RESERVED, 0n)) - from > RING_BYTES) {
       return null;
     }

@@ -7,7 +7,10 @@ import { join } from "node:path";
  * unknown names, and so does every version of this store.
  */
 const FILE_NAME = "reserve";
-/** Suffix of the file until it is complete. */
+/**
+ * The placeholder file that reserves disk space has this suffix while it is being written, and is
+ * renamed once it is complete.
+ */
 const PART_SUFFIX = ".part";
 const PIECE_BYTES = 1024 * 1024;
 
@@ -47,8 +50,8 @@ export class SpaceReserve {
   }
 
   /**
-   * Creates the file. If the disk is full or the signal aborts before it is complete, nothing is
-   * reserved.
+   * Creates the placeholder file that reserves disk space. If the disk is full or the signal aborts
+   * before the file is complete, nothing is reserved.
    */
   async hold(signal: AbortSignal): Promise<void> {
     if (this.#isHeld) {
@@ -59,7 +62,8 @@ export class SpaceReserve {
       const part = `${this.#file}${PART_SUFFIX}`;
       const handle = await open(part, "w");
       try {
-        // The bytes are random, because zeros take no space on a file system with compression.
+        // The placeholder file that reserves disk space is filled with random bytes, because zeros
+        // take no space on a file system with compression.
         for (let left = this.bytes; left > 0; left -= PIECE_BYTES) {
           if (signal.aborted) {
             await this.release();

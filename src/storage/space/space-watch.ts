@@ -16,9 +16,9 @@ import { MIB } from "../../utils/byte-units.ts";
  */
 const MARGIN_SHARE = 1 / 8;
 /**
- * The smallest safety margin (disk space kept free of new data). RocksDB preallocates 4 MiB for
- * each new manifest, and some space for each write-ahead log. The last value that is accepted takes
- * up to 6 MiB with all its copies.
+ * The smallest safety margin (disk space kept free of new data). It must cover the 4 MiB that
+ * RocksDB preallocates for each new manifest, some space for each write-ahead log, and the last put
+ * accepted before writes are refused, whose value takes up to 6 MiB with all its copies.
  */
 const MARGIN_BYTES_MIN = 16 * MIB;
 /**
@@ -43,8 +43,8 @@ const RESERVE_SHARE = 1 / 4;
 const RESERVE_BYTES_MIN = 10 * MIB;
 const RESERVE_BYTES_MAX = 64 * MIB;
 /**
- * No space is reserved while the disk has more than this free, because no other program fills that
- * much at once.
+ * The placeholder file that reserves disk space for emergencies is not created while the disk has
+ * more than this free, because no other program fills that much at once.
  */
 const RESERVE_BELOW_BYTES = 8192 * MIB;
 /**
@@ -101,8 +101,9 @@ export class SpaceWatch {
   readonly #reserve: SpaceReserve;
   #claimBytes: number | null;
   /**
-   * The size of a PersistentVolumeClaim that is ignored as a limit, because the volume already
-   * contained too much for it.
+   * The size of the volume's PersistentVolumeClaim if that size is not enforced as a limit, and
+   * otherwise null. It is not enforced if the volume was already too full for it when the size was
+   * first reported.
    */
   #claimIgnored: number | null = null;
   #marginBytes: number;
@@ -218,7 +219,10 @@ export class SpaceWatch {
     });
   }
 
-  /** Measures the space again after much was freed, and waits for the result. */
+  /**
+   * Measures the volume's used and free space again, and waits for the result. Call it after many
+   * files have been deleted.
+   */
   async refresh(): Promise<void> {
     await this.#measuring;
     this.#remeasure();

@@ -80,7 +80,8 @@ async function deleteUnusedFiles(
   { path, parent, columns }: RocksDbOptions & { readonly parent: string },
   dependencies: Dependencies,
 ): Promise<readonly number[]> {
-  // Without this check, the files could change while they are linked.
+  // Makes sure that no other process has the database open. Otherwise its files could change while
+  // they are being symlinked into a temporary folder.
   await RocksDb.checkUnlocked(path, dependencies);
   const scratch = await mkdtemp(join(parent, "raft-full-volume-"));
   try {
@@ -97,7 +98,9 @@ async function deleteUnusedFiles(
       const files = new ValueFiles({ path, hasRows: true });
       const unused = findUnusedFiles(db, [...files.sizes.keys()]);
       if (unused.length > 0) {
-        // The writes that made these files unused must survive a power failure.
+        // Files of large values that nothing refers to are about to be deleted. The write-ahead log
+        // is synced first, because a power failure could otherwise undo the writes that removed the
+        // last references to them.
         for (const name of names.filter((one) => WRITE_AHEAD_LOG.test(one))) {
           await rewriteDurably(join(path, name), 0);
         }

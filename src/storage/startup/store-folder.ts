@@ -70,7 +70,8 @@ async function closeToOthers(path: string): Promise<void> {
   }
   const closed = mode & ((mode & 0o020) === 0 ? 0o7700 : 0o7770);
   await chmod(path, closed).catch((error: unknown) => {
-    // Some file systems have no modes.
+    // Some file systems do not support changing permissions, so these errors of `chmod` are
+    // ignored.
     if (!["EPERM", "EACCES", "EROFS", "ENOTSUP", "EINVAL"].includes(String(errorCode(error)))) {
       throw error;
     }
@@ -84,8 +85,9 @@ async function recoverWriteAheadLog(
   const { logger } = dependencies;
   let { torn, hole } = await checkWriteAheadLog(path);
   if (hole !== null) {
-    // The write-ahead log of a running process may also seem to have a hole (unreadable data before
-    // valid records), so it is read again once no process has the database open.
+    // The write-ahead log seems to have a hole (unreadable data before valid records), but that can
+    // also happen while another process is writing it. So this makes sure that no process has the
+    // database open, and the log is then checked again.
     await RocksDb.checkUnlocked(path, dependencies);
     ({ torn, hole } = await checkWriteAheadLog(path));
   }

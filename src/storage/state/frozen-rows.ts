@@ -15,8 +15,9 @@ import type { KeyRange, RocksDb, RocksDbCursor, StoredRow } from "../rocksdb/roc
 import { createClosedError } from "../storage-errors.ts";
 
 /**
- * A scan reads few rows at first, because those beyond its limit of bytes are wasted. Each further
- * read takes twice as many, up to the maximum.
+ * The number of rows that a scan fetches in its first read from RocksDB. It is small because rows
+ * beyond the scan's byte limit are fetched in vain. Each further read fetches twice as many, up to
+ * ROWS_PER_READ_MAX.
  */
 const ROWS_PER_READ_FIRST = 16;
 const ROWS_PER_READ_MAX = 256;
@@ -31,8 +32,8 @@ const SLOW_READ_MS = 0.25;
 const ROW_MS = 0.004;
 const BYTE_MS = 0.000_002;
 /**
- * If a read takes this long, the run of tombstones that it crossed is remembered at once, without a
- * second read to confirm the time.
+ * A slow read is normally repeated to confirm that a long run of RocksDB tombstones caused it. If
+ * it takes this long, the run is remembered at once, without that second read.
  */
 const VERY_SLOW_READ_MS = 100;
 
@@ -65,13 +66,15 @@ export class FrozenRows {
   readonly #db: RocksDb;
   readonly #generation: number;
   /**
-   * The iterator that serves as the snapshot sees all writes up to this position of the
-   * WriteJournal (the record of recently written keys), and perhaps more.
+   * This read snapshot contains all writes up to this position in the journal of recently written
+   * keys, and perhaps later ones. A key that was not written after this position can be read from
+   * the live database instead.
    */
   readonly #position: number;
   /**
-   * The iterator that acts as the snapshot. It only goes forward, because opening a reverse one
-   * would cross all tombstones after the rows.
+   * The RocksDB iterator that acts as a read snapshot, since it never sees later writes. It only
+   * goes forward, because opening a reverse iterator would step over all tombstones after the last
+   * row.
    */
   readonly #frozen: RocksDbCursor;
   readonly #end: Uint8Array;
@@ -106,7 +109,9 @@ export class FrozenRows {
     const { journal } = this.#db;
     if (!journal.mayHaveWritten(target, this.#position)) {
       const value = this.#db.get("state", target);
-      // The writer thread may have written the key during the read.
+      // The value was read from the live database, which is only correct if the key is unchanged
+      // since this snapshot was taken. That is checked a second time, because the writer thread may
+      // have written the key during the read.
       if (!journal.mayHaveWritten(target, this.#position)) {
         return value;
       }
@@ -219,7 +224,9 @@ export class FrozenRows {
       return null;
     }
     const cursor = this.#db.openCursor(range, options);
-    // The writer thread may have written just before the cursor was created.
+    // A new cursor reads the live database, which is only correct if the range is unchanged since
+    // this snapshot was taken. That is checked a second time, because the writer thread may have
+    // written just before the cursor was created.
     if (journal.mayHaveWrittenWithin(range, this.#position)) {
       cursor.close();
       return null;
@@ -238,8 +245,9 @@ export class FrozenRows {
     openedAtMs: number = performance.now(),
   ): void {
     const isFrozen = cursor === this.#frozen;
-    // The snapshot's cursor can only be stopped before a long run of tombstones if it is moved one
-    // row at a time.
+    // The cursor that acts as the read snapshot does not stop at the end of the wanted range. If a
+    // long run of tombstones lies ahead, it is moved one row at a time, so that the read can stop
+    // before running into them.
     const countMax = isFrozen && this.#hasLongGapAfter(part) ? 1 : ROWS_PER_READ_MAX;
     if (isFrozen) {
       cursor.seek(part.start);
@@ -307,9 +315,10 @@ export class FrozenRows {
   }
 
   /**
-   * Reads a range backwards, although the cursor that serves as this snapshot only goes forward. A
-   * reverse query of the latest rows shows where each page begins, so the cursor reads only that
-   * page and the rows that were deleted since.
+   * Reads a range of this snapshot backwards, page by page, although the cursor that acts as the
+   * snapshot only goes forward. A reverse query of the live database shows where each page begins.
+   * The cursor then reads forward from there, which covers only that page and any rows in it that
+   * were deleted after the snapshot was taken.
    */
   #readFrozenInReverse(part: KeyRange, sink: RowSink): void {
     let { end } = part;
@@ -349,7 +358,7 @@ export class FrozenRows {
       readonly elapsedMs: number;
       readonly isOneStep: boolean;
       readonly cursor: RocksDbCursor;
-      /** The range that was wanted. */
+      /** The key range that the slow read was asked for. The read may have run past its end. */
       readonly part: KeyRange;
     },
   ): void {
@@ -412,8 +421,9 @@ function isSlow(elapsedMs: number, rows: readonly StoredRow[]): boolean {
 }
 
 /**
- * Repeats a slow cursor step and returns true if it is slow again, since the thread may only have
- * been interrupted. The cursor ends at the same row.
+ * Repeats a slow cursor step from `start` to the next row, and returns true if it is slow again.
+ * That tells a run of tombstones from a thread that was merely interrupted. The cursor ends at the
+ * same row as before.
  */
 function isSlowAgain(cursor: RocksDbCursor, start: Uint8Array): boolean {
   const startedAtMs = performance.now();

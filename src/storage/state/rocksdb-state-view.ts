@@ -43,9 +43,10 @@ export class FrozenState implements Reader {
   #existed: (file: number) => boolean;
   #unneededFiles: Set<number> | null = null;
   /**
-   * For each file of large values, the number of reads from it that were put off until `readTails`.
-   * Such a file may be newer than this read snapshot, because `getWrittenOnce` finds values where
-   * the garbage collector has copied them.
+   * For each file of large values, the number of reads from it that callers have deferred and not
+   * yet completed. The file must stay on disk until then. It may even be newer than this read
+   * snapshot, because some rows are looked up in the live database, where the garbage collector may
+   * have moved their values.
    */
   readonly #tailCounts = new Map<number, number>();
   #readingCount = 0;
@@ -134,8 +135,10 @@ export class FrozenState implements Reader {
   }
 
   /**
-   * Reads postponed tails (the ends of large values) from their value files, and returns null if
-   * that is done at once. The files stay until then, even if every view is closed meanwhile.
+   * Reads the ends (tails) of large values, which an earlier read of their rows left out, from the
+   * separate files that store them. Returns null instead of a promise if that finishes
+   * synchronously. The files stay on disk until the read ends, even if every view is closed
+   * meanwhile.
    */
   readTails(tails: readonly Tail[]): Promise<void> | null {
     this.#open();

@@ -14,9 +14,15 @@ const FLOOR_BYTES_MIN = 4 * MIB;
 const FLOOR_BYTES_MAX = 32 * MIB;
 
 interface Postponed {
-  /** The space that rewriting the file would free. */
+  /**
+   * The disk space that garbage collection would free by copying the live values out of this file
+   * of large values and deleting it.
+   */
   readonly unusedBytes: number;
-  /** The read snapshots that needed the file when its garbage collection was first postponed. */
+  /**
+   * The read snapshots that still needed this file of large values when its garbage collection was
+   * first postponed. The collection waits for these to close, but not for snapshots opened later.
+   */
   readonly awaited: readonly WeakRef<Reader>[];
 }
 
@@ -53,10 +59,12 @@ export class CopyPermits {
     const leftBytes = space.freeBytes - copyBytes;
     const holders = this.#readers.lasting().filter((reader) => reader.mayNeed(file));
     const awaited = this.#postponed.get(file)?.awaited ?? holders.map((one) => new WeakRef(one));
-    // If no read snapshot needs the file, the copy may use the disk space that is normally kept
-    // free, which is the only way to free space on a nearly full volume. Otherwise it needs enough
-    // space, and waits only for the snapshots that it met first, because overlapping snapshots
-    // could delay it for ever.
+    // Garbage collection copies a file's live values elsewhere and then deletes the file. If no
+    // read snapshot needs the file, it can be deleted right away, so the copies may use the disk
+    // space that is normally kept free; that is the only way to free space on a nearly full volume.
+    // Otherwise the copies must fit without that space, and the collection waits for the snapshots
+    // that were open at its first attempt. It does not wait for later ones, because overlapping
+    // snapshots could delay it for ever.
     const isAllowed =
       holders.length === 0
         ? leftBytes >= floorBytesOf(space)

@@ -3,8 +3,8 @@ import { StorageError } from "../types.ts";
 import type { ValuePlace } from "./value-place.ts";
 
 /**
- * The most damage reports that are kept. Further ones are dropped, and their values are reported
- * again by the next read or check.
+ * The most reports of damaged large values that are queued for repair. Further reports are dropped,
+ * and their values are reported again by the next read or check.
  */
 const REPORTS_MAX = 20_000;
 
@@ -35,8 +35,9 @@ export class DamageReports {
   }
 
   /**
-   * Adds a report. One that names a log index replaces an earlier one without, because the entry
-   * that owns a value cannot be found from the value's location.
+   * Queues a damaged large value for repair. If the value is already queued, a report with a log
+   * index replaces the earlier one, because the log entry that owns a value cannot be found from
+   * the value's file and offset alone.
    */
   add(report: DamageReport): void {
     const id = valueIdOf(report.place);

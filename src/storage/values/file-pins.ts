@@ -3,9 +3,15 @@
  * them any more.
  */
 export interface FilePin extends Disposable {
-  /** The removed files that stay on disk because of this pin, with their sizes. */
+  /**
+   * The files of large values that garbage collection has given up, but that stay on disk for this
+   * read snapshot, with their sizes.
+   */
   readonly held: ReadonlyMap<number, number>;
-  /** Gives up a held file if the reader no longer needs it. */
+  /**
+   * Asks again whether the read snapshot needs this garbage-collected file of large values, and
+   * stops keeping it on disk if not.
+   */
   recheck(file: number): void;
 }
 
@@ -14,18 +20,27 @@ interface Pin {
   readonly held: Map<number, number>;
 }
 
-/** Delays the deletion of each removed file until no reader needs it. */
+/**
+ * Delays the deletion of each garbage-collected file of large values until no open read snapshot
+ * needs it.
+ */
 export class FilePins {
   readonly #deleteFile: (file: number) => void;
   readonly #pins = new Set<Pin>();
-  /** The number of pins that hold each removed file. */
+  /**
+   * For each garbage-collected file of large values that is still on disk, the number of open read
+   * snapshots that need it.
+   */
   readonly #holders = new Map<number, number>();
 
   constructor(dependencies: { readonly deleteFile: (file: number) => void }) {
     this.#deleteFile = dependencies.deleteFile;
   }
 
-  /** Creates a pin. Whenever a file is removed, `needs` is asked whether it must stay on disk. */
+  /**
+   * Registers an open read snapshot, so that it can keep files of large values on disk. Whenever
+   * such a file is about to be deleted, `needs` is asked whether the snapshot may still read it.
+   */
   add(needs: (file: number) => boolean): FilePin {
     const pin: Pin = { needs, held: new Map() };
     this.#pins.add(pin);
@@ -49,7 +64,10 @@ export class FilePins {
     return this.#holders.has(file);
   }
 
-  /** Deletes the file now, or when the last reader that needs it has finished. */
+  /**
+   * Deletes a file of large values now, or once the last open read snapshot that needs it has been
+   * closed.
+   */
   remove(file: number, bytes: number): void {
     const holders = [...this.#pins].filter(({ needs }) => needs(file));
     if (holders.length === 0) {

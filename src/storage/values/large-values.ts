@@ -22,8 +22,8 @@ const FILE_BYTES_MIN: number = 1024 * 1024;
 const FILE_BYTES_MAX: number = 32 * 1024 * 1024;
 
 /**
- * The least time between two passes of the garbage collector over all files of large values.
- * Deletions accumulate meanwhile.
+ * The least time between two passes of the garbage collector over all files of large values. The
+ * pause lets one pass handle many deleted rows.
  */
 const PAUSE_MS = 60_000;
 /**
@@ -33,13 +33,13 @@ const PAUSE_MS = 60_000;
 const PAUSE_SHORT_MS = 3000;
 
 /**
- * Each call of `collect` runs one extra step of garbage collection for every so many large values
- * that were appended since the previous call.
+ * Each time the garbage collector of large values runs, it does one extra step for every so many
+ * values that were written since its previous run, so that it keeps up with the writes.
  */
 const VALUES_PER_STEP = 32;
 /**
- * The store counts as idle if this long has passed since the previous call of `collect` without new
- * large values. Their garbage collector then runs STEPS_IDLE steps.
+ * If the garbage collector of large values last ran at least this long ago, and no large value was
+ * written since, the store counts as idle. The collector then does more steps at once (STEPS_IDLE).
  */
 const IDLE_MS = 20;
 const STEPS_IDLE = 16;
@@ -53,7 +53,10 @@ const SETTLED = Promise.resolve();
 export interface AppendedValues {
   readonly operations: readonly WriteOperation[];
   readonly bytes: number;
-  /** Must resolve before the entries are acknowledged. Rejects with a StorageError. */
+  /**
+   * Resolves once the data of the large log entries is synced to its file. The entries must not be
+   * acknowledged before that. Rejects with a StorageError.
+   */
   readonly durable: Promise<void>;
 }
 
@@ -83,11 +86,15 @@ export class LargeValues {
   #isDue = true;
   #lookedAtMs = -Infinity;
   #collectedAtMs = -Infinity;
-  /** The number of values that were appended since the last call of `collect`. */
+  /**
+   * The number of large values that were written since the garbage collector last ran. It decides
+   * how many steps the next run does.
+   */
   #appendedCount = 0;
   /**
-   * The position after the last appended values, until a later batch has recorded that they are
-   * synced.
+   * The file position after the data of the most recently appended large log entries. The next
+   * write to the log records in RocksDB that the file is synced up to there. It is null if nothing
+   * remains to be recorded.
    */
   #unmarkedEnd: LogPlace | null = null;
 
@@ -113,8 +120,9 @@ export class LargeValues {
   }
 
   /**
-   * Appends the data of the large entries to a value file. Returns what the batch must write and
-   * wait for besides its entries, or null if there is nothing.
+   * Appends the data of the large log entries among `entries` to a file outside RocksDB. Returns
+   * the extra RocksDB writes that must go into the same batch as the entries, and a promise for the
+   * file's sync. Returns null if neither is needed.
    */
   append(entries: readonly Entry[]): AppendedValues | null {
     const large = entries.filter(({ data }) => data.byteLength >= LARGE_VALUE_BYTES);
@@ -151,10 +159,11 @@ export class LargeValues {
   }
 
   /**
-   * Makes the large values of a received snapshot durable, and returns the operations that belong
-   * at the start of the batch that installs it. A store must have a `valuesSynced` record once rows
-   * refer to files of large values, because programs that open it without `hasValueFiles` recognize
-   * such rows by that record.
+   * Syncs the files with the large values of a received snapshot, and returns the writes that must
+   * begin the RocksDB batch that installs the snapshot. Those writes create the `valuesSynced`
+   * record (how far such files are synced) if the store has none. A program that opens the store
+   * without the option `hasValueFiles` relies on that record to learn that rows may refer to such
+   * files.
    */
   async prepareInstall(generation: number): Promise<readonly WriteOperation[]> {
     const stage = this.#stages.get(generation);
@@ -228,8 +237,9 @@ export class LargeValues {
       this.#collector.lookAtAll();
     }
     const isNeeded = (file: number): boolean => this.#isNeeded(file, firstIndex);
-    // More writes need more steps, or garbage collection would fall behind. An idle store has time
-    // for many steps, and the next call may be a whole Raft tick away.
+    // The number of garbage collection steps grows with the number of large values written since
+    // the last call, or collection would fall behind. An idle store does many steps, since it has
+    // the time and the next call may be a whole Raft tick away.
     const count = this.#appendedCount;
     const isIdle = count === 0 && now - this.#collectedAtMs >= IDLE_MS;
     this.#appendedCount = 0;
