@@ -46,7 +46,8 @@ interface Mark {
  */
 export class HistoryWindow {
   /**
-   * The observed revisions, oldest first. Of those beyond the age limit, only the newest is kept.
+   * Samples of which revision was the latest at which time, oldest first. Of the samples that are
+   * older than the history's maximum age, only the newest is kept.
    */
   #marks: Mark[] = [];
 

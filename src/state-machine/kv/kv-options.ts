@@ -22,8 +22,9 @@ export interface KvStateMachineOptions {
 const RANGE_BYTES_MAX = 16 * 1024 * 1024;
 const CACHE_BYTES_MAX = 8 * 1024 * 1024;
 /**
- * Values up to this size are copied into the row of the latest record. A list that is not cached
- * reads longer values one by one, which takes twice as long.
+ * The default size up to which a value is stored both in the revision history and in the row of the
+ * key's current record. Longer values are only in the history, so a list request that misses the
+ * cache reads them one by one, which takes twice as long.
  */
 const LATEST_VALUE_BYTES_MAX = 512;
 

@@ -222,8 +222,9 @@ export class KvStateMachine implements StateMachine {
   countKeys(): boolean {
     const view = this.#views.open();
     try {
-      // If the indexes differ, the store view already shows a batch of log entries that `applied`
-      // has not been called for yet.
+      // Background counting must read the same state that this object holds in memory. If the
+      // applied indexes differ, the store already contains a batch of log entries that this object
+      // has not been told about yet.
       const isKnown = view.appliedIndex === this.#appliedIndex;
       if (isKnown && this.#storedBytes.countNext(view, this.#compaction.revision)) {
         return true;
@@ -384,8 +385,9 @@ export class KvStateMachine implements StateMachine {
       pending.finish();
       this.#pending = pending;
       this.auth.take(pending.auth);
-      // Set this now, because reads may see that the compacted rows are gone before the batch is
-      // reported as applied.
+      // Watches may start at the compacted revision, so its changes are kept in memory once their
+      // rows are removed. Keep them now, because reads may see that the rows are gone before this
+      // batch of log entries is reported as applied.
       this.#compactedChanges = pending.compactedChanges ?? this.#compactedChanges;
       return results;
     } finally {
@@ -397,8 +399,9 @@ export class KvStateMachine implements StateMachine {
     const pending = this.#pending;
     this.#appliedIndex = index;
     if (pending !== null) {
-      // A deletion of very many keys is written bit by bit by later entries, under its original,
-      // lower revision. Changes are then out of revision order.
+      // A deletion of very many keys is written bit by bit by later log entries, under its
+      // original, lower revision. So a batch's changes are in revision order only if no such
+      // deletion was in progress before or after the batch.
       const isInOrder = this.#deletions.isEmpty && pending.deletions.isEmpty;
       this.#revision = pending.revision;
       this.#changeCount += pending.changeCount;
@@ -469,8 +472,9 @@ export class KvStateMachine implements StateMachine {
   unchangedThrough(bounds: KeyBounds, revision: number): number | null {
     const view = this.#views.open();
     try {
-      // If the indexes differ, the store view already shows a batch of log entries that `applied`
-      // has not been called for yet.
+      // The compaction and deletion state in memory may be used only if it matches the store view.
+      // If the applied indexes differ, the store already contains a batch of log entries that this
+      // object has not been told about yet.
       const isKnown = view.appliedIndex === this.#appliedIndex;
       const compaction = isKnown ? this.#compaction : storedCompaction(view);
       const state = {
@@ -491,8 +495,9 @@ export class KvStateMachine implements StateMachine {
    * not.
    */
   range(request: KvRangeRequest): KvRangeResult {
-    // Open a view even if the record is cached, because that fails if the store has given up this
-    // state.
+    // Open a view of the store even if the requested record is cached. Opening fails if the store
+    // no longer holds this state, and the read must then fail too instead of being served from the
+    // cache.
     const view = this.#views.open();
     try {
       return (
@@ -523,8 +528,9 @@ export class KvStateMachine implements StateMachine {
   }
 
   #oneRecord(request: KvRangeRequest, view: StoreView): KvRangeResult | null {
-    // A batch of log entries may already be written to the store, but the record cache has its
-    // writes only once it is reported as applied.
+    // Use the record cache only if it is at the same applied index as the store view. A batch of
+    // log entries may already be written to the store, but the cache gets its writes only once it
+    // is reported as applied.
     return view.appliedIndex === this.#appliedIndex && isOfOneRecord(request)
       ? readOneRecord(request.key, {
           cache: this.#cache,
@@ -644,7 +650,8 @@ export class KvStateMachine implements StateMachine {
     const last = this.#lastCompaction;
     const answer = await this.#views.readInTurns(options.signal, (view) => {
       const source = this.#rangeSource(view);
-      // The hash covers the stored rows, so it does not use the cache.
+      // The hash is meant to check the rows on disk, so the records are read from the store instead
+      // of the in-memory cache.
       return hashSteps(revision, { ...source, latest: storedRecords(source.past()) });
     });
     return answer.type === "hash" && revision === last?.revision
@@ -793,8 +800,9 @@ export class KvStateMachine implements StateMachine {
   }
 
   /**
-   * Returns the key counts for a store view that already shows the batch of log entries that is not
-   * yet reported as applied. Right after a snapshot, nothing is counted yet.
+   * Returns the key counts as they will be after the pending batch of log entries, for a read that
+   * already sees that batch in the store before it is reported as applied. If no batch is pending,
+   * a snapshot has just replaced the state, and nothing is counted yet.
    */
   #countsAhead(): KeyCounts {
     return this.#pending?.countsAfter(this.#counts) ?? KeyCounts.NONE;

@@ -279,9 +279,9 @@ function countFirstRows(
   for (let first = 0; first < movedRows; first += partRows) {
     const part = rows.slice(first, first + partRows);
     const partCount = countable(part, deletions);
-    // If some of these rows belong to deleted keys, there are more rows than `partCount` says. They
-    // are then not merged into the preceding block of keys, because the merged block could take
-    // long to read.
+    // The keys just counted are normally merged into the preceding block (a run of consecutive
+    // keys) if it has room. That is avoided if they are mixed with leftover rows of deleted keys:
+    // those rows are not counted, so the merged block would look small but could take long to read.
     if (partCount === part.length || blocks.counts.length > BLOCKS_MAX) {
       result.addOrJoin(start, { count: partCount, countMax });
     } else {

@@ -21,7 +21,10 @@ export const STORED_OVERHEAD_BYTES = 64;
  */
 const CHANGES_AT_ONCE = 64;
 
-/** A change of one key. The fields are described in `KvChange`. */
+/**
+ * A put or deletion of one key, with the record that it wrote (null for a deletion) and the record
+ * that the key had before (null if it did not exist).
+ */
 interface WrittenChange {
   readonly revision: number;
   readonly key: string;
@@ -33,7 +36,10 @@ interface Account {
   readonly tenant: Tenant;
   /** The revision at which this member began to track the tenant's changes. */
   readonly openedAt: number;
-  /** The total size of the latest records of the tenant's keys before `nextKey`. */
+  /**
+   * The total size of the current records of the tenant's keys that have been measured so far.
+   * Existing keys are measured in the background, in key order.
+   */
   latestBytes: number;
   /**
    * The key at which measuring the size of the tenant's existing keys continues; null once all keys
@@ -41,19 +47,22 @@ interface Account {
    */
   nextKey: string | null;
   /**
-   * The bytes of the tenant's history: `earlier` up to the revision `openedAt`, and `later` after
-   * it.
+   * The size of the tenant's overwritten and deleted records. `earlier` covers the changes from
+   * before this member began to track the tenant, and `later` covers the changes since.
    */
   earlier: HistoryBytes;
   later: HistoryBytes;
-  /** Changes up to this revision do not count towards the tenant's storage use as history. */
+  /**
+   * Only records that are overwritten or deleted after this revision count as history in the
+   * tenant's storage use.
+   */
   chargedAfter: number;
   isEarlierCounted: boolean;
 }
 
 /**
- * A scan of the stored changes. They are sorted by revision, not by key, so one scan serves several
- * tenants.
+ * A background scan of the revision history, which measures how much of it belongs to each tenant.
+ * The history is sorted by revision, not by key, so one scan serves several tenants.
  */
 interface Pass {
   readonly accounts: ReadonlySet<Account>;
@@ -114,7 +123,9 @@ export class StoredBytes {
       if (account === null) {
         continue;
       }
-      // A transaction may delete a key that it has put. Both changes name the same previous record.
+      // A transaction may put a key and then delete it. Both changes then report the record from
+      // before the transaction as their previous one. So the key's last change is looked up, to
+      // avoid subtracting that record from the tenant's storage use twice.
       const last = written.get(key);
       const isUndoing = last?.revision === revision;
       written.set(key, change);

@@ -19,8 +19,8 @@ import {
 import { decodeHead } from "../rows/stored-record.ts";
 
 /**
- * A page of changes ends after the revision in which it reaches this many changes, or
- * `CHANGES_PAGE_BYTES_MAX` bytes.
+ * Watches read past changes in pages. A page ends with the revision in which it reaches this many
+ * changes, or reaches its size limit in bytes.
  */
 export const CHANGES_PAGE_MAX = 256;
 const CHANGES_PAGE_BYTES_MAX: number = 1024 * 1024;
@@ -31,8 +31,8 @@ const CHANGES_PAGE_BYTES_MAX: number = 1024 * 1024;
  */
 export const REVISION_CHANGES_MAX = 11_000;
 /**
- * The changes of the compacted revision are kept in memory for watches only if there are at most
- * this many.
+ * A watch may start at the compacted revision, so that revision's changes are kept in memory when
+ * their rows are removed from disk. This is done only if there are at most this many.
  */
 const REMEMBERED_CHANGES_MAX = 1000;
 
@@ -144,10 +144,11 @@ export class ChangeReader {
     const changes: KeyChange[] = (remembered?.changes ?? []).filter(
       (change) => !isAfter(from, change),
     );
-    // If the compacted revision's changes come from memory, skip any of their rows that remain.
+    // If the changes of the compacted revision were taken from memory, start reading the store at
+    // the next revision. Some of their rows may still be on disk, and would be reported twice.
     const start = remembered === null ? from : { revision: this.#compactedRevision + 1, sub: 0 };
     let bytes = 0;
-    /** The number of changes in the last revision of the page. */
+    /** How many of the changes collected so far belong to the most recent revision among them. */
     let count = 0;
     const rows = { start: changeKey(start), end: changeKey(end), areHeadsEnough: true };
     for (const page of scanPages(this.#view, rows)) {

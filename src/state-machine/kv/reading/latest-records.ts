@@ -10,8 +10,8 @@ export interface LatestRecords {
   /** Returns the key's latest record; null if the key does not exist. */
   get(key: Uint8Array): Uint8Array | null;
   /**
-   * Like `get`, for callers that need no value: the record may be only a reference, which has the
-   * metadata and the location of the value.
+   * Returns the key's latest record for callers that need no value; null if the key does not exist.
+   * The record may be only a reference, which has the metadata and the location of the value.
    */
   head(key: Uint8Array): Uint8Array | null;
   /**
@@ -20,8 +20,8 @@ export interface LatestRecords {
    */
   within(bounds: KeyBounds, expected?: number): Iterable<readonly LocatedRecord[]>;
   /**
-   * Like `within`, for callers that need no value: a record may be only a reference, which has the
-   * metadata and the location of the value.
+   * Returns the records within `bounds` in key order and in pages, for callers that need no value.
+   * A record may be only a reference, which has the metadata and the location of the value.
    */
   headsWithin(bounds: KeyBounds): Iterable<readonly LocatedRecord[]>;
   /**

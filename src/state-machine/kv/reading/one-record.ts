@@ -9,7 +9,10 @@ import type { RecordCache } from "./record-cache.ts";
 
 export interface RecordSource {
   readonly cache: RecordCache;
-  /** A view of the same state of the store that the cache reflects. */
+  /**
+   * A view of the store at the same applied index as the record cache, from which records are read
+   * on a cache miss.
+   */
   readonly view: KeyValueView;
   readonly deletions: LargeDeletions;
   readonly revision: number;

@@ -24,8 +24,9 @@ export async function openRange(
   try {
     const source = sourceOf(view);
     const isWhole = request.limit <= 0 && !hasBounds(request);
-    // If all records will be read anyway, do not count them first, which may take as long as
-    // reading. A request for one key is enough to detect an invalid request.
+    // A count-only request runs first, to validate the range request and count its keys. If the
+    // range has no limit or filter, all its records will be read anyway, and counting may take as
+    // long as reading. Then only the first key is counted, which is enough for validation.
     const asked = isWhole ? { ...request, rangeEnd: new Uint8Array(0) } : request;
     const steps = rangeSteps({ ...asked, countOnly: true }, source);
     const counted = await views.finishInTurns(steps, signal);

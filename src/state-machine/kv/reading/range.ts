@@ -15,7 +15,10 @@ import { type Order, placeIn, sortSteps } from "./sort-steps.ts";
 /** A range of any size that is read in pages, all from the same state of the store. */
 export interface OpenRange {
   readonly revision: number;
-  /** The number of all keys in the range, as in `KvRange`; null if `pages` returns all of them. */
+  /**
+   * The number of all keys in the range, ignoring the request's limit and filters. It is null if
+   * the request has neither, because the reader then gets every key and can count them itself.
+   */
   readonly count: number | null;
   /** Reads at most `limit` records, or all if `limit` is 0. It may be called more than once. */
   pages(limit: number): AsyncIterable<readonly KvRecord[]>;
@@ -34,8 +37,9 @@ export interface KvHead extends Pick<KvRecord, "key"> {
 }
 
 /**
- * The pages of a long range are combined into parts of up to this many pages, or of `JOINED_BYTES`
- * bytes. A single page may exceed that size.
+ * When a long range is streamed, up to this many pages of rows from the store are combined into one
+ * part of the response. A part ends earlier once it reaches its size limit, which a single page may
+ * exceed.
  */
 const JOINED_PAGES_MAX = 4;
 const JOINED_BYTES: number = 512 * 1024;
@@ -44,8 +48,9 @@ const JOINED_BYTES: number = 512 * 1024;
  */
 export const RECORD_OVERHEAD_BYTES = 400;
 /**
- * A sorted range keeps this many records beyond `limit` before it drops those that cannot be in the
- * result.
+ * A range request with a sort order and a limit collects candidate records, and from time to time
+ * sorts them and drops those beyond the limit. That happens once it holds this many more than twice
+ * the limit.
  */
 const KEPT_SLACK = 256;
 
@@ -71,7 +76,7 @@ export interface RangeSource {
    * a revision is read.
    */
   readonly past: () => CountedRecords;
-  /** The store's revision, to which `latest` belongs. */
+  /** The store's revision in the state from which the range is read. */
   readonly revision: number;
   /** The compacted revision. Lower revisions cannot be read any more. */
   readonly compactedRevision: number;
@@ -82,8 +87,8 @@ export interface RangeSource {
    */
   readonly charge?: (keys: number, use: KeyUse) => boolean;
   /**
-   * Returns how many more keys the caller's limit (see `charge`) allows. Counting may stop beyond
-   * that number.
+   * Returns how many more keys the range may use before it exceeds the caller's limit on keys read,
+   * such as that of a transaction. Counting may stop beyond that number.
    */
   readonly countedMax?: (use: KeyUse) => number;
 }
@@ -297,7 +302,10 @@ class RangeCollector {
   #count = 0;
   #matched = 0;
   #kept: KvRecord[] = [];
-  /** How many of the first records in `#kept` are already sorted. */
+  /**
+   * How many records at the start of the list collected for the response are already in the
+   * requested sort order.
+   */
   #sortedCount = 0;
   #keptBytes = 0;
 
@@ -309,8 +317,9 @@ class RangeCollector {
     const isBounded = hasBounds(request);
     this.#fetchedMax =
       request.sortOrder === "none" && !isBounded ? this.#limit + 1 : Number.POSITIVE_INFINITY;
-    // If only some records are kept, they are copied, so that they do not keep whole pages in
-    // memory.
+    // If the request filters, sorts or omits values, only some of the bytes read end up in the
+    // response. Records are then copied, because they are views that would keep whole pages of rows
+    // in memory.
     this.#isCopied = isBounded || this.#order !== null || request.keysOnly;
   }
 
@@ -407,9 +416,10 @@ class RangeCollector {
   }
 
   /**
-   * Sorts the kept records without pausing, because whether a range is too large must not depend on
-   * page boundaries. At the size limit this runs for every record, so a single new record is
-   * inserted by binary search.
+   * Sorts the records collected for the response, without pausing. It is used when they exceed the
+   * size limit, to drop those beyond the request's limit at once: whether a range is too large must
+   * not depend on page boundaries. That may happen for every added record, so a single new record
+   * is inserted by binary search.
    */
   #sortNow(): void {
     const kept = this.#kept;
@@ -426,7 +436,10 @@ class RangeCollector {
     this.#sortedCount = kept.length;
   }
 
-  /** Drops the records beyond the limit. The kept records must be sorted first. */
+  /**
+   * Drops the records collected for the response that are beyond the request's limit. They must be
+   * sorted first.
+   */
   #cut(): void {
     for (const dropped of this.#kept.splice(this.#limit)) {
       this.#keptBytes -= recordBytes(dropped);

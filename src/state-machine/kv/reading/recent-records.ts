@@ -21,7 +21,10 @@ const BLOCK_BYTES_MAX: number = 4 * 1024 * 1024;
 
 export interface RecentRecordsSource extends CountedRecords {
   readonly cache: RecordCache;
-  /** Returns false once the record cache reflects a later state of the store than `view` does. */
+  /**
+   * Returns false once later writes have been applied to the record cache, so that it no longer
+   * matches the store view that this read uses.
+   */
   readonly isCurrent: () => boolean;
 }
 
@@ -64,8 +67,9 @@ function* listRecords(
     const part: StringBounds = { start, end: next ?? end };
     const block = keys === null ? counts.requestBlock(start) : null;
     if (block !== null) {
-      // Cache this block of consecutive keys, and then list the same part of the range again with
-      // its keys now known.
+      // The list request has reached a block (a run of consecutive keys) that is worth caching.
+      // Read the block into the cache, and then repeat this loop iteration, which can now list it
+      // from memory.
       yield* readBlock(block, source);
       continue;
     }
@@ -84,9 +88,9 @@ function* listRecords(
 }
 
 /**
- * Lists the records of `keys`, which make up `part`. They come from the cache up to the first miss,
- * or from the store if the very first key misses. Returns the key at which to continue, or null if
- * the part is complete.
+ * Lists the records of the key range `part`, whose keys are already known to be `keys`. The records
+ * come from the cache up to the first miss, or from the store if the very first key misses. Returns
+ * the key at which to continue, or null if the whole range was listed.
  */
 function* listKeys(
   keys: readonly string[],
@@ -114,8 +118,9 @@ function* listKeys(
 function* readBlock(block: KeyBounds, source: RecentRecordsSource): RecordPages<void> {
   const pages: (readonly LocatedRecord[])[] = [];
   let bytes = 0;
-  // The rows show the sizes of their values, so no value is read if this key range is too large to
-  // cache.
+  // First add up the size of the key range that is to be cached. The rows of the current records
+  // state the sizes of their values, so no value has to be read if the range turns out to be too
+  // large.
   for (const rows of latestRows(source.view, block)) {
     pages.push(rows);
     for (const { key, record } of rows) {

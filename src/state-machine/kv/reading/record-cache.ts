@@ -42,7 +42,8 @@ const DELETED = 0xffff_ffff;
 export class RecordCache {
   #young: Generation;
   /**
-   * The previous generation. Its entries are valid only for keys that the young one does not have.
+   * The older of the cache's two halves (generations). An entry in it is valid only if the newer
+   * half has no entry for the same key.
    */
   #old: Generation;
 
@@ -135,7 +136,10 @@ export function cachedForm(record: Uint8Array): Uint8Array {
 class Generation {
   readonly #entriesBytes: number;
   readonly #slotsCount: number;
-  /** The buffer of entries. It and `#slots` are allocated when the first entry is added. */
+  /**
+   * The buffer that holds the cached keys and records, one after another. It is null until the
+   * first entry is added, when it is allocated together with the hash table.
+   */
   #entries: Buffer | null = null;
   /** The hash table. Each slot holds the offset of an entry plus 1, or 0 if it is free. */
   #slots = new Uint32Array(0);

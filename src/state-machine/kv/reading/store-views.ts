@@ -15,10 +15,16 @@ export class StoreViews {
   readonly #store: StateStore;
   readonly #yieldToIo: () => Promise<void>;
   readonly #pacer: ReadPacer;
-  /** The long-lived views from `keep`, which `close` has to close. */
+  /**
+   * The store views that stay open across awaits, for long reads and snapshots. They are tracked so
+   * that they can be closed when the state machine closes.
+   */
   readonly #kept = new NumberMap<StoreView>();
   #isClosed = false;
-  /** The end of the queue of `inLine` reads. It resolves when the last queued read may continue. */
+  /**
+   * Streamed range reads take turns in one queue, a page at a time. This promise is the end of that
+   * queue, and resolves when the last queued read may continue.
+   */
   #line: Promise<void> = Promise.resolve();
 
   constructor(dependencies: {

@@ -6,15 +6,17 @@ import { type PastRecords, recordsAt } from "../rows/records-at.ts";
 import { decodeHead } from "../rows/stored-record.ts";
 
 /**
- * The search for changes gives up after this many pages (about a thousand keys), because it blocks
- * the member.
+ * To check that no key of a range changed before the compacted revision, its records are read
+ * synchronously. The check gives up after this many pages (about a thousand keys), because it
+ * blocks the member.
  */
 const PAGES_MAX = 16;
 
 /**
  * Returns true only if it is certain that no key within `bounds` was put or deleted between
- * `revision` and the compacted revision. A put shows in the key's record at the compacted revision,
- * unless the key was deleted afterwards.
+ * `revision` and the compacted revision. Puts are detected from the mod revisions of the records
+ * that existed at the compacted revision. Deleted keys have no such record, so they are looked up
+ * in a summary of compacted deletions.
  */
 export function areUnchanged(
   state: PastRecords & {
@@ -42,7 +44,9 @@ export function areUnchanged(
       return false;
     }
   }
-  // A single key that still has its old record was not deleted, whatever happened to others.
+  // No key of the range was put since `revision`, so the range is unchanged unless a key was
+  // deleted. If a deletion is possible, the range is a single key at this point, and finding its
+  // old record proves that it was not deleted.
   return !mayHaveDeletion || keys > 0;
 }
 

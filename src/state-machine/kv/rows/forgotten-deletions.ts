@@ -133,8 +133,9 @@ function decode(
   const revision = reader.varint("the revision of the next change");
   const sub = reader.varint("the number of the next change");
   if (revision !== next.revision || sub !== next.sub) {
-    // An older release, which does not update this row, has removed compacted rows since the row
-    // was written.
+    // The summary of compacted deletions records how far the cleanup had got when it was stored,
+    // and the cleanup is elsewhere now. So an older release, which does not update the summary, has
+    // removed rows since, and the summary may miss deletions.
     return null;
   }
   const unknownThrough = reader.signedVarint("the last unknown revision");

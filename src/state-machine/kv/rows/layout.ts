@@ -73,8 +73,8 @@ export const RECORD_IN_CHANGE = 2;
 export const RECORD_REFERENCE = 3;
 
 /**
- * The most records that are followed backwards, each to the one it replaced, to find an older
- * record.
+ * The record of a key at an older revision is found by following each record back to the one that
+ * it replaced. This is the maximum length of such a chain.
  */
 export const CHAIN_LENGTH_MAX = 16;
 
@@ -106,9 +106,9 @@ export const LEASE_NUMBER_KEY: Uint8Array = Buffer.concat([
 export const UINT64_BYTES = 8;
 export const UINT32_BYTES = 4;
 /**
- * The escape byte that follows a zero byte inside a client's key, in the row keys of the HISTORY
- * table. At the end of the client's key, the zero byte is followed by a revision instead, whose
- * first byte never has this value.
+ * A row key of the HISTORY table (the overwritten records) consists of the client's key, a zero
+ * byte and a revision. A zero byte inside the client's key is followed by this escape byte. That is
+ * unambiguous, because the first byte of a revision never has this value.
  */
 const ESCAPE = 0xff;
 

@@ -37,7 +37,9 @@ export function* scanPages(
     }
     start = new Uint8Array(last.key.length + 1);
     start.set(last.key);
-    // The store reads ahead up to the limit, and discards the rows that do not fit into the page.
+    // Set the next page's row limit to the number of rows that probably fit its byte limit, judging
+    // by this page. The store reads ahead up to the row limit, so a higher one would make it read
+    // rows only to discard them.
     limit = Math.min(PAGE_ROWS_MAX, Math.ceil((page.length * PAGE_BYTES_MAX) / Math.max(1, bytes)));
   }
 }

@@ -44,8 +44,9 @@ export function followTogether(
     const position = isReference(row) ? changeOf(row) : null;
     if (position !== null) {
       positions.set(row, position);
-      // Apply the size limit here, not in the store. The store reads in its own order, so it would
-      // skip some of the first rows, and each skipped row would then be read separately.
+      // Limit the total size of the values for the batched read here, instead of passing a limit to
+      // the store. The store reads in its own order, so it would skip some of the rows that are
+      // needed first, and each skipped row would then be read separately.
       bytes += decodeHead(row).valueBytes;
       if (bytes >= PAGE_BYTES_MAX) {
         break;
@@ -119,7 +120,8 @@ export function replacedRecord(view: KeyValueView, change: ChangeRow): Uint8Arra
 }
 
 /**
- * Like `replacedRecord`, but does not read a large value, so only the result's metadata is valid.
+ * Returns the record that a change has replaced, or null if the key did not exist before. A large
+ * value is not read, so only the result's metadata is valid.
  */
 export function replacedHead(view: KeyValueView, change: ChangeRow): Uint8Array | null {
   if (change.replaced === null && !change.hasHistory) {
@@ -155,7 +157,10 @@ export function changeAt(view: KeyValueView, position: ChangePosition): ChangeRo
   return change;
 }
 
-/** Like `findChange`, without reading a large value. */
+/**
+ * Reads the put or deletion at a position in the revision history, without reading a large value.
+ * Returns null if compaction has removed it.
+ */
 export function findChangeHead(
   view: KeyValueView,
   { revision, sub }: ChangePosition,
@@ -165,7 +170,10 @@ export function findChangeHead(
   return row === undefined ? null : decodeChange(row);
 }
 
-/** Like `changeAt`, without reading a large value. */
+/**
+ * Reads the put or deletion at a position in the revision history, without reading a large value.
+ * It throws if the change is missing.
+ */
 export function changeHeadAt(view: KeyValueView, position: ChangePosition): ChangeHead {
   const change = findChangeHead(view, position);
   if (change === null) {

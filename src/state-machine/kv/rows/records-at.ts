@@ -20,7 +20,10 @@ export interface LocatedRecord {
   readonly record: Uint8Array;
 }
 
-/** The number of keys in a page if each key needs its own seeks in the store. */
+/**
+ * The number of keys that a read handles between two pauses when it has to look up each key
+ * separately in the store, instead of scanning.
+ */
 export const SOUGHT_PAGE_KEYS = 64;
 
 /**
