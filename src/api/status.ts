@@ -167,7 +167,8 @@ function raftStatus(detail: RaftErrorDetail, dialect: ErrorDialect): StatusText 
       return { code: rejectionCode(detail.rejection), etcdText: null };
     case "RAFT":
       return { code: RPC_CODE.FAILED_PRECONDITION, etcdText: null };
-    // The write may have reached the disk or a peer before it failed.
+    // After a storage or transport error the outcome of a write is unknown, because its log entry
+    // may have reached the disk or a peer before the failure.
     case "STORAGE":
     case "TRANSPORT":
       return { code: RPC_CODE.UNKNOWN, etcdText: null };
@@ -186,9 +187,11 @@ function notLeaderStatus(leader: number | null, dialect: ErrorDialect): StatusTe
     return { code: RPC_CODE.UNAVAILABLE, etcdText: NO_LEADER_TEXT };
   }
   return {
-    // etcd clients try their next endpoint only on UNAVAILABLE.
+    // This node is not the leader, so the client should ask another member. etcd's clients try
+    // their next endpoint only if the code is UNAVAILABLE.
     code: dialect === "etcd" ? RPC_CODE.UNAVAILABLE : RPC_CODE.FAILED_PRECONDITION,
-    // The text is not "not leader", because etcd's Go client maps that text to FailedPrecondition.
+    // This error means that the node is not the leader, but it avoids etcd's text "not leader".
+    // etcd's Go client maps that text to FailedPrecondition, and would then not try another member.
     etcdText: "etcdserver: leader changed",
     trailers: { [LEADER_TRAILER]: String(leader) },
   };
@@ -202,8 +205,9 @@ function droppedStatus(reason: ProposalDropReason): StatusText {
       return {
         code: RPC_CODE.RESOURCE_EXHAUSTED,
         etcdText: "etcdserver: too many requests",
-        // A retry may succeed, because a full queue, unlike the other limits, clears within
-        // moments.
+        // This trailer tells the client that nothing was written and that a retry may succeed. A
+        // full proposal queue clears within moments, unlike a full disk, which has the same gRPC
+        // code.
         trailers: { [NOT_DONE_TRAILER]: "true" },
       };
     case "noSpace":

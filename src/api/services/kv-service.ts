@@ -422,7 +422,10 @@ class KvService {
     return { machine, propose, call: context };
   }
 
-  /** This is not an async function, because that would use extra memory for each pending put. */
+  /**
+   * Proposes a client's command. It is deliberately not an async function, because that would use
+   * extra memory for each pending put.
+   */
   #propose(command: KvCommand, context: RpcContext): Promise<ProposedCommand> {
     const { node } = runningKv(this.#dependencies.access);
     return proposeCommand(command, context, { node, headers: this.#headers });

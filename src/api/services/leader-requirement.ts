@@ -61,7 +61,8 @@ export function honorLeaderRequirement(
       : {
           kind: "unary",
           name: method.name,
-          // Avoids an extra promise for the many calls that do not require a leader.
+          // Refuses a unary call that requires a leader while none is known. This is not an async
+          // function, which saves a promise for each of the many calls that are just passed on.
           call: (request, context) =>
             isRefused(context) ? Promise.reject(noLeader()) : method.call(request, context),
         };

@@ -143,14 +143,16 @@ class LeaseService {
       {
         requests,
         stopping: context.stopping,
-        // Leases cannot be renewed without a leader, so the stream then ends promptly, and the
-        // client can try another member.
+        // Leases cannot be renewed without a leader. If the client requires a leader, `serverLimit`
+        // is aborted once this node has known none for a while. That ends the keep-alive stream
+        // promptly, so the client can try another member.
         ...(context.serverLimit === undefined ? {} : { signal: context.serverLimit }),
         propose: async ({ ID }) => {
           const id = keySpaceOf(context).lease(ID);
           const { leases } = runningKv(access);
-          // The header is created before the renewal, so that no client sees a lease alive at a
-          // revision at which it was already revoked.
+          // The response header, which holds the store's current revision, is created before the
+          // lease is renewed. If it were created afterwards, the lease could be revoked in between,
+          // and the client would see it alive at a revision at which it was already gone.
           const header = this.#header();
           const limit = { deadlineMs: stepDeadline(context, { clock, requestTimeoutMs }) };
           const isKnown = await isLeaseKnown(id, limit, runningKv(access));
@@ -253,7 +255,8 @@ class LeaseService {
         const keys = stored.map((key) => space.shownKey(key));
         const chunk = etcdserverpb.LeaseTimeToLiveResponse.encode({ keys }).finish();
         bytes += chunk.length;
-        // The size counts twice, because joining the chunks copies the response.
+        // Refuse if the lease's keys need more memory than one response may take. Their encoded
+        // size counts twice, because the encoded chunks are later copied into one buffer.
         if (2 * bytes > rangeReadBytesMax) {
           throw new RpcError(
             RPC_CODE.RESOURCE_EXHAUSTED,

@@ -100,8 +100,9 @@ class ManagedUsersService {
       "previous_password_until_seconds",
     );
     const hash = await this.#hashOf({ name, password: request.password }, context);
-    // Each tenant gets a random secret that maps its lease ids to the stored ids. The secret is
-    // below 2^53, so that most stored lease ids fit a number and need no bigint.
+    // Each tenant gets a random secret, which translates the lease ids that the tenant sees to
+    // different ids in the store, and back. The secret is below 2^53, so that most stored lease ids
+    // fit a JavaScript number and need no bigint.
     const secret = Number(randomBytes(8).readBigUInt64BE() >> 11n);
     const change = { name, declaration, hash, overlapUntilSeconds, secret };
     try {

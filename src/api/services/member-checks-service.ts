@@ -27,8 +27,9 @@ function createMemberChecksService({
   control,
   integrity,
 }: Pick<ServiceEnvironment, "control" | "integrity">): RpcService {
-  // A member that has stopped serving clients, for example because its data differs from the
-  // majority's, still responds: it may have the only intact copy of a value.
+  // Check only that the request is addressed to this member. A member that has stopped serving
+  // clients, for example because its data differs from the majority's, must still answer its peers,
+  // because it may have the only intact copy of a value that they need to repair.
   const checkReceiver = (meant: Parameters<typeof checkMeant>[0]): void => {
     const { identity } = control.status();
     if (identity.kind === "unassigned") {

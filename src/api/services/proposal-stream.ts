@@ -28,7 +28,10 @@ export interface ProposalStreamDependencies<Request, Response> {
   readonly signal?: AbortSignal;
 }
 
-/** Holds the response to one proposal. `answer` is null until the proposal has finished. */
+/**
+ * Holds the response to one proposal of a gRPC stream until it is sent. The response is null until
+ * the proposal has finished.
+ */
 interface AnswerSlot<Response> {
   answer: { readonly response: Response } | null;
 }

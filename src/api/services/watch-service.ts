@@ -88,8 +88,9 @@ export function createWatchService(dependencies: WatchServiceDependencies): RpcS
     context: RpcContext,
   ): AsyncIterable<Uint8Array> => {
     const { node, machine } = runningKv(access);
-    // Until this member has received the cluster's data, its revision is that of an empty store, so
-    // a watch for future events would report all keys.
+    // Refuse watches until this member has received the cluster's data. Before that, its revision
+    // is that of an empty store, so a watch that starts "now" would later report all existing keys
+    // as new events.
     checkServedState(node.appliedState());
     const hub = hubs.of(machine);
     const header = (revision: number): etcdserverpb.ResponseHeader.$Shape =>

@@ -6,8 +6,9 @@ import { valueAt } from "../../utils/json.ts";
 import type { UserMeters } from "./user-meters.ts";
 
 /**
- * The trailer of a `Status` response to a caller that names a tenant. It has `RestoreFacts` as
- * JSON. Releases up to 0.3.0 do not send it.
+ * The name of the gRPC trailer in which a `Status` response reports a tenant's limits and usage as
+ * JSON, for a restore of that tenant's keys from a backup. It is sent only if the request's
+ * metadata names a tenant. Releases up to 0.3.0 do not send it.
  */
 export const RESTORE_FACTS_TRAILER = "raft-tenant-facts";
 

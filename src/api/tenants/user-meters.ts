@@ -91,7 +91,10 @@ export interface UserReading {
 export class UserMeters {
   readonly #dependencies: UserMetersDependencies & CallLimitDependencies;
   readonly #meters = new Map<string, UserMeter>();
-  /** The version of the users and roles from which each user's limits were last copied. */
+  /**
+   * The users and roles as they were when each user's limits were last copied from them. A
+   * different object means that the limits must be copied again.
+   */
   #state: AuthState | null = null;
 
   constructor(dependencies: UserMetersDependencies) {

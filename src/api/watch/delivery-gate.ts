@@ -60,7 +60,8 @@ export class DeliveryGate {
   #isEntered = false;
   #turnsLeft = TURN_MESSAGES;
   /**
-   * When the current batch of messages must yield to the event loop, or null if no batch has begun.
+   * Watch messages are built in batches, between which the event loop runs. This is the time at
+   * which the current batch must end, or null if no batch has begun.
    */
   #turnEndMs: number | null = null;
   #isDisconnecting = false;
@@ -79,9 +80,10 @@ export class DeliveryGate {
   }
 
   /**
-   * Returns true if an incomplete watch message of this size may stay in memory until the rest of
-   * its events are read. Incomplete messages never take all of the memory, because their streams
-   * need free memory to `enter` again and finish them.
+   * Returns true if a watch message of this size, whose revision has further events still to be
+   * read, may stay in memory until it is complete. Incomplete messages must never use up the memory
+   * budget for watch messages, because a stream needs free memory to continue, so they could never
+   * be finished.
    */
   mayWait(bytes: number): boolean {
     return (this.#heldBytes + bytes) * 2 < this.#options.bytesMax;

@@ -32,22 +32,24 @@ export interface EventQuery {
    */
   readonly fragmentBytesMax: number;
   /**
-   * True for a client that does not support fragments. After a reconnect, such a client resumes
-   * after the revision of its last event. So a batch that ends within a revision must end with an
-   * event that can be backdated, which means reported under the previous revision.
+   * True if the watch's client does not support fragments (one revision split over several
+   * messages). After a reconnect, such a client resumes after the revision of its last event, so it
+   * would miss the rest of a split revision. A batch that ends within a revision must therefore end
+   * with an event that can be backdated, which means reported under the previous revision.
    */
   readonly isBackdated: boolean;
 }
 
 export interface EventBatch {
   readonly kind: "events";
-  /** The encoded events, as `WatchEvent.encoded` returns them. */
+  /** The watch events of this batch, each encoded as a WatchResponse that holds only that event. */
   readonly events: readonly Uint8Array[];
   /** The position at which the next read continues. All earlier events have been read. */
   readonly next: EventPosition;
   /**
-   * True if the batch ends within a revision of which the watch has received events. The rest of
-   * that revision may turn out to have no events for the watch.
+   * True if this batch of watch events ends in the middle of a revision, and the watch has already
+   * been given some of that revision's events. The rest of the revision may turn out to have no
+   * events for the watch.
    */
   readonly isFragment: boolean;
 }

@@ -20,8 +20,8 @@ import { isAfter } from "../../state-machine/kv/rows/change-rows.ts";
 
 const PAGE_BYTES_MAX = 1024 * 1024;
 /**
- * The most cached pages of watch events that one read skips for having no watched key, so that no
- * read takes long.
+ * When a watch catches up, it skips the cached pages (runs of consecutive events) that contain none
+ * of its keys. One read skips at most this many pages, so that no read takes long.
  */
 const SKIPPED_MAX = 32;
 
@@ -131,8 +131,8 @@ export class EventHistory {
   }
 
   /**
-   * Encodes the new events that some watch wants. For other events, only the key, kind and position
-   * are kept.
+   * Encodes as protobuf those newly applied watch events that some watch wants. The other new
+   * events stay unencoded, and the cache keeps only their key, kind and position in the history.
    */
   encode(wanted: readonly WantedArrival[]): void {
     const referring = wanted.flatMap(({ change, forms }) =>
@@ -201,9 +201,10 @@ export class EventHistory {
         assert(encoded !== null, "an event was loaded but is not encoded");
       }
       if (encoded.length === 0) {
-        // Skip an event for a change that never became visible to clients. This comes before the
-        // size check, because a batch that ended here could announce a further watch fragment that
-        // never comes.
+        // An empty encoding marks a change that never became visible to clients, so the watch skips
+        // it. This must happen before the batch's size is checked. A batch that ended at such an
+        // event could tell the client to expect another fragment of the revision, which would never
+        // come.
         continue;
       }
       if (query.withPrevious && event.revision <= this.#machine.compaction().revision) {
@@ -211,8 +212,9 @@ export class EventHistory {
         encoded = withoutPrevious(encoded);
       }
       if (!batch.fits(encoded)) {
-        // A revision this large may have made its page of cached events too large to be kept in
-        // memory.
+        // This event does not fit into the batch, which ends here. A revision that large may have
+        // pushed the event cache over its memory limit, so evict cached pages, without sparing the
+        // one being read.
         this.#trim(undefined);
         return batch.finish(positionOf(event));
       }
@@ -231,7 +233,9 @@ export class EventHistory {
     for (let skipped = 0; skipped < SKIPPED_MAX; skipped += 1) {
       const page = this.#pages[at];
       const isHeld = page !== undefined && !isAfter(page.from, position);
-      // The newest page of cached events is never skipped, because it may still get events.
+      // Stop skipping at the first page of events that is not cached, reaches beyond the last
+      // wanted revision, or has a watched key. So the newest page, which may still get events, is
+      // never skipped.
       if (!isHeld || page.next.revision > through || hasKeyOf(page, range)) {
         break;
       }
@@ -273,8 +277,9 @@ export class EventHistory {
   }
 
   /**
-   * Reads the keys and values of the next events that a watch wants from the store, beginning with
-   * the event at index `at` of the page.
+   * Makes cached watch events ready to send. An event that no watch has wanted so far is cached
+   * without its value, so this reads the records of the next wanted events from the store and
+   * encodes them, beginning at index `at` of the cache page.
    */
   #load(
     page: EventPage,
@@ -308,8 +313,8 @@ export class EventHistory {
   }
 
   /**
-   * Runs `change`, and adds the resulting growth of the event to the memory count of the cache page
-   * that holds it.
+   * Runs the callback `change`, which enlarges a cached watch event by encoding it, and adds the
+   * growth to the memory count of the cache page that holds the event.
    */
   #measure(page: EventPage, event: WatchEvent, change: () => void): void {
     const before = event.bytes;

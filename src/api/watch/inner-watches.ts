@@ -76,7 +76,12 @@ export class InnerWatches implements Disposable {
     }
   }
 
-  /** @throws the reason of the signal's abort; what `check` throws. */
+  /**
+   * Throws if the wait for a key change must end.
+   *
+   * @throws the abort reason of the wait's signal; whatever the `check` dependency throws, for
+   * example because this member has stopped serving clients.
+   */
   throwIfOver(): void {
     this.#signal.throwIfAborted();
     this.#dependencies.check();

@@ -48,8 +48,9 @@ export class RevisionParts {
       return NONE;
     }
     this.clear();
-    // The last event is reported under the previous revision. A client that reconnects resumes
-    // after the revision of its last event, and would otherwise miss the rest of this revision.
+    // This message ends in the middle of a revision, so its last event is reported under the
+    // previous revision. A client that reconnects resumes after the revision of its last event, and
+    // would otherwise miss the rest of this revision.
     return [...all.slice(0, -1), backdate(last)];
   }
 

@@ -3,8 +3,9 @@ import type { KeyRange } from "./range-tree.ts";
 import { isPending, type Watch, type WatchHub } from "./watch-hub.ts";
 
 /**
- * The most history reads spent searching for a past change. After that, a change is assumed, and
- * the caller reads the current state again.
+ * A call that waits for a key to change, such as Lock, first searches the event history for a
+ * change that has already happened. After this many reads of the history it assumes that there was
+ * one, and reads the current state again.
  */
 const READS_MAX = 16;
 

@@ -54,8 +54,10 @@ export class WatchEvent implements KeyChange {
   }
 
   /**
-   * True if this event can safely be reported under the previous revision (see `backdate`). That
-   * holds for the deletion of a key that did not change in the previous revision.
+   * True if this event can safely be reported to a watch under the previous revision. That is done
+   * with the last event of a message that ends within a revision, so that a client that reconnects
+   * receives the whole revision again. It is safe for the deletion of a key that did not change in
+   * the previous revision.
    */
   get canBeBackdated(): boolean {
     return this.kind === "delete" && this.#removedRevision < this.revision - 1;
