@@ -215,8 +215,8 @@ export class RaftNode {
   async hashState(options: { readonly signal: AbortSignal }): Promise<StateHash> {
     this.#checkServing();
     const { storage, stateMachine } = this.#dependencies;
-    // Between two iterations of the run loop no batch is half written, so the index matches the
-    // state.
+    // Read the applied index and open the state between two iterations of the run loop. No batch of
+    // entries is half applied then, so the index matches the state that is hashed.
     const { index, chunks } = await this.#runLoopTask(() => ({
       index: storage.appliedIndex(),
       chunks: openState(stateMachine, options),
@@ -437,7 +437,8 @@ export class RaftNode {
    */
   async useFormat(version: number, options: RequestOptions): Promise<void> {
     for (;;) {
-      // Catch up first, because another member may already have switched to this version.
+      // Do a linearizable read to catch up with the log first, because another member may already
+      // have switched the cluster to the requested format version.
       await this.read(options);
       if (this.#parts.formats.used >= version) {
         return;
@@ -455,8 +456,9 @@ export class RaftNode {
    * finish first.
    */
   async #beginFormat(version: number, options: RequestOptions): Promise<boolean> {
-    // Allow only one such proposal at a time. Clients may send any number of commands that need the
-    // new format, but only a few configuration changes may be pending.
+    // Allow only one pending proposal to switch the data format version. Clients may send any
+    // number of commands that need the new format, and each would propose the switch. But it is a
+    // configuration change, and only a few of those may be pending.
     this.#isBeginningFormat = true;
     try {
       const proposal = this.#parts.proposals.open({

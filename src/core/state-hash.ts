@@ -8,7 +8,10 @@ import { toError } from "../utils/thrown.ts";
 import { RaftError } from "./errors.ts";
 import type { PassedIndex, StateMarks } from "./state-marks.ts";
 
-/** All members must hash chunks of the same size to get the same result. */
+/**
+ * The size of the chunks in which the state machine's state is read for hashing. All members must
+ * use the same size to get the same hash.
+ */
 const HASH_CHUNK_BYTES = 256 * 1024;
 
 interface HashOptions {

@@ -44,8 +44,9 @@ export class ForwardedProposals {
   }
 
   /**
-   * Unblocks the queue after the algorithm's state has changed, so that waiting proposals are tried
-   * again.
+   * Lets the queued forwarded proposals be tried again after the Raft algorithm has refused one
+   * (its log was full, or leadership was being transferred). It is called whenever the algorithm's
+   * state has changed.
    */
   release(): void {
     this.#isHeld = false;
@@ -60,8 +61,9 @@ export class ForwardedProposals {
   }
 
   /**
-   * Appends as many waiting proposals as the log accepts. Nothing is tried while the queue is
-   * blocked, because each refusal would be logged.
+   * Appends as many of the queued forwarded proposals as the Raft algorithm accepts. After a
+   * refusal, nothing is tried until the algorithm's state has changed, because each refusal would
+   * be logged.
    */
   routeWaiting(): void {
     if (this.#isHeld) {

@@ -69,8 +69,8 @@ export interface MessageRouterDependencies {
 const DISCOVERIES_MAX = 64;
 
 /**
- * How many times the run loop yields to collect more proposals before its next iteration. It stops
- * earlier if no new proposal has arrived.
+ * Before each iteration, the run loop yields to the event loop up to this many times, so that more
+ * proposals can arrive and share one fsync. It stops earlier if no new proposal has arrived.
  */
 const GATHERINGS_MAX = 8;
 
@@ -88,8 +88,9 @@ export class MessageRouter {
   readonly #proposalRouter: ProposalRouter;
   readonly #forwarded: ForwardedProposals;
   /**
-   * The membership changes that wait for the run loop's next iteration. `Proposals` limits their
-   * number.
+   * The membership changes that wait for the run loop's next iteration. The list needs no limit of
+   * its own, because the number of pending changes is limited when they are registered as
+   * proposals.
    */
   #configChanges: ConfigChangeInput[] = [];
   readonly #discoveries = new Map<NodeId, PeerAddress>();
@@ -244,7 +245,8 @@ export class MessageRouter {
       this.#proposalRouter.tick();
     }
     this.#forwarded.routeWaiting();
-    // No messages can arrive meanwhile, because this loop is synchronous.
+    // Pass all queued peer messages to the Raft algorithm. The loop ends even under a flood of
+    // messages, because it is synchronous and so none can arrive meanwhile.
     for (let message = this.#inbox.shift(); message !== undefined; message = this.#inbox.shift()) {
       this.routeMessage(message);
     }
@@ -366,7 +368,9 @@ export class MessageRouter {
 
   #receiveConfigChange(input: ConfigChangeInput): void {
     const { proposals } = this.#dependencies;
-    // Drop expired changes here, because the run loop cannot do so while a write hangs.
+    // Remove the queued membership changes that have expired before adding a new one. The run loop
+    // normally empties this list, but cannot while a disk write hangs, and the list would then grow
+    // without bound.
     this.#configChanges = this.#configChanges.filter(({ proposal }) =>
       proposals.isPending(proposal),
     );
@@ -424,7 +428,8 @@ export class MessageRouter {
       metrics.leadersFoundTotal.inc();
     }
     logger.info("the leader changed", { leader, term: core.term() });
-    // The pending ReadIndex round may have been lost with the old leader.
+    // The leader has changed, so a ReadIndex request that was sent to the old leader may never be
+    // answered. Give it up, so that the waiting reads start a new one.
     reads.abandonRound();
   }
 

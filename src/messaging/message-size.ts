@@ -1,6 +1,9 @@
 import type { Message } from "../raft/index.ts";
 
-/** Approximate size of an object with a few numbers; a memory limit needs no more precision. */
+/**
+ * The approximate memory of a message or entry object without its payload. It is used for the
+ * memory limits of message queues, which need no more precision.
+ */
 const OVERHEAD_BYTES = 128;
 
 /** Approximate memory of a waiting message. */

@@ -30,10 +30,10 @@ import { MessageRouter } from "./message-router.ts";
  */
 const LEARNER_LAG_ENTRIES_MAX = 1000;
 /**
- * The first election after a start normally uses the wall clock in seconds as its term. If the
- * clock is behind the node's term, the election skips a random number of terms below this bound
- * instead. So two histories that began with the same copy of a volume rarely share a term. 2^53
- * terms are still enough for any cluster.
+ * After members' volumes are restored from an old copy, they must not reuse terms that the lost
+ * history already used. So the first election after a start normally takes the wall clock in
+ * seconds as its term. If the clock is behind the node's term, the election skips a random number
+ * of terms below this bound instead. 2^53 terms are still enough for any cluster.
  */
 const TERMS_SKIPPED_MAX = 65_536;
 /** The resolution of request deadlines: a deadline may fire up to this much late. */
@@ -97,7 +97,9 @@ export function createNodeParts(
   const spaceGate = new SpaceGate({ space, stateMachine, proposals, clock });
   const snapshotDependencies = { storage, stateMachine, transport, clock, logger, metrics };
   const snapshotSpace = new SnapshotSpace(
-    // A state machine with its own store keeps no state in this storage, so none can be deleted.
+    // A member may delete its applied state to make space for a snapshot only if that state is in
+    // the node's storage. A state machine with its own store keeps nothing there that could be
+    // deleted.
     {
       mayGiveUpState: options.mayGiveUpState === true && stateMachine.keepsOwnStore !== true,
     },

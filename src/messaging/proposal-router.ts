@@ -53,8 +53,8 @@ export class ProposalRouter {
   }
 
   /**
-   * Unblocks the queue after the algorithm's state has changed, so that waiting proposals are tried
-   * again.
+   * Lets the queued proposals be tried again after the Raft algorithm has refused them (for
+   * example, because there was no leader). It is called whenever the algorithm's state has changed.
    */
   release(): void {
     this.#isHeld = false;
@@ -76,8 +76,8 @@ export class ProposalRouter {
 
   /**
    * Appends or forwards one batch of queued proposals, which costs one append message to each peer
-   * and one fsync. Nothing is tried while the queue is blocked, because each refusal would be
-   * logged.
+   * and one fsync. After the Raft algorithm has refused a batch, nothing is tried until its state
+   * has changed, because each refusal would be logged.
    */
   routeProposals(): void {
     const { core, proposals } = this.#dependencies;

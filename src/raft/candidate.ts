@@ -63,7 +63,9 @@ function receiveVote(
     }
   }
   if (!votes.has(message.from)) {
-    // Only the first response of a node counts; a second one is a duplicate.
+    // Only a node's first response to this vote request counts; a second one is a duplicate. A
+    // granted vote counts as a rejection if the voter has committed an entry that this candidate
+    // lacks.
     votes.set(message.from, !message.reject && !couldNotFollow(raft, message));
   }
   let granted = 0;

@@ -22,8 +22,9 @@ function* committedChanges(raft: Raft, after: LogIndex): Generator<Entry, LogInd
 }
 
 /**
- * Returns true if a configuration change is committed above index `after`. A damaged entry counts
- * as a change, because the entries after it cannot be read.
+ * Returns true if the log has a committed configuration change above index `after`. It also returns
+ * true if a committed entry in that range is damaged, because the entries from there on cannot be
+ * read and might contain a change.
  */
 export function hasCommittedChange(raft: Raft, after: LogIndex): boolean {
   const first = committedChanges(raft, after).next();

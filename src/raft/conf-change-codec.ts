@@ -8,9 +8,9 @@ import type {
 import { EMPTY_BYTES } from "./types.ts";
 
 /**
- * Why a configuration change could not be decoded. This file encodes changes as eraftpb (the
- * protobuf schema of raft-rs) does in the data of an entry. As in proto3, fields with default
- * values are omitted.
+ * Why the data of a log entry could not be decoded as a configuration change. Changes are encoded
+ * as in eraftpb (the protobuf schema of raft-rs), and as in proto3, fields with default values are
+ * omitted.
  */
 
 export type ConfChangeDecodeDetail =

@@ -139,11 +139,11 @@ export interface RaftConfig {
    */
   readonly lightReady: boolean;
   /**
-   * If this is above 0, the first election after a start jumps to the term that `calendarTerm`
-   * derives from the wall clock. If that term is too low, the node skips a random number of terms
-   * below this bound instead. Otherwise members whose volumes were restored from an older copy
-   * could reuse terms that they no longer know of, and entries of the two histories could not be
-   * told apart. Default 0, as in etcd; `RaftNode` sets 65536.
+   * Keeps members whose volumes were restored from an older copy from reusing terms that they no
+   * longer know of, which would make entries of the two histories indistinguishable. If this option
+   * is above 0, the first election after a start jumps to a term derived from the wall clock (the
+   * dependency `calendarTerm`). If that term is too low, the node skips a random number of terms
+   * below this bound instead. Default 0, as in etcd; `RaftNode` sets 65536.
    */
   readonly termsSkippedMax: number;
 }
@@ -244,7 +244,8 @@ export function whyNotValidRaftConfig(config: RaftConfig): readonly string[] {
       );
     }
   }
-  // Rules for several options together are checked only if each option is valid.
+  // Check the rules that relate several options to each other only if each option is valid by
+  // itself.
   return problems.length > 0 ? problems : whyNotValidTogether(config);
 }
 

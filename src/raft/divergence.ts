@@ -109,10 +109,10 @@ export function contradict(raft: Raft, role: FollowerRole, index: LogIndex): voi
 }
 
 /**
- * While this follower's committed entries contradict the leader's log, asks the leader for a read
- * index. The leader responds only after committing an entry of its own term, so the response shows
- * whether the divergence is final. The request is repeated every few heartbeats, because messages
- * may get lost.
+ * After volumes were restored from old copies, a follower may have committed entries that differ
+ * from the leader's. Such a follower asks the leader for a read index here. The leader responds
+ * only after committing an entry of its own term, so the response shows whether the divergence is
+ * final. The request is repeated every few heartbeats, because messages may get lost.
  */
 export function askWhetherDecided(raft: Raft, role: FollowerRole): void {
   if (role.contradictedAt === null || role.leader === null) {

@@ -22,9 +22,9 @@ export function campaignIfAllowed(raft: Raft, kind: CampaignKind): StepResult {
     logger.warning(`${id} is unpromotable and can not campaign`);
     return ignored("notPromotable");
   }
-  // A committed change that is not applied here may be in force on other nodes. With two unapplied
-  // changes, the majorities of the old and the new configuration need not overlap, so there could
-  // be two leaders in one term.
+  // Do not campaign while a committed configuration change is not applied here, because it may be
+  // in force on other nodes. If this node is two changes behind, the majorities of its
+  // configuration and the current one need not overlap, so there could be two leaders in one term.
   if (hasCommittedChange(raft, raft.configuredTo)) {
     logger.warning(
       `${id} cannot campaign at term ${raft.term} since there are still pending configuration changes to apply`,
@@ -146,7 +146,9 @@ export function commitByVote(
     `${hex(raft.id)} [commit: ${before}] fast-forwarded commit to ${fact.commit} by vote`,
   );
   if (raft.role.name !== "follower" && hasCommittedChange(raft, before)) {
-    // The newly committed change may have altered the set of voters since the votes were requested.
+    // A vote message has just shown this candidate that a configuration change is committed. The
+    // change may have altered the set of voters since the votes were requested, so the candidate
+    // gives up this election.
     raft.becomeFollower(raft.term, null);
   }
 }

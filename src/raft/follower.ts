@@ -45,7 +45,8 @@ export function stepFollower(raft: Raft, role: FollowerRole, message: Message): 
       raft.logger.info(
         `${hex(raft.id)} [term ${raft.term}] received MsgTimeoutNow from ${hex(message.from)} and starts an election to get leadership.`,
       );
-      // A pre-vote is not needed, because the leader asked for this election.
+      // The leader is handing leadership to this node (MsgTimeoutNow), so the election starts
+      // without a pre-vote.
       return campaignIfAllowed(raft, "transfer");
     case "readIndex":
       if (role.leader === null) {
@@ -75,8 +76,9 @@ function receiveReadPoint(
 ): StepResult {
   checkDecided(raft, role, message);
   if (message.index + 1 < raft.log.firstIndex()) {
-    // The log was compacted past the read index in the meantime. The next ReadIndex request returns
-    // a later index.
+    // This follower has compacted its log past the read index that the leader returned, so it can
+    // no longer check that it has the leader's entry there. Ignore the response; the next ReadIndex
+    // request returns a later index.
     return ignored("compacted");
   }
   raft.readStates.push({ index: message.index, context: message.context });
@@ -139,16 +141,18 @@ export function receiveAppend(
     return STEPPED;
   }
   if (log.isStateMissing && raft.hasCommittedInTerm()) {
-    // Accept no more entries while the applied state is deleted to make space for a snapshot. Under
-    // constant writes the log would never be committed to its end, and so no snapshot could be
-    // requested.
+    // This follower has deleted its applied state to make space for a snapshot, which it can
+    // request only once its whole log is committed. So it accepts no more entries: under constant
+    // writes, the end of its log would never be committed.
     return ignored("snapshotPending");
   }
   const contradiction = findContradiction(raft, message);
   if (contradiction !== null) {
     contradict(raft, role, contradiction);
     if (contradiction === message.index) {
-      // The rejection makes the leader search backwards for the point where the logs diverge.
+      // The entry that precedes the leader's new entries differs from one that this follower has
+      // committed. Reject the append, so that the leader searches backwards for the point where the
+      // logs diverge.
       rejectAppend(raft, message);
     }
     return STEPPED;

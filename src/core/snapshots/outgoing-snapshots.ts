@@ -66,8 +66,8 @@ export class OutgoingSnapshots {
   /** The size of the last snapshot that was fully sent to each member. */
   readonly #sentBytes = new Map<NodeId, number>();
   /**
-   * Members whose snapshot was not started, because too many are being sent or an older one is
-   * still on its way to them.
+   * The members that need a snapshot whose transfer could not be started, because too many
+   * snapshots are being sent or an older one is still on its way to the same member.
    */
   readonly #waiting = new Set<NodeId>();
   /**
@@ -122,8 +122,9 @@ export class OutgoingSnapshots {
         reader: { kind: "peer", formatVersion },
       });
     } catch (err) {
-      // The node and its log are intact. Only the member that needs the snapshot must wait, and the
-      // next attempt may succeed.
+      // The state machine could not create a snapshot for a lagging member. That is not fatal,
+      // because this node and its log are intact. Only that member must wait, and the next attempt
+      // may succeed.
       logger.error("the state machine cannot make a snapshot", { ...facts, err });
       metrics.snapshotsSentTotal.inc({ outcome: "failed" });
       this.#fail(message.to);
@@ -183,8 +184,9 @@ export class OutgoingSnapshots {
   }
 
   /**
-   * Called when a transfer slot becomes free. It reports the waiting members' snapshots as failed,
-   * so that the algorithm requests them again at the current index.
+   * Called when a snapshot transfer has ended. Members whose snapshots were postponed because of
+   * other transfers may now get one. Their snapshots are reported as failed, so that the Raft
+   * algorithm requests them again at the current index.
    */
   #recallWaiting(): void {
     const waiting = [...this.#waiting];

@@ -3,8 +3,8 @@ import type { MemberBook } from "../../storage/types.ts";
 import { decodeMemberContext, encodeMemberContext } from "../members/member-context.ts";
 
 /**
- * The version of the encoding of a snapshot's description (the member list that a snapshot message
- * carries in `Snapshot.data`). A node refuses a version that is newer than it knows.
+ * The first byte of `Snapshot.data` in a snapshot message, which gives the version of the encoding
+ * of the member list that follows. A node refuses a version that is newer than it knows.
  */
 const SNAPSHOT_DESCRIPTION_VERSION = 1;
 /**

@@ -10,15 +10,15 @@ import type { NodeCrashPoint } from "../crash-points.ts";
 import { RaftError } from "../errors.ts";
 
 /**
- * The free space, in multiples of the volume's margin (its reserve of free space), that a received
- * snapshot must leave while this member still has an old state that it could delete. With less than
- * one margin free, all members would refuse writes during the transfer.
+ * While a member receives a snapshot and still has its old state, this much of its volume must stay
+ * free, as a multiple of the volume's margin (its reserve of free space). It is above 1 because
+ * with less than one margin free, all members would refuse writes during the transfer.
  */
 const SECOND_COPY_MARGINS = 5 / 4;
 /**
- * The free space, in multiples of the volume's margin (its reserve of free space), that a received
- * snapshot must leave when there is no old state to delete. RocksDB needs some of it to merge
- * files, and deletions need their share.
+ * While a member receives a snapshot and has no old state that it could delete, this much of its
+ * volume must stay free, as a multiple of the volume's margin (its reserve of free space). RocksDB
+ * needs some free space to merge files, and so do clients' deletions.
  */
 const ONLY_COPY_MARGINS = 3 / 4;
 
@@ -58,7 +58,9 @@ export class SnapshotSpace {
   }
 
   /**
-   * Runs `stage`, which writes a snapshot, and checks the free space before each of its writes.
+   * Runs `stage`, a callback that writes a received snapshot to disk, and checks the volume's free
+   * space before each of its writes. If space runs out, this member deletes its outdated state if
+   * it may, so that the sender's next attempt can succeed.
    *
    * @throws RaftError STORAGE if the volume has no space; the errors of `stage`.
    */
@@ -91,9 +93,10 @@ export class SnapshotSpace {
   }
 
   /**
-   * Throws if the volume has too little space for the snapshot. If there is no old state to delete,
-   * it first waits a while: new writes count twice until the space is measured again, and the files
-   * of the old state are deleted in the background.
+   * Throws if the volume has too little free space to continue writing a received snapshot. If this
+   * member has no old state that it could delete, it first waits a while, because more space may
+   * appear: new writes count twice until the space is measured again, and the files of a deleted
+   * state are removed in the background.
    */
   async #check(): Promise<void> {
     const { storage, clock } = this.#dependencies;
@@ -128,8 +131,9 @@ export class SnapshotSpace {
   async #giveUpState(): Promise<void> {
     const { storage, core, loopTasks, crashPoint, logger } = this.#dependencies;
     await loopTasks(async () => {
-      // While this task waited, the node may have become a candidate, or another task may have
-      // deleted the state already.
+      // Check again that the applied state may be deleted to make space for a snapshot. While this
+      // task waited for the run loop, the node may have become a candidate, or another task may
+      // have deleted the state already.
       if (!this.#isKept || core.giveUpState().kind === "ignored") {
         return;
       }

@@ -17,8 +17,8 @@ export interface SpaceRefusal {
   /** True if some space will be free soon, so that waiting may help. */
   readonly isSettling: boolean;
   /**
-   * True if the proposal lacks space only because of the proposals ahead of it. It will fit once
-   * those are on all volumes.
+   * True if the refused proposal lacks disk space only because space is set aside for earlier
+   * proposals that are still pending. It will fit once those are stored on all members' volumes.
    */
   readonly isCrowded: boolean;
 }
@@ -108,9 +108,10 @@ export class ClusterSpace {
   }
 
   /**
-   * Returns the size of the log entries that a member's volume does not hold yet. On a busy
-   * machine, a member and its reports may be far behind the majority. The member will have to store
-   * all these entries, whatever is refused now.
+   * Estimates how many bytes of this node's log another member has yet to store, judging by the
+   * last index in that member's report on its volume. On a busy machine, a member and its reports
+   * may be far behind the majority. These entries will take up space on its volume even if all new
+   * proposals are refused.
    */
   #missingBytes({ lastIndex }: MemberVolume): number {
     const sizes = this.#storage.logSizes();

@@ -2,10 +2,10 @@ import type { TightestVolume } from "./cluster-space.ts";
 import { COPIES } from "./volume-space.ts";
 
 /**
- * The largest proposal that counts as a small write, which is still accepted at a limited rate on a
- * nearly full volume. Before each compaction, a kube-apiserver compares and writes a key of its own
- * in about 120 bytes, which must still be possible on a full volume. The objects that it stores are
- * larger.
+ * A nearly full volume still accepts proposals of up to this size, at a limited rate. The reason is
+ * that a kube-apiserver starts each compaction by comparing and writing a key of its own, in about
+ * 120 bytes, and must be able to do so in order to free space. The Kubernetes objects that it
+ * stores are larger than this limit.
  */
 export const SMALL_BYTES_MAX = 256;
 
@@ -25,10 +25,10 @@ const ALLOWANCE_SHARE = 1 / 16;
  */
 const RENEW_SHARE = 3 / 4;
 /**
- * The remaining byte budget for small writes on a nearly full volume is released gradually over
- * this time, which is the interval between a kube-apiserver's compactions. So other clients can
- * delay the small write that starts the apiserver's compaction, but cannot use up the budget before
- * it comes.
+ * A nearly full volume still accepts a limited budget of small writes, and releases what is left of
+ * that budget gradually over this time. It is the interval between a kube-apiserver's compactions,
+ * each of which starts with a small write. So other clients can delay that write, but cannot use up
+ * the budget before it comes.
  */
 const SPREAD_MS = 5 * 60 * 1000;
 /**
@@ -63,7 +63,10 @@ export class SmallWrites {
   #readyBytes = Infinity;
   #countedAtMs = -Infinity;
   #turn = 0;
-  /** The sequence number of each client's last accepted write, with the oldest first. */
+  /**
+   * For each client, the sequence number of its last small write that was accepted on a nearly full
+   * volume, with the oldest first. It is used to serve the clients round-robin.
+   */
   readonly #turns = new Map<string, number>();
   readonly #waiting = new Set<SmallWrite>();
 
@@ -85,8 +88,9 @@ export class SmallWrites {
   }
 
   /**
-   * Returns true if this write is next and the rate limit allows it. The write is then deducted
-   * from the byte budget, and the caller must propose it.
+   * Decides whether a queued small write may be proposed now on a nearly full volume. Returns true
+   * if it is the turn of the write's client and the rate limit allows it. The write is then
+   * deducted from the byte budget for small writes, and the caller must propose it.
    */
   take(write: SmallWrite, volume: TightestVolume, { nowMs }: { readonly nowMs: number }): boolean {
     this.#renew(volume, nowMs);

@@ -11,8 +11,8 @@ const WAIT_SHARE = 0.5;
 const CHECK_MS = 100;
 const IDLE_CHECKS_MAX = 8;
 /**
- * The most proposals of each kind (`SpaceUse`) that may wait for disk space. It is small because
- * waiting proposals stay in memory.
+ * The most proposals of each kind (ordinary writes, deletions, compactions) that may wait for disk
+ * space. It is small because waiting proposals stay in memory.
  */
 const WAITERS_MAX = 16;
 
@@ -69,8 +69,9 @@ export class SpaceGate {
         if (refusal === null && !isOthersTurn) {
           return;
         }
-        // Tolerate a few checks without progress, because there can be a short gap between two
-        // merges of RocksDB's files.
+        // The proposal is waiting for disk space. Count the consecutive checks at which no space
+        // was about to be freed. A few of them are tolerated before the proposal fails, because
+        // there can be a short gap between two merges of RocksDB's files.
         idle = isOthersTurn || refusal?.isSettling === true ? 0 : idle + 1;
         if (
           !hasPlace ||

@@ -23,14 +23,15 @@ export type SpaceUse =
   | "compact";
 
 /**
- * The share of the volume's margin (its reserve of free space) that each kind of proposal must
- * leave free. The writes that end a shortage are refused last: deletions cannot use up the space
- * for compactions, nor for the small write with which some clients begin a compaction. RocksDB
- * needs the remaining half of the margin to merge files.
+ * Each volume has a margin (a reserve of free space). This table gives the share of the margin that
+ * must still be free after each kind of proposal. The writes that end a shortage of space are
+ * refused last: deletions cannot use up the space for compactions, nor for the small write with
+ * which some clients begin a compaction. RocksDB needs the remaining half of the margin to merge
+ * files.
  */
 const LEFT_SHARES: Readonly<Record<SpaceUse, number>> = {
-  // This limit also applies while the volume's reserve of free space is still untouched, so that
-  // one large proposal cannot use up the reserve.
+  // A proposal that adds data must leave 5/8 of the volume's reserve of free space. This is checked
+  // even if the reserve is still untouched, so that one large proposal cannot use it up.
   grow: 5 / 8,
   delete: 9 / 16,
   growSlightly: 17 / 32,
