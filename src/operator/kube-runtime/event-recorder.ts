@@ -38,8 +38,8 @@ export interface EventRecorderOptions {
    */
   readonly burst: number;
   /**
-   * Once a resource has had `burst` events with the same reason, one more is allowed in each
-   * interval of this length.
+   * Kubernetes events are rate-limited for each resource and reason. Once the initial allowance
+   * (the option `burst`) is used up, one more event is allowed in each interval of this length.
    */
   readonly refillMs: number;
 }
@@ -72,7 +72,10 @@ interface Series {
   writtenCount: number;
   writtenAtMs: number;
   queued: boolean;
-  /** The timer that delays the write of a repetition until `seriesWriteMs` has passed, or null. */
+  /**
+   * The timer that delays writing a repeated event's new count, so that the Event object is not
+   * updated more often than the option `seriesWriteMs` allows. Null if no write is delayed.
+   */
   timer: Disposable | null;
 }
 
@@ -364,7 +367,8 @@ function cutToBytes(text: string, bytesMax: number): string {
   if (bytes.length <= bytesMax) {
     return text;
   }
-  // A cut inside a character decodes to replacement characters at the end.
+  // If the limit falls inside a multi-byte character, its leftover bytes decode to U+FFFD
+  // replacement characters. These are removed from the end of the text.
   return bytes
     .subarray(0, bytesMax)
     .toString("utf8")

@@ -194,15 +194,17 @@ export class Informer {
     const scope = {
       namespace,
       ...(labelSelector === undefined ? {} : { labelSelector }),
-      // Ask for a state that is at least as new as the last one that this informer has seen.
+      // List a state that is at least as new as the last one that this informer has seen. For the
+      // first list, "0" accepts any state.
       resourceVersion: this.#resourceVersion || "0",
     };
     try {
       return await this.#client.list(kind, scope, signal);
     } catch (error) {
       if (isForbidden(error)) {
-        // Without permission, it is unknown whether the objects still exist. Forget them; they are
-        // reported as added once listing works again.
+        // The operator is forbidden to list this kind, so it cannot know whether the cached objects
+        // still exist. They are removed from the cache and reported as deleted, and are reported as
+        // added once listing works again.
         for (const object of this.objects()) {
           this.#remove(object);
         }
@@ -216,8 +218,8 @@ export class Informer {
     // The interval between complete lists is randomized, so that not all operators list at the same
     // moment after a restart of the API server.
     const relistMs = this.#options.relistMs * (0.8 + 0.2 * this.#random());
-    // The deadline uses this process's clock, because a server or proxy that never ends a watch
-    // must not prevent the next list.
+    // This deadline ends the watch when the next complete list is due. It uses this process's own
+    // clock, so that a server or proxy that never ends a watch cannot prevent that list.
     const due = new CallDeadline({ timeoutMs: relistMs }, { parent: signal, clock: this.#clock });
     const relistAtMs = this.#clock.now() + relistMs;
     try {
@@ -228,7 +230,8 @@ export class Informer {
             await pause(this.#backoff.nextMs(), { clock: this.#clock, signal });
             return;
           }
-          // Prevents a tight loop if a server or proxy closes every watch at once.
+          // If the watch has ended within a second, wait before opening the next one. This prevents
+          // a tight loop if a server or proxy closes every watch at once.
           if (this.#clock.now() - startMs < 1000) {
             await pause(this.#backoff.nextMs(), { clock: this.#clock, signal: due.signal });
           }
@@ -307,7 +310,8 @@ export class Informer {
   #remove(object: KubeObject): void {
     const key = keyOf(object);
     const known = this.#objects.get(key);
-    // A late event about an older object with the same name must not affect the current one.
+    // Remove the cached object only if it has the same uid as the deleted one. A late deletion
+    // event may be about an older object that had the same name.
     if (known?.metadata.uid === object.metadata.uid) {
       this.#objects.delete(key);
       this.#versions.delete(key);

@@ -318,8 +318,9 @@ export class KubeClient {
       `EVICT ${describeRef(pod)}`,
       signal,
     );
-    // If several disruption budgets match the pod, the API server responds with 201 and puts the
-    // failure in the body.
+    // If several disruption budgets match the pod, the eviction fails, but the API server responds
+    // with HTTP status 201 and puts the failure in the body. The status code from the body is then
+    // returned instead.
     const code = valueAt(answer.body, "code");
     return textAt(answer.body, "status") === "Failure" && typeof code === "number"
       ? { ...answer, status: code }
@@ -409,8 +410,9 @@ export class KubeClient {
     let token: string | undefined;
     for (;;) {
       const resourceVersion = token === undefined ? scope.resourceVersion : undefined;
-      // The API server's cache does not support paging, so a limit together with a specific version
-      // would bypass the cache.
+      // A list is requested in pages only if it asks for no specific resourceVersion. A list with
+      // such a version can be served from the API server's cache, but that cache does not support
+      // paging, so a page limit would bypass it.
       const isLimited = resourceVersion === undefined || resourceVersion === "0";
       const url = `${collectionPath(kind, scope.namespace)}?${query({
         limit: isLimited ? String(this.#options.pageItemsMax) : undefined,

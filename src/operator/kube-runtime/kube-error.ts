@@ -80,7 +80,10 @@ export function errorOfConnection(call: string, cause: unknown): HostError {
   );
 }
 
-/** The outermost error of a failed fetch only says that it failed; the innermost one says why. */
+/**
+ * Returns the message of the innermost cause of an error. The outermost error of a failed fetch
+ * only says that it failed, while the innermost one says why.
+ */
 function rootMessage(error: Error): string {
   let root = error;
   while (root.cause instanceof Error) {

@@ -82,7 +82,8 @@ export class ClientNodeTransport implements KubeTransport {
       return response;
     }
     this.#config.renewCredential(credential);
-    // Drop the pool, because its connections may have been opened with the old client certificate.
+    // The API server has refused the credential with status 401. Drop the connection pool too,
+    // because its connections may have been opened with the refused client certificate.
     this.#forgetDispatcher(this.#dispatcher);
     await response.text();
     // Sending the request again is safe, because the API server does not execute a request that
@@ -154,8 +155,9 @@ export class ClientNodeTransport implements KubeTransport {
     }
     const fresh = context.getDispatcher();
     this.#dispatcher = fresh === undefined ? null : { value: fresh, sinceMs: nowMs };
-    // The old pool closes after its last request; watches end by their own timeout. If closing
-    // fails, there is nothing to be done.
+    // A new connection pool has replaced the old one, which now closes after its last request has
+    // ended. Watches do not keep it open for long, because they have a timeout. A failure to close
+    // it is ignored, since nothing could be done about it.
     kept?.value.close().catch(() => undefined);
   }
 }

@@ -52,8 +52,9 @@ interface Sighting {
 type Attempt = "held" | "refused";
 
 /**
- * Each request times out after the renew deadline divided by this number, so that a dead connection
- * costs one attempt and not the Lease.
+ * Each API request for the Lease times out after the renew deadline divided by this number, such as
+ * 2.5 s of 10 s. A request that hangs on a dead connection then leaves time to retry before the
+ * leader has to give up the Lease.
  */
 const REQUESTS_IN_DEADLINE = 4;
 
@@ -195,8 +196,9 @@ export class LeaseElection {
       });
       fence.abort(new LeaseLostError(`the lease ${this.#options.name} is lost: ${why}`));
     };
-    // The deadline for renewing the Lease counts from before the last successful request, because
-    // the API server may have stored that renewal at any time since.
+    // The time from which the leader's deadline for renewing the Lease counts. It is when the last
+    // successful request was sent, not when its response arrived, because the API server may have
+    // stored the renewal at any moment in between.
     let renewedMs = term.heldSinceMs;
     const leftMsNow = (): number => renewedMs + renewDeadlineMs - this.#clock.now();
     while (!ended.aborted) {
@@ -213,7 +215,8 @@ export class LeaseElection {
         return;
       }
       const startMs = this.#clock.now();
-      // An attempt that hangs must not outlast the deadline.
+      // Limit this attempt to renew the Lease to the time left until the renew deadline, so that a
+      // request that hangs cannot keep this process acting as leader beyond it.
       const deadline = new CallDeadline(
         { timeoutMs: leftMs },
         { parent: ended, clock: this.#clock },
@@ -243,7 +246,8 @@ export class LeaseElection {
       return attempt;
     } catch (error) {
       if (error instanceof HostError && error.code === "CONFLICT") {
-        // Another candidate was faster, which is not an error: the next attempt shows which one.
+        // A conflict means that another candidate has written the Lease since this process read it.
+        // That is not an error, and the next attempt reads who holds the Lease now.
         this.#failure = null;
         return "refused";
       }
@@ -322,8 +326,8 @@ export class LeaseElection {
       this.#seen = {
         resourceVersion,
         holder: textAt(lease, "spec", "holderIdentity") ?? "",
-        // Use the lease duration that the holder has stated, if that is longer than this process's
-        // own.
+        // How long the Lease must stay unchanged before this process may take it over: the duration
+        // that its holder has written into it, or this process's own setting if that is longer.
         durationMs: Math.max(
           this.#options.leaseDurationMs,
           (integerAt(lease, "spec", "leaseDurationSeconds") ?? 0) * 1000,
@@ -345,8 +349,9 @@ export class LeaseElection {
       { parent: new AbortController().signal, clock: this.#clock },
     );
     try {
-      // Read the Lease again, because the last renewal may have been stored even though its request
-      // was aborted.
+      // Read the Lease again to get its current resourceVersion before releasing it. This process's
+      // last renewal may have been stored even though its request was aborted, so the remembered
+      // version may be outdated.
       const lease = await this.#client.get(this.#ref, deadline.signal);
       if (lease === null || this.#observe(lease).holder !== this.#options.identity) {
         return;

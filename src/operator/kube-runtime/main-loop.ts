@@ -214,8 +214,8 @@ export class MainLoop {
 
   /** Watches all kinds until the signal aborts. */
   async watch(signal: AbortSignal): Promise<void> {
-    // Every informer adds several listeners to this signal, and Node.js would warn about more than
-    // ten.
+    // Lift the limit on the number of listeners of the abort signal. Every informer adds several,
+    // and Node.js would warn about more than ten.
     setMaxListeners(0, signal);
     await Promise.all(this.#informers.map(({ informer }) => informer.run(signal)));
   }
@@ -397,8 +397,9 @@ export class MainLoop {
       return;
     }
     if (error instanceof HostError && error.code === "FORBIDDEN" && !this.#isKnown(key)) {
-      // The resource was deleted with its namespace, together with the operator's permissions
-      // there.
+      // The reconcile was forbidden, and the watches no longer know the resource. This happens when
+      // its namespace was deleted, together with the operator's permissions there, so it does not
+      // count as an error and is not retried.
       this.#count("success");
       this.#queue.forget(key);
       return;

@@ -42,7 +42,8 @@ export const METRICS_ACCESS_DEFAULTS: MetricsAccessOptions = {
   rememberMs: 60_000,
   rememberedMax: 100,
   reviewsMax: 8,
-  // This is shorter than Prometheus' default scrape timeout of 10 s.
+  // The timeout for checking a metrics request's token with the API server. It is shorter than
+  // Prometheus' default scrape timeout of 10 s.
   timeoutMs: 5000,
 };
 

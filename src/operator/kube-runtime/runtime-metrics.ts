@@ -191,7 +191,10 @@ export class RuntimeMetrics {
     this.#isReady = isReady;
   }
 
-  /** At each scrape, asks how many resources another operator works on. */
+  /**
+   * Sets the function that is called at each metrics scrape to count the RaftClusters that this
+   * operator leaves alone because another operator works on them.
+   */
   followOthers(count: () => number): void {
     this.#leftToOthers = count;
   }
@@ -204,7 +207,10 @@ export class RuntimeMetrics {
     this.#closedNamespaces = names;
   }
 
-  /** At each scrape, asks how long each worker has been busy with its current key. */
+  /**
+   * Registers a work queue's function that is called at each metrics scrape. It returns how many
+   * seconds each running reconcile has taken so far.
+   */
   followQueue(name: string, runningSeconds: () => readonly number[]): void {
     this.#runningWork.set(name, runningSeconds);
   }

@@ -102,8 +102,9 @@ export class WorkQueue {
   }
 
   /**
-   * Makes the key ready after its backoff, which doubles with every call until `forget`, but not
-   * before `delayMsMin`. Returns the delay.
+   * Queues a resource's key again after a failed reconcile, and returns the delay. The delay is the
+   * key's exponential backoff, which doubles with every retry until `forget` resets it, but is at
+   * least `delayMsMin`.
    */
   retry(key: string, delayMsMin = 0): number {
     const failures = this.#failures.get(key) ?? 0;

@@ -55,8 +55,8 @@ export function mergeKubeconfigFiles(
     }
   });
   const merge = (kind: "contexts" | "clusters" | "users"): ReadonlyMap<string, JsonRecord> =>
-    // The files are reversed so that the first one wins, because a Map keeps the last value of a
-    // key.
+    // If several kubeconfig files have an entry with the same name, the first file must win. A Map
+    // keeps the last value of a key, so the files are reversed.
     new Map(read.toReversed().flatMap((file) => [...file[kind]]));
   return {
     currentContext: read.find((file) => file.currentContext !== null)?.currentContext ?? null,
@@ -116,7 +116,8 @@ function withAbsolutePaths(
   }
   const { exec } = entry;
   const command = isRecord(exec) ? textField(exec, "command") : undefined;
-  // Only a command with a path is made absolute. A plain name is looked up in PATH.
+  // The command of a credential plugin is resolved against the kubeconfig's folder only if it
+  // contains a path separator. A plain program name stays as it is, to be looked up in PATH.
   if (isRecord(exec) && command?.includes(sep) === true) {
     absolute["exec"] = { ...exec, command: absolutePath(folder, command) };
   }

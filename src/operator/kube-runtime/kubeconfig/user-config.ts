@@ -60,8 +60,9 @@ export class UserConfig extends KubeConfig {
         {
           name: "cluster",
           server,
-          // As in kubectl, inline data takes precedence over a file. client-node would prefer the
-          // file.
+          // If the kubeconfig gives the CA both as inline data and as a file, the inline data wins,
+          // as in kubectl. The client-node library would prefer the file, so the file is then not
+          // passed to it.
           caData,
           caFile: caData === undefined ? textField(cluster, "certificate-authority") : undefined,
           tlsServerName: textField(cluster, "tls-server-name"),
@@ -150,7 +151,8 @@ export class UserConfig extends KubeConfig {
     if (credential !== null && !hasExpired(credential)) {
       return credential;
     }
-    // Run the plugin only if no other request has replaced the credential meanwhile.
+    // The credential is missing or has expired. Run the credential plugin, unless a concurrent
+    // request has already started it while this one was waiting; then both share that result.
     if (this.#credential === kept) {
       const fresh = runCredentialPlugin(exec, this.#cluster);
       this.#credential = fresh;
@@ -209,7 +211,8 @@ function impersonationOf(user: JsonRecord): Readonly<Record<string, string>> {
   }
   for (const [header, values] of lists) {
     if (!Array.isArray(values) || values.length > 1) {
-      // The HTTP client joins the values of a repeated header into one.
+      // Impersonating several groups, or several values of an extra field, needs a repeated header.
+      // That is refused, because the HTTP client would join the values into one header.
       throw new TypeError(
         `${header === "Impersonate-Group" ? "as-groups" : "as-user-extra"} of a kubeconfig's user may have only one value, because this program cannot send several`,
       );
