@@ -312,8 +312,8 @@ export class NodeProcess implements ProcessControl {
   async giveUpRecovery(request: RecoveryRequest): Promise<void> {
     await this.#inTurn(async () => {
       checkGivingUp(request, this.#storage.identity());
-      // The process may be stopping because a disaster recovery failed halfway. That recovery may
-      // have reached the disk, so it cannot be cancelled now.
+      // A request to cancel a disaster recovery is refused while the process is stopping. It may be
+      // stopping because that recovery failed halfway, after it had already reached the disk.
       if (isEnding(this.#state)) {
         throw new RpcError(RPC_CODE.UNAVAILABLE, "this node is stopping");
       }

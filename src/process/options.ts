@@ -26,7 +26,7 @@ import type { HostPort } from "../utils/host-port.ts";
 import { OptionReader, type OptionSpec, environmentName } from "./option-reader.ts";
 import { MIB } from "../utils/byte-units.ts";
 
-/** A member's name may be as long as a host name. */
+/** The maximum length of a member's name, which is the same as that of a host name. */
 const MEMBER_NAME_LENGTH_MAX = 253;
 /**
  * The smallest allowed disk limit. A new cluster's files take a few mebibytes, and flushes and

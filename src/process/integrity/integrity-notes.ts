@@ -27,8 +27,9 @@ export interface NotedMember {
 export interface Notes {
   readonly member: NotedMember | null;
   /**
-   * Until the first scrub (a full check of the stored data) or comparison of the members' states
-   * has run, it is due one check interval after this time.
+   * The starting point for scheduling integrity checks that have never run on this member. The
+   * first scrub (a full check of the stored data) and the first comparison of the members' states
+   * are due one check interval after this time.
    */
   readonly scheduledFrom: number | null;
   readonly permanent: { readonly sentence: string; readonly foundAt: number } | null;
@@ -118,8 +119,9 @@ export class IntegrityNotes {
     try {
       await writeFile(temporary, `${text}\n`, { mode: FILE_MODE });
       await syncFile(temporary);
-      // The rename is synchronous, so that older contents can never overwrite what `recordVerdict`
-      // has written meanwhile.
+      // While this background write was in progress, `recordVerdict` may have stored newer check
+      // results, such as permanent damage. The older contents are then not renamed into place. The
+      // rename is synchronous, so that nothing can be stored between this test and the rename.
       if (verdictCount === this.#verdictCount) {
         renameSync(temporary, this.#path);
         await syncFolder(dirname(this.#path));

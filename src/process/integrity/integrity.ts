@@ -53,7 +53,10 @@ export interface IntegrityDependencies {
   readonly running: () => CheckedNode;
   /** Called if this member must stop taking part in its cluster, with the reason. */
   readonly withdraw: (sentence: string) => void;
-  /** Called when `isUnfit` or `outvotedAt` has changed. */
+  /**
+   * Called when this member's fitness to serve may have changed: permanent damage was found or has
+   * disappeared, or the members' states were compared.
+   */
   readonly changed: () => void;
   readonly registry: Registry;
   readonly clock: Clock;
@@ -84,7 +87,8 @@ export class Integrity implements IntegrityPort {
   #isStopped = false;
   #handOverCount = 0;
   /**
-   * When this process last met permanent damage. The stored check results only have the first time.
+   * When this process last met damage that cannot be repaired. The results stored on disk only have
+   * the time at which it was first found.
    */
   #damageSeenAtSeconds = 0;
 
@@ -195,8 +199,9 @@ export class Integrity implements IntegrityPort {
     }
     if (member?.isOnlyVoter !== isOnlyVoter || member.clusterId !== identity.clusterId) {
       const { storeId, clusterId, nodeId } = identity;
-      // Members that start together must not all scrub (read and verify all their data) at the same
-      // time of day.
+      // The first scrub (a full check of the stored data) is brought forward by a random time, so
+      // that members that start together do not all read their whole volumes at the same time of
+      // day.
       const headStart = randomInt(Math.floor(this.#schedule.intervalSeconds * 0.9) + 1);
       this.#notes.update({
         member: { storeId, clusterId, nodeId, isOnlyVoter },
@@ -274,8 +279,9 @@ export class Integrity implements IntegrityPort {
   }
 
   async fetchValues(wanted: readonly WantedValue[]): Promise<readonly ValueCopy[]> {
-    // If this member's database cannot be opened, all values are reported as damaged, so that the
-    // caller does not wait for them.
+    // Another member is asking for good copies of its damaged values. If this member's own database
+    // cannot be opened, it reports all of them as damaged, so that the other member does not keep
+    // waiting for them.
     if (this.#started === null && this.#isStopped) {
       return wanted.map(() => ({ kind: "damaged" }));
     }
@@ -302,7 +308,9 @@ export class Integrity implements IntegrityPort {
     const { node, kv } = this.#node();
     const level = comparison.outcome === "different" ? "error" : "info";
     logger[level]("the states of the members were compared", { ...comparison, outvotedNodeIds });
-    // The snapshots of a custom state machine may differ although its states are the same.
+    // A member whose state hash differs from the majority's is taken out of service only if it runs
+    // the built-in key-value store. The hash is computed from a snapshot, and the snapshots of a
+    // custom state machine may differ although its states are the same.
     const isOutvoted = kv !== null && outvotedNodeIds.includes(node.position().nodeId);
     this.#notes.update({ lastComparison: comparison });
     if (isOutvoted && this.outvotedAt === null) {

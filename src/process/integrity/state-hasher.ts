@@ -78,8 +78,9 @@ export class StateHasher {
       return { kind: "hash", hash: Buffer.from(hash).toString("hex") };
     } catch (error) {
       signal.throwIfAborted();
-      // The usual causes are transient: a value is being repaired, or the reader was ended because
-      // the volume is short of space.
+      // Any failure to hash the state is reported as UNAVAILABLE, so that the caller retries. The
+      // usual causes are transient: a damaged value is being repaired, or the store has ended the
+      // read because the volume is short of space.
       const cause = error instanceof Error ? (error.cause ?? error) : error;
       throw new RpcError(RPC_CODE.UNAVAILABLE, errorText(cause), { cause: error });
     } finally {

@@ -76,7 +76,10 @@ export interface PendingValue {
   missingSinceMs: number | null;
   /** True once every peer has confirmed that it has no good copy of the damaged value. */
   isLost: boolean;
-  /** A peer that has already removed this version of a key, and so has a newer state. */
+  /**
+   * The id of a peer that has already removed the key version to which the damaged value belongs,
+   * and so has a newer state than this member. It is null if no such peer is known.
+   */
   removedBy: NodeId | null;
   /** Why the last repair attempt failed. */
   problem: string;
@@ -170,8 +173,9 @@ export class ValueRepair implements ValueRepairs {
   }
 
   unrepairedValues(): readonly ValueVersion[] {
-    // If an earlier process recorded a file as damaged, it may already have failed to repair that
-    // file's values, so they count as unrepaired before any attempt.
+    // A damaged value counts as unrepaired once an attempt to fetch a good copy has failed. If its
+    // file was already recorded as damaged before this process started, it counts at once, because
+    // the earlier process may have made that attempt.
     this.#unrepaired ??= [...this.#pending.values()].flatMap(({ wanted, value, attempts }) =>
       wanted.kind === "version" && (attempts > 0 || this.#rememberedFiles.has(value.file))
         ? [wanted]
@@ -254,8 +258,9 @@ export class ValueRepair implements ValueRepairs {
     if (batch.length > 0) {
       await this.#repair(batch);
     }
-    // A read that waits for a damaged value has reported the damage to the store, but that report
-    // may not have been collected yet.
+    // The store's new reports of damaged values are collected before waiting reads are notified.
+    // Otherwise a read whose value is reported but not tracked yet would be told that the value is
+    // repaired.
     const hasMoreReports = this.#admitReports();
     if (!hasMoreReports) {
       this.#tellObservers();
@@ -338,7 +343,8 @@ export class ValueRepair implements ValueRepairs {
     const { checks, peers, clock, logger, changed } = this.#dependencies;
     const answers = new Map<PendingValue, Map<NodeId, Answer>>();
     for (const one of batch) {
-      // If this attempt throws, the next one must not follow at once.
+      // The next attempt to repair this value is scheduled before the current one begins, so that
+      // it does not follow at once if the current one throws.
       one.dueAtMs = clock.now() + NEEDED_RETRY_MS_MAX;
       if (checks.isStillDamaged(one.value)) {
         answers.set(one, new Map());
@@ -417,7 +423,8 @@ export class ValueRepair implements ValueRepairs {
       return copy?.kind ?? { failure };
     }
     const outcome = await this.#dependencies.checks.repair(value, copy.data);
-    // A peer may have an entry of another term at the same index.
+    // The store rejects a peer's copy that is not the damaged value. That happens if the peer has a
+    // log entry of another term at the same index, so it is treated as a peer that has no copy.
     return outcome === "wrongCopy" ? "absent" : outcome;
   }
 
@@ -429,7 +436,8 @@ export class ValueRepair implements ValueRepairs {
     const isNeeded = this.#isNeeded(one);
     one.attempts += 1;
     one.problem = [...ofPeers].map(([id, answer]) => `node ${id} ${textOf(answer)}`).join(", ");
-    // A peer that lacks a log entry may never have received it, so that proves nothing.
+    // A peer that no longer has a damaged version of a key must have removed it, and so has a newer
+    // state. That conclusion does not hold for a log entry, which the peer may never have received.
     if (one.wanted.kind === "version") {
       one.removedBy = [...ofPeers].find(([, answer]) => answer === "absent")?.[0] ?? one.removedBy;
     }
@@ -438,8 +446,9 @@ export class ValueRepair implements ValueRepairs {
     const delayMsMax = isNeeded || (isMissing && !one.isLost) ? NEEDED_RETRY_MS_MAX : RETRY_MS_MAX;
     one.dueAtMs = now + Math.min(RETRY_MS_MIN * 2 ** one.attempts, delayMsMax);
     if (one.wanted.kind === "entry" && !isNeeded) {
-      // Only lagging members need an applied entry, and a snapshot can replace it, so the damaged
-      // entry is compacted away.
+      // The damaged log entry is already applied, so only lagging members need it, and they can be
+      // sent a snapshot instead. If no good copy can be fetched, the log is therefore compacted to
+      // drop the entry.
       if (isMissing || one.attempts >= ENTRY_ATTEMPTS_MAX) {
         compactLog().catch((error: unknown) =>
           logger.warn("a damaged entry could not be removed from the log", { error }),
@@ -447,15 +456,18 @@ export class ValueRepair implements ValueRepairs {
       }
       return;
     }
-    // A damaged value that counts as lost stays lost while a peer is unreachable, because that peer
-    // has already said that it has no good copy.
+    // A damaged value counts as lost once all peers have said for some time that they have no good
+    // copy, or at once if there are no peers. The flag is not cleared if a peer later becomes
+    // unreachable, because that peer has already answered.
     if (!one.isLost && isMissing && (answers.length === 0 || missingMs >= LOST_AFTER_MS)) {
       if (![...this.#pending.values()].some(({ isLost }) => isLost)) {
         logger.error("no member has a good copy of a damaged value", { id: one.value.id });
       }
       one.isLost = true;
     }
-    // A peer that is away, or that cannot read its copy now, may still send a good copy later.
+    // This member gives up on a damaged value only if every peer says that it has removed the
+    // value. A peer that is unreachable, or that cannot read its copy now, may still send a good
+    // copy later.
     const isRemovedByAll = answers.length > 0 && answers.every((answer) => answer === "absent");
     if (isNeeded && isRemovedByAll && missingMs >= GIVE_UP_AFTER_MS) {
       stuck(
@@ -501,8 +513,9 @@ export class ValueRepair implements ValueRepairs {
     }
     const checking = (this.#checking ??= { file, steps: checks.checkFile(file) });
     const step = await checking.steps.next().catch((error: unknown) => {
-      // A generator that has thrown is done, so the file needs a new check. It goes to the end of
-      // the queue, so that it cannot block the other files.
+      // Scanning a file for damaged values has failed. The scan is a generator, which cannot
+      // continue after it has thrown, so the file must be scanned anew. It goes to the end of the
+      // queue, so that it cannot block the other files.
       this.#checking = null;
       this.#suspects.delete(checking.file);
       this.#suspects.add(checking.file);

@@ -53,8 +53,9 @@ export class Member {
     this.#address = parts.address;
     this.addresses = parts.addresses;
     this.ended = this.#follow();
-    // This avoids an unhandled rejection. A caller that does not await `ended` learns of the
-    // failure from its next call.
+    // The member's `ended` promise rejects on a fatal error, and this empty handler keeps that from
+    // being an unhandled rejection. A program that does not await `ended` learns of the failure
+    // from its next call to the member.
     this.ended.catch(() => undefined);
   }
 
@@ -190,7 +191,8 @@ export async function startMember(options: MemberOptions): Promise<Member> {
         `the folder ${options.folder} belongs to cluster ${identity.clusterId}, not to ${clusterId}`,
       );
     }
-    // This call throws if the folder is a copy of another member's.
+    // This call is made only for its check: it throws if the node has refused to start because its
+    // data folder is a copy of another member's.
     process.running();
     return member;
   } catch (error) {

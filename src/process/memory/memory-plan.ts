@@ -17,8 +17,8 @@ const CACHES_BYTES_MAX = 768 * MIB;
  */
 const CACHES_SHARE = 0.3;
 /**
- * The share of the memory limit for read responses in flight. It is what remains of the smallest
- * allowed limit after the heap and the caches.
+ * The share of the memory limit for read responses in flight. At the smallest allowed memory limit,
+ * this is what is left after the heap and the caches have got their minimum.
  */
 const RANGES_SHARE = 0.07;
 /**
@@ -138,10 +138,13 @@ export function planMemory(facts: {
 }
 
 /**
- * Divides the memory for read responses among the kinds of reads. One list that must be in memory
- * as a whole may take a third of the lists' memory, and two thirds while it is read. So a small
- * node reads one such list at a time, which its heap can hold. A value that one put could write can
- * always be read: if `requestBytesMax` is larger than a share, the share grows.
+ * Divides the memory for read responses among reads of single keys, range responses that are held
+ * in memory as a whole, and long ranges that are read while they are sent.
+ *
+ * One range response that is held as a whole may take a third of the memory for all ranges, and two
+ * thirds while it is being read. A small node therefore reads one such range at a time, which its
+ * heap can hold. Any value that one put could write can also be read: if the largest request
+ * (`requestBytesMax`) exceeds a share, that share grows.
  */
 export function shareRangeBytes(facts: {
   readonly rangeBytes: number;

@@ -56,7 +56,10 @@ export class ClientPort {
     return this.#address;
   }
 
-  /** @throws ListenError if another program has taken the port meanwhile. */
+  /**
+   * Starts listening on the client port, unless it is already open or was closed permanently.
+   * @throws ListenError if another program has taken the port since it was reserved.
+   */
   async open(): Promise<void> {
     if (this.#open !== null || this.#isOver) {
       return;
