@@ -72,8 +72,8 @@ function scaled({ key, resource }: LocalCluster, replicas: string): RaftClusterM
       replicas: /^\d{1,9}$/.test(replicas) ? Number(replicas) : replicas,
     },
   };
-  // The existing resource is passed so that an unchanged value that the CRD no longer allows does
-  // not prevent scaling.
+  // Validate the scaled manifest as an update of the existing resource. A value that the CRD no
+  // longer allows is then accepted as long as it is unchanged, and does not prevent scaling.
   const parsed = parseManifest(wanted, resource);
   if (parsed.kind === "invalid") {
     throw usage(parsed.problems.map(({ message }) => message).join("\n"));

@@ -54,8 +54,8 @@ export function startSupervisor(
   try {
     const child = spawn(program, [...first, "local", "up", key.name, ...place], {
       detached: true,
-      // Run in the cluster's folder. The user's working directory might be deleted, and then no
-      // node process could be started.
+      // The background process that supervises the cluster runs in the cluster's folder. The user's
+      // working directory might be deleted later, and then that process could not start any node.
       cwd: clusterFolder(root, key),
       stdio: ["ignore", log, log],
       env: { ...environment },

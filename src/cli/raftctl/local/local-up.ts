@@ -133,8 +133,9 @@ async function printReady(context: CommandContext, cluster: LocalCluster): Promi
   }
   const count = cluster.state.pods.length;
   const members = count === 1 ? "1 member accepts" : `${count} members accept`;
-  // Both lines are printed in one call. Otherwise a reader that closes the pipe after the first
-  // line would make this process exit at the second.
+  // The "ready" line and the line with the endpoints are printed in one write. Otherwise a reader
+  // such as `head -1`, which closes the pipe after the first line, would make this process exit at
+  // the second, although it runs the cluster.
   terminal.out(
     `${cluster.key.name} is ready: ${members} connections and writes\n${endpointsLine(cluster)}`,
   );

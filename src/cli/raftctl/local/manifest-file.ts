@@ -127,8 +127,8 @@ function chooseCluster(
     );
   }
   if (chosen === undefined) {
-    // If the file has a single resource, assume that it was meant to be a RaftCluster. Its
-    // validation then says what is wrong.
+    // No RaftCluster was found in the manifest file. If the file has a single resource, assume that
+    // it was meant to be one, so that its validation says what is wrong.
     if (resources.length === 1 && clusters.length === 0) {
       return first;
     }

@@ -26,6 +26,7 @@ function advice(message: string, text: string): string {
   if (/ must be (true or false|a whole number).*, found "(true|false|\d+)"$/.test(message)) {
     return `: leave the quotes out, ${text}`;
   }
-  // Under `spec:`, YAML reads `replicas 3` as a string, where a mapping was meant.
+  // A string where an object is expected often means a missing colon: under `spec:`, YAML reads
+  // `replicas 3` as a string. Suggest the field that was probably meant.
   return / must be an object, found "/.test(message) ? meantField(text) : "";
 }

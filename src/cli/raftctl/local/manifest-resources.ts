@@ -71,8 +71,8 @@ export function sourceOf(
   field: string,
 ): SourceValue {
   let at = within(path, field);
-  // Field names may contain dots themselves, so the path is shortened at every dot until it
-  // matches.
+  // If the field is missing from the YAML, shorten its path until it names a parent that exists.
+  // Field names may contain dots themselves, so every dot is tried as a place to cut.
   while (at !== "" && !document.sources.has(at)) {
     at = at.slice(0, Math.max(at.lastIndexOf("."), at.lastIndexOf("["), 0));
   }

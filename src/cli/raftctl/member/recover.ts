@@ -146,7 +146,8 @@ function describeSurvivors(
     String(node.revision ?? 0),
     String(node.lastIndex ?? 0),
     String(node.lastTerm ?? 0),
-    // The log indexes of two members cannot be compared if their last terms differ.
+    // Show how many log entries this member is behind the most up-to-date survivor. That number is
+    // meaningless if their last log terms differ, so "older term" is shown then.
     node.lastTerm === best?.lastTerm
       ? String((best?.lastIndex ?? 0) - (node.lastIndex ?? 0))
       : "older term",
@@ -180,9 +181,10 @@ function requireLoss(survivors: readonly Survivor[], { status }: RaftCluster): v
   }
   const earlier = status?.recovery;
   if (earlier !== undefined && survivors.every(({ node }) => node.storeId !== earlier.storeID)) {
-    // An earlier recovery from quorum loss is unfinished, and the member whose data it was to keep
-    // is now lost too. That member may already have left the old cluster, so the other members
-    // never continue by themselves, even with a quorum.
+    // Allow a new recovery from quorum loss without counting the voters: an earlier recovery is
+    // unfinished, and the member whose data it was to keep is now lost too. That member may already
+    // have left the old cluster, so the other members never continue by themselves, even with a
+    // quorum.
     return;
   }
   const members = survivors.flatMap(({ node }) => node.members);

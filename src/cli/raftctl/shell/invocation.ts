@@ -15,8 +15,9 @@ export function invocationOf(
   const folder = dirname(script);
   if (name === "raftctl") {
     if (/[\\/]node_modules[\\/]\.bin$/.test(folder)) {
-      // The bare name would not work in the user's shell, because npx adds this folder only to the
-      // PATH of the program that it runs.
+      // raftctl runs from `node_modules/.bin`, so suggested commands must begin with npx. A bare
+      // `raftctl` would not work in the user's shell, because npx adds that folder only to the PATH
+      // of the program that it runs.
       return /[\\/]_npx[\\/]/.test(folder) ? "npx -p raftcluster raftctl" : "npx raftctl";
     }
     return place.searchPath.split(delimiter).includes(folder) ? name : quoteWord(script);

@@ -29,7 +29,10 @@ export interface Terminal {
   readInput(signal: AbortSignal): Promise<Uint8Array>;
   /** Standard input as a stream, for data that is too large for `readInput`. */
   openInput?(): Readable;
-  /** Standard output as a stream. From then on, the caller must handle its errors. */
+  /**
+   * Returns standard output as a stream, for data such as a snapshot. After this call, raftctl no
+   * longer handles the stream's errors, so the caller must.
+   */
   openOutput?(): Writable;
   /** True if standard error goes into the same file or pipe as standard output, as after `2>&1`. */
   mixesOutputs?(): boolean;
@@ -92,8 +95,9 @@ export function processTerminal(
     },
     readInput: (signal) => readAll(process.stdin, signal),
     openInput: () => process.stdin,
-    // Remove raftctl's own error listener. It treats a closed pipe as success, which is wrong while
-    // a backup is written.
+    // Before standard output is used as a stream, remove the error listener that raftctl installs
+    // at startup. That listener treats a closed pipe as success, which is wrong while a backup is
+    // written to the pipe.
     openOutput: () => process.stdout.removeAllListeners("error"),
     mixesOutputs: () => {
       const [output, error] = [fstatSync(1, { bigint: true }), fstatSync(2, { bigint: true })];
@@ -182,7 +186,8 @@ export async function readAll(
       chunks.push(bytes);
     }
   } catch (error) {
-    // A stream that is closed early reports its own error; the signal's reason is the real one.
+    // If the abort signal has fired, the stream was closed because of it, and its error is only a
+    // consequence. Throw the signal's reason instead.
     signal.throwIfAborted();
     throw error;
   }

@@ -87,11 +87,14 @@ export async function openArchivedState(
 }
 
 /**
- * Leaves out histories (chains of backup files) whose first files of changes were removed. If
- * `changes/` is removed while a continuous backup runs, the files that it writes afterwards have no
- * predecessor, and they must not keep the folder's snapshots from being restored. A chain that
- * still has its first file is kept: its snapshot is still being written, and the other snapshots
- * may be from a chain that the cluster no longer continues.
+ * Filters the histories (chains of backup files) of a backup folder, leaving out those whose first
+ * files of changes were deleted. If the subfolder `changes/` is deleted while a continuous backup
+ * runs, the files that it writes afterwards have no predecessor, and they must not keep the
+ * folder's snapshots from being restored.
+ *
+ * A chain that has no snapshot but still has its first file is kept: its snapshot is still being
+ * written, and the folder's other snapshots may be from a chain that the cluster no longer
+ * continues.
  */
 export function withoutRemovedArchive(
   histories: readonly History[],

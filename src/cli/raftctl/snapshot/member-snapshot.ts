@@ -8,7 +8,10 @@ import type { PinnedConnection } from "../connect/pinned-connection.ts";
 
 export interface SnapshotRequest
   extends Pick<LongRead<unknown, unknown>, "options" | "note" | "roundPausesMs"> {
-  /** If false, the member first catches up with all that is committed. */
+  /**
+   * If true, the member sends a snapshot of its current state, which may be outdated. If false, it
+   * first applies all entries that the cluster has committed.
+   */
   readonly serializable: boolean;
 }
 

@@ -72,7 +72,9 @@ async function saveWithHash(
   if (!isFolder(target.key)) {
     return { ...(await saveObject(target, source, signal)), noHash: null };
   }
-  // Request the hash of all keys right away, because the snapshot's revision may soon be compacted.
+  // The cluster's hash of all keys at the snapshot's revision is saved beside the snapshot, to
+  // verify it later. Request the hash before the snapshot is downloaded, because that revision may
+  // be compacted in the meantime.
   const { revision } = source.header;
   const hashing = Promise.allSettled([askHash(member, revision)]);
   const name = snapshotName(Date.now(), revision);

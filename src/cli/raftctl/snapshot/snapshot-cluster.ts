@@ -14,13 +14,15 @@ export async function clusterOfSnapshot({
 }: SnapshotObject): Promise<string | null> {
   try {
     const stream = await readSnapshotStream(destination.locationOf(key), destination.read(key));
-    // Start the generator before ending it, because a generator that has not started does not close
-    // its source.
+    // Only the snapshot's header is needed, so close the stream. Its generator is advanced once
+    // first, because ending a generator that has not started does not close the underlying source.
     await stream.pieces.next();
     await stream.pieces.return({ bytes: 0, sha256: "" });
     return stream.header.clusterId;
   } catch (error) {
-    // Damage to an encrypted file is found by its decryption. A wrong key is not damage.
+    // A damaged snapshot has no known cluster id, so null is returned. In an encrypted file, damage
+    // shows as a decryption error with the code DAMAGED. A wrong key is not damage, and its error
+    // is thrown.
     const isUndecryptable = error instanceof BackupError && error.code === "DAMAGED";
     if (error instanceof ConfigurationError || isUndecryptable) {
       return null;

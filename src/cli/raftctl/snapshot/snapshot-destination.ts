@@ -80,7 +80,10 @@ export async function isFolderInBucket({ destination, key }: SnapshotObject): Pr
   return !isFolderKey(key) && (await listIfAllowed(destination, `${key}/`)).length > 0;
 }
 
-/** Writes an object, and deletes it again unless `check`, which reads it back, succeeds. */
+/**
+ * Writes a backup file to its destination, and then calls `check`, which reads the file back. If
+ * the check fails, the file is deleted again and the error is thrown.
+ */
 export async function writeChecked<Checked>(
   { destination, key }: SnapshotObject,
   pieces: AsyncIterable<Uint8Array>,
@@ -96,8 +99,8 @@ export async function writeChecked<Checked>(
 }
 
 /**
- * Deletes an object that failed verification. If the bucket refuses the deletion, that is only
- * appended to the message of `reason`, because the original error matters more.
+ * Deletes a backup file that failed verification with the error `reason`. If the deletion fails
+ * too, that is only appended to the message of `reason`, because the original error matters more.
  */
 async function removeDamaged(
   destination: BackupDestination,
@@ -115,9 +118,9 @@ async function removeDamaged(
 }
 
 /**
- * Returns the key to use in a bucket: the normalized key, unless objects exist under the key as it
- * was typed. S3 takes `a//b` literally, and so did release 0.3.0, whose backups must still be
- * found.
+ * Returns the S3 object key to use for a path that the user typed. That is the normalized key
+ * (`a/b` for `a//b`), unless objects exist under the key as it was typed. S3 takes `a//b`
+ * literally, and so did release 0.3.0, whose backups must still be found.
  */
 async function keyInBucket(
   bucket: BackupDestination,

@@ -71,7 +71,8 @@ export async function scratchFolderOf({ command, environment }: CommandContext):
   if (chosen !== "" || dataDir === undefined) {
     return chosen === "" ? tmpdir() : chosen;
   }
-  // In a container, the data volume may be the only writable folder.
+  // For the temporary files of a restore, try the target data folder and then its parent before the
+  // system's temporary folder. In a container, the data volume may be the only writable place.
   for (const folder of [dataDir, dirname(resolve(dataDir))]) {
     const [writable] = await Promise.allSettled([access(folder, constants.W_OK)]);
     if (writable.status === "fulfilled") {

@@ -102,8 +102,9 @@ export class SnapshotOutput implements Disposable {
   }
 
   /**
-   * The folder for temporary data: that of the output file, or else the system's. The output's
-   * folder is not used for an encrypted file, so that no plaintext is written there.
+   * The folder for temporary data while a snapshot is written. It is the output file's folder if
+   * the output is an unencrypted local file, and otherwise the system's temporary folder, so that
+   * no plaintext is written beside an encrypted file.
    */
   get scratchFolder(): string {
     const target = this.#target;
@@ -167,7 +168,10 @@ export class SnapshotOutput implements Disposable {
     }
   }
 
-  /** Checks what was written as a stream, so that no temporary copy in plaintext is needed. */
+  /**
+   * Verifies a snapshot that was just written by reading it back as a stream, so that an encrypted
+   * snapshot needs no temporary copy in plaintext.
+   */
   async #check(written: AsyncIterable<Uint8Array>): Promise<SavedFacts> {
     const stream = await readAnySnapshotStream(this.name, untilAborted(written, this.#signal));
     return savedFacts(stream.header, await checkToEnd(stream));
@@ -246,7 +250,9 @@ export class SnapshotOutput implements Disposable {
       if (!hasBegun || isOfPipe || this.#signal.aborted) {
         throw error;
       }
-      // The error has no cause, so that the caller does not start over with another member.
+      // Part of the snapshot has already gone into the pipe and cannot be taken back. The error
+      // deliberately has no `cause`: with a gRPC error as its cause, the caller would download the
+      // snapshot again from another member.
       throw new CliError(
         `the snapshot in ${pipe.name} is incomplete, and a pipe cannot start over, so discard it and run the command again: ${errorText(error)}`,
         error instanceof CliError ? error.exitCode : EXIT_CODE.failure,
@@ -267,7 +273,8 @@ async function findTarget(
   const object = await findDestination(context, path, encryption);
   if (object !== null) {
     if (isFolderKey(object.key)) {
-      // Refuse a folder: among a cluster's backups, the file would be mistaken for one of them.
+      // Refuse a folder as the output of this single snapshot, such as an export or a tenant's
+      // keys. Among a cluster's backups, the file would be mistaken for one of them.
       throw usage(`${path} is a folder: give the name of a file, or s3://BUCKET/KEY`);
     }
     return { kind: "object", object };
@@ -290,7 +297,8 @@ async function findTarget(
       EXIT_CODE.configuration,
     );
   }
-  // A symbolic link stays, and the file that it leads to is replaced.
+  // If the snapshot's output path is a symbolic link, the link stays, and the file that it leads to
+  // is replaced.
   const real = await realpath(path);
   const start = await readStart(createReadStream(real), START_BYTES);
   if (isKeyFile(start)) {
