@@ -59,8 +59,9 @@ export class InFlight {
     try {
       await limits.within(slot.promise);
     } catch (error) {
-      // The request may have been given one of the limited in-flight slots just as it was aborted.
-      // If so, release the slot.
+      // The request was aborted while it waited for one of the limited slots for requests in
+      // flight. If it is no longer in the queue, it was given a slot at that same moment, and must
+      // release it.
       if (!this.#waiting.delete(slot.resolve)) {
         this.#leave();
       }

@@ -180,7 +180,9 @@ export class Members {
   #learn(list: MemberList): void {
     this.#listedMs = this.environment.clock.now();
     if (list === null) {
-      // This member cannot list the members, so a new term should not trigger a refresh.
+      // The member runs an older release that cannot list the cluster's members. A response with a
+      // newer Raft term normally makes the client fetch that list again. An infinite term prevents
+      // those useless attempts.
       this.#term = Infinity;
     } else {
       this.#clusterId = list.clusterId;

@@ -46,13 +46,16 @@ export async function send<Request, Response>(
       if (clusterId !== undefined && clusterId !== members.clusterId) {
         throw sessionLost(progress);
       }
-      // Another request may have dropped this connection in the meantime.
+      // Check that the connection to the member is still usable. Another request may have failed on
+      // it and dropped it while this request was waiting for it.
       if (connection.isReady) {
         return await connection.request({ method, request, deadlineMs, signal });
       }
     } catch (error) {
       if (signal.aborted) {
-        // A request that was in flight may have reached the member.
+        // The request has timed out or was cancelled. A command's outcome is then unknown if an
+        // earlier attempt may have taken effect, or if this attempt had a connection and so may
+        // have reached the member.
         const isUncertain = progress.isUncertain || (connection !== null && kind !== "query");
         throw givenUp(signal.reason, { outcome: isUncertain ? "unknown" : "notDone", lastFailure });
       }
@@ -68,7 +71,8 @@ export async function send<Request, Response>(
         throw error;
       }
     }
-    // If the request times out or is cancelled during this pause, the next iteration throws.
+    // Wait before the next attempt. A timeout or cancellation ends this wait early without an
+    // error, and the next attempt then throws.
     await limits.pause(backoff.nextMs());
   }
 }

@@ -45,7 +45,9 @@ const UNCERTAIN: ReadonlySet<number> = new Set([
   ...FAULTS,
 ]);
 /**
- * These codes refuse the command itself, so its earlier attempts were refused for the same reason.
+ * These gRPC codes mean that the cluster refuses the command itself. Any earlier attempt with an
+ * unknown outcome must have been refused for the same reason, so the command certainly had no
+ * effect.
  */
 const DECISIVE: ReadonlySet<number> = new Set([
   RPC_CODE.INVALID_ARGUMENT,
@@ -56,8 +58,9 @@ const DECISIVE: ReadonlySet<number> = new Set([
 ]);
 
 /**
- * Older releases do not send REFUSAL_TRAILER, so their refusals of a session command are recognized
- * by how the message begins.
+ * A member says why it refused a command of a client session in the gRPC trailer `raft-refusal`.
+ * Older releases do not send that trailer, so their reasons are recognized by how the error message
+ * begins.
  */
 const SESSION_TEXTS: readonly (readonly [RegExp, CommandRefusal])[] = [
   [/^session \d+ is not known: /, "session-ended"],
@@ -73,8 +76,9 @@ export function judge(
   { kind, before }: { readonly kind: RequestKind; readonly before: Progress },
 ): Verdict {
   const { code, metadata } = error;
-  // Either of these gRPC trailers means that the attempt had no effect. LEADER_TRAILER comes from a
-  // member that does not forward requests to the leader.
+  // Retry if the error has a gRPC trailer which proves that the attempt had no effect. One trailer
+  // says so explicitly. The other names the leader, and comes from a member that did not forward
+  // the request there.
   if ([NOT_DONE_TRAILER, LEADER_TRAILER].some((name) => metadata.get(name).length > 0)) {
     return { kind: "repeat", progress: before };
   }
@@ -94,7 +98,9 @@ export function judge(
       return { kind: "fail", outcome: "done" };
     }
   }
-  // An error such as a full disk does not tell whether an earlier attempt took effect, so retry.
+  // This attempt was refused. But if an earlier attempt may have taken effect, a refusal such as a
+  // full disk does not tell whether it did, so retry until the outcome is known. Otherwise the
+  // request fails as not done.
   return before.isUncertain && !DECISIVE.has(code)
     ? { kind: "repeat", progress: before }
     : { kind: "fail", outcome: "notDone" };

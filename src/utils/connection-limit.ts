@@ -6,8 +6,8 @@ import type { Logger } from "./logger.ts";
 /** The default limit of connections on a port. Every node has enough memory for this many. */
 export const CONNECTIONS_MAX_DEFAULT = 2000;
 /**
- * The share of the node's memory limit for idle connections. It comes out of what `planMemory`
- * leaves for sockets.
+ * The share of the node's memory limit for idle client connections. It is taken from the memory
+ * that the node leaves free for sockets when it divides its limit among its components.
  */
 const MEMORY_SHARE = 0.1;
 /** Memory of an idle connection: 5,000 of them took 56 MiB. */
@@ -22,9 +22,9 @@ const FILES_SHARE = 0.5;
  */
 const TLS_CONNECTION_BYTES = 120 * 1024;
 /**
- * The share of the node's memory limit for TLS connections. It can be this high because most of
- * their memory is outside the JavaScript heap, which then needs little of the memory planned for
- * it.
+ * The share of the node's memory limit for TLS connections. It can be this high because most of a
+ * TLS connection's memory is outside the JavaScript heap, so a node with many such connections uses
+ * little of the memory that is set aside for the heap.
  */
 const TLS_MEMORY_SHARE = 0.65;
 const LOG_INTERVAL_MS = 60_000;

@@ -68,7 +68,8 @@ export function combineCrc32c(
   first: number,
   second: { readonly checksum: number; readonly bytes: number },
 ): number {
-  // Each byte of the second part multiplies the first checksum by x^8.
+  // Appending the second part multiplies the first part's CRC, as a polynomial, by x^8 for each
+  // appended byte. That product is computed by repeated squaring.
   let product = first;
   let power = 0x0080_0000;
   for (let bytes = second.bytes; bytes > 0; bytes = Math.floor(bytes / 2)) {

@@ -69,13 +69,15 @@ class Deadline implements Disposable {
     } else {
       this.#after.#before = this.#before;
     }
-    // A finished deadline must not keep others in memory.
+    // Clear the links to the neighbours in the list of deadlines, so that a caller who still holds
+    // this finished deadline does not keep the others in memory.
     this.#step = null;
     this.#before = null;
     this.#after = null;
     if (step.first === null && this.#steps.get(step.number) === step) {
-      // The shared timer is not cancelled. At worst it wakes up once for nothing, which is cheaper
-      // than setting it again for each request.
+      // The last deadline of this time interval is gone, so forget the interval. The one timer that
+      // all deadlines share is not cancelled. At worst it wakes up once for nothing, which is
+      // cheaper than setting it again for each request.
       this.#steps.delete(step.number);
     }
   }

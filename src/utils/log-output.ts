@@ -51,7 +51,8 @@ function tryWrite(bytes: Uint8Array): number | null {
     return writeSync(STANDARD_ERROR, bytes);
   } catch (error) {
     if (errorCode(error) !== "EAGAIN") {
-      // The error is ignored, because the log is the only place where it could be reported.
+      // Writing to standard error failed, for example because its disk is full. The error is
+      // ignored, because the log is the only place where it could be reported.
       return null;
     }
     // Standard error is a full pipe. Wait briefly for its reader, and let the caller retry.

@@ -21,7 +21,8 @@ function wrap(target: pino.Logger): Logger {
       try {
         target[level](fields, message);
       } catch (error) {
-        // One of the fields cannot be serialized.
+        // One of the log line's fields cannot be serialized, so log the message with the reason in
+        // place of its fields.
         target[level]({ unprintable: errorText(error) }, message);
       }
     };

@@ -2,8 +2,8 @@ import { assert } from "./assert.ts";
 
 const SLOTS_AT_FIRST = 16;
 /**
- * The map never shrinks below this many slots once it has them, because the number of clients
- * varies.
+ * Once the map has grown to this many slots for entries, it never shrinks below that, because the
+ * number of clients, and so of entries, keeps rising and falling.
  */
 const SLOTS_KEPT = 1024;
 const NONE = -1;
@@ -19,8 +19,8 @@ const NONE = -1;
  */
 export class NumberMap<Value extends object> {
   /**
-   * The key of each slot, in insertion order. The slots of removed entries are reused after
-   * `#compact`.
+   * The map stores its entries in slots of parallel arrays, in insertion order, and this array has
+   * each slot's key. Removing an entry leaves a gap, which is closed when the arrays are full.
    */
   #keys = new Float64Array(SLOTS_AT_FIRST);
   #values: (Value | undefined)[] = createSlots(SLOTS_AT_FIRST);
@@ -30,7 +30,10 @@ export class NumberMap<Value extends object> {
    */
   #heads = new Int32Array(SLOTS_AT_FIRST).fill(NONE);
   #nexts = new Int32Array(SLOTS_AT_FIRST);
-  /** All slots before this index are free. */
+  /**
+   * The index at which a search for the map's oldest entry begins. The entries in all earlier array
+   * slots have been removed.
+   */
   #first = 0;
   #end = 0;
   #size = 0;
@@ -156,7 +159,8 @@ export class NumberMap<Value extends object> {
     for (let slot = 0; slot < end; slot += 1) {
       const value = values[slot];
       if (value !== undefined) {
-        // Clear the old slot first, because the entry may be appended to the same slot.
+        // Move the entry forward to close the gaps in the array. Its old slot is cleared first,
+        // because the new slot may be the same one.
         values[slot] = undefined;
         this.#append(keys[slot] ?? 0, value);
       }

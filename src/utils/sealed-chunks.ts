@@ -2,10 +2,11 @@ import { viewOf } from "./bytes.ts";
 import { combineCrc32c, crc32c } from "./crc32c.ts";
 
 /**
- * A sealed chunk of a snapshot begins with the CRC-32C of its other bytes, and the transport sends
- * a CRC-32C of the whole chunk. Each of the two follows from the other, so sender and receiver only
- * need to read the bytes once. Chunks are remembered here because they pass from the state machine
- * to the transport, and back, as plain bytes.
+ * The size of the "seal" at the start of a snapshot chunk, which is the CRC-32C of the chunk's
+ * other bytes. The transport also sends a CRC-32C of the whole chunk. Each of the two checksums can
+ * be derived from the other, so sender and receiver only need to read the bytes once. The weak
+ * collections below remember what is known about each chunk, because chunks pass between the state
+ * machine and the transport as plain bytes.
  */
 const SEAL_BYTES = 4;
 const SEALED = new WeakSet<Uint8Array>();

@@ -139,6 +139,7 @@ function encodeEvent(
     kv: record === null ? { key, modRevision: revision } : toMessage(record),
     ...(previous === null ? {} : { prevKv: toMessage(previous) }),
   };
-  // Copy the bytes, because they are a view of a larger buffer that the event would keep alive.
+  // Copy the encoded event, because protobufjs returns a view of a larger buffer, which would stay
+  // in memory for as long as the event is cached.
   return new Uint8Array(etcdserverpb.WatchResponse.encode({ events: [event] }).finish());
 }

@@ -143,9 +143,10 @@ export class WatchHub implements ChangeListener {
   }
 
   /**
-   * Yields to the event loop, for one caller at a time. Await this before creating a watch at a
-   * compacted revision. `firstToRead` may then take milliseconds, and after a restart very many
-   * clients resume at once, so other work must run in between.
+   * Yields to the event loop, for one caller at a time. Await this before creating a watch that
+   * starts at a compacted revision. Checking whether such a watch has missed any event may take
+   * milliseconds, and after a restart very many clients resume their watches at once, so other work
+   * must run in between.
    */
   async takeTurn(): Promise<void> {
     this.#lastTurn = this.#lastTurn.then(this.#dependencies.yieldToIo);
@@ -283,8 +284,9 @@ export class WatchHub implements ChangeListener {
     try {
       this.#history?.encode(wanted);
     } catch (error) {
-      // A key's previous value may be corrupt on disk. Each watch stream then reads the events that
-      // it needs from the store, and fails by itself if the value is still corrupt.
+      // Encoding a watch event with the key's previous value reads that value from disk, where it
+      // may be corrupt. Such a storage error is ignored here. Each watch stream later reads the
+      // events that it needs from the store, and fails by itself if the value is still corrupt.
       if (!(error instanceof StorageError)) {
         throw error;
       }
@@ -346,8 +348,9 @@ export class WatchHub implements ChangeListener {
       }
       return page.next;
     } catch {
-      // Mark all watches as having undelivered events. Each stream then hits the same error when it
-      // reads, and tells its client.
+      // The changes could not be read from the store, so it is unknown which watches they affect.
+      // Mark all watches as having undelivered events. Each watch stream then hits the same error
+      // when it reads them, and tells its client.
       this.#markAll({ after, through: gap.through });
       return { revision: gap.through + 1, sub: 0 };
     }

@@ -23,7 +23,8 @@ const { WatchCancelRequest, WatchCreateRequest, WatchResponse } = etcdserverpb;
  */
 const ANSWERS_MAX = 128;
 /**
- * The most ids remembered for watches that a compaction has ended but the client has not cancelled.
+ * When a compaction ends a watch, its id stays in use until the client cancels the watch. One watch
+ * stream remembers at most this many such ids.
  */
 const COMPACTED_MAX = 1000;
 /**
@@ -58,7 +59,8 @@ export interface WatchStreamDependencies {
 interface StreamWatch extends Watch {
   readonly id: number;
   /**
-   * The newest revision that the client knows. Progress notifications must not report an older one.
+   * The newest revision that the client of this watch already knows about. A progress notification
+   * for the watch must not report an older revision.
    */
   known: number;
   readonly notifiesProgress: boolean;
@@ -92,9 +94,9 @@ export class WatchStream {
   readonly #parts: RevisionParts;
   readonly #answers: Uint8Array[] = [];
   /**
-   * The revision that a requested progress notification will report, or null if none is requested.
-   * Watches that reach this revision are parked in `#waiting` until all have reached it, so that no
-   * later event is sent before the notification.
+   * The revision that a progress notification, which the client has requested, will report, or null
+   * if none is requested. A watch that has delivered its events up to this revision is paused until
+   * all watches of the stream have done so, so that no later event is sent before the notification.
    */
   #progress: number | null = null;
   #waiting = new Set<StreamWatch>();
@@ -302,7 +304,8 @@ export class WatchStream {
       return EMPTY_RANGE;
     }
     if (!Number.isSafeInteger(watchId)) {
-      // The id has already lost precision in decoding, so responses could not echo it.
+      // The client's `watch_id` is too large for a JavaScript number and was rounded when the
+      // request was decoded, so responses could not echo it.
       return "etcdserver: watch_id must be an integer from -9007199254740991 to 9007199254740991";
     }
     if (watchId !== 0 && this.#isTaken(watchId)) {
@@ -428,10 +431,11 @@ export class WatchStream {
   }
 
   /**
-   * Returns the current revision if this message delivers the last of the past events that a watch
-   * asked for, as in etcd, and otherwise 0. etcd also puts the current revision into earlier
-   * messages, so its clients miss events if they resume from one. Our earlier messages carry the
-   * revision of their last event.
+   * Returns the store's current revision if the message being built delivers the last of the past
+   * events that a watch asked for, and otherwise 0. The result goes into that message's header, as
+   * in etcd. etcd also puts the current revision into the messages before it, so a client that
+   * resumes from one of those misses events. Here they carry the revision of their last event
+   * instead.
    */
   #caughtUpTo(watch: StreamWatch): number {
     if (!watch.isCatchingUp || isPending(watch)) {
@@ -443,8 +447,9 @@ export class WatchStream {
   }
 
   /**
-   * Returns the last revision to read for a watch. While a progress notification is requested, that
-   * is the notification's revision, but a partly sent revision is always finished.
+   * Returns the last revision whose events a watch may send now. Normally there is no limit. While
+   * a progress notification is waiting to be sent, the limit is the revision that it will report,
+   * except that a partly sent revision is always finished.
    */
   #lastRevisionFor({ isInFragments, next }: StreamWatch): number {
     const last = this.#progress ?? Number.POSITIVE_INFINITY;
@@ -452,8 +457,9 @@ export class WatchStream {
   }
 
   /**
-   * Requeues a watch that has more events. If those are all after `through`, the watch is parked
-   * until the progress notification has been sent.
+   * Puts a watch back into the stream's queue if it has more events to send. `through` is the
+   * revision that a requested progress notification will report. If the watch's remaining events
+   * are all later, the watch is paused until that notification has been sent.
    */
   #queueAgain(watch: StreamWatch, through: number): void {
     this.#pending.delete(watch);
@@ -494,8 +500,8 @@ export class WatchStream {
     const { raftTerm } = header;
     let last = this.#lastHeader;
     if (last?.revision !== revision || last.raftTerm !== raftTerm) {
-      // Copy the bytes, because they are a view of a larger buffer that the stream would keep
-      // alive.
+      // Copy the encoded header before caching it, because protobufjs returns a view of a larger
+      // buffer, which would stay in memory with the cached header.
       const bytes = new Uint8Array(WatchResponse.encode({ header }).finish());
       last = { revision, raftTerm, bytes };
       this.#lastHeader = last;
@@ -554,7 +560,8 @@ export class WatchStream {
   /** Sends the revision for watches with `progress_notify` that had no event for a while. */
   #notifyQuiet(): void {
     if (this.#answers.length > 0) {
-      // Skip this notification, because the client has not yet received the earlier responses.
+      // Skip this periodic progress notification, because earlier responses are still queued for
+      // the watch client.
       return;
     }
     const revision = this.#hub.settle();
