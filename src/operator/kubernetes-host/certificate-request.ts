@@ -43,8 +43,9 @@ export async function requestCertificate(
 }
 
 /**
- * Whether this issuer has already issued the Certificate without a common name, as earlier releases
- * requested it. None is added then, because the issuer's policy may forbid it.
+ * Whether the requested issuer has already issued this cert-manager Certificate without a common
+ * name, which is how earlier operator releases requested it. The operator then adds no common name,
+ * because the issuer's policy may forbid one.
  */
 function isIssuedWithoutCommonName(
   certificate: KubeObject,

@@ -85,8 +85,9 @@ export class CertificateSecrets implements CertificateStore {
     );
     const secretName = issuedSecretName(cluster.metadata.name);
     const data = await this.readUserSecret(cluster, secretName, signal);
-    // A problem only matters if there is no Secret. During a renewal, even a failing one, the
-    // previous certificate is still usable.
+    // A problem that cert-manager reports is passed on only if it has not written the certificate's
+    // Secret yet. During a renewal, even a failing one, the Secret still holds the previous
+    // certificate, which is usable.
     return data === null
       ? { kind: "pending", why: problem ?? "cert-manager has not written the certificate yet" }
       : { kind: "issued", data };

@@ -24,7 +24,8 @@ export async function listClaims(
   const others = ordinalsTaken(cluster)
     .map((ordinal) => claimName(name, ordinal))
     .filter((claim) => !known.has(claim));
-  // Use a list request, because the operator's role does not allow `get` on claims.
+  // Each volume claim that may lack the cluster's label is looked up with a list request filtered
+  // by name, because the operator's role does not allow `get` on claims.
   const found = await Promise.all(
     others.map((claim) =>
       client.list(VOLUME_CLAIMS, { namespace, fieldSelector: `metadata.name=${claim}` }, signal),

@@ -127,7 +127,8 @@ export class EndingNamespaces {
         signal,
       );
     } catch (error) {
-      // A conflict or a missing cluster is harmless, because the next check sees the new state.
+      // Removing the RaftCluster's finalizer may fail because the resource has changed or is gone.
+      // Both are harmless, because its namespace is checked again a second later.
       if (!(error instanceof HostError && ["CONFLICT", "NOT_FOUND"].includes(error.code))) {
         throw error;
       }
@@ -136,14 +137,17 @@ export class EndingNamespaces {
 
   #report(namespace: string, error: unknown): void {
     const isForbidden = error instanceof HostError && error.code === "FORBIDDEN";
-    // In a namespace that is being deleted, a refusal only means that the Role is gone already.
+    // If a request is forbidden in a namespace that is known to be being deleted, the operator's
+    // Role there is simply gone already. In any other namespace it means that the Role, as that of
+    // an older release, does not allow reading the namespace.
     const isOldRole = isForbidden && !this.#ending.has(namespace);
     const isNews = isOldRole && !this.#forbiddenUntilMs.has(namespace);
     if (isOldRole) {
       this.#forbiddenUntilMs.set(namespace, this.#clock.now() + FORBIDDEN_EVERY_MS);
     }
-    // An unreachable API server is only logged at debug level, because all watches report it
-    // already.
+    // A failure to check a namespace is a warning only if the permission is newly found to be
+    // missing, or if the error is unexpected. An unreachable API server is logged at debug level,
+    // because all watches report it already.
     this.#logger[isNews || !(error instanceof HostError) ? "warn" : "debug"](
       "cannot read whether a namespace is being deleted: trying again",
       { namespace, error },

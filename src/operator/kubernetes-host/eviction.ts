@@ -29,8 +29,9 @@ export async function evict(
   options: {
     readonly uid: string;
     /**
-     * The number of members. It is a lower bound for the budget's pod count, which may have been
-     * computed while a pod was missing.
+     * The number of Raft members. When deciding whether the disruption budget would allow an
+     * eviction if all pods were healthy, at least this many pods are assumed. The budget's own pod
+     * count may be too low, if it was computed while a pod was missing.
      */
     readonly membersMin: number;
     readonly signal: AbortSignal;
@@ -45,7 +46,8 @@ export async function evict(
         ? null
         : withoutRight(pod, "the API server does not support evictions");
     case 409:
-      // Another pod has this name now, and must stay.
+      // Status 409 means that the pod with this name has another uid. The pod to evict is already
+      // gone, and its replacement must stay.
       return null;
     case 429:
       if (await isForNone(client, pod, { answer, membersMin, signal })) {

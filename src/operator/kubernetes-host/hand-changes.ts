@@ -4,7 +4,10 @@ import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { RESTARTED_AT } from "./observation.ts";
 import { requestedFirstOrdinal } from "./pod-range.ts";
 
-/** The most manually set fields that are reported. A longer list would not help the user. */
+/**
+ * The most fields that are named when the operator reports manual changes to the StatefulSet's pod
+ * template. A longer list would not help the user.
+ */
 const FIELDS_MAX = 5;
 
 /**

@@ -148,9 +148,10 @@ export class KubernetesHost implements Host {
   }
 
   async observe(key: ClusterKey, signal: AbortSignal): Promise<HostObservation | null> {
-    // Read the StatefulSet before the RaftCluster. If another operator process resizes the
-    // StatefulSet after this read, the size will not match when this process writes it, and nothing
-    // is scaled.
+    // Read the StatefulSet before the RaftCluster, so that the RaftCluster is at least as recent.
+    // If another operator process resizes the StatefulSet after this read, this process notices
+    // when it writes the StatefulSet, because the size is not the one it saw, and does not scale
+    // it.
     const statefulSet = await this.#client.get(
       { kind: STATEFUL_SETS, namespace: key.namespace, name: statefulSetName(key.name) },
       signal,
@@ -276,8 +277,9 @@ export class KubernetesHost implements Host {
         : () => this.#applyBudget(cluster, podDisruptionBudget, signal),
       networkPolicy === null
         ? async () => {
-            // Only delete a NetworkPolicy that a watch has seen, because the roles of an older
-            // release do not even allow reading this kind.
+            // The spec asks for no NetworkPolicy, so an existing one must be deleted. That is only
+            // attempted if a watch has seen one, because the RBAC roles of an older release do not
+            // even allow reading this kind.
             if (this.#hasSeen(policy)) {
               await this.#deleteIfOurs(cluster, policy, signal);
             }
@@ -289,8 +291,9 @@ export class KubernetesHost implements Host {
     if (workload.observedSize !== null) {
       return writeAll([...writes, writeStatefulSet]);
     }
-    // This is a new cluster, so stop at the first failure: there are no pods to repair yet, and new
-    // pods need all the other objects.
+    // The cluster has no StatefulSet yet, so its other objects are written first, and the first
+    // failure stops the reconcile. Nothing is gained by continuing: there are no pods to repair
+    // yet, and new pods need all those objects.
     for (const write of writes) {
       await write();
     }
@@ -361,8 +364,8 @@ export class KubernetesHost implements Host {
       checkOurs(cluster, ref, found);
       await this.#deleteExactly(ref, found.metadata.uid, signal);
     }
-    // The pods are deleted explicitly, because the garbage collector may be slow, or down together
-    // with its Kubernetes node.
+    // After deleting the StatefulSet, delete its pods explicitly too. Kubernetes' garbage collector
+    // would do that, but it may be slow, or down together with the Kubernetes node that it runs on.
     const pods = await this.#client.list(
       PODS,
       { namespace, labelSelector: selectorText(name) },
@@ -473,8 +476,10 @@ export class KubernetesHost implements Host {
     if (finalizers.includes(ORPHAN_FINALIZER)) {
       return true;
     }
-    // These objects must be read after the RaftCluster. If the StatefulSet is already gone, the
-    // peer Service's owner reference is checked instead.
+    // Read an object whose owner reference shows whether the RaftCluster was deleted with
+    // `--cascade=orphan`: the StatefulSet, or the peer Service if the StatefulSet is gone. It must
+    // be read after the RaftCluster, because the garbage collector removes owner references before
+    // it removes the `orphan` finalizer.
     const witness =
       (await this.#client.get(
         { kind: STATEFUL_SETS, namespace, name: statefulSetName(name) },
@@ -538,7 +543,8 @@ export class KubernetesHost implements Host {
     try {
       await this.#client.delete(ref, { uid, propagation: "Background" }, signal);
     } catch (error) {
-      // Another object has this name now: the one to delete is gone, and this one must stay.
+      // A conflict means that the object with this name has another uid. The object to delete is
+      // then already gone, and its replacement must stay.
       if (!(error instanceof HostError && error.code === "CONFLICT")) {
         throw error;
       }

@@ -22,13 +22,13 @@ const NODES_MS = 60_000;
  */
 const NODES_OF_MOVE_MS = 1000;
 /**
- * For this long after its scheduling, a pod counts as just placed: its placement still reflects
- * which Kubernetes nodes are available.
+ * For this long after a member's pod was scheduled, it counts as just placed. During that time, the
+ * scheduler's choice is taken as evidence of which Kubernetes nodes are available.
  */
 const JUST_PLACED_MS = 60_000;
 /**
- * Only this many Kubernetes nodes (one page) are considered. If a pod fits on none of them, it
- * stays where it is.
+ * When the operator looks for a Kubernetes node to move a member's pod to, it lists only this many
+ * nodes (one page). If the pod fits on none of them, it stays where it is.
  */
 const NODES_MAX = 500;
 const VOLUMES_MAX = 10_000;
@@ -233,8 +233,9 @@ export class KubernetesNodes {
     try {
       return (await this.#client.list(kind, { namespace: null, ...scope }, signal)).items;
     } catch (error) {
-      // If the list cannot be read, no member is moved to another Kubernetes node, and the rest of
-      // the reconcile continues.
+      // Kubernetes nodes and PersistentVolumes are only read to improve the placement of pods and
+      // to explain stuck pods. If listing them fails, no member is moved to another Kubernetes
+      // node, and the rest of the reconcile continues.
       if (error instanceof HostError) {
         return null;
       }

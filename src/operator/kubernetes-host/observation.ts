@@ -188,7 +188,9 @@ function freshnessOf(facts: {
   readonly statefulSet: KubeObject | null;
 }): Pick<PodObservation, "upToDate" | "outdatedBy"> {
   const { cluster, pod, template, statefulSet } = facts;
-  // No desired pod template is known yet, so there is no reason to replace the pod.
+  // The cluster's image is not known yet, so there is no desired pod template to compare with. The
+  // pod is reported as outdated only by the operator's defaults, not by the spec, since there is no
+  // reason to replace it.
   if (template === null) {
     return { upToDate: false, outdatedBy: "operatorDefaults" };
   }

@@ -187,8 +187,9 @@ export function checkUsable(cluster: RaftCluster, ref: ObjectRef, found: KubeObj
 }
 
 export function checkOurs(cluster: RaftCluster, ref: ObjectRef, found: KubeObject): void {
-  // The owner reference is enough, because somebody may have removed the label. Applying the
-  // manifest restores the label.
+  // An object belongs to the RaftCluster if it has either the cluster's label or an owner reference
+  // to it. The reference alone is enough, because somebody may have removed the label, which the
+  // next apply restores.
   if (!isOurs(cluster, found) && !isOwned(cluster, found)) {
     throw new HostError(
       `${describeRef(ref)} exists but does not belong to this RaftCluster (it has no label ${CLUSTER_LABEL}=${cluster.metadata.name}): delete or rename it, or give the RaftCluster another name`,

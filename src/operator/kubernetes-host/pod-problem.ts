@@ -102,8 +102,8 @@ function containerProblem(container: unknown): string | null {
   if (waiting !== null) {
     const last = exitReason(valueAt(container, "lastState", "terminated"));
     const message = textAt(container, "state", "waiting", "message");
-    // In CrashLoopBackOff the message only states the delay, so how the process exited is more
-    // useful.
+    // The message of a waiting container normally explains the problem best. In CrashLoopBackOff it
+    // only states the restart delay, so the way that the last process exited is reported instead.
     return sentence(
       waiting,
       waiting === "CrashLoopBackOff" ? (last ?? message) : (message ?? last),

@@ -1,7 +1,8 @@
 import { HostError } from "../crd/host-error.ts";
 
 /**
- * The error codes by priority: those that need human action come first, and transient ones last.
+ * When several writes are refused, the combined error gets whichever of their codes comes first in
+ * this list. Codes that need human action come first, and transient ones last.
  */
 const CODES: readonly HostError["code"][] = ["INVALID", "FORBIDDEN", "NOT_FOUND", "UNAVAILABLE"];
 

@@ -49,7 +49,8 @@ export class StatefulSetWriter {
     if (found === null) {
       await this.#clearUnusedClaims(cluster, signal);
     } else {
-      // Check the ownership first, because the next steps may scale or even delete the StatefulSet.
+      // Check first that the existing StatefulSet belongs to this RaftCluster, because the next
+      // steps may scale or even delete it.
       checkUsable(cluster, ref, found);
       if (hasOtherClass(cluster, found) && (await this.#hasNoVolume(cluster, signal))) {
         check(found);
@@ -175,7 +176,8 @@ export class StatefulSetWriter {
       const { namespace = "default", name, uid, resourceVersion } = metadata;
       await this.#client.delete(
         { kind: VOLUME_CLAIMS, namespace, name },
-        // Delete only this version of the claim, because it may be bound to a volume at any moment.
+        // Delete the unbound volume claim only if it is unchanged since it was read, because it may
+        // be bound to a volume at any moment and must then stay.
         { uid, resourceVersion, propagation: "Background" },
         signal,
       );

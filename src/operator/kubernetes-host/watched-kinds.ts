@@ -35,7 +35,8 @@ export const WATCHED_KINDS: readonly WatchedKind[] = [
   owned(STATEFUL_SETS),
   owned(PODS),
   owned(VOLUME_CLAIMS),
-  // Watched, so that an object which somebody changes or deletes by hand is restored at once.
+  // The cluster's Services, ServiceAccount, NetworkPolicy and disruption budget are watched so that
+  // the operator restores them at once if somebody changes or deletes them by hand.
   { ...owned(SERVICES), optional: true, hidden: true },
   { ...owned(SERVICE_ACCOUNTS), optional: true, hidden: true },
   { ...owned(NETWORK_POLICIES), optional: true, hidden: true },

@@ -26,13 +26,15 @@ function readTail(path: string, from: number): string {
   }
   try {
     const { size } = fstatSync(file);
-    // If the log is shorter than `from`, it was truncated meanwhile, so all of it is new.
+    // `from` is the log file's size when the process started, so the process's own output begins
+    // there. If the file is now shorter, it was truncated meanwhile, and all of it is that
+    // process's output. In either case, only the last 16 KiB are read.
     const start = Math.max(size - TAIL_BYTES, from > size ? 0 : from);
     const buffer = Buffer.alloc(size - start);
     const read = readSync(file, buffer, 0, buffer.length, start);
     const text = buffer.toString("utf8", 0, read);
-    // Drop the first line if the read began in the middle of the new output, because it may be
-    // incomplete.
+    // If only the end of the process's output was read, the text may begin in the middle of a line,
+    // so its first line is dropped.
     return start > from ? text.slice(text.indexOf("\n") + 1) : text;
   } finally {
     closeSync(file);

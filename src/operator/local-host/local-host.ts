@@ -126,8 +126,8 @@ export class LocalHost implements Host {
 
   /**
    * Takes control of the local cluster: adopts the node processes that an earlier run of this
-   * program left running, ends those that the state file does not list, and starts the missing
-   * ones.
+   * program left running, ends those that the state file does not list, and starts a process for
+   * each member that then has none.
    *
    * @throws HostError UNAVAILABLE if another process runs this cluster.
    */
@@ -162,8 +162,9 @@ export class LocalHost implements Host {
   }
 
   async observe(key: ClusterKey, signal: AbortSignal): Promise<HostObservation | null> {
-    // Get the pods that are being stopped before reading the state. Otherwise a pod that exits in
-    // between would look as if nobody had stopped it.
+    // Note which pods (node processes) are being stopped on purpose before reading the state file.
+    // In the other order, a pod that finishes stopping between the two steps would still be in the
+    // state that was read, and would look as if it had died by itself.
     const leaving = this.#pods.leaving();
     const state = await this.#store.read();
     const { resource } = state;
@@ -387,8 +388,9 @@ export class LocalHost implements Host {
   }
 
   /**
-   * Chooses ports for the ordinals below `size` that have none. Returns the same object if all have
-   * their ports already.
+   * Returns the ports of a local cluster's members, after choosing ports for each member number
+   * (ordinal) below the cluster size `size` that has none yet. Returns the object `before` itself
+   * if no member needed any.
    */
   async #addPorts(before: LocalState["ports"], size: number): Promise<LocalState["ports"]> {
     const missing = Array.from({ length: size }, (_, ordinal) => ordinal).filter(

@@ -31,8 +31,9 @@ export function buildCertificate(
     spec: {
       secretName: issuedSecretName(name),
       issuerRef: { name: issuer.name, kind: issuer.kind, group: issuer.group },
-      // Vault requires a common name by default, and only accepts one that it also accepts as a DNS
-      // name.
+      // The certificate's common name is the name of the client Service. Vault, as a cert-manager
+      // issuer, requires a common name by default, and only accepts one that it also accepts as a
+      // DNS name.
       ...(hasCommonName ? { commonName: clientServiceName(name) } : {}),
       dnsNames: names.dns,
       ipAddresses: names.ips,

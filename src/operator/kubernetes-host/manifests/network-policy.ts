@@ -65,8 +65,9 @@ export function buildNetworkPolicy(
       ingress: [
         { ports: tcp(CLIENT_PORT, PEER_PORT, ADMIN_PORT), from: [members] },
         ...(operators.length === 0 ? [] : [{ ports: tcp(ADMIN_PORT), from: operators }]),
-        // Leave the rule out if there are no open ports, because a rule without ports would open
-        // all of them.
+        // This ingress rule allows everybody to reach the ports that the spec does not restrict. It
+        // is left out if there are no such ports, because a NetworkPolicy rule without ports would
+        // open all ports.
         ...(openPorts.length === 0 ? [] : [{ ports: tcp(...openPorts) }]),
         ...(metrics === undefined ? [] : [{ ports: tcp(HTTP_PORT), from: [...metrics, members] }]),
         ...(clients === undefined

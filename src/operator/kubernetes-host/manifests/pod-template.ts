@@ -107,9 +107,10 @@ function podSpec(cluster: RaftCluster, image: string): PodSpec {
     securityContext: {
       runAsNonRoot: true,
       ...userAndGroups(scheduling?.securityContext),
-      // Changing the owner of all files on a large volume would take longer than the start itself,
-      // so it is normally skipped. A custom user needs it, because the group may only read the
-      // files that the previous user wrote.
+      // By default, Kubernetes changes the group and permissions of the volume's files only if
+      // those of its root folder are wrong, because doing so on a large volume would take longer
+      // than the node's start. If the spec sets its own user, this is done at every start, because
+      // the group can read, but not write, the files that the previous user created.
       fsGroupChangePolicy: scheduling?.securityContext === undefined ? "OnRootMismatch" : "Always",
       seccompProfile: { type: "RuntimeDefault" },
     },
@@ -133,8 +134,8 @@ function podSpec(cluster: RaftCluster, image: string): PodSpec {
         ? [
             {
               name: "tls",
-              // The Secret is optional, so that an operator that may not write it can still create
-              // clusters.
+              // The Secret with the members' TLS certificates is mounted as optional, so that pods
+              // can start even if the operator lacks the permission to write that Secret.
               secret: { secretName: tlsSecretName(name), defaultMode: 0o400, optional: true },
             },
           ]
@@ -213,8 +214,9 @@ function nodeContainer(cluster: RaftCluster, image: string): Container {
       { name: "admin", containerPort: ADMIN_PORT, protocol: "TCP" },
     ],
     resources: spec.resources,
-    // The end of the log explains failures that the node cannot report itself, such as running out
-    // of heap or not starting at all.
+    // If the Raft node exits with an error and has written no termination message, Kubernetes uses
+    // the end of its log. That explains failures that the node cannot report itself, such as
+    // running out of heap or not starting at all.
     terminationMessagePolicy: "FallbackToLogsOnError",
     securityContext: {
       allowPrivilegeEscalation: false,
