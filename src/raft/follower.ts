@@ -160,9 +160,11 @@ export function receiveAppend(
   if (message.index < log.committed) {
     const last = Math.min(message.index + message.entries.length, log.committed);
     role.agreedTo = Math.max(role.agreedTo, last);
-    // Committed entries agree with every later leader, so the leader can continue after them. But
-    // after a restore from an old copy this is certain only if the last committed entry has the
-    // current term. Acknowledging more would make the leader count entries that this node lacks.
+    // The leader's append starts below this follower's commit index. Normally the follower can
+    // acknowledge up to its commit index, because committed entries agree with every later leader's
+    // log. But after volumes were restored from old copies, that is certain only if the last
+    // committed entry has the current term. Otherwise acknowledge only what has been compared, or
+    // the leader could count entries that this node lacks.
     const isCertain = log.term(log.committed) === raft.term;
     raft.acknowledgeAppend(message.from, isCertain ? log.committed : role.agreedTo);
     return STEPPED;
@@ -185,8 +187,9 @@ function rejectAppend(raft: Raft, message: MessageOf<"append">): void {
   raft.logger.debug(
     `${hex(raft.id)} [logterm: ${log.term(message.index) ?? 0}, index: ${message.index}] rejected MsgApp [logterm: ${message.logTerm}, index: ${message.index}] from ${hex(message.from)}`,
   );
-  // The leader's log cannot contain any of this node's entries whose term is above the term of the
-  // leader's previous entry. The hint skips all of them at once instead of one by one.
+  // Tell the leader where to retry the rejected append. Up to the entry that precedes the append,
+  // the leader's log has no term above that entry's (`message.logTerm`), so none of this node's
+  // entries with a higher term can match. The hint skips all of them at once instead of one by one.
   const hint = log.findConflictByTerm(Math.min(message.index, log.lastIndex()), message.logTerm);
   reject(raft, message.from, { index: message.index, hint, requestSnapshot: 0 });
 }
@@ -236,8 +239,9 @@ export function requestSnapshot(raft: Raft): StepResult {
     return ignored(role.name === "leader" ? "alreadyLeader" : "noLeader");
   }
   if (role.requestedSnapshot !== 0 && log.isStateMissing) {
-    // Repeat the request, because it may have been lost, and a leader sends nothing by itself to a
-    // node that has its whole log.
+    // This follower has deleted its applied state and has already asked for a snapshot. Repeat the
+    // request, because it may have been lost, and a leader sends nothing by itself to a node that
+    // has its whole log.
     sendSnapshotRequest(raft, role, role.leader);
     return STEPPED;
   }
@@ -245,10 +249,11 @@ export function requestSnapshot(raft: Raft): StepResult {
     return ignored("snapshotPending");
   }
   if (log.lastIndex() > log.committed || (log.isStateMissing && !raft.hasCommittedInTerm())) {
-    // The snapshot replaces the log, so it must include everything that this node has acknowledged,
-    // and uncommitted entries may still need this node's copy to commit. The same holds for the
-    // leader's first entry: until that commits, the leader may not know that the earlier entries
-    // are committed.
+    // Do not request a snapshot while this log has uncommitted entries. The snapshot replaces the
+    // log, so it must include everything that this node has acknowledged, and those entries may
+    // still need this node's copy to commit. A node that has deleted its applied state also waits
+    // until the leader's first entry is committed, because until then the leader may not know that
+    // the earlier entries are committed.
     return ignored("logNotCommitted");
   }
   role.requestedSnapshot = Math.max(log.committed, 1);
@@ -317,7 +322,9 @@ function restoreSnapshot(raft: Raft, role: FollowerRole, message: MessageOf<"sna
     contradict(raft, role, index);
   }
   if (role.contradictedAt !== null) {
-    // Ignore the snapshot, because it would replace committed entries that may exist nowhere else.
+    // This follower has committed entries that differ from the leader's log, which can happen after
+    // volumes were restored from old copies. Ignore the leader's snapshot, because it would replace
+    // those entries, and they may exist nowhere else.
     return;
   }
   const isRestored = raft.restore(message.snapshot);

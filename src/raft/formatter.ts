@@ -266,8 +266,9 @@ export function describeHardState(hardState: HardState): string {
 }
 
 /**
- * A Ready as etcd's scripts print it. MustSync is etcd's value, which ignores snapshots; `previous`
- * is the hard state of the previous Ready. `otherMessages` are printed after the Ready's messages.
+ * Formats a Ready as etcd's Raft test scripts print it. `previous` is the hard state of the
+ * previous Ready, from which the printed MustSync flag is calculated in etcd's way, which ignores
+ * snapshots. `otherMessages` are printed after the Ready's own messages.
  */
 export function describeReady(
   ready: Ready,

@@ -25,7 +25,10 @@ export class Inflights {
     return this.#count;
   }
 
-  /** The last index of the newest message; null if there is none. */
+  /**
+   * Returns the index of the last entry in the newest unacknowledged append message, or null if no
+   * message is unacknowledged.
+   */
   newestIndex(): LogIndex | null {
     return this.#count === 0
       ? null

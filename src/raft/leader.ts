@@ -69,8 +69,9 @@ export function stepLeader(raft: Raft, role: LeaderRole, message: Message): Step
       receiveSnapshotStatus(raft, progress, message);
       return STEPPED;
     case "unreachable":
-      // An append to this peer was probably lost, and then all later ones fail too. Probe to find
-      // out which entries the peer has.
+      // The transport has reported this peer as unreachable, so an append to it was probably lost,
+      // and the peer would reject all later ones. Go back to probing, to find out which entries the
+      // peer has.
       if (progress.state.name === "replicate") {
         progress.becomeProbe();
       }
@@ -176,8 +177,9 @@ export function propose(
       type === "normal" ? null : whyNotConfChange(raft, { type, data, pendingConfIndex });
     if (refused !== null) {
       refusal = refused;
-      // An empty entry replaces the change, so that its proposer learns the outcome when it is
-      // applied.
+      // The leader refuses this configuration change, and appends an empty entry with the same
+      // context in its place. When that entry is applied, the proposer recognises the context and
+      // learns of the refusal.
       entries.push({ type: "normal", term: raft.term, index, data: EMPTY_BYTES, context });
       continue;
     }
@@ -206,7 +208,8 @@ export function propose(
 
 function whyDropped(raft: Raft, role: LeaderRole): DropReason | null {
   if (!role.progress.has(raft.id)) {
-    // This leader was removed and continues only until another one is elected.
+    // This leader has been removed from the cluster. It accepts no proposals, and leads only until
+    // another node is elected.
     return "notMember";
   }
   if (role.transferee !== null) {
@@ -346,8 +349,8 @@ function receiveRejection(
     `${id} received ${messageName(message.type)}(rejected, hint: (index ${message.rejectHint}, term ${message.logTerm})) from ${hex(message.from)} for index ${message.index}`,
   );
   if (message.requestSnapshot !== 0) {
-    // Ignore the request while a snapshot is being sent: responses that were already on their way
-    // only repeat it.
+    // The follower asks for a snapshot. Ignore that while one is already being sent to it, because
+    // responses that were on their way before the transfer began only repeat the same request.
     if (progress.state.name !== "snapshot") {
       progress.requestedSnapshot = message.requestSnapshot;
       progress.resume();
@@ -355,8 +358,9 @@ function receiveRejection(
     }
     return;
   }
-  // The peer has no entry with a later term than the one in its rejection (`logTerm`), so skip all
-  // of the leader's entries with later terms (Raft section 5.3).
+  // The follower has rejected an append; choose the index to try next. Up to the index that it
+  // hints at, the follower has no entry with a term above `message.logTerm`, so skip all of the
+  // leader's entries with higher terms (Raft section 5.3).
   const probe =
     message.logTerm > 0
       ? raft.log.findConflictByTerm(message.rejectHint, message.logTerm).index
@@ -382,8 +386,9 @@ function receiveAcknowledgement(
       progress.becomeReplicate();
       break;
     case "snapshot":
-      // If the peer has reached the start of the leader's log, perhaps through another snapshot,
-      // replication can continue from its position.
+      // A peer that is being sent a snapshot has acknowledged an index. If the leader's log still
+      // has the entries after that index (the peer may have got there through another snapshot),
+      // normal replication can continue from there.
       if (progress.match + 1 >= raft.log.firstIndex()) {
         raft.logger.debug(
           `${hex(raft.id)} recovered from needing snapshot, resumed sending replication messages to ${hex(from)} [${describeProgress(progress)}]`,
@@ -403,7 +408,8 @@ function receiveAcknowledgement(
   if (from === raft.id) {
     return;
   }
-  // The window of unacknowledged messages has space again, so fill it.
+  // The peer's acknowledgement has made room under the limit on unacknowledged append messages, so
+  // send it more entries.
   while (sendAppend(raft, from, progress, { evenIfEmpty: false })) {
     // Each iteration sends one append message, until no entries are left or the limit on
     // unacknowledged messages is reached.
@@ -422,8 +428,9 @@ function receiveHeartbeatResponse(
 ): void {
   progress.recentActive = true;
   progress.resume();
-  // An append also goes to a peer that has all entries but is being probed, because the peer's
-  // response ends the probing.
+  // After a heartbeat response, send an append if the peer lacks entries. Also send one to a peer
+  // that has all entries but is still in the probe state, because only its response to an append
+  // ends that state.
   if (progress.match < raft.log.lastIndex() || progress.state.name === "probe") {
     sendAppend(raft, message.from, progress);
   }
@@ -450,7 +457,8 @@ function receiveSnapshotStatus(
   raft.logger.debug(
     `${hex(raft.id)} snapshot ${message.reject ? "failed" : "succeeded"}, resumed sending replication messages to ${hex(message.from)} [${describeProgress(progress)}]`,
   );
-  // The peer responds when the snapshot is installed. After a failure, the next heartbeat response
+  // The snapshot transfer has ended, but send the peer no appends yet. After a success, the peer
+  // responds once it has installed the snapshot. After a failure, its next heartbeat response
   // triggers another attempt.
   progress.pause();
 }

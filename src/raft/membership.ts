@@ -24,8 +24,8 @@ export type MembershipResult =
       readonly kind: "changed";
       readonly confState: ConfState;
       /**
-       * Nodes that stopped being members during the change, even if they were added again. Nothing
-       * known about them is valid any more.
+       * The nodes that the configuration change removed, even if the same change added them again.
+       * The leader must forget their replication progress.
        */
       readonly dropped: ReadonlySet<NodeId>;
     }
@@ -124,8 +124,8 @@ export function enterJoint(
     return { kind: "refused", reason: "alreadyJoint" };
   }
   if (confState.voters.length === 0) {
-    // A configuration without voters could get its first voter through a joint configuration, but
-    // nobody could commit the entry that leaves it.
+    // Refuse to enter a joint configuration from one that has no voters. That would add the first
+    // voter, but nobody could commit the entry that leaves the joint configuration.
     return { kind: "refused", reason: "noVoters" };
   }
   const draft = new Draft({ ...confState, votersOutgoing: confState.voters });

@@ -10,8 +10,10 @@ interface Envelope {
   readonly from: NodeId;
   readonly to: NodeId;
   /**
-   * The sender's term. It is 0 on messages that never leave the node, and on forwarded proposals
-   * and reads. RaftCore adds the term to forwarded proposals.
+   * The sender's term. It is 0 on local messages (such as the one that starts an election), which
+   * never leave the node. The algorithm also leaves it 0 on the proposals and ReadIndex requests
+   * that a follower forwards to its leader; for proposals, the node fills in the current term
+   * before it sends them.
    */
   readonly term: Term;
 }
@@ -36,7 +38,10 @@ export type Message =
   | (Envelope & {
       readonly type: "appendResponse";
       readonly index: LogIndex;
-      /** In a rejection, the term of the follower's entry at `rejectHint`. */
+      /**
+       * If the follower rejects the append, this is the term of its entry at the index where it
+       * suggests that the leader retry (`rejectHint`).
+       */
       readonly logTerm: Term;
       readonly reject: boolean;
       readonly rejectHint: LogIndex;

@@ -14,8 +14,8 @@ import type { LogIndex } from "./types.ts";
  */
 export type ProgressState =
   /**
-   * It is unknown where the logs diverge, so one append is sent in each round trip. `isPaused`
-   * while one is unacknowledged.
+   * The leader does not know yet where the peer's log diverges from its own, so it sends only one
+   * append in each round trip. `isPaused` is true while that append is unacknowledged.
    */
   | { readonly name: "probe"; isPaused: boolean }
   /**
@@ -62,14 +62,15 @@ export class Progress {
    */
   requestedSnapshot: LogIndex = 0;
   /**
-   * The newest append message, if it is unsent and can still be extended. Reset when the
-   * replication state changes, because `inflights` (the unacknowledged appends) then no longer
-   * contains it.
+   * The newest append message to this peer, as long as it is unsent and more entries can be added
+   * to it. It is reset to null when the replication state changes, because the list of
+   * unacknowledged appends is then cleared and no longer contains the message.
    */
   openAppend: OpenAppend | null = null;
   readonly inflights: Inflights;
   /**
-   * The highest commit index that was sent to the peer, limited to what the peer can have adopted.
+   * The highest commit index that the leader has sent to this peer. It is lowered when the peer may
+   * lack the entries up to it, because the peer cannot have adopted it then.
    */
   #sentCommit: LogIndex = 0;
 
@@ -139,8 +140,8 @@ export class Progress {
           this.next += count;
           this.inflights.add(this.next - 1, bytes);
         }
-        // A message that reaches the limit on unacknowledged appends, or is sent while it is
-        // reached, acts as a probe: wait for its response or for that of a heartbeat.
+        // If the limit on unacknowledged appends is now reached, send this peer nothing more until
+        // it responds to an append or to a heartbeat.
         state.isPaused = this.inflights.isFull();
         return;
       case "probe":
@@ -191,8 +192,9 @@ export class Progress {
   }
 
   /**
-   * Returns true if a repeated acknowledgement of `match` counts as progress, because it is the
-   * response to a probe or to a requested snapshot.
+   * Returns true if the leader should act on an acknowledgement that only repeats the peer's known
+   * match index. That is so if the acknowledgement is the response to a probe, or to a snapshot
+   * that the peer requested.
    */
   hasAnswered(): boolean {
     const { state } = this;

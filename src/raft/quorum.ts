@@ -35,8 +35,8 @@ export function majorityCommittedIndex(voters: readonly NodeId[], acked: AckedIn
     ascending.push(acked.ackedIndex(id) ?? 0);
   }
   sortAscending(ascending);
-  // A majority has acknowledged at least the index at this position. With three voters it is the
-  // middle one.
+  // The voters' acknowledged indexes are sorted in ascending order. Return the highest one that a
+  // majority has reached; with three voters it is the middle one.
   return ascending[count - (Math.floor(count / 2) + 1)] ?? 0;
 }
 

@@ -47,8 +47,9 @@ export class RaftLog {
   readonly #pages: Page[] = [];
   #applyingBytes = 0;
   /**
-   * True while no further entries are handed out for applying, because the last batch could not
-   * hold all committed entries or the limit on bytes is reached.
+   * True while no further committed entries are handed to the application, until it reports
+   * progress in applying. This happens when the last batch could not hold all committed entries, or
+   * when the limit on the bytes being applied is reached.
    */
   #isApplyingPaused = false;
   /** True while the next entry to apply is damaged on disk and waits to be repaired. */
@@ -98,8 +99,8 @@ export class RaftLog {
     if (unstable !== null) {
       return unstable;
     }
-    // The entry before the first one still has a term, the snapshot's. It is needed to check the
-    // next append.
+    // The range of known terms starts one index before the first entry of the log. That index has
+    // the term of the snapshot, which is needed to check the next append.
     if (index + 1 < this.firstIndex() || index > this.lastIndex()) {
       return null;
     }
@@ -200,8 +201,9 @@ export class RaftLog {
     if (mayAgree(index)) {
       return { index, term: this.term(index) ?? 0 };
     }
-    // Terms never decrease along a log, and those of compacted entries count as unknown. So a
-    // binary search reads only a few terms.
+    // Search for the highest index whose term is at most `term`. A binary search works, and reads
+    // only a few terms, because terms never decrease along a log and the unknown terms of compacted
+    // entries count as 0.
     let low = 0;
     let high = index;
     while (high - low > 1) {
@@ -374,8 +376,9 @@ export class RaftLog {
       return this.unstable.slice(range, maxBytes);
     }
     const storedEnd = Math.min(high, offset);
-    // Do not ask for the whole range. A storage may read everything that it is asked for before it
-    // checks sizes, and would do so for every message to a peer that lacks the whole log.
+    // Ask the storage for no more entries than can fit into `maxBytes`, instead of the whole range.
+    // A storage may read everything that it is asked for before it checks sizes, and would do so
+    // for every message to a peer that lacks the whole log.
     const readEnd = Math.min(storedEnd, low + countOfFitting(maxBytes));
     const read = this.#storage.entries(low, readEnd, maxBytes);
     if (read.kind === "damaged") {
@@ -388,8 +391,8 @@ export class RaftLog {
       readEnd,
       read.kind,
     );
-    // Sizes are checked here too, because a storage that returns more than `maxBytes` must not make
-    // append messages or batches of committed entries larger.
+    // Apply the size limit again to the entries that the storage returned. A storage that returns
+    // more than `maxBytes` must not make append messages or batches of committed entries larger.
     const stored = limitBytes(read.entries, maxBytes);
     if (storedEnd === high || low + stored.length < storedEnd) {
       return stored;
@@ -399,8 +402,9 @@ export class RaftLog {
       return stored;
     }
     const unstable = this.unstable.slice({ low: offset, high }, room);
-    // `slice` returns at least one entry even if it does not fit. Drop that entry, because the
-    // result already has the stored ones.
+    // The result consists of entries from storage, followed by entries that are not durable yet
+    // (`unstable`). Reading the latter returns at least one entry even if it exceeds the remaining
+    // bytes (`room`). In that case return only the stored entries.
     return entryBytesOfAll(unstable) > room ? stored : [...stored, ...unstable];
   }
 

@@ -77,7 +77,10 @@ export class Raft {
     heartbeatsContradicted: 0,
   };
   confState: ConfState;
-  /** Messages that may be sent before anything is persisted, if the role allows it. */
+  /**
+   * The outgoing messages that promise nothing about this node's disk. A leader whose term is
+   * durable may send them before the Ready is persisted.
+   */
   messages: Message[] = [];
   /**
    * The votes and acknowledgements, including those to this node itself, that may be sent only once
@@ -85,8 +88,9 @@ export class Raft {
    */
   messagesAfterAppend: Message[] = [];
   /**
-   * Increases when `messages` is taken. An append message with an older number has been sent and
-   * can no longer be extended.
+   * Counts how often the outgoing messages have been collected for sending. An append message
+   * records this number when it is created; once the number has increased, the message has been
+   * sent and no entries can be added to it.
    */
   outboxNumber = 0;
   readStates: ReadState[] = [];
@@ -341,10 +345,11 @@ export class Raft {
       (config.checkQuorum || config.preVote) &&
       (message.type === "heartbeat" || message.type === "append")
     ) {
-      // Respond to a leader of a lower term. With checkQuorum the others ignore this node's vote
-      // requests, so its higher term would isolate it for ever. The response makes the leader step
-      // down, and the new election includes this node. With pre-vote alone, it helps with a leader
-      // that was elected before the others enabled pre-vote.
+      // A leader of a lower term has sent a heartbeat or an append. Respond with this node's higher
+      // term, which makes that leader step down, so that a new election includes this node.
+      // Otherwise this node would be isolated for ever, because with checkQuorum the others ignore
+      // its vote requests while they hear from their leader. With pre-vote alone, the response
+      // helps if the leader was elected before the others enabled pre-vote.
       this.acknowledgeAppend(message.from, 0);
     } else if (message.type === "requestPreVote") {
       // A candidate of an older term must learn the current term, or two nodes could refuse each
@@ -423,8 +428,8 @@ export class Raft {
     assert(this.role.name === "candidate", "a {} does not become leader", this.role.name);
     this.#reset(this.term);
     const lastIndex = this.log.lastIndex();
-    // The log may hold an unapplied configuration change; no other one is accepted until it is
-    // applied.
+    // A new leader does not know whether its log holds an unapplied configuration change. So it
+    // accepts no new change until it has applied everything up to its current last index.
     const role = new LeaderRole(lastIndex, this.config);
     for (const id of memberIds(this.confState)) {
       const isSelf = id === this.id;
@@ -511,10 +516,12 @@ export class Raft {
   }
 
   /**
-   * Records that a Ready of `term` is durable: the entries up to `last`, and the snapshot at
-   * `snapshotIndex`, which is also installed. The entries are ignored if the term has changed
-   * since, because the disk may still have to write a different entry at that index, and then this
-   * one again. Only a later report counts then.
+   * Records that a Ready, which was created in `term`, is durable: its entries up to `last`, and
+   * its snapshot at `snapshotIndex`, which is also installed.
+   *
+   * If the node's term has changed since, the entries are not marked as durable, and only a later
+   * report counts. Another leader may have replaced them and a third one restored them in the
+   * meantime, so pending writes could still overwrite what is on disk now.
    */
   persisted(done: {
     readonly term: Term;

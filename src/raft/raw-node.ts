@@ -39,10 +39,16 @@ export interface Proposal {
 interface OutstandingReady {
   readonly number: number;
   readonly term: Term;
-  /** The last entry that this Ready or an earlier one asked to write. */
+  /**
+   * The last log entry that the application was asked to write, by this Ready or an earlier one;
+   * null if no entry is waiting to become durable.
+   */
   readonly last: EntryId | null;
   readonly snapshotIndex: LogIndex | null;
-  /** This node's votes and acknowledgements for itself. */
+  /**
+   * The votes and append acknowledgements that this node addressed to itself in this Ready. They
+   * are counted only once the Ready is durable.
+   */
   readonly ownMessages: readonly Message[];
   readonly lastCommitted: LogIndex | null;
 }
@@ -150,8 +156,8 @@ export class RawNode {
 
   /**
    * Proposes a configuration change. If the leader cannot accept it now, it appends an empty normal
-   * entry with the same context instead and tells why in `refusal`. If the change was forwarded to
-   * the leader, that entry shows the refusal.
+   * entry with the same context instead, and the result's `refusal` field says why. A follower that
+   * forwarded the change learns of the refusal when it applies that empty entry.
    */
   proposeConfChange(context: Uint8Array, change: ConfChangeRequest): ProposeResult {
     const type = change.version === "v1" ? "confChange" : "confChangeV2";
@@ -291,8 +297,9 @@ export class RawNode {
     const number = this.#readyNumber;
     const mustSync = entries.length > 0 || snapshot !== null || isTermOrVoteNew;
     const { immediate, persistedMessages } = outgoing;
-    // The object is written out twice, because copying it with a spread costs more than the rest of
-    // a Ready.
+    // The two kinds of Ready differ only in `kind` and `messages`. Both are written out in full,
+    // because copying the shared fields with a spread would cost more time than the rest of
+    // creating a Ready.
     return immediate === null
       ? {
           kind: "waiting",
@@ -352,8 +359,9 @@ export class RawNode {
     for (const message of outstanding.ownMessages) {
       this.#raft.step(message);
     }
-    // This comes after the node's own messages, as in etcd. If its own vote begins a new term, the
-    // entries are acknowledged with the next Ready.
+    // Mark the Ready's entries as durable only after this node's votes and acknowledgements to
+    // itself have been stepped, as etcd does. If its own vote has just started a new term, the
+    // entries are marked with the next Ready instead.
     this.#raft.persisted(outstanding);
     return this.#lightReady ? this.#takeLightReady() : EMPTY_LIGHT_READY;
   }

@@ -160,7 +160,10 @@ export function encodeReadSequence(sequence: number): Uint8Array {
   return bytes;
 }
 
-/** Returns 0 for a context that was not created by `encodeReadSequence`. */
+/**
+ * Decodes the sequence number of a linearizable read from the `context` field of a heartbeat
+ * response. Returns 0 if the context holds no such number.
+ */
 export function decodeReadSequence(context: Uint8Array): number {
   if (context.length !== 8) {
     return 0;

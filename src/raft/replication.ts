@@ -124,8 +124,9 @@ function extendOpenAppend(
     progress.state.name !== "replicate" ||
     open.message.index + open.entries.length + 1 !== progress.next ||
     open.bytes + more.bytes > raft.config.maxAppendBytes ||
-    // Entries cannot be added to a message that is not in the window of unacknowledged messages.
-    // That is so if it has no entries, or if a late response has already confirmed them.
+    // Do not add entries to an unsent append message unless it is the newest one in the peer's list
+    // of unacknowledged appends, where the added entries must be counted. It is missing from that
+    // list if it has no entries, or if a late response has already confirmed them.
     (more.entries.length > 0 && progress.inflights.newestIndex() !== progress.next - 1)
   ) {
     return false;

@@ -10,13 +10,17 @@ export type Role = FollowerRole | PreCandidateRole | CandidateRole | LeaderRole;
 export interface FollowerRole {
   readonly name: "follower";
   leader: NodeId | null;
-  /** raft-rs: a snapshot at or above this index was requested; 0 if none was. */
+  /**
+   * The lowest index at which this follower has asked its leader for a snapshot, as in raft-rs; 0
+   * if it has asked for none.
+   */
   requestedSnapshot: LogIndex;
   /** This log is known to agree with the leader's up to this index. */
   agreedTo: LogIndex;
   /**
-   * The lowest committed index where the leader is known to have another entry; null if there is
-   * none.
+   * The lowest index at which this follower has committed an entry that is known to differ from the
+   * leader's; null if there is none. This can happen only after volumes were restored from old
+   * copies.
    */
   contradictedAt: LogIndex | null;
   /**

@@ -127,7 +127,9 @@ export class UnstableLog {
       this.#entries.length = first - this.offset;
       this.offsetInProgress = Math.min(this.offsetInProgress, first);
     } else if (first <= this.offset && first !== end) {
-      // Part of the durable log is replaced too: it is removed when these entries are persisted.
+      // The new entries start at or before the first entry that is not durable yet, so they replace
+      // all such entries. They may replace the end of the durable log too, which is removed when
+      // the new entries are persisted.
       this.#logger.info(`replace the unstable entries from index ${first}`);
       this.#entries = [];
       this.offset = first;
@@ -141,8 +143,8 @@ export class UnstableLog {
   }
 
   /**
-   * Entries from `low` (inclusive) to `high` (exclusive), both within range; as many as fit but at
-   * least one.
+   * Returns the entries from `low` (inclusive) to `high` (exclusive), as many as fit into
+   * `maxBytes` but at least one. The range must lie within the entries that are not durable yet.
    */
   slice(
     range: { readonly low: LogIndex; readonly high: LogIndex },

@@ -17,7 +17,10 @@ export function entryBytes(entry: Entry): number {
   );
 }
 
-/** Writes exactly as many bytes as `entryBytes` returns. */
+/**
+ * Encodes a log entry as protobuf. It writes exactly as many bytes as `entryBytes` returns for that
+ * entry.
+ */
 export function writeEntry(writer: WireWriter, entry: Entry): void {
   writer.integerField(1, ENTRY_TYPES.indexOf(entry.type));
   writer.integerField(2, entry.term);
