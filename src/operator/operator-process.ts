@@ -143,8 +143,9 @@ export class OperatorProcess {
       nowMs: Date.now,
       onCreated: (cluster) => this.#loop.look(cluster),
     });
-    // Only the namespaces in which the operator can lose its permissions need special care when
-    // they are deleted. In all others, it keeps its permissions until everything is cleaned up.
+    // When a namespace is deleted, the operator can lose its permissions there before it has
+    // removed its finalizers. Only its own namespace and those that it was told to watch need care
+    // for that reason. In all others, it keeps its permissions until everything is cleaned up.
     const own = options.lease?.namespace;
     this.#ending = new EndingNamespaces({
       ...shared,
@@ -160,8 +161,9 @@ export class OperatorProcess {
       reconcileTimeoutMs: options.reconcileTimeoutMs,
       drainMs: options.drainMs,
       informer: INFORMER_DEFAULTS,
-      // The backoff is at most the interval between two reconciles of a healthy cluster, so that a
-      // single refused write does not delay repairs.
+      // The backoff after a failed reconcile is at most the interval between two reconciles of a
+      // healthy cluster, so that one write that the API server keeps refusing does not delay other
+      // repairs.
       queue: { backoff: { baseMs: 200, maxMs: 30_000 }, keysMax: CLUSTERS_MAX },
     };
     this.#backups = createBackupLoops(loop, { ...shared, events: this.#events });
@@ -235,12 +237,13 @@ export class OperatorProcess {
   }
 
   async #reconcile(signals: Parameters<MainLoop["reconcile"]>[0]): Promise<void> {
-    // Drop the cached observations, because another operator may have changed clusters while it
-    // held the Lease.
+    // This operator has just become the active one. It drops its cached observations of the
+    // clusters, because another operator may have changed them while it held the leader election
+    // Lease.
     this.#reconciler.forgetLooks();
     const ended = new AbortController();
-    // Each call to a cluster's leader adds a listener to this signal, and Node.js would warn of
-    // more than ten.
+    // The operator polls the Raft leaders of many clusters at once. Each of these calls adds a
+    // listener to this abort signal, and Node.js would warn of more than ten.
     setMaxListeners(0, ended.signal);
     const watching = this.#leaders.run(ended.signal, (key) => this.#loop.look(key));
     try {

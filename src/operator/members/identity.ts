@@ -110,9 +110,11 @@ function identifyNew(observation: ClusterObservation): Identity {
         message: `the volumes belong to different clusters (${whose}): remove the volumes that do not belong here, the operator changes no node until then`,
       };
     }
-    // An abandoned cluster (one replaced after losing its quorum) can still have a leader if its
-    // members have not seen the list of abandoned clusters yet. The operator must not take it over,
-    // because once its id is in the status, the id would be taken off that list.
+    // The resource's status has no cluster id, so the operator would take over the cluster that it
+    // has found on the volumes. It must not do that if this cluster is listed as abandoned
+    // (replaced after losing its quorum): once its id is in the status, the entry would look like a
+    // mistake and be removed. Such a cluster can still have a leader if its members have not seen
+    // the list yet.
     if (observation.abandonedClusterIds?.includes(clusterId) === true) {
       const whose = assigned.map(({ pod }) => pod.name).join(", ");
       return {
@@ -275,8 +277,9 @@ function identifyReserved(
     };
   }
   if (node.state === "Unassigned") {
-    // Check all volumes again, because somebody may have added one with data since the planned
-    // bootstrap was recorded in the status.
+    // Before it bootstraps a new cluster, the operator again needs every pod to report what is on
+    // its volume, because somebody may have added a volume with data since the planned bootstrap
+    // was recorded in the status.
     const silent = silentPods(observation);
     if (silent.length > 0) {
       return { kind: "bootstrapUnknown", message: untilKnown(silent) };

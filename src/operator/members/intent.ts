@@ -79,8 +79,8 @@ export const LEADER_STEPS: ReadonlySet<string> = new Set<LeaderStep["kind"]>([
 ]);
 
 /**
- * The action that a membership change needs next, before `plan` turns it into a `Step` that the
- * reconciler can execute.
+ * The action that a membership change needs next, such as adding a learner or deleting a volume.
+ * The operator's planner turns it into a step that the reconciler can execute.
  */
 export type MembershipIntent =
   | {

@@ -12,11 +12,15 @@ type IncomingOperation = AddMemberOperation | ReplaceMemberOperation;
 export interface Incoming {
   readonly operation: IncomingOperation;
   readonly withStore: (storeID: string) => IncomingOperation;
-  /** Returns a copy of the recorded membership change with a new node id and store id. */
+  /**
+   * Returns a copy of the status's record of the member that is being added, with a new node id and
+   * store id (the id of its volume's data). It is used if the new member's volume was lost before
+   * it joined.
+   */
   readonly renewed: (nodeID: string, storeID: string) => IncomingOperation;
   /**
-   * Decides what to do if the new pod's node already has another node id than the one reserved for
-   * it.
+   * Decides what to do if the node of a member that is being added already has another node id than
+   * the one that the operator has reserved for it.
    */
   readonly withOtherIdentity: (node: AssignedNodeStatus) => MembershipDecision;
 }

@@ -332,12 +332,14 @@ export class MembershipView {
       return false;
     }
     if (found.storeId === member.storeID) {
-      // This is the member's own volume. The node was asked just before another operator gave it
-      // its node id, and the leader was asked afterwards.
+      // The pod runs on the member's own volume, so nothing is lost, although its node has not
+      // answered with the member's node id. That happens if the node was asked just before another
+      // operator gave it its node id, and the leader was asked afterwards.
       return false;
     }
     const sitsThere = found.state === "Assigned" ? this.memberOf(String(found.nodeId)) : null;
-    // If another voter runs at this ordinal, volumes were mixed up, not lost.
+    // The member's pod runs on a volume that is not the member's own. If that volume belongs to
+    // another voter, the volumes were only mixed up. Otherwise the member's volume counts as lost.
     return sitsThere === null || sitsThere.role === "Learner";
   }
 

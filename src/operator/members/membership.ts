@@ -82,7 +82,8 @@ function startNextChange(view: MembershipView): MembershipDecision {
   }
   const surplus = view.voters.length - view.target;
   const victim = surplus > 0 ? victimOf(view) : null;
-  // A member that has lost its volume needs no replacement if it is about to be removed anyway.
+  // A member that has lost its volume is normally replaced, but not if it is the one that scaling
+  // in is about to remove anyway.
   const [toReplace] = lost.filter(({ nodeID }) => nodeID !== victim?.nodeID);
   if (toReplace !== undefined) {
     return startReplacement(view, toReplace);

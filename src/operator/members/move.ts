@@ -7,8 +7,9 @@ import { majorityOf, type PlanFacts } from "./membership-view.ts";
 /** The next step of moving a member to another Kubernetes node. */
 export interface Move {
   /**
-   * With `reserve`, the move of the member to another Kubernetes node still has to be recorded in
-   * the status. With `due`, it is recorded and the pod can be deleted.
+   * The stage of moving a member's pod to another Kubernetes node. With `reserve`, the move still
+   * has to be recorded in the resource's status. With `due`, it is recorded, and the pod can be
+   * deleted so that it is scheduled again.
    */
   readonly kind: "reserve" | "due";
   readonly pod: PodObservation;
@@ -53,8 +54,9 @@ export function planMove(facts: PlanFacts): Move | null {
   const last = cluster.status?.move;
   const moved = pods.find(({ pod }) => pod.name === last?.podName)?.pod;
   if (last !== undefined && moved !== undefined && isCrowded(moved)) {
-    // The Kubernetes node that the member could move to may have disappeared since the move was
-    // recorded.
+    // The status records that this pod is to be moved off a Kubernetes node with too many members.
+    // The pod is only deleted if that has not happened yet and a better Kubernetes node still
+    // exists, which may have disappeared since the move was recorded.
     const isDue = moved.uid === last.podUID && moved.hasBetterMachine === true;
     return isDue ? { kind: "due", ...moveFrom(last.machine, moved) } : null;
   }
@@ -86,8 +88,9 @@ export function openMove({
   const { members, quorum } = assessment;
   const move = observation.cluster.status?.move;
   const moved = observation.pods.find(({ pod }) => pod.name === move?.podName)?.pod;
-  // Whether moving a member had a chance to help is judged only when its pod has just come back.
-  // Kubernetes nodes that are lost later say nothing about this move.
+  // A member is moved to another Kubernetes node by deleting its pod. Whether a better Kubernetes
+  // node was available for that move is judged only when the new pod has just appeared and is not
+  // ready yet, because Kubernetes nodes that are lost later say nothing about the move.
   const isJustBack = moved !== undefined && moved.uid !== move?.podUID && !moved.ready;
   const couldSpreadFurther = observation.pods.some(
     ({ pod }) =>

@@ -15,8 +15,9 @@ import {
 } from "./scale-in.ts";
 
 /**
- * How long the result of a passed scrub (a full check of a member's stored data) stays valid, in
- * addition to the time that the slowest member's scrub took.
+ * Before a damaged member is removed, the other members must pass a scrub (a full check of their
+ * stored data). The results stay valid for this long after the request, plus the time that the
+ * slowest scrub took.
  */
 const RESULT_VALID_MS = 600_000;
 /**
@@ -79,8 +80,9 @@ export function continueReplacingDamaged(
     return cancelRemoval(`${stays}: ${lost.podName}, whose volume is gone, is replaced first`);
   }
   if (view.nodeOf(damaged) === null) {
-    // Only the member's own response can show that its data is still damaged and has not diverged
-    // from the majority's.
+    // The damaged member that is to be replaced does not respond, so the replacement waits. Only
+    // the member's own response can show that its data is still damaged and has not diverged from
+    // the majority's.
     return waitIn("Scrubbing", view.silenceAt(damaged.ordinal));
   }
   if (view.damageOf(damaged)?.kind !== "Permanent") {
@@ -88,8 +90,10 @@ export function continueReplacingDamaged(
   }
   const obstacle = obstacleOf(view, damaged);
   if (obstacle !== null) {
-    // Scrubs (full checks of the stored data) that ran before another member's damage was repaired
-    // must not count afterwards.
+    // Something prevents replacing the damaged member now. If another member reports a problem with
+    // its data too, the replacement is cancelled instead of paused, so that it later starts with
+    // new scrubs (full checks of the other members' data). Scrubs from before that problem was
+    // fixed must not count.
     const isRisky = riskToLastCopy(view, damaged.nodeID) !== null;
     return isRisky || obstacle.reason === "MemberDamaged"
       ? cancelRemoval(obstacle.message)
@@ -146,8 +150,9 @@ function awaitScrubs(
       { kind: "amend", operation: { ...operation, scrub: newRequest(view, damaged) } },
       `the other members scrub their data again ${before}, because ${why}`,
     );
-  // Pausing the cluster also changes `metadata.generation`, so the members check their stored data
-  // again after a pause.
+  // A damaged member is only removed after the others have passed a scrub (a full check of their
+  // data), and the scrubs are repeated if the spec or the members have changed since they were
+  // requested. That includes pausing the cluster, which also changes the spec's generation.
   if (
     request.generation !== view.generation ||
     request.configurationIndex !== String(view.leader.configurationIndex)
@@ -231,8 +236,8 @@ function giveUpVolume(view: MembershipView, operation: RemoveMemberOperation): M
       message: `waiting until ${pod.name} is gone`,
     });
   }
-  // A pod that is not scheduled to a Kubernetes node yet is a new one, and does not block the
-  // deletion of the old volume.
+  // Checks whether a pod still uses the removed member's damaged volume, which would block its
+  // deletion. A pod that is not scheduled to a Kubernetes node yet is a new one and does not count.
   const isInUse = pod !== undefined && (pod.running || pod.machine !== null);
   if (volume.terminating && !isInUse) {
     return waitIn("DeletingVolume", waitingForVolume(volume));

@@ -123,7 +123,8 @@ function undoBeforeLearner(
   { nodeID }: ReplaceMemberOperation,
   lost: ViewMember | null,
 ): MembershipDecision | null {
-  // The leader has seen this id, so the new member was a learner and has been removed.
+  // The new member is not in the Raft configuration. If the leader has nevertheless seen its node
+  // id, it was added as a learner earlier and has been removed since.
   const wasRemoved = Number(nodeID) <= view.leader.highestNodeId;
   if (lost?.isHealthy !== true && !wasRemoved) {
     return null;
@@ -217,8 +218,9 @@ function finish(view: MembershipView, operation: ReplaceMemberOperation): Member
 }
 
 /**
- * Removes the replaced voter. This is only needed if somebody has promoted the new member without
- * removing the old one.
+ * Removes a voter that has lost its volume and whose replacement is already a voter. Normally one
+ * configuration change does both, so this is only needed if somebody has promoted the new member
+ * without removing the old one.
  */
 function removeReplaced(view: MembershipView, old: ViewMember): MembershipDecision {
   const message = `removing node ${old.nodeID}, which was replaced`;

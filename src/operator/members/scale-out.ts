@@ -47,8 +47,8 @@ export function startAddition(view: MembershipView): MembershipDecision {
 }
 
 /**
- * Records the addition of a learner again that is missing from the status because the status was
- * wiped.
+ * Writes the addition of a member to the resource's status again after the status was wiped. A
+ * learner in the Raft configuration shows that the addition was in progress.
  */
 export function resumeAddition(view: MembershipView, learner: ViewMember): MembershipDecision {
   return reserve(view, {
@@ -120,10 +120,10 @@ function promoteIfQuorumStays(view: MembershipView, learner: ViewMember): Member
 }
 
 /**
- * Handles a new member's node that already has a different node id than the one reserved for it. An
- * id above all that the leader knows was assigned by an operator whose status was lost, so the
- * addition continues with that id. A lower id belongs to a member that was removed, so the volume
- * is stale.
+ * Handles the case that the node of a member that is being added already has a different node id
+ * than the one reserved for it. If that id is above all that the leader knows, an operator assigned
+ * it and then lost the resource's status, so the addition continues with that id. Otherwise the id
+ * belongs to a member that was removed, and the volume holds stale data.
  */
 function resolveOtherIdentity(
   view: MembershipView,

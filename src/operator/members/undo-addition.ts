@@ -100,8 +100,9 @@ function deletePodAndVolume(
     return view.waitUntilGone(ordinal, { phase: "RollingBack", message });
   }
   const volume = view.volumeAt(ordinal);
-  // A volume that existed before the operator began to add the member may hold a user's data,
-  // unless the node has reported it as empty.
+  // When the addition of a member is undone, its volume is only deleted if it was created for that
+  // member or the node has reported it as empty. Any other volume existed before the addition began
+  // and may hold a user's data.
   const isOwn = storeID !== undefined || volume?.uid !== volumeUID;
   return volume === null || !isOwn
     ? null
@@ -139,9 +140,10 @@ function isUnwanted(view: MembershipView, operation: AddMemberOperation): boolea
     return view.hasLostVolume(learner) || view.damageOf(learner)?.kind === "Permanent";
   }
   const wasRemoved = Number(operation.nodeID) <= view.leader.highestNodeId;
-  // The new member's pod may fit on no Kubernetes node. So adding it is cancelled if a member with
-  // a lost volume needs to be replaced, or if deleting an earlier cluster's volume has freed a
-  // lower ordinal.
+  // A member that is being added but is not a learner yet may wait forever, because its pod may fit
+  // on no Kubernetes node. So that it blocks nothing else, the addition is cancelled if a member
+  // with a lost volume needs to be replaced, or if the members should now have other pod ordinals
+  // because an earlier cluster's volume was deleted.
   const isMisplaced =
     operation.storeID === undefined && !view.wantedOrdinals.includes(operation.ordinal);
   return wasRemoved || isMisplaced || lostMembers(view).length > 0;

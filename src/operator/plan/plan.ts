@@ -55,8 +55,8 @@ export interface PlanContext {
    */
   readonly newClusterId: string;
   /**
-   * What the last `ensure` step, which writes the StatefulSet and the cluster's other objects, did
-   * for this generation of the spec. It is null if that step is due again, for example to undo
+   * The values with which the operator last wrote the StatefulSet and the cluster's other objects
+   * for this generation of the spec. It is null if writing them is due again, for example to undo
    * changes made by hand.
    */
   readonly ensured: Ensured | null;
@@ -88,9 +88,9 @@ export interface PlanContext {
 
 export interface Ensured extends WorkloadTarget {
   /**
-   * True if the `ensure` step, which writes the StatefulSet and the cluster's other objects, was
-   * executed or refused in this reconcile. Repeating the step now would then not fix a difference
-   * that remains.
+   * True if the operator has already written the StatefulSet and the cluster's other objects in
+   * this reconcile, or was refused. If they still differ from what is wanted, writing them again
+   * right now would not help.
    */
   readonly inThisPass: boolean;
 }
@@ -178,8 +178,9 @@ function decide(facts: Facts): Step {
   if (resize !== null) {
     return resize;
   }
-  // If the finalizer cannot be added, a running cluster is still repaired. Only a new cluster has
-  // to wait for the finalizer.
+  // If the API server refuses to add the operator's finalizer to the resource, a cluster that
+  // already has a StatefulSet is still repaired without it. Only a new cluster has to wait for the
+  // finalizer.
   const goesWithout = isSkipped("addFinalizer") && observation.workload !== null;
   if (metadata.finalizers?.includes(FINALIZER) !== true && !goesWithout) {
     return { kind: "addFinalizer" };
@@ -227,9 +228,10 @@ function withOutdatedPods(facts: Facts): Facts {
 }
 
 /**
- * Returns the record of the node image's CPU architectures for the status. A new cluster gets the
- * operator's defaults. An older cluster must keep its pod template, so it only gets the record that
- * it already had, of which the StatefulSet has a copy if the status was lost.
+ * Returns the status field that records which CPU architectures the node image supports. A new
+ * cluster gets the architectures of the operator's default image. An existing cluster keeps the
+ * value that it had, because a new value would change its pod template. If the status was lost,
+ * that value is taken from a copy on the StatefulSet.
  */
 function imageRecord({
   observation: { workload, cluster },
@@ -373,8 +375,9 @@ function decideIdentity(facts: Facts): Step {
     case "volumeLost":
       return wait(facts, "VolumeLost");
     case "allUnassigned":
-      // Do not bootstrap while writing the StatefulSet is refused: once the cluster exists, its
-      // storage class can no longer be corrected.
+      // All volumes are empty, so a new cluster could be bootstrapped. That waits while the API
+      // server refuses the StatefulSet and a person has to fix the spec, because once the cluster
+      // exists, its storage class can no longer be corrected.
       return facts.context.failure?.step === "ensure" && facts.context.failure.needsPerson
         ? wait(facts, "StepFailed")
         : reserveBootstrap(facts, identity.first);
@@ -568,9 +571,9 @@ function adopt(facts: Facts, clusterId: string): Step {
     Number(cluster.status?.nextNodeID ?? 1) - 1,
     ...assigned.flatMap(({ nodeId, highestNodeId }) => [nodeId, highestNodeId]),
   );
-  // Nodes that kept running after the status was lost still know how much key history to keep.
-  // Limits from the spec are not recorded, because they must stop applying when the user removes
-  // them.
+  // The operator is taking over a running cluster whose status was lost. The nodes still know how
+  // much key history to keep, so these limits are recorded in the status again. That is skipped if
+  // the spec sets limits, because those must stop applying when the user removes them.
   const compaction = isCompactionAsked(cluster.spec)
     ? undefined
     : assigned.map(({ historyBounds }) => historyBounds).find(isBounded);
@@ -591,8 +594,8 @@ function adopt(facts: Facts, clusterId: string): Step {
 
 /**
  * Computes the resource's status with the fields in `decisions` set, and the events to emit with
- * it. If `decisions` has no `operation`, the bootstrap or membership change in progress is removed
- * from the status.
+ * it. The status's record of the bootstrap or membership change in progress (`operation`) is
+ * removed unless `decisions` sets it.
  */
 function decided(
   { observation, context, nowMs, mayMove }: Facts,

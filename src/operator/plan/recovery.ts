@@ -78,8 +78,9 @@ function startRecovery(
   if (report.status.storeId !== storeId) {
     return refusalOf(`${podName} is on store ${report.status.storeId}, not on ${storeId}`);
   }
-  // The surviving member may also belong to a cluster that an earlier recovery from quorum loss has
-  // replaced, which `assignedPods` would leave out.
+  // The member from which the user wants to start a new cluster is read directly from its pod's
+  // response. The usual list of members would leave it out if it belongs to a cluster that an
+  // earlier recovery from quorum loss has replaced.
   const survivor =
     report.status.state === "Assigned" ? { pod: seen.pod, node: report.status } : null;
   const clusterId = cluster.status?.clusterID ?? survivor?.node.clusterId;
@@ -116,9 +117,10 @@ function continueRecovery(
       ? { kind: "finish", recovery, survivor }
       : { kind: "forgetRequest" };
   }
-  // If the member chosen to start the new cluster is stopping, does not respond or cannot open its
-  // database, it may already have left the old cluster. The recovery is then not cancelled, because
-  // the old cluster must not continue.
+  // A recovery from quorum loss starts a new cluster from one surviving member, and is cancelled if
+  // the old cluster regains its quorum first. If that member is stopping, does not respond or
+  // cannot open its database, it may already have left the old cluster. The old cluster must then
+  // not continue, so the recovery is not cancelled.
   const isUsable = survivor !== undefined && !isStoppedByDamage(survivor.node);
   if (isUsable && !survivor.node.stopping) {
     const why =
@@ -130,8 +132,8 @@ function continueRecovery(
       ? { kind: "recover", recovery, survivor }
       : { kind: "giveUp", recovery, survivor, why };
   }
-  // The member chosen to start the new cluster may never come back either, so the user can name
-  // another one.
+  // A recovery from quorum loss is waiting for the surviving member that was chosen to start the
+  // new cluster. That member may never come back either, so the user can name another one.
   const isForAnother = request !== undefined && !request.endsWith(`/${recovery.storeID}`);
   const goesOnAnyway = isUsable ? whyNotLost : () => null;
   return isForAnother ? startRecovery(observation, request, goesOnAnyway) : { kind: "wait" };
@@ -139,8 +141,9 @@ function continueRecovery(
 
 /**
  * Returns the id of the running cluster if it is listed by mistake as abandoned (replaced after
- * losing its quorum), and otherwise null. If a volume belongs to another cluster, the status may be
- * an old copy, so the list is trusted and the result is null.
+ * losing its quorum), and otherwise null. The mistake is detected by comparing the list with the
+ * resource's status. If a volume belongs to another cluster than the status names, the status may
+ * be an old copy, so the list is trusted and the result is null.
  */
 export function wronglyAbandonedId({ observation, assessment }: PlanFacts): string | null {
   const { cluster, abandonedClusterIds = [] } = observation;

@@ -44,7 +44,8 @@ export function planRoll(facts: PlanFacts): Step | null {
   const isUnderWay = observation.pods.some(
     ({ pod }) => pod.terminating && !isMemberless(pod.ordinal, facts),
   );
-  // While the StatefulSet still has the old pod template, a pod would come back unchanged and be
+  // The rolling update restarts no pod while another is still terminating, or while the StatefulSet
+  // still has the old pod template. With the old template, a pod would come back unchanged and be
   // restarted forever.
   if (isUnderWay || observation.workload?.upToDate !== true) {
     return null;
@@ -117,8 +118,8 @@ function mayGo(
 
 function findVoters({ observation, assessment }: PlanFacts, workloadSize: number): Voters {
   const { leader, members, quorum } = assessment;
-  // Without a leader, or while the leader's member list may still change, each node that has a node
-  // id may be a voter.
+  // A rolling update needs to know which pods are voters. That is only certain if there is a leader
+  // whose member list is final. Otherwise, every node that has a node id is treated as a voter.
   const isKnown = leader !== null && knowsMembers(leader.node);
   const recorded = members.filter(({ role }) => role === "Voter");
   const isHeard = (nodeID: string): boolean =>

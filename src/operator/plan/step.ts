@@ -36,8 +36,8 @@ export interface WorkloadTarget {
   readonly firstOrdinal?: number | undefined;
   readonly image: string;
   /**
-   * How many pods the disruption budget keeps available during a drain. The function `minAvailable`
-   * computes it.
+   * How many pods the PodDisruptionBudget keeps available during a drain: all except those that the
+   * quorum can spare.
    */
   readonly minAvailable: number;
 }
@@ -79,8 +79,9 @@ export type Step =
   /** Takes over an existing cluster that was found on the volumes. */
   | ({ readonly kind: "adopt" } & StatusStep)
   /**
-   * The three `reserve...` steps record the next membership change in the status, including its new
-   * node id, before any of it is executed.
+   * The steps `reserveAddition`, `reserveRemoval` and `reserveReplacement` record the next
+   * membership change in the resource's status, including any new node id, before any of it is
+   * executed.
    */
   | ({ readonly kind: "reserveAddition" } & StatusStep)
   | ({ readonly kind: "reserveRemoval" } & StatusStep)
@@ -104,7 +105,8 @@ export type Step =
       readonly kind: "endRecovery";
       /**
        * The unreachable pods of the cluster that lost its quorum and was replaced. They are
-       * deleted, so that they are not ready again when they return.
+       * deleted, because Kubernetes would otherwise report them ready and send clients to them when
+       * their Kubernetes nodes return.
        */
       readonly stale: readonly PodRemoval[];
     } & StatusStep)

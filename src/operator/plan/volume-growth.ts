@@ -5,8 +5,9 @@ import { quantityValue } from "../crd/schema.ts";
 import type { Step } from "./step.ts";
 
 /**
- * Kubernetes only lets a claim's request be reduced to a size above the volume's capacity, so this
- * margin is added.
+ * When the operator reduces a volume claim's request that was too large, it asks for the volume's
+ * current capacity plus this margin. Kubernetes only lets a request be reduced to a size above the
+ * capacity.
  */
 const ABOVE_CAPACITY_BYTES = 1024 * 1024;
 
@@ -43,7 +44,8 @@ function sizeToRequest(
   }
   const bytes = capacity ?? 0;
   if (wantedBytes > requestedBytes) {
-    // Some volumes are larger than their claim asked for.
+    // The spec asks for more than the volume's claim requests. Some volumes are larger than their
+    // claim asked for, so the claim is only raised if the volume itself is too small.
     return wantedBytes > bytes ? size : null;
   }
   if (wantedBytes > bytes) {

@@ -93,9 +93,9 @@ export function minAvailable(facts: PlanFacts, size: number): number {
     (voter) => isReplaced(voter, facts) || isCutOffUnnoticed(voter, facts),
   ).length;
   const spare = Math.max(0, staying.length - majorityOf(staying.length) - lost);
-  // Pods without a member never count as available, so the PodDisruptionBudget must not demand
-  // them. The exception is a pod that has lost its member but that Kubernetes still reports as
-  // ready.
+  // The PodDisruptionBudget must not demand pods that run no Raft member, because they never become
+  // ready. The following lines therefore subtract them, except for a pod that has lost its member
+  // but that Kubernetes still reports as ready.
   const all = [...new Set([...rangeOf(0, size), ...pods.map(({ pod }) => pod.ordinal)])];
   const isReady = (ordinal: number): boolean =>
     observation.pods.some(({ pod }) => pod.ordinal === ordinal && pod.ready && !pod.terminating);

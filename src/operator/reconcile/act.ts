@@ -84,8 +84,9 @@ async function execute(
       await writeStatus(step, host, request);
       return;
     case "endRecovery":
-      // The pods are deleted first, because nothing would retry their deletion once the status is
-      // written.
+      // At the end of a recovery from quorum loss, the old cluster's unreachable pods are deleted
+      // before the status records that the recovery is over. Once it does, nothing would retry
+      // their deletion.
       for (const pod of step.stale) {
         await host.deletePod(cluster, pod, signal);
       }
@@ -108,8 +109,10 @@ async function execute(
       await host.forgetRecoveryRequest(cluster, signal);
       return recordEvents(host, cluster, step.events);
     case "giveUpRecovery": {
-      // The member that was chosen to start the new cluster is told of the cancellation first,
-      // because a `recover` call may still be in flight, possibly from another operator.
+      // To cancel a recovery from quorum loss, the operator first tells the member that was chosen
+      // to start the new cluster, and only then lets the old cluster serve again. Otherwise a call
+      // that starts the new cluster, possibly from another operator, could still arrive, and both
+      // clusters would run.
       const target = await targetOf(step.node, host, request);
       await admin.giveUpRecovery(target, step.call, { deadlineMs, signal }).catch(unlessOlder);
       const clusterId = step.call.abandonedClusterId;
@@ -188,9 +191,9 @@ async function execute(
 
 /**
  * Creates or updates the StatefulSet and the cluster's other objects. Before the StatefulSet
- * shrinks, the status is written back unchanged, which fails if another operator has written it in
- * the meantime. That operator may have added a member on the last pod without changing the
- * StatefulSet's size.
+ * shrinks, the resource's status is written back unchanged, which fails if another operator has
+ * written it in the meantime. That operator may have added a member on the last pod without
+ * changing the StatefulSet's size, and shrinking would stop that member.
  */
 async function ensure(
   { workload, observedSize, observedVersion }: Extract<Step, { kind: "ensure" }>,
@@ -282,7 +285,8 @@ async function deletePod(
   }
   const { ordinal, uid, evict } = step;
   await host.deletePod(cluster, { ordinal, uid, evict }, request.signal);
-  // The event is recorded after the deletion, because the eviction may be refused for now.
+  // The Kubernetes event about replacing the pod is only recorded after the pod was deleted,
+  // because the disruption budget may refuse the eviction for now.
   recordEvents(host, cluster, [
     {
       type: "Normal",

@@ -47,9 +47,10 @@ const SIGN_OF_LIFE_EVERY_MS = 60_000;
  */
 const PAUSE_FACTOR = 2;
 /**
- * The backoff between two repairs of objects that somebody has changed by hand. It grows because
- * somebody may keep undoing the repairs. It only doubles with every second repair: a repair's own
- * writes are reported as changes too, so most repairs are followed by another that finds nothing.
+ * The backoff between two repairs, in which the operator restores Kubernetes objects that somebody
+ * has changed by hand. It grows because somebody may keep undoing the repairs. It only doubles with
+ * every second repair: the operator's own writes are reported as changes too, so most repairs are
+ * followed by another that finds nothing to restore.
  */
 const REPAIR_PAUSE: BackoffOptions = { baseMs: 100, maxMs: 60_000 };
 /**
@@ -67,8 +68,8 @@ export class ClusterMemory {
   readonly #uid: string;
   #ensure: Attempt | null = null;
   /**
-   * How often objects that somebody had changed were restored recently. The count drives the
-   * backoff.
+   * How often the operator has recently restored Kubernetes objects of this cluster that somebody
+   * had changed by hand. The higher the count, the longer it waits before it does so again.
    */
   #repairs = 0;
   #statusWrittenMs = -Infinity;
@@ -175,11 +176,13 @@ export class ClusterMemory {
   }
 
   /**
-   * Records whether the status carries this operator's name, and returns whether somebody has
-   * recently replaced such a status with one that has no name. An operator of an older release does
-   * that, and it undoes all other changes as well. If the CRD lacks `status.operator`, the name is
-   * never seen and the result is false. A status that was merely wiped has no `conditions` either,
-   * so it does not count.
+   * Detects that an operator of an older release also manages this resource. Such an operator
+   * overwrites the status without `status.operator`, the field with the managing operator's name,
+   * and undoes all other changes as well. Returns whether a status with this operator's name
+   * (`own`) was recently replaced by one without a name.
+   *
+   * If the CRD lacks that field, the name is never seen and the result is false. A status that was
+   * merely wiped has no conditions either, so it does not count.
    */
   rememberSignature({ status }: RaftCluster, own: string | null, nowMs: number): boolean {
     const isWritten = status?.conditions !== undefined && status.conditions.length > 0;
@@ -230,9 +233,9 @@ export class ClusterMemory {
   }
 
   /**
-   * Forgets which actions the host (such as the Kubernetes API server) has refused, except for
-   * `steps` and `ensure`. The refusal of `ensure`, which writes the cluster's objects, is kept
-   * because that action is not retried in every reconcile.
+   * Forgets which of the operator's actions the host (such as the Kubernetes API server) has
+   * refused, except for the kinds of actions in `steps`. A refusal to write the StatefulSet and the
+   * cluster's other objects is also kept, because that action is not retried in every reconcile.
    */
   forgetOtherHostRefusals(steps: ReadonlySet<StepKind>): void {
     for (const step of this.#hostRefusals.keys()) {

@@ -22,15 +22,16 @@ export const LEADER_WATCH_DEFAULTS: LeaderWatchOptions = {
 };
 
 /**
- * A changed status only counts once the leader has reported a change this many times, with pauses
- * in between. The reason is that at the end of each election timeout, a leader forgets which
- * members were active until they respond to its next heartbeat.
+ * When the operator polls a cluster's leader, a changed status only triggers a reconcile once the
+ * leader has reported a change this many times, with pauses in between. One report may be a false
+ * alarm: at the end of each election timeout, a leader forgets which members were active until they
+ * respond to its next heartbeat.
  */
 const ANSWERS_MIN = 3;
 const AGAIN_MS = 300;
 /**
- * With many clusters, a round of polling takes long. The pause after a round is at least this
- * multiple of the round's duration.
+ * The operator polls the leaders of all clusters in rounds, and with many clusters a round takes
+ * long. The pause after a round is at least this multiple of the round's duration.
  */
 const PAUSE_FACTOR = 4;
 
@@ -87,8 +88,8 @@ export class LeaderWatch {
     const name = keyText(key);
     this.#followed.set(name, { key, answer: digestOf({ ...status, members }) });
     const { address, token, security } = this.#connections.get(name)?.target ?? {};
-    // An open connection is kept when certificates change. Only a switch between TLS and plaintext
-    // matters.
+    // The open connection to a cluster's leader is kept when the TLS certificates change. Of the
+    // TLS settings, only a switch between TLS and plaintext requires a new connection.
     const isSecuredAlike = ((security ?? null) === null) === ((target.security ?? null) === null);
     if (address !== target.address || token !== target.token || !isSecuredAlike) {
       this.#disconnect(name);
@@ -116,8 +117,9 @@ export class LeaderWatch {
       const ask = async (): Promise<void> => {
         for (let one = waiting.shift(); one !== undefined; one = waiting.shift()) {
           const isNews = await this.#hasNews(one, signal);
-          // The cluster may have been reconciled during the call, which replaces or removes its
-          // entry.
+          // While its leader was being polled, the cluster may have been reconciled, which replaces
+          // or removes the cluster's entry in the list of polled leaders. The result of the poll is
+          // then outdated and is ignored.
           if (isNews && !signal.aborted && this.#followed.get(keyText(one.key)) === one) {
             this.forget(one.key);
             this.#disconnect(keyText(one.key));
