@@ -142,8 +142,9 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
     meters: reportedMeters({ registry, clock, machine: () => assigned()?.kv ?? null }),
     etcdRelease: () => releases.current(),
   };
-  // The Raft node of a member that was taken out of service is stopped, so calls that need more
-  // than its stored state fail by themselves.
+  // The services that read data out of a member that was taken out of service get that member's
+  // node in place of a running one. They need no further guard: its Raft node is stopped, so calls
+  // that need more than the stored state fail by themselves.
   const withdrawn: ServiceEnvironment = { ...host, running: parts.withdrawnNode };
   const calls = new CallMetrics({ registry });
   const etcdRegistry = createEtcdRegistry(registry, calls);

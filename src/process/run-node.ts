@@ -93,7 +93,8 @@ export async function runNode(options: NodeProcessOptions): Promise<ProcessOutco
     return outcome;
   }
   logger.info("stopped");
-  // A signal that arrived during the restart means that the process must stop.
+  // If the node has shut down in order to restart, the process now starts itself again, unless
+  // SIGTERM or SIGINT has arrived meanwhile and asked it to stop for good.
   if (outcome.kind === "restarting" && signals === 0) {
     startAgain(process);
   }

@@ -54,7 +54,8 @@ export function inflated({ name, read }: SnapshotSource): SnapshotSource {
     read: async function* () {
       const unzip = createUnzip({ chunkSize: PIECE_BYTES });
       try {
-        // An error of either stream also ends the iteration, so the callback has nothing to do.
+        // The callback that `pipeline` requires is empty, because an error in reading or
+        // decompressing the file also makes the iteration over its output throw.
         yield* pipeline(byteStream(read()), unzip, () => {}) as AsyncIterable<Buffer>;
       } catch (error) {
         throw String(errorCode(error)).startsWith("Z_") ? damaged(name, error) : error;

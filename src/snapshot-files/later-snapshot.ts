@@ -3,8 +3,8 @@ import { FORMAT_VERSION_COMPACTION } from "../model/format-versions.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /**
- * Returns a snapshot of the same state with its revision raised by `later`, and all earlier history
- * compacted.
+ * Returns a snapshot with the same keys and values, whose current revision is higher by `later`
+ * revisions. All history before that new revision is marked as compacted.
  */
 export function laterSnapshot(snapshot: Snapshot, { later }: { readonly later: number }): Snapshot {
   return {

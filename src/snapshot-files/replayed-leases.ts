@@ -3,8 +3,9 @@ import { decodeLease, decodeLeaseNumber, type Lease } from "../state-machine/kv/
 import type { KeyValue } from "../model/key-value.ts";
 
 /**
- * Stands in for a lease that had ended before the archiver could read its time to live. It is
- * short, because the lease's keys must not stay forever.
+ * The lease that a point-in-time restore uses in place of one that had ended before the continuous
+ * backup could read its time to live. Its own time to live is short, because the lease's keys must
+ * not stay forever.
  */
 const UNKNOWN_LEASE: Lease = { number: 0, ttl: 60 };
 const UNUSED_LEASES_MAX = 100_000;
@@ -30,7 +31,10 @@ export interface ReadLeases {
    * True if the snapshot that the restore starts from may be newer than this poll of the leases.
    */
   readonly mayPrecedeSnapshot: boolean;
-  /** True if `rows` has all leases of the cluster. */
+  /**
+   * True if this poll lists all leases of the cluster, and false if it has only some, such as those
+   * that changed.
+   */
   readonly isComplete: boolean;
   readonly rows: readonly KeyValue[];
   readonly ended: readonly LeaseId[];
@@ -57,6 +61,8 @@ export class ReplayedLeases {
   readonly #doubtful = new Set<LeaseId>();
   /**
    * For each lease, the first revision after the restore point at which a key is detached from it.
+   * From that revision on, the lease may have been revoked and its id granted again, so later polls
+   * may describe another lease.
    */
   readonly #loosenedAt = new Map<LeaseId, number>();
   /** The sequence number of the last lease that was granted before the snapshot. */
@@ -87,19 +93,20 @@ export class ReplayedLeases {
   }
 
   /**
-   * Merges one archived poll of the cluster's leases into the known leases. `name` and `loosen`
-   * must have been called for all changes up to `knownRevision`, which is at least the restored
-   * revision.
+   * Merges one archived poll of the cluster's leases into the leases to restore. Every change that
+   * attaches a key to a lease or detaches one must already have been reported to this object, up to
+   * `knownRevision`, which is at least the restored revision.
    */
   take(reading: ReadLeases, knownRevision: number): void {
     const { revision, readRevision, isRestored, isComplete, rows, ended } = reading;
     const decoded = rows.map(decodeLease);
     const current = decoded.filter((row) => !(reading.mayPrecedeSnapshot && this.#isOutdated(row)));
     const found = new Map(current.map(({ id, lease }) => [id, lease]));
-    // A lease id can be revoked and granted again, so a polled lease may not be the one to restore.
-    // It certainly is in two cases. Either it had lost no key by then, since an id can be granted
-    // again only after its keys are gone. Or it has the grant number that is already known, since
-    // each grant has a different number.
+    // A lease id can be revoked and granted again, so a lease that the backup polled later may not
+    // be the one that existed at the restore point. It is certainly the same in two cases. In the
+    // first, no key had been detached from it by the time of the poll, and an id can be granted
+    // again only after its keys are gone. In the second, it has the sequence number that is already
+    // known for that id, and each grant gets a different number.
     const isSure = (id: LeaseId, { number }: Lease): boolean =>
       (readRevision <= knownRevision && readRevision < (this.#loosenedAt.get(id) ?? Infinity)) ||
       (number === this.#rows.get(id)?.number && !this.#doubtful.has(id));
@@ -124,8 +131,9 @@ export class ReplayedLeases {
   }
 
   /**
-   * Forgets ended leases once there are many, to limit the memory. `used` returns the leases that
-   * keys still refer to, which are kept.
+   * Frees memory during a restore by forgetting ended leases once there are many. Leases that keys
+   * still refer to are kept. `used` returns their ids, and `usedCountMax` is an upper bound for
+   * their number.
    */
   forgetUnused(usedCountMax: number, used: () => ReadonlySet<LeaseId>): void {
     if (

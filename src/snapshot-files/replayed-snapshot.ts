@@ -44,7 +44,8 @@ import { rowsStage, writeInGroups } from "./row-stages.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /**
- * The size of the buffer for replayed changes. With it, a key that changes often is written rarely.
+ * A point-in-time restore collects replayed changes in memory up to this size before it writes
+ * them. Only the last change of each key is kept, so a key that changes often is written rarely.
  */
 const WAITING_BYTES_MAX = 32 * 1024 * 1024;
 const WAITING_ROW_BYTES = 250;
@@ -132,7 +133,8 @@ class ReplayedRows {
       await snapshot.stageTo(rowsStage(this.#stage, (row) => this.#deletedRows(row)));
     }
     for (const [key, id] of this.#leaseOfKey) {
-      // After a restore to an earlier revision, keys may have outlived their lease.
+      // If the snapshot was rewound to an earlier revision, it may have keys whose lease no longer
+      // exists in it. Such keys are not recorded as attached to a lease.
       if (!this.#leases.isAlive(id)) {
         this.#leaseOfKey.delete(key);
       }

@@ -79,7 +79,8 @@ async function isFilledWith(path: string, snapshot: Snapshot): Promise<boolean> 
   try {
     origin = await readFile(join(path, ORIGIN_FILE), "utf8");
   } catch {
-    // Without the file, the folder is empty or holds other data.
+    // If the file that names the restored snapshot cannot be read, the folder is not the result of
+    // a finished restore: it is empty or holds other data.
     return false;
   }
   if (origin !== originOf(snapshot)) {

@@ -13,7 +13,8 @@ export async function haveSameKeys(left: Snapshot, right: Snapshot): Promise<boo
 }
 
 async function digestOfKeys(snapshot: Snapshot): Promise<bigint> {
-  // Changes replayed on a snapshot overwrite and delete rows, so the digests of the rows are only
+  // The digest of all keys is the sum of one digest for each key. Changes that are replayed on top
+  // of a snapshot may overwrite or delete a key later, so the digests are kept by key and only
   // added up at the end.
   const rows = new Map<number, number>();
   await snapshot.stageTo({

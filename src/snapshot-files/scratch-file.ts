@@ -8,7 +8,10 @@ import { ConfigurationError } from "../process/process-outcome.ts";
 import type { SeekableFile } from "./seekable-file.ts";
 import { MIB } from "../utils/byte-units.ts";
 
-/** The free space is checked again after this many bytes. */
+/**
+ * While a temporary copy of a snapshot is written, the free disk space is checked again each time
+ * this many bytes have been added.
+ */
 const CHECK_INTERVAL_BYTES = 4 * MIB;
 /**
  * A temporary copy leaves this much disk space free for other programs, or a twentieth of the disk
@@ -87,7 +90,8 @@ async function checkSpace(
 ): Promise<void> {
   const { bavail, blocks, bsize } = await statfs(folder);
   const reserve = Math.min(RESERVE_BYTES, (blocks * bsize) / 20);
-  // Some network file systems report a size of zero.
+  // Some network file systems report a total size of zero. Their free space is unknown, so the
+  // check for enough space is skipped for them.
   if (blocks > 0 && bavail * bsize < request.needed + reserve) {
     throw new ConfigurationError(
       `${request.name} needs a temporary copy, but ${folder} has only ${Math.floor((bavail * bsize) / MIB)} MiB left after ${Math.floor(request.written / MIB)} MiB of it: ${ADVICE}`,

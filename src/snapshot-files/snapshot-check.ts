@@ -16,7 +16,10 @@ export interface CheckedBytes {
 export class SnapshotCheck {
   readonly #name: string;
   readonly #digest = createHash("sha256");
-  /** The last bytes so far, which are the digest if nothing follows. */
+  /**
+   * The last bytes of the snapshot received so far. They are not hashed yet, because if the stream
+   * ends here, they are its trailing SHA-256 digest and not content.
+   */
   #end: Buffer = Buffer.alloc(0);
   #bytes = 0;
 
@@ -39,7 +42,9 @@ export class SnapshotCheck {
   }
 
   /**
-   * `mayBeDatabase` is true if the file could be a copy of etcd's database, which has no digest.
+   * Verifies the digest at the end of the streamed snapshot, and returns the file's size and hash.
+   * `mayBeDatabase` is true if the file could be a copy of etcd's database, which has no digest,
+   * and only changes the advice in the error.
    *
    * @throws ConfigurationError if the digest does not fit the content, or is missing.
    */

@@ -113,10 +113,14 @@ export async function* chunksOf(
 ): AsyncGenerator<Uint8Array, void, void> {
   let waiting: Uint8Array[] = [];
   let waitingBytes = 0;
-  /** The offset in the waiting bytes at which the next chunk's length prefix begins. */
+  /**
+   * Each chunk of a snapshot file is preceded by its length. This is the offset of the next such
+   * length within the bytes that have been read but not yet yielded.
+   */
   let start = SNAPSHOT_BLOCK_BYTES;
   let end = start + SNAPSHOT_LENGTH_BYTES;
-  // This loop must not close the stream, because its rest is checked after the last chunk.
+  // Leaving a `for await` loop closes its iterator. This wrapper prevents that, because after the
+  // last chunk, the rest of the snapshot file must still be read to verify its digest.
   const rest = { [Symbol.asyncIterator]: () => ({ next: () => stream.pieces.next() }) };
   for await (const piece of rest) {
     waiting.push(piece);

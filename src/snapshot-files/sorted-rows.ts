@@ -169,7 +169,8 @@ function* encodeBlocks(
     const header = Buffer.allocUnsafe(ROW_HEADER_BYTES);
     header.writeInt32LE(key.length, 0);
     header.writeInt32LE(value?.length ?? -1, 4);
-    // The key is copied to memory of its own, because it would otherwise keep a whole block alive.
+    // The first key of each block of rows stays in memory as an index. It is copied, because it may
+    // be a slice of a larger buffer, all of which it would otherwise keep from being freed.
     firstKey ??= Buffer.from(new Uint8Array(key).buffer);
     parts.push(header, key, ...(value === null ? [] : [value]));
     length += ROW_HEADER_BYTES + key.length + (value?.length ?? 0);

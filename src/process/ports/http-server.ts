@@ -11,7 +11,10 @@ import type { HostPort } from "../../utils/host-port.ts";
 import { listen } from "../../utils/listen.ts";
 import type { Logger } from "../../utils/logger.ts";
 
-/** The port serves only probes and scrapes; slower requests are cut off. */
+/**
+ * The time in which a client of the HTTP port must send its request headers. It is short, because
+ * that port serves only health probes and metrics scrapes.
+ */
 const HEADERS_TIMEOUT_MS = 5000;
 const IDLE_TIMEOUT_MS = 5000;
 const REQUESTS_MAX = 10;
@@ -80,7 +83,8 @@ export class HttpServer {
   /** Stops listening and closes all open connections. It may be called more than once. */
   async close(): Promise<void> {
     await new Promise<void>((resolve) => {
-      // The only possible error is that the server was closed before.
+      // The error that the listener may pass to this callback is ignored, because it can only mean
+      // that the server was already closed.
       this.#listener.close(() => resolve());
       this.#http1.close();
     });
@@ -107,8 +111,9 @@ export class HttpServer {
           body: `${JSON.stringify(version())}\n`,
         };
       case "/metrics": {
-        // etcd's names are selected by a query parameter and not by a path, so that an older node
-        // that does not know the parameter still responds to the scraper.
+        // A scraper asks for the metrics under etcd's names with `?names=etcd`. This is a query
+        // parameter and not a separate path, so that a node of an older release, which ignores the
+        // parameter, still responds.
         const isForEtcd = url.searchParams.get("names") === "etcd";
         const registry = isForEtcd ? etcdRegistry : this.#dependencies.registry;
         return {

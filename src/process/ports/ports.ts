@@ -38,7 +38,10 @@ export interface PortsDependencies {
   readonly etcdRegistry: Registry;
   readonly metrics: CallMetrics;
   readonly tls: Pick<NodeTls, "entranceOf">;
-  /** The memory for clients' unanswered requests. Their streams get the same amount again. */
+  /**
+   * The memory limit for clients' unanswered requests. Clients' streaming calls have a separate
+   * limit of the same size.
+   */
   readonly clientRequestsBytesMax: number;
   /**
    * The process's memory limit, from which the default limits on client connections are derived.
@@ -199,7 +202,10 @@ export class Ports {
     };
   }
 
-  /** @throws ListenError if another program has taken the port since it was reserved. */
+  /**
+   * Opens the client port, so that clients can connect.
+   * @throws ListenError if another program has taken the port since it was reserved.
+   */
   async admitClients(): Promise<void> {
     await this.#client.open();
   }

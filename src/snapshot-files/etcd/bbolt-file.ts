@@ -226,7 +226,9 @@ async function readMeta(
   if (newest === undefined || pageBytes < 1024 || pageBytes > PAGE_BYTES_MAX) {
     throw new ConfigurationError(`${path} cannot be read: it has no valid meta page`);
   }
-  // For a file without a digest, this size check is the only evidence that it is complete.
+  // bbolt's meta page says how many pages are in use, and the file must be at least that large. A
+  // plain copy of etcd's database has no digest at its end, so this is the only evidence that it is
+  // complete.
   const usedBytes = Number(newest.readBigUInt64LE(40)) * pageBytes;
   if (file.bytes < usedBytes) {
     throw new ConfigurationError(

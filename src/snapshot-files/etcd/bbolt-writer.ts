@@ -34,7 +34,7 @@ export class BboltWriter {
   readonly #file: FileHandle;
   #pages = FIRST_PAGE;
 
-  /** The file must be empty. The caller closes it. */
+  /** Creates a writer for an open file, which must be empty. The caller closes the file. */
   constructor(file: FileHandle) {
     this.#file = file;
   }
@@ -218,7 +218,8 @@ function metaPage(facts: {
   meta.writeBigUInt64LE(BigInt(facts.root), 16);
   meta.writeBigUInt64LE(BigInt(FREE_LIST), 32);
   meta.writeBigUInt64LE(BigInt(facts.pages), 40);
-  // This is the transaction id. bbolt uses the meta page with the higher one.
+  // This field of the meta page is the transaction id, for which the page's own number (0 or 1) is
+  // written. Of the two meta pages, bbolt uses the one with the higher id.
   meta.writeBigUInt64LE(BigInt(facts.page), 48);
   meta.writeBigUInt64LE(fnv64a(meta.subarray(0, 56)), 56);
   return bytes;

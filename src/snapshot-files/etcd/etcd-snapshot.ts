@@ -90,7 +90,9 @@ async function reading<T>(source: SeekableFile, read: (file: BboltFile) => Promi
   const file = await BboltFile.open(source);
   try {
     const result = await read(file);
-    // Opening the file again fails if it was changed in the meantime.
+    // The snapshot file is opened once more after it has been read, because opening throws if the
+    // file has changed since it was first opened. That ensures that all that was read is from one
+    // version.
     await (await source.open())[Symbol.asyncDispose]();
     return result;
   } finally {
