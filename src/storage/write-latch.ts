@@ -43,8 +43,9 @@ export class WriteLatch {
   }
 
   /**
-   * Runs one write and keeps its error. It may run concurrently with work passed to `exclusive` if
-   * it writes only rows of a snapshot that is not installed yet.
+   * Runs one disk write. If it fails with a StorageError, that error is remembered and thrown for
+   * all later writes. Only writes of the rows of a snapshot that is not installed yet may run
+   * concurrently with the store's single writer (the method `exclusive`).
    */
   async run<T>(write: () => Promise<T>): Promise<T> {
     this.check();

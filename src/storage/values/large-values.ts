@@ -308,8 +308,8 @@ export class LargeValues {
 }
 
 /**
- * Returns the write of the `valuesSynced` record, which says that all values before `place` are
- * durable.
+ * Returns the database write which records that the data of large log entries, stored in files
+ * outside RocksDB, is synced to disk up to the position `place`.
  */
 function markOf(place: LogPlace): WriteOperation {
   return { column: "default", key: raftKey("valuesSynced"), value: encodeValuesSynced(place) };

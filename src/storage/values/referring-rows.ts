@@ -18,8 +18,8 @@ export interface UsedRow {
 }
 
 /**
- * Returns the key range of the index entries (`valueKey`) that list the rows referring to one file
- * of large values.
+ * The database has an index that lists, for each file of large values, the rows whose values were
+ * written to it. Returns the key range of that index for one file.
  */
 export function rangeOfFile(file: number, generation: number): KeyRange {
   return {
@@ -30,9 +30,10 @@ export function rangeOfFile(file: number, generation: number): KeyRange {
 }
 
 /**
- * Returns the rows that still refer to the file locations in these entries of the index of large
- * values (`valueKey`). An index entry stays until its file is garbage collected, so its row may
- * have been deleted or moved since.
+ * The database has an index that lists, for each file of large values, the rows whose values were
+ * written to it. Given some entries of that index (`found`), this returns the rows that still use
+ * the listed location. An entry stays until its file is garbage collected, so its row may have been
+ * deleted or its value moved since.
  */
 export function rowsInUse(
   db: RocksDb,
@@ -52,8 +53,9 @@ export function rowsInUse(
 }
 
 /**
- * Returns the lowest number, from `first` on, of a file that occurs in the index of large values
- * (`valueKey`), or null if there is none.
+ * Large values are stored in numbered files outside RocksDB, and an index in the database lists the
+ * rows that were written to each file. Returns the lowest file number, from `first` on, that has an
+ * entry in that index, or null if there is none.
  */
 export function nextNamedFile(db: RocksDb, generation: number, first: number): number | null {
   const start = valueKey(generation, { file: first, offset: 0 });
@@ -63,8 +65,9 @@ export function nextNamedFile(db: RocksDb, generation: number, first: number): n
 }
 
 /**
- * The files that rows may refer to, but that are missing or end before their last value does. This
- * takes three lookups for each file and reads no value, so it is done at each start.
+ * Returns the numbers of the files of large values that rows may refer to, but that are missing or
+ * too short to contain their last value. This takes three lookups for each file and reads no value,
+ * so it is cheap enough to run at each start.
  */
 export function findIncompleteFiles(
   { db, files }: { readonly db: RocksDb; readonly files: ValueFiles },

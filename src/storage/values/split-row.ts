@@ -7,11 +7,11 @@ import type { ValueFiles } from "./value-files.ts";
 import { PLACE_BYTES, readPlace, type ValuePlace, writePlace } from "./value-place.ts";
 
 /**
- * The first byte of a split row, which is a row whose last bytes are in a separate file of large
- * values. Its layout is this byte, the location in that file, and the value's first bytes. No row
- * of the key-value state machine begins with this byte, because their first byte is a small version
- * number. Rows of other state machines may, so their stores have no split rows
- * (`ValueFiles.hasRows`).
+ * Marks a row whose large value is stored partly in a separate file. Such a row consists of this
+ * byte, the location in that file, and the value's first bytes. It cannot be confused with an
+ * ordinary row of the key-value state machine, whose first byte is a small version number. Rows of
+ * other state machines may begin with this byte, so their stores always keep whole rows in the
+ * database (see `ValueFiles.hasRows`).
  */
 const MARK = 0xfe;
 const HEAD_AT: number = 1 + PLACE_BYTES;
@@ -101,11 +101,17 @@ export interface TailSource {
    * a later read instead of being read now.
    */
   readonly postponed?: Tail[] | null;
-  /** Returns the memory for a whole row. By default each row has its own. */
+  /**
+   * Allocates the buffer in which a large value is reassembled from its part in the database and
+   * its part in a separate file. By default, each value gets a new buffer.
+   */
   readonly allocate?: (bytes: number) => Uint8Array;
 }
 
-/** Returns an `allocate` that cuts rows from larger blocks. */
+/**
+ * Returns an allocator that hands out buffers as slices of larger shared blocks, which is cheaper
+ * than a separate allocation for each row that is read.
+ */
 export function sharedMemory(): (bytes: number) => Uint8Array {
   let rest: Uint8Array = NOTHING;
   return (bytes) => {
@@ -132,8 +138,9 @@ export function wholeRow(row: Uint8Array, source: TailSource): Uint8Array {
 }
 
 /**
- * Returns the complete values of several rows, up to `bytesMax` as in `RowsRequest`. Large values
- * that are read from separate files share one buffer, which is cheaper to allocate and to collect.
+ * Returns the complete values of several rows, reading the ends of large values from their separate
+ * files. Once the values reach `bytesMax` in total, the remaining ones are returned as undefined.
+ * The large values share one buffer, which is cheaper to allocate and to collect.
  */
 export function wholeRows(
   rows: readonly RowRead[],

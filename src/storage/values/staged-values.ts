@@ -12,7 +12,10 @@ export interface StagedRows {
   readonly operations: readonly WriteOperation[];
   /** The number of bytes that go to the files of large values instead of the database. */
   readonly bytes: number;
-  /** Resolves when the values are written, but not yet synced. Rejects with a StorageError. */
+  /**
+   * Resolves when the large values of this batch of snapshot rows are written to their file, but
+   * not yet synced. Rejects with a StorageError.
+   */
   readonly written: Promise<void>;
 }
 
@@ -38,9 +41,10 @@ export class StagedValues {
   }
 
   /**
-   * Appends all large values of these writes to the snapshot's own files, even those that another
-   * file already contains, because the garbage collector does not know about references from a
-   * snapshot that is not installed yet.
+   * Writes the large values in a batch of an incoming snapshot's rows to files that belong to that
+   * snapshot alone. A value is written even if an existing file already contains it. The garbage
+   * collector does not see references from a snapshot that is not installed yet, and could delete
+   * that file.
    */
   append(writes: readonly KeyValueWrite[]): StagedRows {
     const tails = writes.flatMap((write) =>
@@ -62,7 +66,11 @@ export class StagedValues {
     };
   }
 
-  /** Makes all values durable. @throws StorageError DISK_FULL or WRITE_FAILED. */
+  /**
+   * Syncs all large values that were written for this incoming snapshot to disk.
+   *
+   * @throws StorageError DISK_FULL or WRITE_FAILED.
+   */
   sync(): Promise<void> {
     return this.#stream.finish();
   }

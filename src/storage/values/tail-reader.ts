@@ -12,22 +12,28 @@ const HANDOVER_MS = 0.15;
  */
 const BYTES_PER_MS = 1_000_000;
 /**
- * The most waiting time that is counted for one read, since the process may only have been
- * descheduled.
+ * The main thread times its reads of large values to detect a slow disk. One read counts as at most
+ * this much waiting, since a long pause may only mean that the process was descheduled.
  */
 const WAIT_MS_MAX = 2;
 /**
- * Reads move to the thread pool once waiting for the disk has cost this much more than handing them
- * over would have.
+ * Large values are read synchronously in the main thread while the disk is fast. Reads move to the
+ * thread pool once the main thread has spent this much more time waiting for the disk than it would
+ * have spent handing them over.
  */
 const LOSS_MS_MAX = 5;
-/** After this many reads in the thread pool, the main thread tries reading by itself again. */
+/**
+ * Once a slow disk has moved the reads of large values to the thread pool, the main thread tries
+ * synchronous reads again after this many reads.
+ */
 const HANDED_OVER = 256;
 
 /** Node.js has this many threads for files, unless UV_THREADPOOL_SIZE sets another number. */
 const THREADS_DEFAULT = 4;
 /**
- * The number of pool threads that reads leave free, for the two syncs that each write waits for.
+ * The number of threads in the Node.js thread pool that reads of large values leave free. Each
+ * write waits for two syncs in that pool, one of RocksDB's write-ahead log and one of the file of
+ * large values.
  */
 const THREADS_KEPT_FREE = 2;
 
@@ -39,7 +45,7 @@ export interface TailFiles {
 
 interface Request {
   readonly runs: readonly TailRun[];
-  /** The index of the first element of `runs` whose read has not started yet. */
+  /** The position of the next file read to start, in this request's list of reads (`runs`). */
   next: number;
   readingCount: number;
   failure: { readonly error: unknown } | null;
@@ -70,7 +76,10 @@ export class TailReader {
   readonly #waiting = new Set<Request>();
   #readingCount = 0;
   #lossMs = 0;
-  /** How many of the next reads go to the thread pool. */
+  /**
+   * How many of the next reads of large values go to the thread pool because the disk was found to
+   * be slow. At 0, the main thread reads synchronously.
+   */
   #handedOver = 0;
 
   constructor(
@@ -115,7 +124,9 @@ export class TailReader {
   }
 
   #startReads(): void {
-    // Iterating over a Set also visits the requests that the loop adds again.
+    // Starts one file read for each waiting request in turn. A request with further reads is added
+    // to the end of the Set again, and this same loop reaches it, because iterating over a Set also
+    // visits elements added meanwhile.
     for (const request of this.#waiting) {
       const run = request.runs[request.next];
       if (this.#readingCount >= this.#readsMax || run === undefined) {

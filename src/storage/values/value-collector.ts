@@ -13,8 +13,8 @@ import type { ValuePlace } from "./value-place.ts";
 import { ValueStream } from "./value-stream.ts";
 
 /**
- * How many old files of large values the garbage collector examines for each new one, so that every
- * file is examined often enough.
+ * Whenever a new file of large values is begun, the garbage collector checks this many older files
+ * for unused space, so that every file is checked often enough.
  */
 const LOOKED_AT_PER_FILE = 4;
 /**
@@ -27,13 +27,17 @@ const SAMPLES = 64;
  * Rewriting then frees more than it writes.
  */
 const USED_SHARE_MIN = 0.5;
-/** On a volume that is short of space, a file is rewritten if less than this share is in use. */
+/**
+ * On a volume that is short of space, the garbage collector rewrites a file of large values if less
+ * than this share of it is in use.
+ */
 const USED_SHARE_MIN_SHORT = 0.9;
 /** The most rows that one step of the garbage collector for large values examines. */
 const ROWS_PER_STEP = 256;
 /**
- * The most open read snapshots whose rows are checked for references to a file that is being
- * garbage collected. Any further snapshots keep the file on disk until they finish.
+ * Before a garbage-collected file of large values is deleted, open read snapshots are checked for
+ * rows that refer to it. At most this many snapshots are checked. Any others are assumed to need
+ * the file, and keep it on disk until they are closed.
  */
 const READERS_CHECKED_MAX = 8;
 /** The largest part of a file whose live values the garbage collector reads and copies at once. */
@@ -55,16 +59,19 @@ interface Rewriting {
   readonly file: number;
   readonly generation: number;
   /**
-   * The key of the first entry in the index of this file's values (`valueKey`) that the garbage
-   * collector has not examined yet.
+   * The garbage collector walks an index that lists the rows whose values were written to the file
+   * being collected. This is the index key at which its next step continues.
    */
   next: Uint8Array;
   copy: Copy | null;
-  /** An estimate of the bytes that rows refer to, and that have not been copied yet. */
+  /**
+   * An estimate of the bytes of live values that the garbage collector still has to copy out of the
+   * file being collected.
+   */
   usedBytes: number;
   /**
-   * The open read snapshots in whose rows no reference to the file being collected has been found
-   * so far.
+   * The open read snapshots in which no row has so far been found to refer to the file being
+   * garbage collected. Those that remain at the end do not delay the file's deletion.
    */
   unconcerned: readonly Reader[];
 }
@@ -89,7 +96,10 @@ export interface Collected {
 export interface CollectorFacts {
   readonly generation: number;
   readonly space: StorageSpace;
-  /** Whether the log may need the file. */
+  /**
+   * Returns true if the Raft log or an incoming snapshot may have data in this file of large
+   * values, so that it must not be garbage collected.
+   */
   readonly isNeeded: (file: number) => boolean;
 }
 
@@ -105,11 +115,11 @@ export class ValueCollector {
   readonly #readers: OpenReaders;
   readonly #permits: CopyPermits;
   readonly #copies: ValueStream;
-  /** How many files are still to be examined. */
+  /** How many files of large values the garbage collector still has to check for unused space. */
   #due = 0;
   /**
-   * The files that have not been examined in the current garbage collection pass, with the next one
-   * last.
+   * The files of large values that the current garbage collection pass has not yet checked for
+   * unused space. They are taken from the end of the array.
    */
   #round: number[] = [];
   #rewriting: Rewriting | null = null;
@@ -131,23 +141,26 @@ export class ValueCollector {
   }
 
   /**
-   * True if `step` has work to do. It is false while no file is due, or while values are being
-   * copied.
+   * True if the garbage collector has a step to run now. It is false while no file is scheduled for
+   * a check, or while live values are being copied in the background.
    */
   get hasStep(): boolean {
     return this.#rewriting === null ? this.#due > 0 : this.#rewriting.copy?.kind !== "running";
   }
 
-  /** Schedules all files to be examined, because much may have been deleted. */
+  /**
+   * Schedules every file of large values to be checked for unused space. It is called when many
+   * rows may have been deleted.
+   */
   lookAtAll(): void {
-    // The current pass over the files continues, so that every file is examined however often this
-    // is called.
+    // Schedules the rest of the current garbage collection pass, plus one full pass. The current
+    // pass is not restarted, or frequent calls would keep it from ever reaching its last files.
     this.#due = this.#round.length + this.#files.sizes.size;
   }
 
   /**
-   * Schedules a few more files to be examined. It is called whenever the log begins a new value
-   * file.
+   * Schedules a few more files of large values to be checked for unused space. It is called
+   * whenever the Raft log begins a new such file.
    */
   lookAtMore(): void {
     this.#due = Math.min(
@@ -170,8 +183,9 @@ export class ValueCollector {
     }
     const { copy } = rewriting;
     if (copy?.kind === "failed" && isValueDamaged(copy.error)) {
-      // The file stays as it is, and is examined again in a later pass, after its damaged value has
-      // been repaired.
+      // The garbage collector met a damaged value while copying the live values out of a file. It
+      // leaves the file as it is, and tries again in a later pass, after the value has been
+      // repaired.
       this.#rewriting = null;
       return null;
     }
@@ -179,7 +193,8 @@ export class ValueCollector {
       throw copy.error;
     }
     if (rewriting.generation !== facts.generation) {
-      // A snapshot has replaced all rows.
+      // A Raft snapshot has replaced all rows since the garbage collection of this file began. That
+      // collection is abandoned, and all files are checked again.
       this.#rewriting = null;
       this.lookAtAll();
       return null;
@@ -196,7 +211,10 @@ export class ValueCollector {
     return file === this.#copies.current;
   }
 
-  /** Gives up the file that is being rewritten. Resolves when nothing reads it any more. */
+  /**
+   * Abandons the garbage collection of the current file of large values, if any. Resolves once the
+   * background copy no longer reads that file.
+   */
   async stop(): Promise<void> {
     const copy = this.#rewriting?.copy;
     this.#rewriting = null;
@@ -230,9 +248,10 @@ export class ValueCollector {
       this.#permits.forget(file);
       return null;
     }
-    // The index of large values lists all rows that have ever referred to this file. That does not
-    // hold for a reader of rows that an installed Raft snapshot has since replaced, so such a
-    // reader cannot be checked.
+    // Selects the open read snapshots that will be checked for references to the file being
+    // collected, so that they need not delay its deletion. The check looks up the rows that the
+    // database's index lists for this file. If a Raft snapshot was installed after a reader was
+    // opened, that index no longer describes the reader's rows, so such a reader is left out.
     const unconcerned = this.#readers
       .lasting()
       .filter((reader) => reader.mayNeed(file) && !this.#readers.wereRowsReplaced(reader))
@@ -242,8 +261,8 @@ export class ValueCollector {
   }
 
   /**
-   * Estimates by sampling how many bytes of a value file rows still refer to. Returns null as soon
-   * as they reach `share` of the file.
+   * Estimates by sampling how many bytes in a file of large values are still used by rows. Returns
+   * null as soon as the estimate reaches `share` of the file, which is then not worth rewriting.
    */
   #usedBytesBelow(file: number, generation: number, share: number): number | null {
     const needed = share * SAMPLES;
@@ -330,8 +349,9 @@ export class ValueCollector {
   }
 
   /**
-   * Returns the writes that point rows to the copies of their values. Rows that have changed during
-   * the copy are left alone.
+   * After the garbage collector has copied live values to a new file, this returns the database
+   * writes that point their rows to the copies. Rows that have changed during the copy are left
+   * alone.
    */
   #referTo(
     { rows, places }: Extract<Copy, { kind: "done" }>,

@@ -23,8 +23,9 @@ import type { ValuePlace } from "./value-place.ts";
  */
 const NAME = /^(\d+)\.values$/;
 /**
- * The highest number of a file of large values. The keys of the index of those values have 32 bits
- * for it, and the next higher number must fit too, because it ends the range of the file's keys.
+ * The highest number that a file of large values can have. Database keys store the file number in
+ * 32 bits, and the next higher number must fit too, because it serves as the exclusive end of the
+ * key range for that file.
  */
 const FILE_NUMBER_MAX = 0xffff_fffe;
 /**
@@ -67,20 +68,34 @@ export class ValueFiles implements TailFiles {
   readonly damage: DamageReports = new DamageReports();
   readonly #path: string;
   readonly #sizes: Map<number, number>;
-  /** The files that are open for reading, the least recently used first. */
+  /**
+   * The descriptors of the files of large values that are open for reading, by file number, the
+   * least recently used first.
+   */
   readonly #open = new Map<number, SharedDescriptor>();
   readonly #openMax = Math.min(
     OPEN_FILES_MAX,
     (readOpenFilesMax() ?? PROCESS_FILES_USUAL) * OPEN_FILES_SHARE,
   );
-  /** For each buffer in memory, the parts of it that are also stored in a value file, and where. */
+  /**
+   * For each memory buffer, the byte ranges that were also written to a file of large values, and
+   * their locations in that file. It lets a row refer to a log entry's data instead of storing a
+   * copy.
+   */
   readonly #known = new WeakMap<ArrayBufferLike, KnownBytes[]>();
   #isClosed = false;
   #highest: number;
-  /** The number of the last new file, once the numbers have wrapped around. */
+  /**
+   * Files of large values get ascending 32-bit numbers. Once the highest number has been used, the
+   * numbers of deleted files are reused, starting from 1. This is the number that was reused last,
+   * or 0 if none has been.
+   */
   #wrapped = 0;
   #createdCount = 0;
-  /** For each file that this process has created, its position in the order of creation, from 1. */
+  /**
+   * For each file of large values that this process has created, its position in the order of
+   * creation, from 1. File numbers cannot tell that order, because they are eventually reused.
+   */
   readonly #ordinals = new Map<number, number>();
   readonly #pins = new FilePins({ deleteFile: (file) => this.#delete(file) });
 
@@ -127,7 +142,10 @@ export class ValueFiles implements TailFiles {
     return this.#wrapped;
   }
 
-  /** Returns a function that tells whether a file already existed at the time of this call. */
+  /**
+   * Returns a function that tells whether a given file of large values already existed at the time
+   * of this call.
+   */
   existingNow(): (file: number) => boolean {
     const count = this.#createdCount;
     return (file) => (this.#ordinals.get(file) ?? 0) <= count;
@@ -138,8 +156,9 @@ export class ValueFiles implements TailFiles {
   }
 
   /**
-   * Notes that these bytes in memory are, or are about to be, stored at `place`, so that `find` can
-   * return their location.
+   * Records that this buffer's bytes are, or are about to be, stored at `place` in a file of large
+   * values. A later write of the same bytes can then look up that location with the method `find`,
+   * and store a reference instead of a copy.
    */
   remember(bytes: Uint8Array, place: ValuePlace): void {
     const start = bytes.byteOffset;
@@ -153,8 +172,9 @@ export class ValueFiles implements TailFiles {
   }
 
   /**
-   * Returns the location in a value file of bytes that were passed to `remember`, or of a part of
-   * them. Returns null for any other bytes.
+   * Returns the location at which a file of large values already stores these bytes, or null if
+   * none is known. Bytes are recognized by their address in memory: they must be all or part of a
+   * buffer that was passed to the method `remember`.
    */
   find(bytes: Uint8Array): ValuePlace | null {
     const start = bytes.byteOffset;
@@ -230,7 +250,8 @@ export class ValueFiles implements TailFiles {
       } else if (run.length === 1) {
         throw this.#damaged(place);
       } else {
-        // Only a read of a single value tells which one is lost, and why.
+        // One system call for several adjacent values failed or ended early, before this value. The
+        // value is read again on its own, because only that shows whether it is lost, and why.
         await this.readInBackground([tail]);
       }
     }
@@ -274,7 +295,8 @@ export class ValueFiles implements TailFiles {
     if (errorCode(error) === "ENOENT") {
       return this.#damaged(place, "are in a file that is missing");
     }
-    // A disk reports an unreadable sector in this way, and replaces the sector when it is written.
+    // EIO means an unreadable disk sector. The value is reported as damaged instead of failing the
+    // node, because a repair can fix it: the disk replaces such a sector when it is written again.
     if (errorCode(error) === "EIO") {
       return this.#damaged(place, "cannot be read from the disk");
     }
@@ -286,8 +308,8 @@ export class ValueFiles implements TailFiles {
   }
 
   /**
-   * Makes durable what an earlier process has written to a file from this offset on, if the file
-   * exists.
+   * Rewrites and syncs a file of large values from `offset` on, because a crashed process may have
+   * left that part only in the page cache. It does nothing if the file does not exist.
    */
   async syncAgain({ file, offset }: Pick<ValuePlace, "file" | "offset">): Promise<void> {
     if (!this.#sizes.has(file)) {
@@ -316,7 +338,10 @@ export class ValueFiles implements TailFiles {
         );
   }
 
-  /** Whether the file has these bytes, undamaged. Unlike a read, this reports no damage. */
+  /**
+   * Returns true if the large value at `place` is completely in its file and matches its checksum.
+   * Unlike a normal read, this does not report a damaged value for repair.
+   */
   isWhole(place: ValuePlace): boolean {
     const bytes = Buffer.allocUnsafeSlow(place.length);
     try {
@@ -332,8 +357,8 @@ export class ValueFiles implements TailFiles {
   }
 
   /**
-   * Makes the next read open the file by its name again. The open file may have been deleted or
-   * replaced from outside.
+   * Closes the cached descriptor of a file of large values, so that the next read opens the file by
+   * its name again. Something outside this process may have deleted or replaced the file.
    */
   reopen(file: number): void {
     this.#open.get(file)?.leave();
@@ -341,8 +366,9 @@ export class ValueFiles implements TailFiles {
   }
 
   /**
-   * Notes that a row or log entry refers to this file. If the file is missing, its number must not
-   * be given to a new one: repairs would overwrite the new values.
+   * Records that a row or log entry refers to this file of large values, so that its number counts
+   * as taken even if the file is missing. If a new file got that number, repairs of the missing
+   * file's values would overwrite the new file's values.
    */
   expect(file: number): void {
     this.#highest = Math.max(this.#highest, file);
@@ -358,8 +384,8 @@ export class ValueFiles implements TailFiles {
   }
 
   /**
-   * Keeps the files for which `needs` returns true on disk until the pin is disposed of. By default
-   * these are the files that exist now.
+   * Keeps files of large values on disk for a reader, even if they are garbage collected, until the
+   * returned object is disposed of. `needs` selects the files, by default all that exist now.
    */
   pin(needs: (file: number) => boolean = this.existingNow()): FilePin {
     return this.#pins.add(needs);
@@ -375,7 +401,11 @@ export class ValueFiles implements TailFiles {
     this.#pins.remove(file, bytes);
   }
 
-  /** Deletes a file that no view can refer to. */
+  /**
+   * Deletes a file of large values at once, without waiting for open read snapshots. Call it only
+   * for a file that none of them can refer to, such as one of a Raft snapshot that was never
+   * installed.
+   */
   discard(file: number): void {
     this.#sizes.delete(file);
     this.#delete(file);
@@ -401,7 +431,8 @@ export class ValueFiles implements TailFiles {
       unlinkSync(this.pathOf(file));
       close(descriptor);
     } catch (error) {
-      // The file is missing if it could never be created.
+      // It is not an error if the file to be deleted does not exist, which happens if its creation
+      // had failed.
       if (errorCode(error) !== "ENOENT") {
         throw this.writeError(file, error);
       }

@@ -31,7 +31,10 @@ interface StreamFile {
    * existence would survive a power failure.
    */
   readonly descriptor: Promise<number>;
-  /** The resolved value of `descriptor`, or null until it is known. */
+  /**
+   * The file descriptor, available synchronously once the file has been opened, and null before
+   * that.
+   */
   opened: number | null;
   size: number;
 }
@@ -45,13 +48,20 @@ export class ValueStream {
   readonly #fileBytesMax: number;
   readonly #syncsEachAppend: boolean;
   #file: StreamFile | null = null;
-  /** The sync of the last full file, which runs while the next file is written. */
+  /**
+   * The background sync of the most recently filled file of large values, which runs while the next
+   * file is written. It resolves to the error of a failed sync, or to null.
+   */
   #finishing: Promise<StorageError | null> = Promise.resolve(null);
 
   constructor(
     options: {
       readonly fileBytesMax: number;
-      /** With "each-file", values are durable only after `finish`. The default is "each-append". */
+      /**
+       * When large values are synced to disk. With "each-append", the default, every append is
+       * synced. With "each-file", a file is synced once it is full, so all values are durable only
+       * after the method `finish` has resolved.
+       */
       readonly syncs?: "each-append" | "each-file";
     },
     dependencies: { readonly files: ValueFiles },
@@ -67,8 +77,9 @@ export class ValueStream {
   }
 
   /**
-   * Appends values, and returns their locations at once. When `durable` resolves they are written,
-   * and synced if the stream syncs each append. It rejects with a StorageError.
+   * Appends large values to the current file, and returns their locations without waiting for the
+   * write. The returned promise `durable` resolves once they are written, and also synced if this
+   * writer is configured to sync each append. It rejects with a StorageError.
    */
   append(values: readonly Uint8Array[]): {
     readonly start: Pick<ValuePlace, "file" | "offset">;
@@ -110,7 +121,8 @@ export class ValueStream {
     await this.#finishing;
     const file = this.#file;
     this.#file = null;
-    // If the file could not be created, `append` has already reported the error.
+    // Waits for the current file to be opened, so that it can be closed. A failure to create the
+    // file is ignored here, because the append that began the file has already reported it.
     const [opened] = file === null ? [] : await Promise.allSettled([file.descriptor]);
     if (opened?.status === "fulfilled") {
       await closeFile(opened.value);
@@ -162,9 +174,10 @@ export class ValueStream {
   }
 
   /**
-   * Switches to a new file if somebody has deleted the current one. Writes to a deleted file would
-   * succeed, but a restart would lose them. The values that the file already had are repaired like
-   * those of any missing file.
+   * Checks whether something outside this process has deleted the file that large values are being
+   * appended to, and if so makes the next append begin a new file. Writes to a deleted file would
+   * succeed, but a restart would lose them. The values that were already in the deleted file count
+   * as damaged, and are repaired with copies from other members.
    */
   #leaveDeletedFile(): void {
     const opened = this.#file?.opened ?? null;
@@ -179,8 +192,9 @@ export class ValueStream {
     const path = this.#files.pathOf(number);
     const syncFlag = this.#syncsEachAppend && WRITES_ARE_SYNCED ? constants.O_DSYNC : 0;
     const descriptor = openFile(path, CREATE_FLAGS | syncFlag, 0o600).then(async (opened) => {
-      // A stream that syncs each file syncs the folder later, together with the file. Doing it now
-      // would make the first write wait until the previous file is on the disk.
+      // A new file survives a power failure only once its folder is synced, so that is done now if
+      // every append must be durable. Otherwise the folder is synced later, together with the full
+      // file. Doing it now would make the first write wait until the previous file is on the disk.
       if (this.#syncsEachAppend) {
         await syncFolder(dirname(path));
       }

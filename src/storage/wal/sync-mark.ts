@@ -4,10 +4,10 @@ import { readUint64, writeUint64 } from "../../utils/bytes.ts";
 import { SYNC_MARK_KEY } from "../key-layout.ts";
 
 /**
- * The size of a sync mark's value. The sync mark is the first operation of every batch, and holds
- * the RocksDB sequence number up to which everything was synced when the batch was written. After a
- * hole in the write-ahead log, it distinguishes damage from unsynced writes that a power failure
- * kept from the disk.
+ * The size of the number in a sync mark. The store begins every RocksDB write batch with such a
+ * mark, which holds the sequence number up to which all writes were synced at that time. If a start
+ * finds data missing in the middle of the write-ahead log, the marks in later batches tell whether
+ * that data had been synced (corruption) or not (a harmless result of a power failure).
  */
 const VALUE_BYTES = 8;
 /**

@@ -14,16 +14,24 @@ const ADVICE = `RocksDB would silently forget all that was written after it, vot
 export interface WalHole {
   readonly file: string;
   readonly offset: number;
-  /** The file offset of the write batch in which data is missing. */
+  /**
+   * The offset, in the write-ahead log file, at which the first incomplete or missing write batch
+   * begins. The log is cut off there.
+   */
   readonly batchOffset: number;
   /**
-   * The later files of the write-ahead log, which contain only writes from after the missing ones.
+   * A power failure can lose unsynced writes in the middle of RocksDB's write-ahead log. These are
+   * the log files after the one in which that happened. They contain only later writes, and are
+   * deleted when the log is cut off at the point of the loss.
    */
   readonly laterFiles: readonly string[];
 }
 
 export interface WalFindings {
-  /** The files that end with a torn write, with its offset. */
+  /**
+   * The write-ahead log files whose last write was cut short by a crash, each with the offset of
+   * that write.
+   */
   readonly torn: readonly TornFile[];
   /**
    * The place where unsynced writes are missing before later ones, at which the write-ahead log
@@ -115,15 +123,20 @@ function judgeEnd(
     return "hole";
   }
   if (tear === null) {
-    // RocksDB deletes the log files that it no longer needs in any order, which also leaves gaps in
-    // the sequence numbers.
+    // This write-ahead log file ends cleanly, but the next one does not continue its sequence
+    // numbers. That is not corruption: RocksDB deletes the log files that it no longer needs in any
+    // order, so a file in between may be gone.
     return "complete";
   }
   const what = `it breaks off, and ${gap.missing} writes are missing before ${gap.before}`;
   throw createWalCorruption(file, tear.offset, what);
 }
 
-/** The writes that are missing between `nextSequence` and the first batch of the later files. */
+/**
+ * Checks whether the next write-ahead log files continue with the expected sequence number,
+ * `nextSequence`. If not, it returns how many writes are missing, and the file that follows them.
+ * Otherwise it returns null.
+ */
 function findGap(
   nextSequence: number | null,
   laterFiles: readonly WalFile[],
@@ -156,9 +169,10 @@ function wasNeverSynced(sequence: number | null, files: readonly WalFile[]): boo
 }
 
 /**
- * Cuts the write-ahead log off, durably, at the hole where writes are missing: RocksDB may skip the
- * hole and apply the writes after it. The later files are deleted first, so that the next start
- * still finds the hole if a crash comes in between.
+ * Durably truncates the write-ahead log at a hole, where a power failure lost unsynced writes but
+ * kept later ones. Otherwise RocksDB might skip the hole and apply the writes after it. The log
+ * files after the hole are deleted first, so that the next start still finds the hole if this is
+ * interrupted by a crash.
  *
  * @throws StorageError OPEN_FAILED
  */
@@ -169,8 +183,9 @@ export async function cutWriteAheadLog(path: string, hole: WalHole): Promise<voi
     }
     await withFile(path, "r", (folder) => folder.sync());
     await withFile(hole.file, "r+", async (file) => {
-      // One byte of the batch stays. RocksDB takes it for a torn write, and still compares the end
-      // of the log with its tables.
+      // The write-ahead log is cut one byte into the incomplete write batch, and not just before
+      // it. RocksDB then sees a torn write, and so still checks that the end of the log is
+      // consistent with its SST files.
       await file.truncate(hole.batchOffset + 1);
       await file.sync();
     });
@@ -196,7 +211,7 @@ async function withFile(
   }
 }
 
-/** All files of the log, oldest first. */
+/** Reads and parses all files of RocksDB's write-ahead log in the folder, oldest first. */
 async function readLogFiles(path: string): Promise<readonly WalFile[]> {
   const names = (await readdir(path))
     .filter((name) => /^\d+\.log$/.test(name))

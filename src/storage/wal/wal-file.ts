@@ -43,9 +43,12 @@ export interface WalFile {
 
 /** The first place in a write-ahead log file where a batch is incomplete or invalid. */
 export interface WalTear {
-  /** The offset of the first record that fails its check, or else of the end of the records. */
+  /**
+   * The offset in the write-ahead log file of the first record that fails its check. If all records
+   * are valid but the last batch is unfinished, it is the offset after the last record.
+   */
   readonly offset: number;
-  /** Where the incomplete batch begins. */
+  /** The offset in the write-ahead log file at which the incomplete write batch begins. */
   readonly batchOffset: number;
   /**
    * True if valid records follow the torn or corrupt write, so that it is not simply the end of the
@@ -133,7 +136,9 @@ class WalFileReader {
     const marks = [this.#beforeTear.syncedTo, this.#afterTear.syncedTo].filter(
       (mark) => mark !== null,
     );
-    // A file may also end between two valid records of a batch.
+    // A large write batch is split into several records of the write-ahead log. If the file ends
+    // before a batch's last record, that counts as a torn write too, although no record fails its
+    // check.
     const tornAt = this.#tornAt ?? (isOpen ? this.#end : null);
     return {
       firstSequence,
@@ -199,16 +204,26 @@ class BatchReader {
   nextSequence: number | null = null;
   syncedTo: number | null = null;
   hasRecords = false;
-  /** The beginning of the incomplete batch; null if the last batch is complete. */
+  /**
+   * The first bytes of the write batch that is being reassembled from write-ahead log records, or
+   * null if the last batch is complete.
+   */
   #head: Uint8Array | null = null;
   #headBytes = 0;
 
-  /** True while a batch is incomplete. */
+  /**
+   * True if the first record of a write batch has been read from the write-ahead log, but its last
+   * record has not.
+   */
   get isOpen(): boolean {
     return this.#head !== null;
   }
 
-  /** False if a part of a batch is missing between the last record and this one. */
+  /**
+   * A large write batch is split into first, middle and last records in the write-ahead log.
+   * Returns false if this record cannot directly follow the previous one, which means that a record
+   * in between is missing.
+   */
   canFollow({ type }: WalRecord): boolean {
     const part = PARTS[type];
     const beginsBatch = part === "full" || part === "first";
@@ -245,8 +260,9 @@ class BatchReader {
     head.set(bytes, this.#headBytes);
     this.#headBytes += bytes.byteLength;
     if (this.#headBytes === BATCH_HEAD_BYTES) {
-      // A batch's record of how far the log was synced counts even if the rest of the batch is
-      // missing: it is about earlier writes.
+      // Each write batch begins with a mark that says how far the write-ahead log was synced when
+      // it was written. The mark is used even if the rest of the batch turns out to be missing,
+      // because it describes earlier writes.
       const mark = readSyncMark(head.subarray(BATCH_HEADER_BYTES));
       this.syncedTo = mark === null ? this.syncedTo : Math.max(this.syncedTo ?? 0, mark);
     }

@@ -7,12 +7,12 @@ import { SharedDescriptor } from "../files/shared-descriptor.ts";
 const LOG_FILE = /^\d+\.log$/;
 
 /**
- * Syncs the write-ahead log of an open database from outside. RocksDB itself syncs in the thread
- * that writes. The runtime has threads for this one call, and using them costs much less than a
- * thread of our own.
+ * Syncs RocksDB's write-ahead log by calling fdatasync on its file in the Node.js thread pool.
+ * RocksDB's own sync would block the thread that writes, and using the pool costs much less than a
+ * writer thread of our own.
  *
- * From time to time RocksDB begins a new file. Then only its own sync covers the earlier files and
- * the new file's entry in the folder.
+ * From time to time RocksDB begins a new log file. The next write must then use RocksDB's own sync,
+ * because only that also covers the earlier files and the new file's entry in the folder.
  */
 export class WalSync {
   readonly #path: string;
@@ -22,14 +22,18 @@ export class WalSync {
     this.#path = path;
   }
 
-  /** True if the current file of the write-ahead log is open. Otherwise `sync` cannot be used. */
+  /**
+   * True if this object holds a descriptor of RocksDB's current write-ahead log file. Without one,
+   * it cannot sync writes, and RocksDB must sync them itself.
+   */
   get isKnown(): boolean {
     return this.#file !== null;
   }
 
   /**
-   * Runs a database write. Returns true if `sync` can make it durable, which is the case if it went
-   * to the open log file and made that file grow.
+   * Runs an unsynced RocksDB write. Returns true if it made the write-ahead log file that this
+   * object has open grow, so that syncing that file makes the write durable. Returns false
+   * otherwise, for example if RocksDB has switched to a new log file.
    */
   runWrite(write: () => void): boolean {
     const descriptor = this.#file?.descriptor ?? null;
@@ -71,7 +75,10 @@ export class WalSync {
       : new SharedDescriptor(openSync(join(this.#path, newest), "r"));
   }
 
-  /** Closes the file. If RocksDB has deleted it, that frees its space. Idempotent. */
+  /**
+   * Closes this object's descriptor of the write-ahead log file. If RocksDB has already deleted the
+   * file, that frees its disk space. Calling it again does nothing.
+   */
   leave(): void {
     const file = this.#file;
     this.#file = null;

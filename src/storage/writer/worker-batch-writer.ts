@@ -13,7 +13,10 @@ import { StorageError } from "../types.ts";
 import { WalSync } from "../wal/wal-sync.ts";
 
 interface PendingRequest {
-  /** True if the request is a write that RocksDB syncs itself. */
+  /**
+   * True if this request to the writer thread is a write with RocksDB's own sync option, as opposed
+   * to an unsynced write or a range deletion.
+   */
   readonly isSynced: boolean;
   resolve(): void;
   reject(error: Error): void;
@@ -160,8 +163,10 @@ export class WorkerBatchWriter implements BatchWriter {
       return;
     }
     if (request.isSynced && this.#pending.length === 0) {
-      // The newest write-ahead log file must be opened now, before the next write, which may begin
-      // a file that no sync covers.
+      // RocksDB has just synced a write itself, so all its write-ahead log files are durable. The
+      // newest one is opened now, so that later small writes can be synced through its descriptor.
+      // If that were done after the next write, RocksDB might have begun a new file whose folder
+      // entry and predecessor were never synced.
       this.#wal.follow();
     }
     request.resolve();
@@ -196,8 +201,8 @@ export class WorkerBatchWriter implements BatchWriter {
  */
 const SMALL_BATCH_BYTES_MAX: number = 1024 * 1024;
 /**
- * Each operation counts as this many extra bytes of a batch, because it takes as long as copying
- * them.
+ * When deciding whether a write batch is small enough for the main thread to write, each operation
+ * counts as this many extra bytes, because its overhead takes as long as copying that much.
  */
 const OPERATION_BYTES = 256;
 
