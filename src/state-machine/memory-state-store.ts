@@ -49,7 +49,8 @@ export class MemoryStateStore implements StateStore {
         assert(isOpen, "a read from a closed view");
         return rows.get(key);
       },
-      // This reads the latest rows instead of the view's, as the store of a real node does.
+      // This batched read uses the store's latest rows instead of the view's point-in-time rows, to
+      // behave like the store of a real node.
       getWrittenOnce: this.readRows,
       scan: (range) => {
         assert(isOpen, "a scan of a closed view");

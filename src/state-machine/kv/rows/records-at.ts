@@ -70,8 +70,9 @@ export function* recordsOf(
     return;
   }
   for (let at = 0; at < rows.length; ) {
-    // A reference is short because it only points to a record, so one page of references may
-    // resolve to several pages of records.
+    // Rows may be references, which are short because they only point to a record. So one page of
+    // rows may resolve to several pages of records, and only as many as fit into one page are
+    // resolved at a time.
     const page = firstRecords(view, rows.slice(at));
     yield page;
     at += page.length;
@@ -104,8 +105,9 @@ function firstRecords(
 }
 
 /**
- * Like `latestRecords`, for callers that need no value: a simple scan. A record may be only a
- * reference, which has the metadata and the location of the value.
+ * Yields the current records within `bounds` with a simple scan, for callers that need no value. A
+ * record may be only a reference, which has the metadata and the location of the value. Deleted
+ * keys whose rows still await background removal are included.
  */
 export function* latestRows(
   view: KeyValueView,
@@ -144,7 +146,9 @@ export function* recordsAt(
   for (let keys = 1; latest.head !== null || history.key !== null; keys += 1) {
     const order = compareHeads(latest.head?.key ?? null, history.key);
     if (latest.head !== null && order < 0) {
-      // The key has no history, so its latest record is the only one.
+      // This key has no row in the HISTORY table (the overwritten records), so that table need not
+      // be searched. Its record at the requested revision is its current one, or an older one that
+      // the current one points back to.
       const { key, record } = latest.head;
       const isEnough = areHeadsEnough && decodeHead(record).modRevision <= revision;
       const older = isEnough ? record : olderRecord(view, record, revision);

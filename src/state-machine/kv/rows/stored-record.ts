@@ -151,8 +151,8 @@ export function recordSize(record: Uint8Array): number {
 
 export function toKvRecord(key: Uint8Array, stored: StoredRecord): KvRecord {
   const { value, createRevision, modRevision, version, lease } = stored;
-  // The common case avoids a spread, which is slower, because this runs for every record of a
-  // range.
+  // This runs for every record of a range, so the common case, a lease id that is a plain number,
+  // builds the object without a spread, which is slower.
   return typeof lease === "number"
     ? { key, value, createRevision, modRevision, version, lease }
     : { key, value, createRevision, modRevision, version, ...leaseFields(lease) };

@@ -102,8 +102,9 @@ export class EarlierRevisionStage implements StateStage {
         return decodeEndedRange(row).revision <= revision ? [row] : [];
       case TABLE_AUTH:
         return [{ ...row, value: authValueAt(row, revision) }];
-      // The rows that attach keys to leases are dropped, and rebuilt from the records that become
-      // the latest.
+      // When a snapshot is rewound to an earlier revision, its rows that attach keys to leases may
+      // no longer be right. They are dropped, and rebuilt from the records that were current at
+      // that revision.
       case TABLE_LEASE_KEYS:
         return [];
       default:
@@ -114,8 +115,9 @@ export class EarlierRevisionStage implements StateStage {
   }
 
   /**
-   * Returns the rows that make a record the latest one of its key, or none if the record was
-   * written after the target revision.
+   * Returns the rows that store a record as the current one of its key and attach the key to its
+   * lease. Returns none if the record was written after the revision to which the snapshot is being
+   * rewound.
    */
   #latest(key: Uint8Array, value: Uint8Array): readonly KeyValueWrite[] {
     const { modRevision, lease } = decodeRecord(value);

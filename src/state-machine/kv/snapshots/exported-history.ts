@@ -34,8 +34,9 @@ export function* exportedHistory(
 type Position = Pick<Change, "revision" | "sub" | "key">;
 
 /**
- * Returns positions for the records that were current at the compacted revision. A record need not
- * know the number of its change within the revision, so the records are renumbered.
+ * Returns a position in the history (a revision and a sequence number within it) for each record
+ * that was current at the compacted revision `revision`. Stored records do not always include their
+ * original sequence number, so new ones are assigned.
  */
 function compactedChanges(past: PastRecords, revision: number): readonly Position[] {
   if (revision < 0) {

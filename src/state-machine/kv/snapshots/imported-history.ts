@@ -43,8 +43,8 @@ export class ImportedHistory {
   readonly #compactedRevision: number;
   readonly #leases = new Map<LeaseId, Lease>();
   /**
-   * For each key, the revision of the oldest event so far, which replaced the event that comes
-   * next.
+   * For each key, the revision of its oldest imported event so far. Events are imported newest
+   * first, so the key's next event was valid until this revision.
    */
   readonly #next = new Map<string, number>();
 

@@ -23,10 +23,11 @@ import { decodeRecord, encodeRecord, referenceTo } from "../rows/stored-record.t
 import { decodeRevision, encodeRevision, FIRST_REVISION } from "../rows/stored-state.ts";
 
 /**
- * A record in the first release's row layout lacks the sequence number of its put within the
- * revision. When it is moved to the CHANGES table, it gets a number from this one upwards, which no
- * real change has. Two snapshots never assign numbers in the same revision, because the first moves
- * all of its large records.
+ * When a snapshot is received, a large record in the first release's row layout is moved to the
+ * CHANGES table. That needs the sequence number of its put within the revision, which that layout
+ * does not store. So it gets a number from this one upwards, which no real change has. Two
+ * snapshots never assign numbers in the same revision, because the first moves all of its large
+ * records.
  */
 const FIRST_INVENTED_SUB: number = 2 ** 31;
 
@@ -47,7 +48,10 @@ type Put = Extract<KeyValueWrite, { readonly op: "put" }>;
 export class LargeValueStage implements StateStage {
   readonly #stage: StateStage;
   #revision = FIRST_REVISION;
-  /** The first revision whose changes the cleanup after compaction may not have removed yet. */
+  /**
+   * The first revision of the received snapshot whose changes the cleanup after compaction may not
+   * have removed yet. Only records from before it may be moved to the CHANGES table.
+   */
   #unsweptRevision = NO_COMPACTION.next.revision;
   #nextSub = FIRST_INVENTED_SUB;
 
@@ -71,8 +75,9 @@ export class LargeValueStage implements StateStage {
   }
 
   /**
-   * If any large record was moved to the CHANGES table, this marks the store as using the newer row
-   * layout (`RECORD_IN_CHANGE`). Call it after the snapshot's last row.
+   * Completes a received snapshot; call it after the last row. If any large record was moved to the
+   * CHANGES table while it was received, this marks the store as using the newer row layout, which
+   * stores each value only once.
    */
   async finish(): Promise<void> {
     if (this.#nextSub > FIRST_INVENTED_SUB) {
@@ -98,7 +103,9 @@ export class LargeValueStage implements StateStage {
         return [isPlain ? splitAtValue(row, row.value) : row];
       case TABLE_CHANGES: {
         const { revision, record } = decodeChange(row);
-        // The row at revision 0 holds `ForgottenDeletions` instead of a record, so it is not split.
+        // A large value is split off its row, to be stored in a separate file. The row at revision
+        // 0 is left whole, because it holds the summary of compacted deletions instead of a key's
+        // record.
         return [record === null || revision === 0 ? row : splitAtValue(row, record)];
       }
       default:
@@ -127,7 +134,7 @@ export class LargeValueStage implements StateStage {
 
 /**
  * Splits a large value off its row, so that the store writes it to a separate file. `record` is the
- * end of the row.
+ * encoded record (metadata, then value) with which the row's bytes end.
  */
 function splitAtValue(row: Put, record: Uint8Array): KeyValueWrite {
   const tail = decodeRecord(record).value;

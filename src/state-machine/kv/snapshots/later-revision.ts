@@ -30,12 +30,14 @@ export class LaterRevisionStage implements StateStage {
   }
 
   /**
-   * Writes the revision, raised by `later`, and a compaction up to it. Call it after the last row.
+   * Completes the restore of a backup; call it after the backup's last row. It sets the restored
+   * store's revision to the backup's revision plus `later`, and marks all earlier revisions as
+   * compacted.
    */
   async finish({ later }: { readonly later: number }): Promise<void> {
     const revision = this.#revision + later;
-    // Only the compacted revision is set here. Background cleanup removes the history later, as
-    // after any compaction.
+    // Mark the restored store as compacted up to its new revision. The old history is not removed
+    // here; background cleanup does that later, as after any compaction.
     const compaction = { ...this.#compaction, revision };
     await this.#stage.write([
       { op: "put", key: REVISION_KEY, value: encodeRevision(revision) },
@@ -43,7 +45,11 @@ export class LaterRevisionStage implements StateStage {
     ]);
   }
 
-  /** Holds back the rows that `finish` writes, and returns true for them. */
+  /**
+   * Returns true if `write` is the backup's row for the current revision or for the compaction, and
+   * remembers its value. These two rows are not restored as they are, but written with a raised
+   * revision at the end.
+   */
   #holdBack(write: KeyValueWrite): boolean {
     if (write.op === "delete") {
       return false;

@@ -5,7 +5,10 @@ import { PAGE_ROWS_MAX } from "../rows/pages.ts";
 import { latestRows, type LocatedRecord } from "../rows/records-at.ts";
 import { decodeHead } from "../rows/stored-record.ts";
 
-/** The memory limit for remembered keys. Keys beyond the limit are found by a second scan. */
+/**
+ * While a snapshot scans the current records, it remembers the keys that also have older records.
+ * This is the memory limit for those keys; any beyond it are found by a second scan.
+ */
 const KEYS_BYTES_MAX: number = 4 * 1024 * 1024;
 const KEY_OVERHEAD_BYTES = 96;
 
@@ -27,11 +30,15 @@ export class OverwrittenKeys {
   readonly #view: KeyValueView;
   readonly #next: ChangePosition;
   /**
-   * The remembered keys. They are byte strings, so that they do not keep the rows' memory alive.
+   * The keys found so far whose current record has replaced an older one. They are byte strings, so
+   * that they do not keep the memory of the scanned rows alive.
    */
   readonly #noted: { readonly key: string; readonly position: ChangePosition }[] = [];
   #bytes = 0;
-  /** The first key that did not fit into the memory limit; null if all keys are remembered. */
+  /**
+   * Overwritten keys are remembered in key order until a memory limit is reached. This is the first
+   * key that did not fit, from which a second scan finds the rest; null if all have fitted.
+   */
   #rest: string | null = null;
 
   /**
@@ -43,8 +50,9 @@ export class OverwrittenKeys {
   }
 
   /**
-   * Remembers the overwritten keys among `rows`. It must be called with all rows of the LATEST
-   * table (the current records) in key order, before `pages`.
+   * Remembers those keys among `rows` whose current record has replaced an older one. It must be
+   * called with all rows of the LATEST table (the current records) in key order, before the
+   * remembered keys are read.
    */
   note(rows: readonly LocatedRecord[]): void {
     for (const { key, position } of this.#rest === null ? this.#among(rows) : []) {
@@ -57,7 +65,10 @@ export class OverwrittenKeys {
     }
   }
 
-  /** Returns the keys in order. A page may be empty. */
+  /**
+   * Yields the keys whose current record has replaced an older one, in key order and in pages. A
+   * page may be empty.
+   */
   *pages(): Generator<readonly OverwrittenKey[], void, void> {
     for (let at = 0; at < this.#noted.length; at += PAGE_ROWS_MAX) {
       yield this.#noted
@@ -75,7 +86,9 @@ export class OverwrittenKeys {
     const found: OverwrittenKey[] = [];
     for (const { key, record } of rows) {
       const { modRevision: revision, sub, version } = decodeHead(record);
-      // The put that creates a key replaces no record.
+      // Keep only keys whose current record points to an older one. Version 1 is the put that
+      // created the key and replaced nothing, and a put that the cleanup after compaction has
+      // passed has lost its older record.
       if (sub !== null && version > 1 && !isAfter(this.#next, { revision, sub })) {
         found.push({ key, position: { revision, sub } });
       }

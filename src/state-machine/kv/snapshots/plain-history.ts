@@ -15,11 +15,14 @@ import type { OverwrittenKey, OverwrittenKeys } from "./overwritten-keys.ts";
 import { nextPage, type RowSteps, withTails } from "./row-steps.ts";
 
 /**
- * Each record of a key points to the one that it replaced, which forms a chain of at most
- * `CHAIN_LENGTH_MAX` records. This many chains are followed together.
+ * Each record of a key points to the one that it replaced, which forms a chain of limited length.
+ * To write the history into a snapshot, this many chains are followed together, with batched reads.
  */
 const CHAINS_MAX = 64;
-/** The most records that one step reads. */
+/**
+ * The most overwritten records that are read in one step while the history is written into a
+ * snapshot.
+ */
 const RECORDS_MAX = 256;
 
 /**
@@ -46,10 +49,15 @@ interface Chain {
   readonly kind: "chain";
   readonly key: Uint8Array;
   /**
-   * The records found so far, newest first. Only positions are kept, because records may be large.
+   * The key's overwritten records that have been found so far, newest first. Only their positions
+   * are kept, because records may be large.
    */
   readonly found: Replaced[];
-  /** The change to read next. `until` is null for the latest record, which is not history. */
+  /**
+   * The next record to read while a key's versions are followed backwards; null once the oldest is
+   * reached. `until` is the revision that replaced that record, or null if it is the key's current
+   * record, which is not part of the history.
+   */
   pending: { readonly position: ChangePosition; readonly until: number | null } | null;
 }
 
@@ -147,7 +155,8 @@ function followOnce(view: KeyValueView, chains: readonly Chain[], next: ChangePo
       : [{ chain, ...chain.pending, key: changeKey(chain.pending.position) }],
   );
   const request = { keys: steps.map(({ key }) => key), bytesMax: PAGE_BYTES_MAX };
-  // The large values are not needed yet, so they are postponed and never read.
+  // Only the pointer from each record to its predecessor is needed here. So reading the large
+  // values from their files is postponed, and then never done.
   const values = postponeTails(view, () => view.getWrittenOnce?.(request)).result;
   for (const [at, { chain, position, until, key }] of steps.entries()) {
     const value = values?.[at] ?? null;
@@ -184,8 +193,8 @@ function* readRecords(view: KeyValueView, part: readonly (PlainRow | Replaced)[]
       }
       at += 1;
       const [key, value = null] = [keys[at], values?.[at]];
-      // Compaction may have removed the row from the live store since, and then only the
-      // point-in-time `view` still has it.
+      // The batched read uses the live store, from which compaction may have removed a row since
+      // the snapshot began. Such a row is read from the snapshot's point-in-time view instead.
       const change =
         key === undefined || value === null
           ? changeAt(view, one.position)

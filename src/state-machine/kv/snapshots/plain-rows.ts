@@ -35,9 +35,13 @@ export function* plainRowSteps(view: KeyValueView): RowSteps {
   yield* storedRowSteps(view, { start: TABLE_CHANGES + 1, end: null });
 }
 
-/** The rows of `plainRowSteps` without any pause, for comparing small states. */
+/**
+ * Yields all rows in the layout of the first release, in key order and without pausing. It is meant
+ * for comparing small states.
+ */
 export function* plainRows(view: KeyValueView): Generator<KeyValue, void, void> {
-  // A view without `postponeTails` reads large values at once.
+  // Wrap the view without its ability to postpone reads. Large values are then read at once, so
+  // there is never a promise to await.
   const blocking: KeyValueView = {
     get: (key) => view.get(key),
     scan: (range) => view.scan(range),
@@ -69,8 +73,9 @@ function* plainLatest(view: KeyValueView, overwritten: OverwrittenKeys): RowStep
 }
 
 /**
- * Yields the rows of the CHANGES table from `next` on, in the layout of the first release. Earlier
- * changes are compacted, and any rows that they still have only hold records.
+ * Yields the rows of the CHANGES table in the layout of the first release, starting at `next`,
+ * where the cleanup after compaction continues. Earlier changes are compacted, and any rows that
+ * they still have only hold records.
  */
 function* plainChanges(view: KeyValueView, next: ChangePosition): RowSteps {
   const end = Uint8Array.of(TABLE_CHANGES + 1);

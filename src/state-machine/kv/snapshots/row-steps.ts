@@ -40,10 +40,11 @@ export function* storedRowSteps(
   let previous: readonly KeyValue[] | null = null;
   for (;;) {
     const { result: step, readTails } = postponeTails(view, () => pages.next());
-    // The disk reads this page while the previous one is sent.
+    // Start loading the large values of the page just scanned, so that the disk reads them while
+    // the previous page of the snapshot is sent.
     const reading = readTails();
-    // Avoid an unhandled rejection. The caller gets the error from the yield below, unless it stops
-    // first.
+    // The read of large values may fail before it is awaited, so avoid an unhandled rejection. The
+    // caller still gets the error when the promise is yielded to it, unless it stops first.
     reading?.catch(() => undefined);
     if (previous !== null) {
       yield previous;

@@ -53,13 +53,15 @@ async function stageRows(chunks: AsyncIterable<Uint8Array>, stage: StateStage): 
       if (reader.isFull) {
         await writing;
         writing = writeInGroups(reader.takeWrites(), stage);
-        // The failure is thrown by the next `await writing`, and is not unhandled until then.
+        // The write of these snapshot rows runs in the background and is awaited later, which
+        // throws its error. This handler only prevents an unhandled rejection until then.
         writing.catch(() => undefined);
       }
     }
     reader.finish();
   } finally {
-    // The caller may discard the partly written snapshot only when nothing is being written to it.
+    // Wait for the running write even after an error, because the caller may discard the partly
+    // received snapshot only when nothing is being written to it.
     await writing;
   }
   await writeInGroups(reader.takeWrites(), stage);
@@ -78,7 +80,10 @@ async function writeInGroups(writes: readonly KeyValueWrite[], stage: StateStage
 class SnapshotReader {
   #state: "header" | "rows" | "end" = "header";
   #number = 0;
-  /** The revision in the header, which must match the rows. */
+  /**
+   * The revision that the snapshot's header states. At the end, it must equal the revision stored
+   * in the snapshot's rows.
+   */
   #revision = FIRST_REVISION;
   #storedRevision = FIRST_REVISION;
   #rowCount = 0;
@@ -89,7 +94,10 @@ class SnapshotReader {
   /** The pieces received so far of a row that spans chunks. */
   #parts: Buffer[] = [];
   #partsBytes = 0;
-  /** `#parts` is not parsed again until it has this many bytes. */
+  /**
+   * A snapshot row may span chunks. This is how many bytes of such a row must have arrived before
+   * the next attempt to parse it.
+   */
   #neededBytes = 1;
 
   get isFull(): boolean {
@@ -150,7 +158,8 @@ class SnapshotReader {
   }
 
   /**
-   * Parses the rows of a chunk. Only a row that spans chunks is copied; the others are views of it.
+   * Parses the rows in the payload of a snapshot chunk. Only a row that spans chunks is copied; the
+   * others are views of the payload.
    */
   #takeRows(payload: Buffer): void {
     let rest = payload;
@@ -169,8 +178,8 @@ class SnapshotReader {
   }
 
   /**
-   * Parses `stream`, which must begin at the start of a row. An incomplete last row is kept in
-   * `#parts`.
+   * Parses the snapshot rows in `stream`, which must begin at the start of a row. An incomplete
+   * last row is kept until the next chunk arrives.
    */
   #takeWholeRows(stream: Buffer): void {
     let at = 0;

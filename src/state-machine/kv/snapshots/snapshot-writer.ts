@@ -94,7 +94,9 @@ class RowStream {
     this.#chunk = Buffer.allocUnsafe(chunkBytesMax);
   }
 
-  /** Yields the chunks that these rows complete. */
+  /**
+   * Appends rows to the snapshot that is being encoded, and yields each chunk that becomes full.
+   */
   *add(rows: readonly KeyValue[]): Generator<Uint8Array, void, void> {
     for (const { key, value } of rows) {
       const lengthsBytes = varintBytes(key.length) + varintBytes(value.length);

@@ -10,9 +10,9 @@ import type { KvCommand, KvTxnOperation } from "../commands/operations.ts";
 import { countsMoreThanItReads, rangesOf } from "../commands/txn-contents.ts";
 
 /**
- * The records of consecutive commands are prefetched together until this many keys are reached. The
- * write batch may reach its size limit before later commands are applied, and their records would
- * then be read twice.
+ * Before commands are applied, the records of their keys are prefetched in one read, for as many
+ * commands as it takes to reach this many keys. The number is limited because the write batch may
+ * fill up before the later commands are applied, and their records would then be read twice.
  */
 const KEYS_READ_TOGETHER = 1024;
 /** The most commands whose records are prefetched together. */

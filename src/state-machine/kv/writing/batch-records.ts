@@ -87,7 +87,10 @@ export class BatchRecords implements LatestRecords {
     return this.latest(toByteString(key), key);
   }
 
-  /** Returns the whole record, with its value, for a result of `latest` or `stored`. */
+  /**
+   * Returns the whole record, with its value. If `record` is only a reference (the metadata and the
+   * location of the value), the value is read from the store.
+   */
   whole(record: Uint8Array): Uint8Array {
     return isReference(record) ? recordOf(this.view(), record) : record;
   }
@@ -104,8 +107,8 @@ export class BatchRecords implements LatestRecords {
   }
 
   /**
-   * Like `latest`, but also returns the record of a deleted key whose row still awaits background
-   * removal.
+   * Returns the latest record of `key`, which may be only a reference to its value; null if there
+   * is none. It also returns the record of a deleted key whose row still awaits background removal.
    */
   stored(keyString: string, key: Uint8Array): Uint8Array | null {
     const written = this.#dependencies.written.get(keyString);
@@ -166,8 +169,8 @@ export class BatchRecords implements LatestRecords {
       const added = written.movedWithin(bounds);
       return added + (yield* countLatest(this.past(), { bounds, max: max - added }));
     }
-    // Leases have ended in this batch of log entries, and the stored rows do not tell which keys
-    // that has deleted. So the keys are read to count them.
+    // Leases have ended in this batch of log entries, and the key counts in memory do not show
+    // which keys were deleted with them. So the keys of the range are read and counted one by one.
     let count = 0;
     for (const page of this.headsWithin(bounds)) {
       count += page.length;

@@ -44,13 +44,13 @@ export interface KeyWrite {
   /** The new record; null to delete the key. */
   readonly record: Uint8Array | null;
   /**
-   * The record's value as a view of the command's bytes; null if the value does not come from
-   * there.
+   * The new value as a view of the bytes of the put command; null for a deletion, or for a put that
+   * keeps the key's old value.
    */
   readonly value: Uint8Array | null;
   /** The key's record before this write; null if the key did not exist. */
   readonly previous: Uint8Array | null;
-  /** The revision that wrote `previous`. */
+  /** The revision that wrote the key's previous record; 0 if the key did not exist. */
   readonly previousRevision: number;
   /** The version of the new record; 0 for a deletion. */
   readonly version: number;
@@ -72,8 +72,9 @@ interface OpenTxn {
 }
 
 /**
- * Writes the changes of one apply batch: for each changed key its old record to the history, a row
- * for the change, and its new record to `written`. Gives each command or transaction one revision.
+ * Writes the changes of one batch of log entries. For each changed key, it moves the old record to
+ * the history, writes a row for the change, and keeps the new record in memory for later commands
+ * of the batch. It gives each command or transaction one revision.
  */
 export class ChangeWriter {
   readonly #batch: StateBatch;
@@ -85,18 +86,27 @@ export class ChangeWriter {
    */
   readonly #changes: KvChange[] | null;
   #revision: number;
-  /** Number of changes so far with the latest revision. */
+  /**
+   * How many keys have been put or deleted so far at the current revision. It is the sequence
+   * number of the next change within that revision.
+   */
   #subCount = 0;
   #txn: OpenTxn | null = null;
   #heldBytes = 0;
-  /** The number of calls of `writeKey`, including those that were undone. */
+  /**
+   * The number of puts and deletions of single keys in this batch of log entries, including those
+   * of transactions that were then refused and undone.
+   */
   changeCount = 0;
 
   constructor(
     options: {
       readonly revision: number;
       readonly collectsChanges: boolean;
-      /** Whether each value is stored once: see `RECORD_IN_CHANGE`. */
+      /**
+       * Whether to use the newer row layout, which stores each value only once, in the row of the
+       * put that wrote it.
+       */
       readonly storesOnce: boolean;
     },
     dependencies: { readonly batch: StateBatch; readonly written: WrittenRecords },
@@ -128,7 +138,10 @@ export class ChangeWriter {
     return this.#txn !== null;
   }
 
-  /** Adds memory that a command holds outside this writer to `heldBytes`. */
+  /**
+   * Adds memory that a command holds elsewhere, such as its result, to the estimate of how much
+   * memory this batch of log entries uses.
+   */
   hold(bytes: number): void {
     this.#heldBytes += bytes;
   }
@@ -194,7 +207,10 @@ export class ChangeWriter {
     return this.#revision;
   }
 
-  /** Encodes the record for the next call of `writeKey`. */
+  /**
+   * Encodes the record of the put that is written next. In the row layout that stores each value
+   * once, the record includes that put's sequence number within the revision.
+   */
   encode(record: StoredRecord): Uint8Array {
     return encodeRecord(record, this.#storesOnce ? this.#subCount : null);
   }
@@ -206,7 +222,8 @@ export class ChangeWriter {
     const change = { revision, sub: this.#subCount };
     this.#subCount += 1;
     this.changeCount += 1;
-    // A record of this same revision was never visible, so it has no history.
+    // If the key's previous record has the current revision, the same transaction wrote it. No
+    // reader ever saw that record, so it is not added to the history.
     const isUndone = previousRevision === revision;
     const replaced = isUndone ? this.#replacedByTxn(keyString) : previous;
     this.#txn?.replaced.set(keyString, replaced);
@@ -273,8 +290,8 @@ export class ChangeWriter {
       readonly key: Uint8Array;
       readonly record: Uint8Array | null;
       /**
-       * The record's value, which is its last bytes, as a view of the command; null if not
-       * available.
+       * The value that was put, as a view of the command's bytes; null if not available. It equals
+       * the last bytes of the encoded record, and lets a large value be stored separately.
        */
       readonly tail: Uint8Array | null;
       readonly replaced: Uint8Array | null;

@@ -68,13 +68,15 @@ export function keysToDelete(
   if (isEmpty(bounds)) {
     return 0;
   }
-  // The number of changes to read is limited, so they can be read without yielding to the event
-  // loop.
+  // Find out how the number of keys in the range has changed since the proposing member counted
+  // them. Only a limited number of changes is read for that, so there is no need to yield to the
+  // event loop.
   const since = runAtOnce(
     countSince(past, { bounds, revision, changesMax: CHANGES_SINCE_COUNT_MAX }),
   );
-  // The proposing member may have counted wrongly. That must not stop the members that apply the
-  // command.
+  // The number of deleted keys is based on a count in the command, which the proposing member may
+  // have got wrong. The result is clamped to a valid number, so that a wrong count cannot stop the
+  // members that apply the command.
   const deleted = Math.min(keys + (since ?? 0), Number.MAX_SAFE_INTEGER);
   return since === null ? COUNTED_TOO_LONG_AGO : Math.max(0, deleted);
 }

@@ -98,8 +98,8 @@ export class KvBatch {
   #lastCompaction: LastCompaction | null = null;
   #compactedChanges: CompactedChanges | null = null;
   /**
-   * Set when the batch must end, because later commands in it would not see the last command's
-   * effect.
+   * Set when this batch of commands must be written before another command is applied, because
+   * later commands in the same batch would not see the last one's effect.
    */
   #isComplete = false;
   /**
@@ -174,7 +174,10 @@ export class KvBatch {
     return this.#writer.changes;
   }
 
-  /** The changes of the compacted revision, if this batch removes their rows; else null. */
+  /**
+   * The changes of the compacted revision, if this batch of commands removes their rows; otherwise
+   * null. They are kept in memory, because a watch may still start at that revision.
+   */
   get compactedChanges(): CompactedChanges | null {
     return this.#compactedChanges;
   }
@@ -252,8 +255,8 @@ export class KvBatch {
   }
 
   /**
-   * True if the batch must be written before `command`, because that reads rows or a revision that
-   * may exist only after this batch.
+   * Returns true if the commands applied so far must be written to the store before `command` is
+   * applied, because it reads stored rows or a revision that they may have changed.
    */
   mustEndBefore(command: KvCommand, caller: Caller): boolean {
     return this.#readsOldRows(command) || this.#checksTouchedLease(command, caller);
@@ -312,9 +315,10 @@ export class KvBatch {
           : { op: "put", key, value: this.#latestValue(record) },
       );
     }
-    // The format byte of the row that holds the current revision marks the store as using the newer
-    // row layout (`RECORD_IN_CHANGE`). So it is written even if the revision is unchanged, because
-    // the first row of that layout may belong to an older change.
+    // The row that holds the current revision also has a format byte, which marks the store as
+    // using the newer row layout (each value stored once). That row is written even if the revision
+    // is unchanged, because background cleanup may write the first row of the newer layout without
+    // creating a revision.
     const isNewLayout = this.#storesOnce && (this.#hasChanges || remembers);
     if (this.revision !== this.#revisionBefore || isNewLayout) {
       const format = this.#storesOnce ? RECORD_IN_CHANGE : KV_ROW_FORMAT_FIRST;
@@ -375,8 +379,9 @@ export class KvBatch {
     return {
       latest: this.#records,
       past: () => this.#records.past(),
-      // In the older command format, keys that are only counted, not read, count against the
-      // transaction's read limit too.
+      // Keys that a range only counts, without reading them, are exempt from the transaction's read
+      // limit only if it has the flag `paysForReadKeys`. Transactions in the older command format
+      // lack the flag, and are charged for those keys too.
       isFree: (use) => command.paysForReadKeys === true && use === "counted",
       revision: () => this.revision,
       compactedRevision: this.#compaction.revision,
@@ -408,8 +413,9 @@ export class KvBatch {
    */
   #sweep(): KvCompactionResult {
     if (this.#leases.sweep()) {
-      // End this batch of commands, because its view of the store still has the rows of keys that
-      // now count as removed.
+      // The cleanup has just removed rows of a large deletion. End this batch of commands, because
+      // its view of the store still has those rows, and later commands could take them for existing
+      // keys.
       this.#isComplete = true;
     } else if (!isSwept(this.#compaction)) {
       const view = this.#records.view();
@@ -585,8 +591,8 @@ export class KvBatch {
   }
 
   /**
-   * Refuses a deletion whose records have already been read, and adds the most memory that those
-   * records can take to the memory use of this batch of commands.
+   * Refuses a deletion that turned out to be too large after its records were read. Those records
+   * still take memory, so their maximum size is added to the memory use of this batch of commands.
    */
   #readRefusal(message: string): KvRefusal {
     this.#writer.hold(DELETE_BYTES_MAX);

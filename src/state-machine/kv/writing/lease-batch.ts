@@ -39,8 +39,9 @@ import { latestRows } from "../rows/records-at.ts";
 import { decodeHead, recordSize } from "../rows/stored-record.ts";
 
 /**
- * One log entry may delete only a limited number of bytes. Skipping a lease's key that a range
- * deletion has already deleted counts as this many bytes.
+ * Removing the keys of an ended lease is limited to a number of bytes per log entry. A key that a
+ * range deletion has already deleted only has to be detached from the lease, and counts as this
+ * many bytes.
  */
 const PASSED_KEY_BYTES = 512;
 
@@ -144,8 +145,9 @@ export class LeaseBatch {
   }
 
   /**
-   * Returns true if this batch of commands has changed the lease's keys and some of them may be
-   * outside `keys`. That can then be decided only after the batch is written.
+   * Returns true if this batch of commands has changed which keys belong to the lease, and some of
+   * those may be outside `keys`, the ranges that a user may write. Whether the user may use the
+   * lease can then be decided only after the batch is written.
    */
   mayLeave(keys: KeyRanges, id: LeaseId): boolean {
     const lease = this.get(id);
@@ -343,10 +345,10 @@ export class LeaseBatch {
   }
 
   /**
-   * Returns the first key that still belongs to the lease; null if there is none. Keys before it
-   * were deleted with their range, and are detached from the lease here. If `budget` (what one log
-   * entry may delete) runs out, the next key is treated as belonging to the lease; at worst, that
-   * creates a revision without changes.
+   * Returns the first existing key of the lease with the serial number `number`; null if there is
+   * none. Keys that a range deletion has already deleted are skipped and detached from the lease.
+   * If `budget` (what one log entry may delete) runs out, the next key is assumed to exist; at
+   * worst, ending the lease then creates a revision without changes.
    */
   #firstKey(number: number, budget: DeletionBudget): Uint8Array | null {
     for (const page of scanPages(this.#rows.view(), leaseKeyBounds(number), 1)) {
@@ -407,8 +409,8 @@ export class LeaseBatch {
         }
         budget.keys -= 1;
         budget.bytes -= key.length + recordSize(record);
-        // A record that is not older than the deletion belongs to a key that was put again, so it
-        // stays.
+        // The rows of a deleted range are removed in the background, so a key may have been put
+        // again since the deletion. Its record is then not older than the deletion, and stays.
         if (decodeHead(record).modRevision < range.revision) {
           this.#deleteKey({ ...range, changes }, { keyString: toByteString(key), key, record });
           changes += 1;

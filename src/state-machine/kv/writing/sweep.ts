@@ -13,11 +13,11 @@ export const SWEEP_CHANGES_MAX = 2000;
 export const SWEEP_BYTES_MAX: number = 1024 * 1024;
 
 interface Sweep {
-  /** The keys of the next rows to remove. */
+  /** The keys of the compacted rows that this cleanup step removes. */
   readonly keys: readonly Uint8Array[];
   /**
-   * The prefixes of the keys whose deletions are erased from the history when the rows in `keys`
-   * are removed.
+   * The prefixes of the deleted keys whose deletions this cleanup step erases from the history,
+   * each with the revision of its last deletion.
    */
   readonly deleted: DeletedPrefixes;
   /** The progress of the compaction after this step of removing its rows. */

@@ -244,7 +244,8 @@ function nextOf(decisions: Iterator<Decision>): Decision {
 
 function holdsFor({ operand, result }: KvCompare, record: Uint8Array | null): boolean {
   if (record === null && operand.target === "value") {
-    // A missing key has no value, which differs from an empty value.
+    // A compare of the value of a missing key is always false. Such a key is not treated as having
+    // an empty value.
     return false;
   }
   const order = orderOf(operand, record);

@@ -28,12 +28,13 @@ interface WrittenState {
 export class WrittenRecords {
   readonly #records = new Map<string, Uint8Array | null>();
   /**
-   * The change in the number of rows by key: 1 if the row is new, -1 if it is gone, else 0 or no
-   * entry.
+   * For each key, how this batch of commands has changed its number of rows: 1 if it created the
+   * key, -1 if it deleted it, and otherwise 0 or no entry.
    */
   readonly #moved = new Map<string, number>();
   /**
-   * The undo log of the open transaction: the state before each `set`. Null outside a transaction.
+   * The undo log of the open transaction: for each of its writes, what this batch of commands held
+   * for that key before. It is null outside a transaction.
    */
   #before: WrittenState[] | null = null;
 
@@ -88,7 +89,9 @@ export class WrittenRecords {
     }
   }
 
-  /** Begins recording changes, so that they can be undone until `keep`. */
+  /**
+   * Starts an undo log for a transaction, so that its writes can be taken back if it is refused.
+   */
   begin(): void {
     assert(this.#before === null, "one transaction at a time");
     this.#before = [];
