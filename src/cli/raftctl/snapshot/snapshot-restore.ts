@@ -86,7 +86,8 @@ async function restoreCluster(
     await requireNone({ folder, key });
     const volumes = localVolumes(folder);
     await restore(context, volumes.dataFolder(0), snapshot);
-    // Register the folder as a volume only after the restore has succeeded.
+    // Register the restored data folder as the new cluster's first volume only after the restore
+    // has succeeded.
     await volumes.ensure(0);
     const made = plainDocument(key);
     await new LocalStore({ folder }).apply((before) => mergeFile(before, made), Date.now(), signal);

@@ -27,7 +27,8 @@ export async function snapshotStatus(context: CommandContext): Promise<ExitCode>
   const saved = await readSnapshot(context, { path, object });
   try {
     if (saved.isUnchecked === true) {
-      // Without a digest, only reading every record shows that the file can be restored.
+      // The snapshot file has no digest that could be verified. Read every record and discard it,
+      // since only that shows that the file can be restored.
       await saved.stageTo({ write: async () => context.signal.throwIfAborted() });
     }
   } catch (error) {
@@ -96,7 +97,10 @@ interface DescribedSnapshot {
   readonly saved: SavedFacts;
   /** Prints the result. The default is standard output. */
   readonly print?: (line: string) => void;
-  /** The oldest snapshot that was left in the folder. */
+  /**
+   * The location of the oldest snapshot that remains in the backup folder after outdated ones were
+   * deleted (`--keep`, `--keep-days`).
+   */
   readonly oldestKept?: string;
   /** Why some or all of the outdated snapshots were not deleted. */
   readonly notPruned?: string;

@@ -102,13 +102,15 @@ async function verify(
   const saved = await readObject({ destination, key }, signal);
   await compare(saved, path);
   if (histories[0] !== history || history.timeline !== null) {
-    // Also read the changes after this snapshot. The cluster's hash for them is unknown, but each
-    // file has a digest that is verified.
+    // The folder may have a newer state than the snapshot that was just verified, so also read
+    // every file that a restore of the newest state needs. The cluster's hash for that state is
+    // unknown, but each file has a digest that is checked.
     await openArchivedState(folder, { ...request, target: { kind: "newest" } });
   }
-  // A new snapshot may not be linked to a timeline (an unbroken chain of backed-up changes) yet, if
-  // the continuous backup has not seen it. Then try the newest timeline; the snapshot's hash shows
-  // whether it belongs there.
+  // Choose the timeline (an unbroken chain of backed-up changes) whose changes will be replayed up
+  // to the verified snapshot. A new snapshot belongs to no timeline until the continuous backup has
+  // seen it. In that case try the newest timeline; comparing the result with the snapshot's hash
+  // shows whether it was the right one.
   const archived = [history, ...histories].find(({ timeline }) => timeline !== null);
   const earlier = archived === undefined ? null : leadingTo(newest, archived);
   const result = { path, revision, hash, replayedFrom: null };
@@ -152,8 +154,9 @@ function newestWithHash(
 }
 
 /**
- * Returns `history` (a chain of backup files) without this snapshot and later ones, or null if its
- * backed-up changes do not reach the snapshot's revision from an earlier snapshot.
+ * Prepares a test that replays backed-up changes up to a snapshot's revision. Returns `history` (a
+ * chain of backup files) with only the snapshots before that revision, or null if its changes do
+ * not reach that revision from such a snapshot.
  */
 function leadingTo({ revision }: SnapshotEntry, history: History): History | null {
   const snapshots = history.snapshots.filter((one) => one.revision < revision);

@@ -84,7 +84,10 @@ export interface ClientAccess {
   readonly line: string;
 }
 
-/** What the nodes together know about the cluster. */
+/**
+ * What the status responses of all nodes together say about the cluster's leader and its Raft
+ * configuration.
+ */
 interface Known {
   /** The leader's status, or null if no leader has responded. */
   readonly leader: AssignedNodeStatus | null;
@@ -365,8 +368,8 @@ export function shortageOf(status: NodeStatus): string {
 }
 
 /**
- * Returns how many committed entries a member lacks, given the last index that it is known to have.
- * Returns null if that index is 0, which means unknown.
+ * Returns how many committed entries a member lacks. `has` is the last log index that the member is
+ * known to have. Returns null if `has` is 0, which means unknown.
  */
 export function behind(commitIndex: number, has: number): number | null {
   return has === 0 ? null : Math.max(0, commitIndex - has);

@@ -11,7 +11,8 @@ export function newestComparison({ members }: ClusterView): ComparisonView | nul
   const [newest] = members
     .flatMap(({ integrity }) => integrity?.lastComparison ?? [])
     .toSorted(
-      // The members' clocks may disagree, so the log index decides where it is known.
+      // Sort the comparisons of state hashes newest first, by their Raft log index if both have
+      // one. The finish time is only a fallback, because the members' clocks may disagree.
       (left, right) =>
         (left.index === null || right.index === null ? 0 : right.index - left.index) ||
         right.finishedAt.localeCompare(left.finishedAt),

@@ -28,7 +28,8 @@ export function withAnswers(
     ...view,
     members: view.members.map((member) => {
       const answer = answers.get(member.pod);
-      // The RaftCluster's status may still name a leader that has gone.
+      // The RaftCluster's status may still name a member as leader whose pod's metrics do not
+      // confirm that. Such a member is shown as an ordinary voter.
       const isFormer = isAsked && member.role === "Leader" && member.pod !== leader?.pod;
       const known: MemberView = isFormer ? { ...member, role: "Voter", term: null } : member;
       if (answer === undefined) {

@@ -53,7 +53,8 @@ function outcomeText(comparison: ComparisonView, { members }: ClusterView): stri
 }
 
 function ageText(time: string, nowMs: number): string {
-  // The member's clock may be ahead of this machine's.
+  // The time was reported by a member, whose clock may be ahead of this machine's. A negative age
+  // is therefore shown as 0.
   const minutes = Math.max(0, Math.floor((nowMs - Date.parse(time)) / 60_000));
   if (minutes < 120) {
     return minutes === 0 ? "just now" : `${minutes} min ago`;

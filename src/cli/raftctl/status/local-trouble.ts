@@ -122,8 +122,9 @@ export async function untilStuck(
   signal: AbortSignal,
 ): Promise<Trouble> {
   const before = await readCluster(root, key);
-  // Ignore failures from before this call. Their cause may have been fixed since, which the node's
-  // next start will show.
+  // Remember how often each pod had already failed before the wait for the cluster began, so that
+  // those failures are ignored. Their cause may have been fixed since, which the node's next start
+  // will show.
   const earlier = new Map(before?.state.pods.map(({ uid, failure }) => [uid, failure?.times]));
   let lastsSinceMs: number | null = null;
   for (;;) {
@@ -155,8 +156,9 @@ export async function untilStuck(
 }
 
 /**
- * Returns the cluster without the pod failures that are already counted in `earlier`, so that only
- * new failures remain.
+ * Returns the cluster without its old pod failures, so that only new ones remain. `earlier` maps
+ * each pod's uid to its number of failures at an earlier time, and a failure is old if that number
+ * has not changed.
  */
 function withoutFailures(
   cluster: LocalCluster,

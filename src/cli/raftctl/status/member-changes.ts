@@ -84,7 +84,8 @@ function complete(before: MemberView | undefined, now: MemberView): MemberView {
   return {
     ...now,
     nodeId: before.nodeId,
-    // Show a former leader as a voter, because it is unknown whether it still leads.
+    // A node that led at the previous poll and does not respond now is shown as a voter, because it
+    // is unknown whether it still leads.
     role: before.role === "Leader" ? "Voter" : before.role,
   };
 }
@@ -119,8 +120,9 @@ function changeOf(before: MemberView | null, now: MemberView): Omit<MemberChange
   if (leads && (before.role !== "Leader" || before.term !== now.term)) {
     return { kind: "leadership", text: now.term === null ? "leads" : `leads in term ${now.term}` };
   }
-  // A missing term means that the node did not respond, unless the node is ready: then it was just
-  // not asked.
+  // Report that a member went away if it reported a Raft term at the previous poll but none now.
+  // The exception is a member that is listed as ready: its term is missing only because it was not
+  // asked.
   if (before.term !== null && now.term === null && !now.ready) {
     return {
       kind: "contact",

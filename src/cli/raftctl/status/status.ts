@@ -29,7 +29,10 @@ import type { Screen } from "../shell/terminal.ts";
 
 interface ClusterReading {
   readonly view: ClusterView;
-  /** Describes nodes that did not answer; empty if all did. */
+  /**
+   * A message that lists the nodes that did not answer the status request, each with the reason.
+   * Empty if all answered.
+   */
   readonly away: string;
   /** A message if the disk of a local cluster is full, and otherwise null. */
   readonly disk: string | null;
@@ -88,8 +91,9 @@ export async function status(context: CommandContext): Promise<ExitCode> {
     terminal.note(disk);
   }
   for (const { pod, ready, problem, spaceShortage, integrity } of view.members) {
-    // Skip problems that are only about corrupted data, because the call of `findings` below
-    // explains those.
+    // Print the problems of members that are ready nevertheless, such as a lack of disk space. A
+    // problem that is only about corrupted data is skipped here, because it is explained in detail
+    // afterwards.
     if (ready && problem !== "" && (spaceShortage !== null || !integrity?.damage)) {
       // Repeat the member's problem in full, because the table of members may have cut it off.
       terminal.note(`${pod}: ${problem}`);
@@ -119,7 +123,8 @@ function drawOnce(view: ClusterView, screen: Screen | null): readonly string[] {
   return [
     fit(headline(view), columns),
     ...drawMembers(view.members, { columns, colour, notes: NO_NOTES }),
-    // These lines are not cut to the terminal's width, because the last one is meant to be copied.
+    // The lines below the table of members are not cut to the terminal's width, because the last
+    // one tells clients how to connect and is meant to be copied.
     ...[...lastCheckLines(view, Date.now()), ...clientLines(view)].map((line) => fit(line, null)),
   ];
 }

@@ -15,8 +15,8 @@ import type { Difference } from "./tenant-difference.ts";
  */
 const SETTLING_SECONDS = 15;
 /**
- * The most bytes that are written before the members' free space is checked again, since other
- * clients write too.
+ * The most bytes that a tenant's restore writes before it checks the members' free disk space
+ * again. The check is repeated because other clients write too.
  */
 const UNCHECKED_BYTES_MAX = 16 * 1024 * 1024;
 /** An upper bound for the bytes of an encoded put besides its key and value. */
@@ -121,9 +121,10 @@ export class TenantCapacity {
   }
 
   /**
-   * Checks that every volume has room for the next write, and must be called before each one. The
-   * estimate of `check` may be too low, and other tenants write too, so the restore must stop
-   * before a volume is so full that their writes are refused.
+   * Checks that every member's volume has room for the next write of a tenant's restore, and must
+   * be called before each write. The estimate made before the restore may be too low, and other
+   * tenants write too, so the restore must stop before a volume is so full that their writes are
+   * refused.
    *
    * @throws CliError
    */

@@ -33,7 +33,10 @@ import type { PinnedConnection } from "../connect/pinned-connection.ts";
 import type { TenantChange } from "./tenant-difference.ts";
 
 const ALL = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
-/** Only this many lease calls run at once, so that other tenants are not delayed. */
+/**
+ * The most concurrent lease calls while a tenant is saved or restored. The limit keeps other
+ * tenants' requests from being delayed.
+ */
 const CALLS_AT_ONCE = 16;
 /**
  * The connection timeout for the members that a tenant's restore only asks for their limits and
@@ -46,8 +49,8 @@ const CONNECT_OTHER_MS = 3000;
  */
 const OLDER_COMMAND_BYTES_MAX = 1.5 * 1024 * 1024 - 8;
 /**
- * The most attempts at a write. It is retried because a short lease may expire between its grant
- * and the puts that use it.
+ * The most attempts at one write of a tenant's restore. The restore grants a lease and then puts
+ * the keys that use it; a short lease may expire in between, and then both steps are retried.
  */
 const PUT_ATTEMPTS_MAX = 3;
 
@@ -246,8 +249,9 @@ export class TenantClient implements Disposable {
   }
 
   /**
-   * Stops counting the old versions that the tenant's keys have so far against its storage limit.
-   * See `StoredBytes`.
+   * Makes the old versions that the tenant's keys have so far, such as those that a restore has
+   * overwritten, stop counting against its storage limit. It does so by putting and deleting the
+   * key that equals the tenant's prefix (see `StoredBytes`).
    */
   async releaseHistory(): Promise<void> {
     const key = Buffer.from(this.prefix);

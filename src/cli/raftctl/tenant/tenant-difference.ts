@@ -52,11 +52,15 @@ export interface Comparison extends SortedRowsOptions {
   readonly saved: TenantKeys;
   readonly prefix: string;
   /**
-   * Whether a lease with a different time to live counts as different. It is false once the leases
-   * have been restored, since a member may have raised a short time to live.
+   * Whether a lease counts as different from the backup's lease if only its time to live differs.
+   * It is false when the tenant is compared again after the restore has written its leases, because
+   * a member may have raised a short time to live when it granted the lease.
    */
   readonly comparesTtl: boolean;
-  /** Throws if the key cannot be written. */
+  /**
+   * Called for each key of the backup that the restore would have to write. Throws if the members
+   * would refuse that put for its size.
+   */
   readonly checkPut: (key: TenantKey) => void;
 }
 
@@ -127,8 +131,9 @@ export async function withDifference<T>(
     if (!usedLeases.has(id)) {
       const presentTtl = present.leases.get(id);
       if (presentTtl === undefined || (comparison.comparesTtl && presentTtl !== ttl)) {
-        // If the tenant already has a lease with this id, that lease is revoked before the backup's
-        // lease is granted.
+        // This lease of the backup has no keys, and the tenant lacks it or has it with another time
+        // to live, so the restore must grant it. An existing lease with the same id is revoked
+        // first.
         emptyLeases.set(id, ttl);
       } else {
         usedLeases.add(id);

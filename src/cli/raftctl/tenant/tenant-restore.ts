@@ -45,7 +45,8 @@ export async function tenantRestore(context: CommandContext): Promise<ExitCode> 
   };
   try {
     return await withTenantKeys({ snapshot, parent, signal, ...choice }, (saved) =>
-      // Open new connections, because the login may have expired while the backup was read.
+      // Open new connections to the members for writing the tenant's keys. Reading the backup may
+      // have taken so long that the login from the start of the command has expired.
       TenantClient.withAllMembers(context, name, (members) =>
         new TenantRestore(context, { members, snapshot, saved, parent }).run(),
       ),
@@ -77,8 +78,9 @@ class TenantRestore {
   readonly #parts: RestoreParts;
   readonly #tenant: TenantClient;
   /**
-   * The numbers of puts and deletions that the cluster has confirmed so far. One more transaction
-   * may have taken effect.
+   * The numbers of puts and deletions of this tenant's restore that the cluster has confirmed so
+   * far. After a failure they may be too low, because the last, unconfirmed transaction may have
+   * taken effect too.
    */
   readonly #done = { written: 0, deleted: 0 };
   #planned = 0;
@@ -147,8 +149,8 @@ class TenantRestore {
   }
 
   /**
-   * Compares the tenant with the backup, checks that the members have room for the difference, and
-   * then calls `use`.
+   * Compares the tenant's current keys with the backup, checks that the members have room for the
+   * writes that would make them equal, and then calls `use` with that difference.
    */
   async #compare<T>(
     use: (difference: Difference, capacity: TenantCapacity) => Promise<T>,
@@ -195,8 +197,9 @@ class TenantRestore {
   }
 
   /**
-   * Returns the tenant that `tenant save` wrote the file for, if it is not the restored one. Such a
-   * file is accepted, because that is how a tenant is copied or renamed, but it may be a mistake.
+   * If the backup was written by `raftctl tenant save` for another tenant than the one being
+   * restored, returns that tenant's name, and otherwise null. Such a backup is accepted, because
+   * that is how a tenant is copied or renamed, but it may be a mistake.
    */
   #otherTenant(): string | null {
     const { tenant } = this.#parts.snapshot;
@@ -204,8 +207,9 @@ class TenantRestore {
     if (tenant === undefined) {
       return null;
     }
-    // `tenant save` and `tenant restore` may each have named the tenant by its user name or by its
-    // key prefix.
+    // Decide whether the backup was saved for the tenant that is being restored. `tenant save` and
+    // `tenant restore` may each have named the tenant by its user name or by its key prefix, so
+    // both forms are compared.
     const isSame = [name, prefix].includes(tenant) || prefix === `tenants/${tenant}/`;
     return isSame ? null : escapeControls(tenant);
   }
