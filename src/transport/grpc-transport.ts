@@ -63,9 +63,9 @@ export interface GrpcTransportOptions {
   readonly queueMessagesMax: number;
   readonly queueBytesMax: number;
   /**
-   * The first stream epoch (a number that tells a sender's newer streams from its older ones) of
-   * this process: the wall clock in microseconds, which is practically always above the epochs used
-   * before a restart.
+   * Each stream that this node opens to a peer carries an epoch, an increasing number by which the
+   * peer tells newer streams from older ones. This option is the epoch to count from. It is the
+   * wall clock in microseconds, so it is practically always above the epochs used before a restart.
    */
   readonly epochStart: number;
   /**
@@ -77,7 +77,10 @@ export interface GrpcTransportOptions {
 
 export interface GrpcTransportDependencies {
   readonly dialer: PeerDialer;
-  /** Called after `setPeers` has replaced the list of peers. */
+  /**
+   * Called whenever the transport's list of peers has been replaced, for example after a membership
+   * change.
+   */
   readonly peersChanged?: () => void;
   /**
    * Returns this node's name and client address, which its peers pass on to clients. By default
@@ -120,8 +123,8 @@ export class GrpcTransport implements Transport {
   readonly #links = new Map<NodeId, PeerLink>();
   readonly #metrics = new Map<NodeId, PeerMetrics>();
   /**
-   * The IP address and port at which each peer was last reported to be, keyed by its address in the
-   * cluster's member list.
+   * Maps each peer's address in the cluster's member list to the IP address and port at which the
+   * peer was last reported to be. Connecting there bypasses DNS, which may be outdated.
    */
   #places: ReadonlyMap<string, string> = new Map();
   /**
@@ -321,8 +324,9 @@ export class GrpcTransport implements Transport {
     const hello = await this.#readHello(source, decodeMessagesHello);
     const stream = this.#admit(this.#messageStreams, { hello, source, context });
     try {
-      // The peer also listens on the IP address that it called from. Remember it, so that a
-      // restarted member can respond while DNS is down.
+      // A peer has opened a stream to this node, and it also listens on the IP address that it
+      // called from. Remember that address, so that this node can connect back even if it has just
+      // restarted and DNS is down.
       const host = hostOf(context.peer ?? "");
       if (host !== null) {
         this.#lastHosts.set(hello.from.nodeId, host);
@@ -454,9 +458,9 @@ export class GrpcTransport implements Transport {
   }
 
   /**
-   * Remembers the name and client address from a peer's handshake. A handshake without them keeps
-   * the earlier ones, because a member that was downgraded to an older release reports nothing but
-   * has not moved.
+   * Remembers the name and client address from a peer's handshake. If the handshake has neither,
+   * the values from the peer's earlier handshakes are kept: a member that was downgraded to an
+   * older release does not report them, but they have not changed.
    */
   #noteIntroduction({ from, introduction }: Hello): void {
     if (introduction !== undefined) {
@@ -589,7 +593,10 @@ export class GrpcTransport implements Transport {
   }
 }
 
-/** The IP address in `address:port` of a connection; null if the connection is gone. */
+/**
+ * Returns the IP address from a connection's remote `address:port`, or null if the text has none
+ * because the connection is gone.
+ */
 function hostOf(peer: string): string | null {
   // Strip the prefix `::ffff:`, with which IPv4 clients appear on a port that listens for both IPv4
   // and IPv6.

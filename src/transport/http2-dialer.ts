@@ -26,9 +26,9 @@ export const EPOCH_TRAILER = "raft-stream-epoch";
 /** Trailing metadata of a refused stream: present if its sender was removed from the cluster. */
 export const REMOVED_TRAILER = "raft-removed";
 /**
- * The gRPC trailer of a refused stream that is present if a disaster recovery has replaced the
- * caller's cluster by a new one. The claim needs no authentication, because whoever responds has
- * already received the caller's authentication token with the call.
+ * A gRPC trailer that a peer sets when it refuses a stream because a disaster recovery has replaced
+ * the caller's cluster by a new one. The caller believes it without authenticating the peer,
+ * because whoever responds has already received the caller's authentication token with the call.
  */
 export const ABANDONED_TRAILER = "raft-abandoned";
 
@@ -140,7 +140,8 @@ class Http2PeerCall implements PeerCall, ClientStreamListener {
     this.#listener = dependencies.listener;
     const socket = this.#socket;
     socket.setNoDelay(true);
-    // The peer's host name is resolved again for each connection.
+    // Connect with a custom DNS lookup. It resolves the peer's host name again for each connection,
+    // and falls back to the peer's last known IP address if DNS fails.
     socket.connect({
       ...options.endpoint,
       lookup: dependencies.names.lookupFor({

@@ -32,7 +32,10 @@ interface Link {
   readonly queue: BoundedQueue<Message>;
   isScheduled: boolean;
   isIntroduced: boolean;
-  /** The reports on nearly full volumes that came with the last delivery on this link. */
+  /**
+   * The sender's reports on members' volumes that are nearly full, as of the last delivery of
+   * messages from this sender to this receiver.
+   */
   tightVolumes: readonly MemberVolume[];
 }
 

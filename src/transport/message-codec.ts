@@ -318,7 +318,8 @@ function toFields(message: Message): Fields {
       break;
     case "transferLeader":
     case "timeoutNow":
-    // The remaining types never leave their node, and `sizeMessage` has already refused them.
+    // The following message types are local to a node and never sent to peers. They cannot occur
+    // here, because they are refused before a message is encoded.
     case "hup":
     case "beat":
     case "unreachable":

@@ -8,8 +8,8 @@ import type { PeerMetrics } from "./transport-metrics.ts";
 import type { MemberVolume, PeerMessage } from "./types.ts";
 
 /**
- * The message types that a member forwards to its leader on behalf of the original sender, so that
- * their `from` may be another node than the caller.
+ * The message types that a follower may forward to its leader on behalf of another node. For these
+ * types, the message's `from` field may differ from the peer that opened the stream.
  */
 const PASSED_ON: ReadonlySet<PeerMessage["type"]> = new Set([
   "propose",

@@ -1,17 +1,19 @@
 /**
- * The text with which every release refuses a caller from another cluster. Peers match it, so it
- * must not change.
+ * The error text with which every release refuses a stream from a node of another cluster. The
+ * refused node recognises the situation by searching for this text, so it must not change.
  */
 export const OTHER_CLUSTER = "the address now belongs to another cluster";
 /**
- * A part of the error text with which every release refuses peers while a disaster recovery is
- * replacing its own cluster. Peers match it, so it must not change.
+ * A part of the error text with which a node of any release refuses its peers' streams while a
+ * disaster recovery is replacing its cluster. The refused peers recognise the situation by
+ * searching for this text, so it must not change.
  */
 export const REPLACED_CLUSTER = "lost its quorum and was replaced by a new one";
 
 /**
- * Returns true if a peer's refusal says that the peer is, or will soon be, in another cluster.
- * Earlier releases do not say whether that cluster has replaced this node's cluster.
+ * Takes the error text with which a peer has refused this node's stream, and returns true if it
+ * says that the peer is, or will soon be, in another cluster. The text is all there is to go by
+ * with earlier releases, which do not say whether that cluster has replaced this node's cluster.
  */
 export function isElsewhere(refusal: string): boolean {
   return refusal.includes(OTHER_CLUSTER) || refusal.includes(REPLACED_CLUSTER);

@@ -27,9 +27,9 @@ const FRAME_BYTES = 256 * 1024;
 const IN_FLIGHT_BYTES_MAX = 512 * 1024;
 const IN_FLIGHT_FRAMES_MAX = 4;
 /**
- * How many of the latest frames (batches of Raft messages) have their send time kept, to measure
- * the round trip. The peer responds only to some frames, and only its response tells to which. A
- * response to an older frame is not measured.
+ * To measure the round trip to a peer, the send times of this many of the latest frames (batches of
+ * Raft messages) are kept. The peer acknowledges only some frames, and the sender cannot know in
+ * advance which. An acknowledgement of an older frame is not measured.
  */
 const TIMED_FRAMES = 1024;
 /** The gRPC status code with which a peer refuses a handshake that it will never accept. */
@@ -152,7 +152,10 @@ export class PeerLink {
   #failedAddress: string | null = null;
   /** True if the last connection attempt failed because the peer is in another cluster. */
   #isElsewhere = false;
-  /** The last logged failure; a repetition is not logged. */
+  /**
+   * The text of the last connection failure that was logged as a warning. If the same failure
+   * repeats, it is logged only at debug level.
+   */
   #loggedFailure: string | null = null;
 
   constructor(options: PeerLinkOptions, dependencies: PeerLinkDependencies) {
@@ -171,8 +174,8 @@ export class PeerLink {
   }
 
   /**
-   * The peer, with the address at which it is reached. While the link is connected, that has the
-   * connection's IP address instead of a host name.
+   * The peer's identity, with the address at which this node currently reaches it. While a
+   * connection is open, the address has that connection's IP address instead of a host name.
    */
   get reached(): PeerAddress {
     const state = this.#state;
@@ -372,7 +375,8 @@ export class PeerLink {
       if (epoch !== null) {
         sawEpoch(epoch);
       } else if (grpcCode === GRPC_FAILED_PRECONDITION || grpcCode === GRPC_UNIMPLEMENTED) {
-        // Forget the peer's last IP address, because another node may have it now.
+        // Whoever responded has refused the handshake for good, so the peer's last known IP address
+        // may belong to another node now. Forget that address.
         lastHosts.delete(this.peer.nodeId);
         refused(this.peer.nodeId, reason, { isRemoved, isAbandoned });
       }
@@ -492,7 +496,8 @@ export class PeerLink {
     const isStalled = now - this.#watchedAtMs > 2 * this.#options.pingIntervalMs;
     this.#watchedAtMs = now;
     if (isStalled) {
-      // This process itself was paused: responses may be waiting unread.
+      // This periodic check ran late, so this process itself was paused, and the peer's responses
+      // may be waiting unread. Do not count the pause as silence of the peer.
       this.#heardAtMs = now;
     }
     const silenceMs = now - this.#heardAtMs;

@@ -5,8 +5,9 @@ import type { Clock } from "../utils/clock.ts";
 /** How long a connection waits for DNS before it falls back to the peer's last known IP address. */
 const PATIENCE_MS = 250;
 /**
- * How long a DNS result that came too late is kept for the next connection. This is longer than the
- * pause between two attempts. An older result may point to an address that the pod no longer has.
+ * If DNS responds after a connection attempt has stopped waiting for it, the result is kept this
+ * long for the next attempt. This is longer than the pause between two attempts. An older result
+ * may point to an address that the peer's pod no longer has.
  */
 const LATE_MAX_MS = 10_000;
 

@@ -13,7 +13,10 @@ export interface PeerCallContext {
   setTrailer(name: string, value: string): void;
 }
 
-/** A caller's requests, read one at a time. The wait for the next one can be ended from outside. */
+/**
+ * Reads the requests on a peer's incoming gRPC stream, one at a time. A pending read can be made to
+ * fail, for example when the peer has been silent for too long.
+ */
 export class PeerRequests {
   readonly #iterator: AsyncIterator<Uint8Array>;
   readonly #clock: Clock;

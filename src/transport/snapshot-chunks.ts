@@ -80,7 +80,10 @@ export class ChunkReader implements AsyncIterable<Uint8Array> {
     return this.#tally.chunks;
   }
 
-  /** True if the end marker has arrived and matches. */
+  /**
+   * True once the snapshot's end marker has arrived, and its totals match the chunks that were
+   * received.
+   */
   get isComplete(): boolean {
     return this.#isComplete;
   }

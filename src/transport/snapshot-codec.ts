@@ -41,7 +41,10 @@ export function snapshotBytes(snapshot: Snapshot): number {
   return bytesFieldBytes(snapshot.data) + lengthFieldBytes(metadataBytes(snapshot));
 }
 
-/** Writes exactly as many bytes as `snapshotBytes` returns. */
+/**
+ * Encodes a snapshot's description and metadata as protobuf. It writes exactly as many bytes as
+ * `snapshotBytes` returns for that snapshot.
+ */
 export function writeSnapshot(writer: WireWriter, snapshot: Snapshot): void {
   const { confState, index, term } = snapshot.metadata;
   writer.bytesField(1, snapshot.data);

@@ -82,8 +82,9 @@ export class SnapshotReceiver {
       }
       checkOutcome(message, outcome.error, chunks);
     } finally {
-      // The server stops reading when the caller has disconnected, so the node must be told to stop
-      // receiving this snapshot.
+      // If the sending peer disconnects, the gRPC server ends this handler while the node may still
+      // be waiting for chunks. So abort the node's reception of the snapshot, and wait until it has
+      // stopped.
       const ended = new TransportError("the stream has ended", { code: "SNAPSHOT_FAILED" });
       abort.abort(ended);
       requests.fail(ended);

@@ -140,8 +140,9 @@ class OutgoingTransfer {
     this.#silenceMaxMs = options.silenceMaxMs;
     this.#dependencies = dependencies;
     this.#movedAtMs = clock.now();
-    // A rejection reaches whoever awaits these promises later. Until then it must not count as an
-    // unhandled rejection.
+    // The promises for the handshake and for the end of the call may be rejected before anything
+    // awaits them. Empty handlers keep that from counting as an unhandled rejection; code that
+    // awaits them later still gets the error.
     this.#accepted.promise.catch(() => undefined);
     this.#ended.promise.catch(() => undefined);
     this.#call = dialer.open(
@@ -158,7 +159,10 @@ class OutgoingTransfer {
     this.#call.write([encodeSnapshotHello(createHello(options.peer))], () => undefined);
   }
 
-  /** Resolves with the number of bytes sent, once the peer has taken them all. */
+  /**
+   * Sends the snapshot's Raft message and all its chunks to the peer. Resolves with the number of
+   * bytes sent, once the peer has accepted the whole snapshot.
+   */
   async run({ message, chunks }: SnapshotTransfer): Promise<number> {
     const hashing = { isHashed: !isHashOptional(await this.#accepted.promise) };
     await this.#write([encodeSnapshotMessage(sizeMessage(message), hashing)]);
@@ -216,7 +220,8 @@ class OutgoingTransfer {
   }
 
   /**
-   * Resolves when the connection has taken the bytes, so that at most one request waits in memory.
+   * Writes one request to the snapshot stream, and resolves when the connection has accepted its
+   * bytes. Awaiting this keeps at most one request in memory.
    */
   async #write(pieces: readonly Uint8Array[]): Promise<void> {
     const { signal } = this.#abort;

@@ -94,7 +94,7 @@ export class StreamRegistry {
     }
   }
 
-  /** Ends the streams on which nothing has arrived for this long. */
+  /** Ends the incoming streams on which nothing has arrived for `silenceMaxMs`. */
   failSilent(limits: { readonly nowMs: number; readonly silenceMaxMs: number }): void {
     for (const { from, requests } of this.#open.values()) {
       const silenceMs = limits.nowMs - (requests.waitingSinceMs ?? limits.nowMs);

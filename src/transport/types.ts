@@ -5,8 +5,8 @@ import type { LogIndex, NodeId } from "../raft/types.ts";
 export type PeerMessage = Exclude<Message, { readonly type: "snapshot" }>;
 
 /**
- * The largest allowed chunk of a snapshot. Chunks of a quarter of this size need less memory in
- * transit.
+ * The largest allowed chunk of a snapshot. A state machine may produce smaller ones: chunks of a
+ * quarter of this size need less memory in transit.
  */
 export const SNAPSHOT_CHUNK_BYTES_MAX: number = 1024 * 1024;
 
@@ -64,8 +64,8 @@ export interface MemberVolume {
   /** True while RocksDB merges files, so that more space will be free soon. */
   readonly isSettling: boolean;
   /**
-   * The last index of the member's log, or 0 if it is unknown. Later entries will take some of the
-   * free space.
+   * The last index of the member's log when it measured its free space, or 0 if that is unknown.
+   * Entries after this index will still take some of the reported free space.
    */
   readonly lastIndex: LogIndex;
 }
