@@ -84,7 +84,8 @@ export async function runOperator(options: OperatorOptions): Promise<ExitCode> {
     const exitCode = exitCodeOf(error);
     logger.error("operator failed", {
       sentence: errorText(error),
-      // A stack trace helps only with bugs.
+      // Log the stack trace only if the operator failed because of a bug. For other failures, such
+      // as a wrong kubeconfig, the message is enough.
       ...(exitCode === EXIT_CODE.software && error instanceof Error ? { stack: error.stack } : {}),
     });
     return exitCode;

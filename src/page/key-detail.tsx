@@ -13,7 +13,10 @@ export function KeyDetail({
 }: {
   readonly id: string;
   readonly name: string;
-  /** The revision at which the list of keys was read; null for the latest revision. */
+  /**
+   * The revision that the user entered in the search for keys, at which this key's value and
+   * history are first shown. Null means the latest revision.
+   */
   readonly from: string | null;
 }): JSX.Element {
   const [revision, setRevision] = useState(from);
@@ -107,7 +110,10 @@ function History({
 }: {
   readonly id: string;
   readonly from: string | null;
-  /** The revision whose value is shown. */
+  /**
+   * The revision of the key's version whose value is currently displayed, so that it can be marked
+   * in the list of versions. Null if no value is displayed.
+   */
   readonly shown: number | null;
   readonly show: (revision: number) => void;
 }): JSX.Element | null {

@@ -7,7 +7,10 @@ import { questionOf, useAnswer } from "./use-answer.ts";
 
 interface Choice {
   readonly search: KeySearch;
-  /** The id of the chosen key. */
+  /**
+   * The id (the bytes in base64url) of the key that the user has selected in the list, or null if
+   * none is selected.
+   */
   readonly chosen: string | null;
   readonly choose: (key: KeyItem) => void;
 }

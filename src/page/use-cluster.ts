@@ -5,9 +5,15 @@ import { followCluster } from "./live-stream.ts";
 export interface Seen {
   /** The latest state that is known; null before the first one. */
   readonly state: LiveState | null;
-  /** The time of `state`. */
+  /**
+   * The time at which raftctl read the cluster state that the page shows, in milliseconds since the
+   * Unix epoch.
+   */
   readonly unixMs: number;
-  /** A message that says why `state` may be outdated; null if it is current. */
+  /**
+   * A message that says why the displayed cluster state may be outdated, such as a lost connection
+   * to raftctl. Null if the state is current.
+   */
   readonly trouble: string | null;
 }
 

@@ -21,7 +21,11 @@ export class Converter {
   readonly sources: Map<string, SourceValue> = new Map();
   readonly #lineOf: (offset: number) => number;
   readonly #anchors = new Map<string, { readonly value: unknown; readonly size: number }>();
-  /** The number of values converted so far, including those that aliases expand to. */
+  /**
+   * The number of YAML values converted so far, including those that aliases expand to. It is used
+   * to measure how many values each anchor stands for, so that the expansion of aliases can be
+   * limited.
+   */
   #size = 0;
   #aliased = 0;
 
@@ -56,8 +60,9 @@ export class Converter {
       return node.items.map((item, at) => this.read(item, `${path}[${at}]`));
     }
     const value = isScalar(node) ? node.value : null;
-    // The decoder has put U+FFFD in place of bytes that are not UTF-8. Only values are checked,
-    // because such bytes do no harm in comments.
+    // When the file was decoded, bytes that are not UTF-8 were replaced with U+FFFD. The YAML
+    // values are checked for that character, rather than the whole file, because such bytes do no
+    // harm in comments.
     if (typeof value === "string" && value.includes("\uFFFD")) {
       throw new YamlError(
         "has characters that are not in UTF-8: save it as UTF-8",

@@ -12,8 +12,8 @@ export function explain(
   error: YAMLError,
   { text, document }: { readonly text: string; readonly document: Document.Parsed },
 ): readonly [message: string, offset: number] {
-  // Skip leading comments, because the parser counts the comments above a field as part of the
-  // field.
+  // The YAML parser counts the comments above a field as part of the field, so its error position
+  // may point at a comment. Skip such comments to report the line with the mistake.
   const comments = /^(?:\s*#.*\n)+\s*/.exec(text.slice(error.pos[0]))?.[0] ?? "";
   const offset = error.pos[0] + comments.length;
   if (/closing .quote|end with a/.test(error.message)) {
