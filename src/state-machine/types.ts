@@ -49,8 +49,8 @@ export type CommandRejection =
   | "UNIMPLEMENTED"
   | "RESOURCE_EXHAUSTED"
   /**
-   * The results that a client session stores for retries may have the next two codes only on
-   * members that know format version 11.
+   * A client session stores the results of commands for retries. A stored result may have
+   * PERMISSION_DENIED or UNAUTHENTICATED only on members that know format version 11.
    */
   | "PERMISSION_DENIED"
   | "UNAUTHENTICATED";
@@ -68,9 +68,9 @@ export interface StateStore {
   /** A consistent view of what was applied so far. The caller must close it. */
   view(): KeyValueView & { readonly appliedIndex: LogIndex };
   /**
-   * Reads the given keys in order, from the same rows as a view. Only for `apply`, during which
-   * nothing is written. It is faster than a view for many rows. A store without this method is read
-   * only through views.
+   * Reads the rows with the given keys in one call, and returns them in the same order. It sees the
+   * same rows as a view and is faster for many rows, but may be used only while commands are being
+   * applied, when nothing is written. A store without this method is read only through views.
    */
   readonly readRows?: (request: RowsRequest) => readonly RowRead[];
 }
@@ -107,7 +107,7 @@ export interface SnapshotOptions {
  * it knows it.
  */
 export interface RulesVersions {
-  /** The newest version that this code knows. */
+  /** The newest version of the state machine's code that this member can run. */
   readonly known: number;
   /**
    * The version of the state machine's code that all members use. It is part of the replicated
@@ -115,8 +115,9 @@ export interface RulesVersions {
    */
   used(): number;
   /**
-   * Returns the command that switches to `version`. A member that does not know this version must
-   * not apply it, and throws a StateMachineError NEWER_FORMAT.
+   * Returns the command that switches the cluster to `version` of the state machine's code. A
+   * member that does not know this version must not apply it, and throws a StateMachineError
+   * NEWER_FORMAT.
    */
   switchTo(version: number): Uint8Array;
 }
@@ -231,7 +232,7 @@ export type CreateStateMachine<Machine extends StateMachineCore = StateMachine> 
   options: Readonly<Record<string, string>>,
   dependencies: {
     readonly store: StateStore;
-    /** The node's log. */
+    /** The node's logger, to which the state machine may write its own messages. */
     readonly logger?: Logger;
   },
 ) => Machine | Promise<Machine>;

@@ -12,11 +12,17 @@ import type { RowBounds, Rows } from "./types.ts";
  * unambiguous, because JSON is never empty.
  */
 const DELETED: Uint8Array = new Uint8Array(0);
-/** The first page is small, because many loops need only one row. */
+/**
+ * An iteration over stored rows reads them in pages of growing size. The first page has only this
+ * many rows, because many loops stop after one row.
+ */
 const PAGE_ROWS_MIN = 4;
 const PAGE_ROWS_MAX = 256;
 const PAGE_BYTES_MAX: number = 1024 * 1024;
-/** What a write takes in memory besides its key and value. */
+/**
+ * The estimated memory that a row write needs besides its key and value. It counts towards the size
+ * limits of a command and of a batch.
+ */
 const WRITE_OVERHEAD_BYTES = 64;
 
 interface Range {
@@ -25,9 +31,9 @@ interface Range {
 }
 
 /**
- * The rows of a view, overlaid with changes that are not written yet. Results must not depend on
- * how commands are divided into batches, so nothing here reveals whether a row comes from the view
- * or from the changes.
+ * The rows of a store view, overlaid with changes that are not written yet. Members may divide the
+ * same commands into different batches and must still get the same results. So nothing here reveals
+ * whether a row is already stored or only pending.
  */
 export class DraftRows implements Rows {
   readonly #view: KeyValueView;
@@ -40,8 +46,9 @@ export class DraftRows implements Rows {
    */
   #before = { changes: this.#changes, bytes: 0 };
   /**
-   * A store error or an exceeded size limit in the current command. It is remembered, because it
-   * decides the command's outcome even if the application's code catches the exception.
+   * The first store error or exceeded size limit during the current command; null if there was
+   * none. It is remembered, because it decides the command's outcome even if the application's code
+   * catches the exception.
    */
   #failure: { readonly kind: "store" | "tooLarge"; readonly error: unknown } | null = null;
   #isOpen = true;
@@ -200,8 +207,8 @@ class StoredPages {
   }
 
   /**
-   * Returns the first row of the range. The range must never begin before that of the previous
-   * call.
+   * Returns the first stored row of `range` in the direction of iteration. Rows that were passed
+   * are not read again, so each call's range must not begin before that of the previous call.
    */
   next(range: Range): KeyValue | undefined {
     for (;;) {

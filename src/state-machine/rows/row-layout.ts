@@ -51,8 +51,9 @@ export function rangeOf({ prefix = "", start = "", end }: RowBounds): {
 }
 
 /**
- * Returns the first key after all keys with this prefix. Incrementing the last byte cannot
- * overflow, because neither UTF-8 nor ROW_PREFIX has the byte 0xff.
+ * Returns the first row key after all row keys with this prefix, by incrementing its last byte.
+ * That cannot overflow, because a row key is a marker byte followed by UTF-8, and neither contains
+ * the byte 0xff.
  */
 function endOfPrefix(prefix: Buffer): Buffer {
   const end = Buffer.from(prefix);

@@ -16,7 +16,10 @@ const CODES: Readonly<Record<RuleCode, true>> = {
   RESOURCE_EXHAUSTED: true,
 };
 
-/** Errors that the language itself throws, with messages that differ between releases of V8. */
+/**
+ * The error types that JavaScript itself throws. Their messages differ between releases of V8, so
+ * they must not become part of a command's result, which has to be the same on all members.
+ */
 const BUILT_IN = [TypeError, RangeError, SyntaxError, ReferenceError, URIError, EvalError];
 
 /** Matches the errors for running out of stack or memory, which may happen on only some members. */

@@ -35,7 +35,8 @@ import { MIB } from "../../utils/byte-units.ts";
 /** A batch of commands ends once their writes together reach this size. */
 const BATCH_BYTES_MAX: number = 8 * MIB;
 /**
- * The most bytes that one command may write. It must not vary, so that all members refuse alike.
+ * The most bytes that one command may write. It is not configurable, because all members must
+ * refuse the same commands.
  */
 const COMMAND_BYTES_MAX: number = 64 * MIB;
 const PAGE_ROWS = 256;
@@ -84,8 +85,9 @@ class RowStateMachine implements StateMachine {
   readonly #logger: Logger | null;
   #appliedIndex: LogIndex;
   /**
-   * The version of the user's state machine code that this member, as the leader, has found all
-   * members to know. A proposal to switch to any other version is refused.
+   * The version of the user's state machine code that this member, as the leader, last proposed
+   * switching to, having found that all members know it; 0 if none. A proposal to switch to any
+   * other version is refused.
    */
   #offered = 0;
 

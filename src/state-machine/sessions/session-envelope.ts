@@ -119,7 +119,10 @@ export function decodeSessionEnvelope(bytes: Uint8Array): SessionEnvelope {
   }
 }
 
-/** The result of `OpenSession`. */
+/**
+ * Encodes the result of the command that opens a client session, which is the new session's client
+ * id.
+ */
 export function encodeOpenResult(clientId: number): Uint8Array {
   return new ByteWriter().byte(SESSION_FORMAT).varint(clientId).finish();
 }

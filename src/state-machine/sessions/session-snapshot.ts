@@ -45,7 +45,8 @@ export async function stageSessions(
       if (!isSessionKey(row.key)) {
         throw corruptSnapshot(chunk, "a row among the client sessions does not belong to them");
       }
-      // Throws with an explanation if the row is invalid.
+      // The session row is decoded only to validate it: this throws with an explanation if the row
+      // is invalid.
       decodeSessionRow(row);
     },
   });

@@ -69,7 +69,9 @@ export class SessionStateMachine implements StateMachine {
   #pending: Plan | null = null;
 
   /**
-   * `inner` must use `hideSessionRows(store)`.
+   * Adds client sessions to the application's state machine, `dependencies.inner`. That machine
+   * must have been created with `hideSessionRows(store)`, so that it does not see the sessions'
+   * rows.
    *
    * @throws StateMachineError NEWER_FORMAT or CORRUPT_ROW if the rows of the sessions cannot be
    * read.
@@ -101,8 +103,9 @@ export class SessionStateMachine implements StateMachine {
     const whole = this.#plan(commands);
     const toApply = innerCommands(commands, whole.steps);
     const results = toApply.length === 0 ? [] : await this.#inner.apply(toApply, guarded);
-    // The wrapped state machine may apply only the first commands of a batch. Everything before the
-    // first command that it did not apply is done.
+    // The application's state machine may stop early and apply only the first commands of a batch.
+    // Find the first command that it did not apply, so that the client sessions record only the
+    // commands before it.
     const left = toApply[results.length];
     const plan =
       left === undefined
@@ -211,7 +214,10 @@ export class SessionStateMachine implements StateMachine {
     return { steps: commands.map((command) => planStep(command, draft)), draft };
   }
 
-  /** Assigns the results to the commands and writes the rows of the client sessions. */
+  /**
+   * Returns the result of each command of a batch (a new one, the stored result for a retry, or the
+   * session layer's own response), and writes the changed rows of the client sessions.
+   */
   #finish(
     { steps, draft }: Plan,
     done: {
@@ -264,8 +270,9 @@ export class SessionStateMachine implements StateMachine {
   }
 
   /**
-   * Writes only the rows that exist after the whole batch, so that rows do not depend on how
-   * commands were split into batches.
+   * Writes the client sessions and their stored results as they are after the whole batch of
+   * commands. Intermediate states are not written, so that the rows do not depend on how commands
+   * were split into batches.
    */
   #writeRows(
     draft: SessionDraft,

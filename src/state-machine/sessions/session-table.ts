@@ -90,8 +90,8 @@ export class SessionTable {
           results.set(clientId, own);
           this.#sessions.set(clientId, { lastIndex, acknowledged, results: own });
         } else {
-          // The rows of sessions come before those of results, so each result's session is already
-          // known.
+          // This row holds a stored result of a client session. The rows of all sessions sort
+          // before those of results, so its session has already been loaded.
           results.get(decoded.clientId)?.set(decoded.sequence, decoded.index);
           this.#resultCount += 1;
         }
@@ -228,7 +228,8 @@ export class SessionDraft {
   }
 
   /**
-   * Ends the session whose last command is the oldest. Indexes are unique, so there is exactly one.
+   * Evicts the client session that has been idle for longest, other than `exceptClientId`. Idleness
+   * is measured by the log index of a session's last command, so there is never a tie.
    */
   #endIdlest(exceptClientId: number): void {
     let idlest: readonly [number, Session] | null = null;
