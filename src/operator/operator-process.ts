@@ -144,8 +144,9 @@ export class OperatorProcess {
       onCreated: (cluster) => this.#loop.look(cluster),
     });
     // When a namespace is deleted, the operator can lose its permissions there before it has
-    // removed its finalizers. Only its own namespace and those that it was told to watch need care
-    // for that reason. In all others, it keeps its permissions until everything is cleaned up.
+    // removed its finalizers. That only concerns its own namespace and those that it was told to
+    // watch, so only these get special care. In all others, it keeps its permissions until
+    // everything is cleaned up.
     const own = options.lease?.namespace;
     this.#ending = new EndingNamespaces({
       ...shared,

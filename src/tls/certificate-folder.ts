@@ -18,7 +18,10 @@ export const TRUSTED_FILE = "ca.crt";
 export const CLIENT_AUTHORITIES_FILE = "client-ca.crt";
 const FILES = [CERTIFICATE_FILE, KEY_FILE, TRUSTED_FILE, CLIENT_AUTHORITIES_FILE] as const;
 
-/** How long a changed file may go unnoticed. Each check is one stat for each file. */
+/**
+ * The certificate files are checked for changes at most this often, so a changed file may go
+ * unnoticed for this long. A check costs one stat call for each file.
+ */
 const RECHECK_MS = 1000;
 
 /** A certificate with its key and the CAs that its owner trusts, all in PEM. */
@@ -99,7 +102,8 @@ export class CertificateFolder {
     const path = this.#path;
     try {
       const credentials = readCredentials(path);
-      // If the files were replaced while we read them, the next check reads them again.
+      // If the certificate files were replaced while we read them, the result may mix old and new
+      // files. It is discarded, and the next check reads them again.
       if (this.#filesVersion() !== version) {
         return;
       }
@@ -206,7 +210,8 @@ export function createCredentials(texts: CertificateTexts): Credentials {
   try {
     createTrustingContext(trusted, { cert: certificate, key: texts.key });
   } catch (error) {
-    // OpenSSL has rules of its own, for example on the length of keys.
+    // The certificate and key could be parsed, but OpenSSL refuses to use them. It has rules of its
+    // own, for example on the length of keys.
     throw new CertificateError(`${CERTIFICATE_FILE} cannot be used for TLS: ${errorText(error)}`, {
       cause: error,
     });

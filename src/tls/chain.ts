@@ -19,7 +19,9 @@ export function findChainProblem(
   );
   const reached = new Map(chain.slice(0, 1).map((leaf) => [leaf.fingerprint, leaf]));
   let expired: Certificate | undefined;
-  // Iterating over a Map also visits the entries that are added during the loop.
+  // Walks from the leaf certificate up through its issuers until it reaches a trusted one. Each
+  // issuer is added to the Map during the loop, and iterating over a Map also visits such new
+  // entries.
   for (const certificate of reached.values()) {
     if (anchors.has(certificate.fingerprint)) {
       return null;

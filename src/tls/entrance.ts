@@ -191,11 +191,13 @@ export class Entrance {
         ecdhCurve: CURVES,
         honorCipherOrder: true,
         sessionIdContext: "raft",
-        // A resumed session would keep a client's identity beyond the end of its certificate.
+        // Turns TLS session tickets off, because a client that resumes a session shows no
+        // certificate and would keep its identity after its certificate has expired.
         secureOptions: constants.SSL_OP_NO_TICKET,
       },
-      // grpc-go refuses servers without ALPN. We use a callback because each socket would keep its
-      // own copy of a protocol list, and with it 64 KiB of Buffer's pool.
+      // The server must negotiate the protocol with ALPN, because grpc-go refuses servers that do
+      // not. We use a callback instead of the option `ALPNProtocols`, with which each socket would
+      // keep its own copy of the list, and that copy would pin 64 KiB of Node.js's Buffer pool.
       ALPNCallback: ({ protocols }) => PROTOCOLS.find((protocol) => protocols.includes(protocol)),
       handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
       requestCert: asksForCertificate,
@@ -230,7 +232,8 @@ export class Entrance {
   }
 
   #failed(error: Error, socket: TLSSocket): void {
-    // Port scans and health checks just disconnect, which is not worth logging.
+    // The other side has closed the connection during the TLS handshake. Port scans and health
+    // checks do that, so it is not worth logging.
     if (errorCode(error) === "ECONNRESET") {
       socket.destroy();
       return;

@@ -72,7 +72,8 @@ function commonNameOf({ subject }: DetailedPeerCertificate): string | null {
  */
 function chainOf(leaf: DetailedPeerCertificate): readonly X509Certificate[] {
   const chain = new Set<DetailedPeerCertificate>();
-  // A root is its own issuer. An issuer can also be missing, although the types say otherwise.
+  // Follows the certificate's issuers until one repeats, because a root CA is its own issuer, or
+  // until one is missing, which can happen although Node.js's types say otherwise.
   for (
     let one: DetailedPeerCertificate | undefined = leaf;
     one !== undefined && !chain.has(one);

@@ -28,7 +28,9 @@ function encodingOf([first, second]: Buffer): "utf-8" | "utf-16le" | "utf-16be" 
 
 /** Converts DER to PEM. Returns null unless it is a certificate or an unencrypted key in DER. */
 function fromDer(content: Buffer): string | null {
-  // DER begins with an ASN.1 sequence that is long or starts with an integer. No text does.
+  // Tells binary DER from PEM text by the first bytes. A certificate or key in DER begins with an
+  // ASN.1 sequence (0x30) that has a multi-byte length (0x80 or more) or whose first element is an
+  // integer (0x02). No text begins like that.
   if (content[0] !== 0x30 || ((content[1] ?? 0) < 0x80 && content[2] !== 0x02)) {
     return null;
   }

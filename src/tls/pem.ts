@@ -82,7 +82,11 @@ export function requireCertificates(text: string): readonly [Certificate, ...Cer
   return [first, ...rest];
 }
 
-/** The private key in a text. @throws CertificateError like `requireCertificates`. */
+/**
+ * Parses the private key in a PEM text.
+ * @throws CertificateError if the key is missing, encrypted or damaged. Its message continues a
+ * sentence that begins with the text's name.
+ */
 export function requireKey(text: string): KeyObject {
   const blocks = readBlocks(text).filter(({ label }) => label.endsWith("PRIVATE KEY"));
   if (blocks.length === 0) {

@@ -31,7 +31,10 @@ export function secureContextOf(credentials: Credentials): SecureContext {
   return found.context;
 }
 
-/** Encrypts a connection to a member. What is written waits for the handshake. */
+/**
+ * Starts TLS on a connection to another member. Data that is written to the returned socket is held
+ * back until the handshake is complete.
+ */
 export function secureSocket(
   socket: Socket,
   { credentials, hosts }: Extract<OutgoingSecurity, { kind: "tls" }>,

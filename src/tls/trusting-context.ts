@@ -39,9 +39,11 @@ export function createTrustingServer(
 ): { readonly server: Server; readonly untilMs: number } {
   const { ca, untilMs } = trustedNow(trusted);
   const server = createServer({ ...others, ...options, ca });
-  // Servers ignore `allowPartialTrustChain`, and SNICallback is not called for clients that connect
-  // to an IP address, so we replace the server's private context. A version of Node.js without that
-  // field would still trust the root CAs.
+  // Trusting an intermediate CA without its root needs the option `allowPartialTrustChain`, which
+  // Node.js's TLS servers ignore. SNICallback could supply a context with that option, but is not
+  // called for clients that connect to an IP address. So we replace the context in the server's
+  // private field `_sharedCreds`. A version of Node.js without that field would still trust the
+  // root CAs.
   const { context } = createTrustingContext(trusted, others);
   Object.assign(server, { _sharedCreds: context });
   return { server, untilMs };
@@ -50,7 +52,8 @@ export function createTrustingServer(
 function trustedNow(trusted: string): { readonly ca: string[]; readonly untilMs: number } {
   const nowMs = Date.now();
   const certificates = readCertificates(trusted);
-  // Expired CAs are left out, since OpenSSL would prefer them to a renewed one that the peer sends.
+  // Trusted CAs that are not valid now are left out. OpenSSL would otherwise prefer an expired CA
+  // to a renewed certificate of the same CA that the peer sends, and refuse the connection.
   const valid = certificates.filter((one) => one.notBeforeMs <= nowMs && nowMs < one.notAfterMs);
   const changes = certificates.flatMap(({ notBeforeMs, notAfterMs }) => [notBeforeMs, notAfterMs]);
   return {

@@ -6,8 +6,9 @@ import { type Look, look } from "../facts/look.ts";
 
 /**
  * Which of a cluster's Kubernetes objects somebody may have changed since the operator last began
- * to write them (the `ensure` step). `hidden` means an object that the operator does not read, such
- * as a Service, so that only running `ensure` again can restore it.
+ * to write them. `visible` means an object that the operator reads, such as a pod. `hidden` means
+ * one that it does not read, such as a Service, which it can only restore by writing all objects
+ * again.
  */
 type Change = "none" | "visible" | "hidden";
 
@@ -25,7 +26,10 @@ interface Entry {
 export class Looks {
   readonly #host: Host;
   readonly #isWatched: (() => boolean) | null;
-  /** The cache entries, one for each cluster that this process has reconciled. */
+  /**
+   * The last observation of each cluster that this process has reconciled, with a note of what may
+   * have changed since. The key is `namespace/name`.
+   */
   readonly #entries = new Map<string, Entry>();
 
   /**
@@ -44,8 +48,9 @@ export class Looks {
    * @throws HostError if they cannot be read.
    */
   async take(key: ClusterKey, signal: AbortSignal): Promise<Look | null> {
-    // If a change is reported while the cluster's objects are being read, it replaces this cache
-    // entry, so the outdated result is not cached.
+    // The observation that is about to be read is stored in this new cache entry. If a change is
+    // reported while the cluster's objects are being read, the entry is replaced in the cache, so
+    // that the outdated observation is never used again.
     const entry = this.#begin(key);
     entry.look = await look(this.#host, key, signal);
     if (entry.look === null) {
@@ -83,9 +88,9 @@ export class Looks {
   }
 
   /**
-   * Drops the cached observation of the cluster, which is needed for each write. `change` says what
-   * may have changed since the operator last wrote the cluster's objects. Without it, the recorded
-   * value is kept.
+   * Drops the cached observation of the cluster, as is necessary whenever the operator changes one
+   * of the cluster's objects. `change` records which kind of object somebody else may have changed
+   * since the operator last wrote all of them. If it is left out, the earlier record is kept.
    */
   forget(key: ClusterKey, change?: Change): void {
     if (this.#entries.has(keyText(key))) {

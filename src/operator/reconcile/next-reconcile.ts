@@ -2,16 +2,16 @@ import type { ClusterObservation } from "../facts/ask.ts";
 import type { ClusterMemory } from "./cluster-memory.ts";
 
 /**
- * If somebody changes an object during a reconcile, the next reconcile restores it, but waits at
- * least this long.
+ * If somebody changes one of a cluster's Kubernetes objects during a reconcile, the next reconcile
+ * is brought forward to restore that object, but waits at least this long.
  */
 const REPAIR_REQUEUE_MS_MIN = 100;
 
 /**
- * Returns the delay before the next reconcile, starting from `plannedMs`. While members are
- * changing or missing, the delay is short, whatever the host (such as the Kubernetes API server)
- * has refused.
- *
+ * Returns the delay before the next reconcile. It adjusts `plannedMs`, the delay that the
+ * operator's plan asks for, if an action has to be retried or an object restored. While members are
+ * changing or missing, the delay stays short even if the host (such as the Kubernetes API server)
+ * has refused an action.
  * @throws HostError if the host refused an action and nothing else is in progress. The work queue
  * then retries with backoff.
  */
@@ -49,8 +49,9 @@ function mayRepair({ cluster: { metadata, spec } }: ClusterObservation): boolean
 }
 
 /**
- * Returns the shorter of the two delays. If no reconcile is planned, the result stays null, and
- * only a change leads to another reconcile.
+ * Returns the delay before the next reconcile: the shorter of the planned delay and the delay until
+ * an object that somebody has changed is restored. If no reconcile is planned, the result stays
+ * null, and only a change leads to another reconcile.
  */
 function earlierOf(plannedMs: number | null, repairMs: number): number | null {
   return plannedMs === null ? null : Math.min(plannedMs, repairMs);

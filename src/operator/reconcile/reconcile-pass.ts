@@ -40,14 +40,15 @@ export interface ReconcileResult {
 }
 
 /**
- * How many calls the leader may refuse before the reconcile ends. The first refusal may be due to
- * an outdated configuration, so the step is planned once more from a fresh observation.
+ * How many calls, such as membership changes, the Raft leader may refuse before the reconcile ends.
+ * The first refusal may only mean that the call was planned on an outdated Raft configuration, so
+ * the operator observes the cluster again and tries once more.
  */
 const LEADER_REFUSALS_MAX = 2;
 /**
- * The status only reports that the leader refuses a call once this many reconciles in a row have
- * ended that way. For a moment between two heartbeats, a leader may wrongly believe that it has
- * lost its quorum.
+ * The resource's status only reports that the Raft leader refuses a membership change once this
+ * many reconciles in a row have ended that way. A single refusal may mean nothing, because for a
+ * moment between two heartbeats, a leader may wrongly believe that it has lost its quorum.
  */
 const REFUSED_RECONCILES_REPORTED = 3;
 /**
@@ -55,8 +56,8 @@ const REFUSED_RECONCILES_REPORTED = 3;
  */
 const STEPS_MAX = 32;
 /**
- * How often the `ensure` step, which writes the StatefulSet and the cluster's other objects, is
- * repeated when nothing requires it.
+ * How often the operator writes the StatefulSet and the cluster's other objects again even though
+ * it knows of no difference from the spec.
  */
 const ENSURE_EVERY_MS = 60_000;
 /**
@@ -216,9 +217,10 @@ export class ReconcilePass {
   }
 
   /**
-   * Whether the planned step changes nothing, so that a cached observation is enough for it. The
-   * only write that may be based on a cached observation is the operator's heartbeat in the status,
-   * which only succeeds on exactly the cached version.
+   * Whether the operator's planned action changes nothing, so that it may be based on a cached
+   * observation of the cluster instead of a fresh one. Refreshing the operator's heartbeat in the
+   * resource's status counts as no change. That write is safe, because it fails unless the resource
+   * still has the cached version.
    */
   #isSteady(step: Step, observation: ClusterObservation): boolean {
     const { cluster, certificateState } = observation;
@@ -358,7 +360,8 @@ export class ReconcilePass {
         looks.update(this.#key, { cluster: written });
       }
     } catch (error) {
-      // The step may have taken effect despite the error, so the cached observation is dropped.
+      // The operator's action may have taken effect although it threw an error, so the cached
+      // observation of the cluster may be outdated and is dropped.
       looks.forget(this.#key, isEnsure ? "hidden" : undefined);
       this.#signal.throwIfAborted();
       const { progressRequeueMs } = this.#options;
@@ -458,17 +461,20 @@ export class ReconcilePass {
         this.#logger.info("a step is in progress", { ...this.#key, step, progress: message });
       }
     }
-    // The failure is reported right away, because the other steps may take long.
+    // The refused action is written to the resource's status right away instead of at the end of
+    // the reconcile, because the remaining actions may take long.
     if (memory.failure !== null) {
       await this.#reportFailure(observation, memory.failure);
     }
   }
 
   /**
-   * Writes the status before the reconcile's first step if the cluster has just become unavailable,
-   * because the steps that normally precede the status write may take long or fail. This is the
-   * only case in which a second plan is computed from one observation, and it is skipped if the
-   * step writes the status anyway. Returns whether the status was written.
+   * If the cluster has just become unavailable, writes that to the resource's status before the
+   * reconcile executes its first action, `step`. The status is normally written last, but the
+   * actions before it may take long or fail. Nothing is done if `step` would write the status
+   * anyway. Returns whether the status was written.
+   *
+   * This is the only case in which a second plan is computed from one observation.
    */
   async #reportOutageBefore(step: Step, verdicts: Verdicts): Promise<boolean> {
     if (step.kind === "wait" || step.kind === "writeStatus") {

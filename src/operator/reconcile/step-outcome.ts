@@ -7,7 +7,11 @@ import type { StepFailure } from "../verdicts/step-failure.ts";
 
 export type StepOutcome =
   | { readonly kind: "done" }
-  /** Nothing is wrong, but this reconcile ends, and the next one observes what has happened. */
+  /**
+   * The operator's action had no clear result, because of a write conflict or a node that did not
+   * respond. That is not a failure: this reconcile ends, and the next one observes what has
+   * happened.
+   */
   | { readonly kind: "again"; readonly requeueAfterMs: number }
   /** The leader refused the call, which may have been planned on an outdated Raft configuration. */
   | { readonly kind: "refusedByLeader"; readonly failure: StepFailure }
@@ -60,7 +64,8 @@ function outcomeOfNodeError(
   { progressRequeueMs }: Circumstances,
 ): StepOutcome {
   if (error.code === "UNREACHABLE") {
-    // The next observation shows whether the unanswered call was executed.
+    // The node did not respond, so it is unknown whether it has executed the operator's call. The
+    // next reconcile finds that out from the node's status.
     return { kind: "again", requeueAfterMs: progressRequeueMs };
   }
   const failure = failureOf(step, error);
@@ -91,8 +96,9 @@ function outcomeOfHostError(
 }
 
 /**
- * Whether the step writes the cluster's objects (`ensure`) and the StatefulSet already exists
- * exactly as requested.
+ * Whether the operator's action was to write the StatefulSet and the cluster's other objects
+ * although the StatefulSet already exists exactly as requested. A temporary failure of such an
+ * action does not make the cluster unready.
  */
 function isInPlace(step: ActingStep, workload: WorkloadObservation | null): boolean {
   return (

@@ -10,8 +10,8 @@ import type { Verdict } from "./transients.ts";
 import { no, yes } from "./verdict.ts";
 
 /**
- * The last anonymous call in the status is updated at most this often, so that anonymous clients do
- * not cause a write with each call.
+ * The resource's status shows the last call from an unauthenticated client. It is updated at most
+ * this often, so that such clients do not cause a write of the status with each call.
  */
 const CALL_REPORTED_EVERY_MS = 300_000;
 
@@ -33,7 +33,9 @@ export function planAuthMode(observation: ClusterObservation): AuthModeStep {
   const current = reportOf(members);
   const isManaged = current?.isManaged === true;
   const isDone = mode === null ? !isManaged : isManaged && current.mode === mode;
-  // If no node responds, the mode that the status records is assumed to hold still.
+  // The authentication mode needs no change if it already matches the spec or the cluster is being
+  // deleted. If no node responds, the mode that the resource's status records is assumed to be
+  // still in force.
   if (isDone || members.length === 0 || metadata.deletionTimestamp !== undefined) {
     return { kind: "done" };
   }

@@ -44,8 +44,9 @@ export function dataIntactVerdict(facts: ConditionFacts): Verdict | null {
   const answers = members.map((member) => answerOf(observation, member)?.node);
   const isChecked = answers.some((node) => node?.integrity !== undefined);
   const before = conditionOf(observation.cluster, "DataIntact");
-  // Keep the status condition as it was while a member does not respond: a restarting member cannot
-  // report its damaged data, but still has it.
+  // While a member does not respond, the status condition DataIntact keeps its previous value if it
+  // reported damage or nobody else reports anything. A restarting member cannot report its damaged
+  // data, but still has it.
   if (
     before !== undefined &&
     answers.includes(undefined) &&
@@ -137,11 +138,13 @@ export function noGoodCopySentence(facts: ConditionFacts): string | null {
     ...names.slice(0, KEYS_MAX),
     ...(hasMore ? ["and more (see raftctl status)"] : []),
   ].join(", ");
-  // The list of keys can be empty, because a damaged log entry has no key.
+  // The message names the keys whose values are damaged. There may be none to name, because the
+  // damage can be in a log entry, which has no key.
   const which = names.length === 0 ? "" : `; their keys are ${list}`;
   const revision = Math.max(0, ...keys.map(({ modRevision }) => modRevision));
-  // A member that needs a damaged value to apply its log becomes unready and accepts no more
-  // writes, so overwriting the key would not help.
+  // Overwriting a damaged key only helps while a member with the damage is ready. A member that
+  // needs the damaged value to apply its log becomes unready and accepts no more writes, so the
+  // advice is then to restore a backup.
   const advice = damaged.some(({ member }) => member.ready)
     ? "All other data is served. Overwrite or delete these keys, or restore"
     : "If these members stay unready, they cannot apply their log without the values: restore";
@@ -165,8 +168,9 @@ function repairSentence(facts: ConditionFacts): string | null {
 /** Names the best backup from which to restore data that was written up to this revision. */
 function backupFor({ cluster, latestBackup = null }: ClusterObservation, revision: number): string {
   const archive = cluster.status?.archive;
-  // Only the newest restorable period of the continuous backup counts. An earlier history that the
-  // cluster no longer continues may have higher revisions, but with different data.
+  // To decide whether the continuous backup has the lost data, only its newest restorable period
+  // counts. Earlier periods may belong to a history that the cluster no longer continues, whose
+  // revisions may be higher but hold different data.
   const archived = archive?.periods?.at(-1)?.untilRevision ?? -1;
   if (
     archive?.folder !== undefined &&

@@ -55,8 +55,9 @@ const FINDERS: Readonly<Record<DegradedReason, (facts: ConditionFacts) => Findin
     const message = divergedSentence(observation);
     return message === "" ? null : { message, needsPerson: true };
   },
-  // If replacing the damaged member is merely blocked, the status condition ScaleBlocked decides
-  // whether a person has to act.
+  // A permanently damaged member only counts as needing a person here if too many voters are
+  // damaged for the operator to replace them. If the replacement is blocked for another reason, the
+  // status condition ScaleBlocked decides whether a person has to act.
   MemberDamaged: (facts) => {
     const message = permanentDamageSentence(facts);
     return message === null ? null : { message, needsPerson: hasTooManyDamagedVoters(facts) };

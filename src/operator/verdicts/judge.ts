@@ -23,9 +23,9 @@ export interface Verdicts extends PlanFacts, Circumstances {
   /** The next step of moving a member to another Kubernetes node, or null if there is none. */
   readonly move: Move | null;
   /**
-   * The status conditions as they would be if Kubernetes had refused none of the operator's
-   * actions. Planning from conditions that show such failures would retry the actions every few
-   * seconds.
+   * The resource's status conditions as they would be if Kubernetes had refused none of the
+   * operator's actions. The operator plans from these, because conditions that show such a failure
+   * would make it reconcile, and retry the refused action, every few seconds.
    */
   readonly conditions: ConditionVerdicts;
 }

@@ -32,7 +32,9 @@ export function degradedVerdict(facts: ConditionFacts): Verdict {
   const { observation, assessment, failure } = facts;
   const { unhealthy } = assessment;
   if (observation.cluster.metadata.deletionTimestamp !== undefined && failure === null) {
-    // Nodes are not asked during a deletion. The recorded status decides whether volumes are kept.
+    // The operator does not ask the nodes while the cluster is being deleted. So if the status
+    // already records that a member's data has diverged from the majority's, that record is kept,
+    // because it is what prevents the deletion of the volumes.
     return hadDiverged(observation.cluster)
       ? yes(
           "MemberDiverged",
@@ -79,8 +81,8 @@ export function stalledVerdict({
   if (problem !== undefined) {
     return yes(problem.reason, problem.message);
   }
-  // The status condition Degraded only says that a member whose pod is stuck terminating is
-  // unhealthy. This message has the command that helps.
+  // A pod that is stuck terminating is reported in the status condition Stalled, with the command
+  // that helps. The condition Degraded only says that its member is unhealthy.
   const overdue = overduePods(facts);
   if (overdue !== "") {
     return yes("PodStuckTerminating", overdue);

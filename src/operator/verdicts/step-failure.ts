@@ -11,8 +11,8 @@ export interface StepFailure {
    */
   readonly needsPerson: boolean;
   /**
-   * True if the leader has refused a membership change twice in a row. Such a failure only blocks
-   * scaling.
+   * True if the failure is that the Raft leader has refused a membership change twice in a row.
+   * Such a failure only blocks scaling and does not make the cluster degraded.
    */
   readonly blocksScaling: boolean;
   /**

@@ -29,8 +29,9 @@ export function firstRecord({
   if (isNew && (encryptsByDefault || spec.tls !== undefined)) {
     return { peersByDefault: encryptsByDefault || spec.tls?.peers?.enabled === true };
   }
-  // The status may have been lost, so the StatefulSet shows whether the nodes already have
-  // certificates.
+  // The resource's status does not say that the nodes have certificates, but the status may have
+  // been lost. The StatefulSet shows whether its pods already mount certificates, in which case
+  // they keep them.
   const isUsed = workload?.hasCertificates ?? false;
   return spec.tls !== undefined || isUsed ? {} : null;
 }
@@ -57,9 +58,9 @@ export function planPolicy(observation: ClusterObservation): NextPolicy | null {
 }
 
 /**
- * Returns the observation without the pods that do not matter to a TLS policy that is already in
- * force. Restarting nodes have stored their mode, and new nodes get no data before they have been
- * sent the policy.
+ * Returns the observation with only the pods whose nodes respond as members. Once a TLS policy is
+ * in force, the other pods must not make it look incomplete: a restarting node has the policy
+ * stored on disk, and a new node gets no data before it has been sent the policy.
  */
 function settledPart(observation: ClusterObservation): ClusterObservation {
   const pods = observation.pods.filter(

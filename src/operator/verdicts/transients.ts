@@ -48,10 +48,10 @@ const AT_ONCE: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * A status condition only changes once its new state has lasted for a while. A good state that is
- * seen for less than this time does not restart the timer of a bad state, and vice versa. This is
- * needed because a reconcile in which an action keeps failing sees nothing wrong before that
- * action.
+ * A status condition only switches between good and bad once the new state has lasted for a while.
+ * If the old state reappears for less than this time, that wait does not start over. Otherwise an
+ * action of the operator that keeps failing would never be reported, because each reconcile sees
+ * nothing wrong until it reaches that action.
  */
 const GLIMPSE_MS = 1000;
 
@@ -63,8 +63,9 @@ interface Change {
   readonly isGood: boolean;
   readonly sinceMs: number;
   /**
-   * When the cluster last went back from this state to the one that the status condition reports,
-   * or null while this state is still observed.
+   * A status condition only reports a new state of the cluster once that state has lasted for a
+   * while. This is the time at which the new state disappeared again, or null while it is still
+   * observed.
    */
   readonly goneMs: number | null;
 }
@@ -78,8 +79,9 @@ interface Change {
 export class Transients {
   readonly #changes = new Map<FilteredType, Change>();
   /**
-   * The status conditions that report a bad state which is not part of a requested change. They
-   * only become good again once the good state has lasted for `#lastMs`.
+   * The status conditions that currently report a problem which is not part of a requested change,
+   * such as a rolling update. To avoid flapping, they only report a good state again once it has
+   * lasted for a while.
    */
   readonly #bad = new Set<FilteredType>();
   readonly #lastMs: number;

@@ -99,9 +99,9 @@ function restoreEvents(before: Condition | undefined, now: Condition): readonly 
 }
 
 /**
- * Returns a Kubernetes event for each status condition in `REPORTED` whose value has changed, or
- * that is True for a new reason. A new condition that is not True gets no event, unless somebody
- * has to act.
+ * Returns a Kubernetes event for each of the main status conditions whose value has changed, or
+ * that is True for a new reason. A condition that appears for the first time and is not True gets
+ * no event, unless somebody has to act.
  */
 export function transitionEvents(
   cluster: RaftCluster,
