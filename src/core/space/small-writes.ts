@@ -10,8 +10,9 @@ import { COPIES } from "./volume-space.ts";
 export const SMALL_BYTES_MAX = 256;
 
 /**
- * The disk space that is counted for each small write on a nearly full volume: the size of the
- * largest such write, with all its copies on disk.
+ * A nearly full volume accepts small writes only up to a byte budget, and charges this much to that
+ * budget for each. It is the size of the largest small write, multiplied by the number of times
+ * that its data may be on disk at once.
  */
 const COUNTED_BYTES: number = COPIES * SMALL_BYTES_MAX;
 /**

@@ -30,7 +30,8 @@ export function whyCopied(facts: {
   ) {
     return null;
   }
-  // The only member of a cluster connects to nobody, so a copy of its volume is harmless.
+  // A volume that is started under another address may be a copy, which would pose as the original
+  // node to the other members. A cluster of one has no other members, so it may always start.
   const isAlone = book.members.length === 1;
   return isAlone || (movesAllowed && !isOtherCluster(own, advertised))
     ? null

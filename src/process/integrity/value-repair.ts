@@ -258,9 +258,8 @@ export class ValueRepair implements ValueRepairs {
     if (batch.length > 0) {
       await this.#repair(batch);
     }
-    // The store's new reports of damaged values are collected before waiting reads are notified.
-    // Otherwise a read whose value is reported but not tracked yet would be told that the value is
-    // repaired.
+    // A waiting read takes its damaged value as repaired once that value is not in the list of
+    // pending repairs. So newly reported damage must be added to the list before reads are woken.
     const hasMoreReports = this.#admitReports();
     if (!hasMoreReports) {
       this.#tellObservers();

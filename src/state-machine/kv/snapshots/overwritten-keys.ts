@@ -18,7 +18,7 @@ const KEY_OVERHEAD_BYTES = 96;
  */
 export interface OverwrittenKey {
   readonly key: Uint8Array;
-  /** The change that wrote the latest record. */
+  /** Where in the store's history this key was last written. */
   readonly position: ChangePosition;
 }
 
