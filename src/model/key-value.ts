@@ -60,7 +60,7 @@ export interface KeyValue {
  */
 export type RowRead = Uint8Array | null | undefined;
 
-/** Rows to read together. */
+/** Asks the store for the values of several keys in a single read. */
 export interface RowsRequest {
   readonly keys: readonly Uint8Array[];
   /**
@@ -71,7 +71,7 @@ export interface RowsRequest {
 }
 
 export interface ScanRange {
-  /** First key, inclusive. */
+  /** The scan covers this key and the keys after it. */
   readonly start: Uint8Array;
   /** The key before which the scan ends, or null for the end of the store. */
   readonly end: Uint8Array | null;

@@ -185,7 +185,7 @@ export type SnapshotPart =
 const SNAPSHOT_MESSAGE = 2;
 const SNAPSHOT_CHUNK = 3;
 const SNAPSHOT_OMITS_HASH = 5;
-/** Field numbers of raft.v1.SnapshotChunk. */
+/** These are the protobuf field numbers of the message `raft.v1.SnapshotChunk`. */
 const CHUNK_NUMBER = 1;
 const CHUNK_DATA = 2;
 const CHUNK_CRC32C = 3;

@@ -58,7 +58,7 @@ export function encodeRecords(kvs: readonly KvRecord[]): Uint8Array {
   return encodePart({ kvs, end: null }, { field: null });
 }
 
-/** Encodes one RangeStreamResponse. */
+/** Encodes a part of a range as one message of the `RangeStream` method's response stream. */
 export function encodeStreamPart(part: RangePart): Uint8Array {
   return encodePart(part, { field: RANGE_RESPONSE });
 }

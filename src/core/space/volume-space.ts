@@ -13,7 +13,7 @@ export const COPIES = 4;
  * of free space) the proposal may use.
  */
 export type SpaceUse =
-  /** The proposal adds data. */
+  /** The proposal makes the stored data larger, as an ordinary put does. */
   | "grow"
   /** The proposal adds so little data that it matters only if there are many like it. */
   | "growSlightly"

@@ -82,7 +82,7 @@ export function jobLabels(
 
 interface Program {
   readonly image: string;
-  /** The arguments of raftctl. */
+  /** The pod's container runs `raftctl` with these command-line arguments. */
   readonly args: readonly string[];
   readonly encryption?: Encryption;
   readonly env?: readonly unknown[];

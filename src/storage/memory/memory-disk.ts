@@ -106,7 +106,7 @@ export class MemoryDisk {
    * Simulates a killed process or a power failure. The store that used this disk must not be used
    * any more.
    *
-   * Of the unsynced writes, the oldest `unsyncedKept` survive, complete and in order, as with a
+   * The oldest `unsyncedKept` writes that were not synced survive, complete and in order, as with a
    * write-ahead log. If all of them survive and `inFlightKept` is set, the write in progress
    * survives too, but loses the last `tornEntries` log entries that it appends. That can happen to
    * the real store, which writes the data of large entries to a separate file, outside RocksDB's

@@ -125,8 +125,8 @@ export class WriteJournal {
     this.record([]);
     // A range deletion normally tells open read snapshots that any row may have changed. But the
     // garbage collector often deletes ranges of the index that maps files of large values to rows.
-    // Those keys lie after the state machine's rows and no snapshot reads them, so such a deletion
-    // is ignored.
+    // The keys of that index lie after the state machine's rows, and no snapshot reads them, so
+    // deleting them is ignored here.
     const generation = readUint32(start, 0);
     if (
       Buffer.compare(start, rowsEnd(generation)) < 0 ||
