@@ -14,6 +14,11 @@ export function newPartPath(path: string): string {
   return `${path}.${randomUUID()}.part`;
 }
 
+/** Returns the name that a file from `newPartPath` was meant to get, or null for any other file. */
+export function finalNameOf(name: string): string | null {
+  return PART_NAME.exec(name)?.[1] ?? null;
+}
+
 /**
  * Deletes the unfinished files that killed programs have left in a folder, if `isOurs` accepts the
  * name that they would have got. A failure is ignored, because it must not prevent a backup: an
@@ -26,9 +31,9 @@ export async function removeAbandonedParts(
   const [listing] = await Promise.allSettled([readdir(folder)]);
   await Promise.allSettled(
     (listing.status === "fulfilled" ? listing.value : []).map(async (part) => {
-      const name = PART_NAME.exec(part)?.[1];
+      const name = finalNameOf(part);
       const path = join(folder, part);
-      if (name !== undefined && isOurs(name)) {
+      if (name !== null && isOurs(name)) {
         if (Date.now() - (await stat(path)).mtimeMs > ABANDONED_AFTER_MS) {
           await rm(path);
         }

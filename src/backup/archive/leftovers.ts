@@ -1,9 +1,10 @@
 import { readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { errorCode } from "../../utils/thrown.ts";
+import { finalNameOf } from "../part-files.ts";
 
-/** The temporary names of the files that an archiver or a backup writes into a folder. */
-const PART = /\.(changes|base|snapshot|hash|rewound)\.[0-9a-f-]{36}\.part$/;
+/** Matches the suffixes of the files that an archiver or a backup writes into a folder. */
+const KIND = /\.(changes|base|snapshot|hash|rewound)$/;
 /**
  * An unfinished file that has not been modified for this long counts as abandoned. A snapshot that
  * is still being written changes far more often.
@@ -20,7 +21,7 @@ const ABANDONED_AFTER_MS = 600_000;
 export async function removeLeftovers(folder: string, nowMs: number): Promise<void> {
   for (const parent of [folder, join(folder, "changes")]) {
     for (const name of (await ifExists(readdir(parent))) ?? []) {
-      const kind = PART.exec(name)?.[1];
+      const kind = KIND.exec(finalNameOf(name) ?? "")?.[1];
       const path = join(parent, name);
       const found = kind === undefined ? null : await ifExists(stat(path));
       if (found !== null && (kind === "changes" || nowMs - found.mtimeMs > ABANDONED_AFTER_MS)) {
