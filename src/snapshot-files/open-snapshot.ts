@@ -16,12 +16,12 @@ import { GIB } from "../utils/byte-units.ts";
  * The most bytes that are read from a compressed file or a pipe. etcd recommends databases of at
  * most 8 GiB.
  */
-const UNPACKED_BYTES_MAX = 64 * GIB;
+export const UNPACKED_BYTES_MAX: number = 64 * GIB;
 /**
  * The most nested layers of compression or encryption around a snapshot. The limit is needed
  * because a zip file can contain itself.
  */
-const LAYERS_MAX = 4;
+export const LAYERS_MAX = 4;
 
 export type SnapshotInput =
   /** A local file. Messages refer to it by `name` if that is given, and otherwise by its path. */

@@ -10,6 +10,7 @@ import {
   isZip,
   unzipped,
 } from "../../../snapshot-files/compressed-snapshot.ts";
+import { LAYERS_MAX, UNPACKED_BYTES_MAX } from "../../../snapshot-files/open-snapshot.ts";
 import type { SnapshotSource } from "../../../snapshot-files/own-snapshot.ts";
 import { copyToScratch, type ScratchFile } from "../../../snapshot-files/scratch-file.ts";
 import { fileAt, readPieces } from "../../../snapshot-files/seekable-file.ts";
@@ -20,8 +21,7 @@ import { GIB } from "../../../utils/byte-units.ts";
  * The limits for the unpacked size of a compressed file. A snapshot may be larger because it is
  * streamed, whereas other files are read into memory.
  */
-const UNPACKED_BYTES_MAX = { snapshot: 64 * GIB, other: GIB };
-const LAYERS_MAX = 4;
+const BYTES_MAX = { snapshot: UNPACKED_BYTES_MAX, other: GIB };
 /**
  * The number of bytes at the start of a file that are enough to recognize gzip, zip and the
  * encryption format age.
@@ -103,7 +103,7 @@ export class UnpackingDestination implements BackupDestination {
         `${name} is needed, but only gzip and zip are read directly: unpack it into the same folder`,
       );
     }
-    const max = UNPACKED_BYTES_MAX[key.endsWith(".snapshot") ? "snapshot" : "other"];
+    const max = BYTES_MAX[key.endsWith(".snapshot") ? "snapshot" : "other"];
     const copies: ScratchFile[] = [];
     try {
       const file = { name, read: () => this.#stored.read(this.#storedKey(key)) };
