@@ -1,6 +1,6 @@
 import { BackupError } from "../backup-error.ts";
 import type { ChangeFileEntry } from "./archive-index.ts";
-import { encodeChanges, type HistoryFacts, type LeaseReading, type Mark } from "./change-file.ts";
+import { encodeChanges, type HistoryFacts, type Mark } from "./change-file.ts";
 import {
   type ChangeWatch,
   type Observation,
@@ -9,7 +9,7 @@ import {
   type WallClock,
 } from "./change-source.ts";
 import { type Continuity, Fingerprints } from "./fingerprints.ts";
-import { LeaseReader } from "./lease-reader.ts";
+import { LeaseReader, type Reading } from "./lease-reader.ts";
 import { OpenFile } from "./open-file.ts";
 
 /**
@@ -377,7 +377,7 @@ export class ChangeRecorder {
   async #catchUp(mark: Mark, session: Session, isLast: boolean): Promise<string | null> {
     const { run, connection, watch, leases } = session;
     const isLate = run.file.isLate(mark);
-    const record = (reading: Omit<LeaseReading, "timeMs" | "revision"> | null): void => {
+    const record = (reading: Reading | null): void => {
       if (reading !== null) {
         run.file.addLeases({ ...reading, timeMs: mark.timeMs, revision: mark.revision });
       }

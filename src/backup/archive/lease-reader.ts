@@ -17,7 +17,8 @@ const PAUSE_PER_LIST_TIME = 20;
 const CHECKED_AGAIN_MAX = 2000;
 const ID_BYTES = 8;
 
-type Reading = Omit<LeaseReading, "timeMs" | "revision">;
+/** What was read about leases, before it is given its time and revision in the archive. */
+export type Reading = Omit<LeaseReading, "timeMs" | "revision">;
 
 /**
  * Polls the cluster's leases over one connection. A watch tells which lease a key has, but it
