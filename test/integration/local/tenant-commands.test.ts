@@ -306,6 +306,24 @@ describe("raftctl tenant", () => {
     expect((await ann.list()).join() === before.join()).toBe(true);
   });
 
+  it("replaces and deletes more large values than one transaction may", async () => {
+    const { raftctl, run } = await asRoot();
+    const max = await shared.add({ name: "max" });
+    const keys = "abcdefghi".split("");
+    for (const key of keys) {
+      await max.put(key, "small");
+    }
+    const [before, file] = [await max.list(), join(raftctl.root, "max.snapshot")];
+    await done(run("tenant", "save", "max", file));
+    for (const key of keys.flatMap((one) => [one, `new-${one}`])) {
+      await max.put(key, "x".repeat(1_000_000));
+    }
+
+    await done(run("tenant", "restore", "max", file, "--yes"));
+
+    expect(await max.list()).toEqual(before);
+  });
+
   it("warns about keys that change during the restore, and restores them again", async () => {
     const { raftctl, run } = await asRoot();
     const ned = await shared.add({ name: "ned" });

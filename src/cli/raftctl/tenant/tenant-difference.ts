@@ -11,11 +11,12 @@ import { putStoredBytes } from "../../../snapshot-files/put-sizes.ts";
 import type { Int64 } from "../../../utils/bytes.ts";
 import { LARGE_VALUE_BYTES } from "../../../model/key-value.ts";
 
-const NOTHING = new Uint8Array(0);
-
 export type TenantChange =
   | ({ readonly kind: "put" } & TenantKey)
   | { readonly kind: "delete"; readonly key: Uint8Array };
+
+/** A change, with the size of the present key and value that it overwrites or deletes. */
+export type PlannedChange = TenantChange & { readonly replacedBytes: number };
 
 /** What must be written to turn a tenant's present keys into those of a backup. */
 export interface Difference {
@@ -44,7 +45,7 @@ export interface Difference {
    * Yields the changes to write. Puts come first, so that an interrupted restore has deleted as
    * little as possible.
    */
-  readonly changes: () => AsyncIterable<TenantChange>;
+  readonly changes: () => AsyncIterable<PlannedChange>;
 }
 
 export interface Comparison extends SortedRowsOptions {
@@ -66,8 +67,8 @@ export interface Comparison extends SortedRowsOptions {
 
 /**
  * Compares a tenant's current keys with those of a backup, and calls `use` with the difference. The
- * comparison reads both states once. It keeps all leases, and one byte for each key of the backup,
- * in memory.
+ * comparison reads both states once. It keeps all leases, and five bytes for each key of the
+ * backup, in memory.
  */
 export async function withDifference<T>(
   comparison: Comparison,
@@ -76,6 +77,7 @@ export async function withDifference<T>(
   const { present, saved, prefix } = comparison;
   using surplus = new SortedRows(comparison);
   const isPut = new Uint8Array(saved.count);
+  const replacedBytes = new Uint32Array(saved.count);
   const totals = { presentKeys: 0, puts: 0, deletions: 0, savedBytes: 0, addedBytes: 0 };
   const usedLeases = new Set<Int64>();
   const replacedLeases = new Set<Int64>();
@@ -83,8 +85,12 @@ export async function withDifference<T>(
   let index = 0;
   for await (const { old, wanted } of pairs(present, saved)) {
     totals.presentKeys += old === null ? 0 : 1;
+    const oldBytes =
+      old === null ? 0 : putStoredBytes(prefix.length + old.key.length, old.value.length);
     if (wanted === null) {
-      await surplus.write([{ op: "put", key: old.key, value: NOTHING }]);
+      const size = Buffer.alloc(4);
+      size.writeUInt32BE(oldBytes);
+      await surplus.write([{ op: "put", key: old.key, value: size }]);
       totals.deletions += 1;
       totals.addedBytes += storedBytesOf(prefix, { kind: "delete", key: old.key });
       volumeBytes += volumeBytesOf(prefix, { kind: "delete", key: old.key });
@@ -107,6 +113,7 @@ export async function withDifference<T>(
     if (!isSame) {
       comparison.checkPut(wanted);
       isPut[index] = 1;
+      replacedBytes[index] = oldBytes;
       totals.puts += 1;
       totals.addedBytes += storedBytesOf(prefix, put);
       volumeBytes += volumeBytesOf(prefix, put);
@@ -114,16 +121,18 @@ export async function withDifference<T>(
     index += 1;
   }
   const deleted = await surplus.finish();
-  async function* changes(): AsyncGenerator<TenantChange, void, void> {
+  async function* changes(): AsyncGenerator<PlannedChange, void, void> {
     let at = 0;
     for await (const key of totals.puts === 0 ? [] : saved.keys()) {
       if (isPut[at] === 1) {
-        yield { kind: "put", ...key };
+        yield { kind: "put", ...key, replacedBytes: replacedBytes[at] ?? 0 };
       }
       at += 1;
     }
     for (const page of pagesOf(deleted)) {
-      yield* page.map(({ key }) => ({ kind: "delete", key }) as const);
+      for (const { key, value } of page) {
+        yield { kind: "delete", key, replacedBytes: Buffer.from(value).readUInt32BE() };
+      }
     }
   }
   const emptyLeases = new Map<Int64, number>();

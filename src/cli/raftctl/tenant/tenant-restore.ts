@@ -3,6 +3,7 @@ import type { Snapshot } from "../../../snapshot-files/snapshot.ts";
 import { type TenantKeys, withTenantKeys } from "../../../snapshot-files/tenant-keys.ts";
 import { escapeControls } from "../../../utils/printable.ts";
 import { errorText } from "../../../utils/thrown.ts";
+import { MIB } from "../../../utils/byte-units.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
 import { confirm } from "../shell/confirm.ts";
@@ -14,6 +15,7 @@ import { TenantCapacity } from "./tenant-capacity.ts";
 import { TenantClient } from "./tenant-client.ts";
 import {
   type Difference,
+  type PlannedChange,
   storedBytesOf,
   type TenantChange,
   withDifference,
@@ -25,6 +27,11 @@ import {
  */
 const GROUP_KEYS = 128;
 const GROUP_BYTES = 256 * 1024;
+/**
+ * The most bytes of present values that one transaction overwrites or deletes. Members refuse a
+ * transaction above twice this size, however small the new values are.
+ */
+const GROUP_REPLACED_BYTES = 4 * MIB;
 
 /**
  * Runs `raftctl tenant restore`, which makes one tenant's keys equal to those of a backup by
@@ -270,7 +277,7 @@ class TenantRestore {
 }
 
 async function* groupsOf(
-  all: AsyncIterable<TenantChange>,
+  all: AsyncIterable<PlannedChange>,
   limit: { readonly sizeOf: (change: TenantChange) => number; readonly bytesMax: number },
 ): AsyncGenerator<
   { readonly changes: readonly TenantChange[]; readonly bytes: number },
@@ -279,14 +286,18 @@ async function* groupsOf(
 > {
   let changes: TenantChange[] = [];
   let bytes = 0;
+  let replacedBytes = 0;
   for await (const change of all) {
     const size = limit.sizeOf(change);
-    if (changes.length >= GROUP_KEYS || (changes.length > 0 && bytes + size > limit.bytesMax)) {
+    const isTooLarge =
+      bytes + size > limit.bytesMax || replacedBytes + change.replacedBytes > GROUP_REPLACED_BYTES;
+    if (changes.length >= GROUP_KEYS || (changes.length > 0 && isTooLarge)) {
       yield { changes, bytes };
-      [changes, bytes] = [[], 0];
+      [changes, bytes, replacedBytes] = [[], 0, 0];
     }
     changes.push(change);
     bytes += size;
+    replacedBytes += change.replacedBytes;
   }
   if (changes.length > 0) {
     yield { changes, bytes };
