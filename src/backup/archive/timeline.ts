@@ -95,7 +95,10 @@ function stretchOf({ timeline, sharedCount }: History, reach: Reach): Stretch | 
       untilRevision: revision,
       timeline,
     }));
+  // While the archiver catches up after an outage, its files still carry the time of the last poll
+  // before the outage. Their revisions were written later, at times that are not known.
   const ofFiles = files
+    .filter(({ sinceMs, untilMs }, at) => sinceMs < untilMs || untilMs !== files[at - 1]?.untilMs)
     .filter(({ untilMs }) => untilMs >= base.timeMs)
     .map(({ first, last, sinceMs, untilMs }) => ({
       fromMs: Math.max(sinceMs, base.timeMs),

@@ -270,6 +270,21 @@ describe("an archive whose cluster changes its history", () => {
     });
   });
 
+  it("gives no time to the revisions of an outage that take several files", async () => {
+    const world = createWorld(4);
+    const writer = new Writer(world, ROOMY);
+    await write(world, 15);
+    await stop(world, writer);
+    const { revision } = world.cluster;
+    await write(world, 20);
+    const next = new Writer(world, ROOMY);
+    await write(world, 10);
+
+    const { byRevisionOnly, periods } = next.archiver!.state();
+    expect(periods[0]?.untilRevision).toBe(revision);
+    expect(byRevisionOnly).toMatchObject([{ fromRevision: revision }]);
+  });
+
   it("continues a Job's snapshot with its changes, even if that revision is soon compacted", async () => {
     const world = createWorld(5);
     const writer = new Writer(world, ROOMY);
