@@ -72,7 +72,7 @@ async function folderBackups(context: CommandContext, path: string): Promise<Exi
     terminal.out(JSON.stringify({ folder: path, ...timeline, newest: newest ?? null, unreadable }));
   } else if (newest !== undefined) {
     const host = command.flags.has("s3-virtual-host") ? " --s3-virtual-host" : "";
-    const options = `${givenOptions(command, ["s3-endpoint"])}${host}`;
+    const options = `${givenOptions(command, ["encryption-key", "s3-endpoint"])}${host}`;
     const restore = `${invocation} snapshot restore ${quoteWord(path)} back --to-time ${newest.until}${options}`;
     for (const line of [...timelineLines(timeline), "", "To restore one of these seconds:"]) {
       terminal.out(line);

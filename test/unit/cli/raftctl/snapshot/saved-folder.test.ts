@@ -177,6 +177,16 @@ describe("compressed files in a folder", () => {
     await expectNewest(5);
   });
 
+  it("are restored by a printed command that names the given key", async () => {
+    await save(1, 5);
+    const key = join(root, "backup.key");
+    await writeFile(key, await generateIdentity());
+
+    const [, text] = await runRaftctl("backups", folder, "--encryption-key", key);
+
+    expect(text).toContain(`--to-time 2026-03-10T01:00:01Z --encryption-key ${key}`);
+  });
+
   it("may be a whole archive", async () => {
     const { first } = await archiveTwoTimelines();
     const listed = await runRaftctl("backups", folder);
