@@ -1,5 +1,5 @@
 # As rules.test.yaml: every fault begins at 10m.
-rule_files: [../../charts/raft-operator/files/archive-alerts.yaml]
+rule_files: [../../../charts/raft-operator/files/archive-alerts.yaml]
 evaluation_interval: 1m
 tests:
   - interval: 1m

@@ -1,5 +1,5 @@
 # As in rules.test.yaml, every fault begins at 10m.
-rule_files: [../../charts/raft-operator/files/damage-alerts.yaml]
+rule_files: [../../../charts/raft-operator/files/damage-alerts.yaml]
 evaluation_interval: 1m
 tests:
   - interval: 1m

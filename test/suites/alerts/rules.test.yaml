@@ -1,6 +1,6 @@
 # For `promtool test rules`. Every fault begins at 10m, in a cluster of its own, and each alert must
 # fire when its time is over: not before, and once.
-rule_files: [../../charts/raft-operator/files/alerts.yaml]
+rule_files: [../../../charts/raft-operator/files/alerts.yaml]
 evaluation_interval: 1m
 tests:
   - interval: 1m
