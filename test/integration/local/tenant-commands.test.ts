@@ -308,20 +308,20 @@ describe("raftctl tenant", () => {
 
   it("replaces and deletes more large values than one transaction may", async () => {
     const { raftctl, run } = await asRoot();
-    const max = await shared.add({ name: "max" });
+    const zoe = await shared.add({ name: "zoe" });
     const keys = "abcdefghi".split("");
     for (const key of keys) {
-      await max.put(key, "small");
+      await zoe.put(key, "small");
     }
-    const [before, file] = [await max.list(), join(raftctl.root, "max.snapshot")];
-    await done(run("tenant", "save", "max", file));
+    const [before, file] = [await zoe.list(), join(raftctl.root, "zoe.snapshot")];
+    await done(run("tenant", "save", "zoe", file));
     for (const key of keys.flatMap((one) => [one, `new-${one}`])) {
-      await max.put(key, "x".repeat(1_000_000));
+      await zoe.put(key, "x".repeat(1_000_000));
     }
 
-    await done(run("tenant", "restore", "max", file, "--yes"));
+    await done(run("tenant", "restore", "zoe", file, "--yes"));
 
-    expect(await max.list()).toEqual(before);
+    expect(await zoe.list()).toEqual(before);
   });
 
   it("warns about keys that change during the restore, and restores them again", async () => {
