@@ -181,9 +181,14 @@ export class ReplayedLeases {
   }
 }
 
-/** Ids are written in hexadecimal, as etcdctl writes them. */
+/** Writes a lease id as etcdctl does: 16 hexadecimal places, one of which a minus sign takes. */
+function idText(id: LeaseId): string {
+  const text = id.toString(16);
+  return text.startsWith("-") ? `-${text.slice(1).padStart(15, "0")}` : text.padStart(16, "0");
+}
+
 function leasesText(ids: readonly LeaseId[]): string {
-  const named = ids.slice(0, NAMED_IDS_MAX).map((id) => id.toString(16).padStart(16, "0"));
+  const named = ids.slice(0, NAMED_IDS_MAX).map(idText);
   const more = ids.length > named.length ? ` and ${ids.length - named.length} more` : "";
   return `${ids.length === 1 ? "lease" : "the leases"} ${named.join(", ")}${more}`;
 }
