@@ -10,7 +10,10 @@ import type { RangeBudget } from "./limits/range-budget.ts";
 import type { UserMeters } from "./tenants/user-meters.ts";
 import type { WatchHubs } from "./watch/watch-hubs.ts";
 
-/** What the process gives to every service. */
+/**
+ * The settings and shared objects that the node's process passes to every gRPC service when it
+ * creates the service.
+ */
 export interface ServiceEnvironment extends NodeAccess {
   readonly control: ProcessControl;
   readonly integrity: IntegrityPort;

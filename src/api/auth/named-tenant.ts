@@ -11,7 +11,9 @@ import { whyNotCall } from "./callers.ts";
 export const TENANT_HEADER = "raft-tenant";
 
 /**
- * Returns the caller acting as the named tenant, or the error that says why this is not allowed.
+ * Handles a request to act as the tenant (a user confined to its own key prefix) with this user
+ * name or prefix. Returns the caller confined to that tenant, or the error that says why this is
+ * not allowed. Only root and the tenant itself may do this.
  */
 export function asTenant(caller: Caller, name: string, auth: AuthState): Caller | RpcError {
   const tenant = auth.tenantOf(name) ?? auth.tenants.get(name) ?? null;

@@ -58,9 +58,9 @@ export class JsonCalls {
     try {
       using body = new RequestBody(requested);
       const request = messageFromJson(method.request, await this.#readBody(body));
-      // The request has been parsed. From here on, the gRPC call that is opened for it counts it
-      // against the memory budget that all requests share, and the buffered HTTP body no longer
-      // does.
+      // The HTTP request's JSON body has been parsed, and is now passed to an in-process gRPC call.
+      // From here on, that call counts the request against the memory budget that all requests
+      // share, and the buffered HTTP body no longer does.
       call = openCall(requested);
       void call.send(request);
     } catch (error) {
@@ -185,7 +185,10 @@ async function answerStream(
   stream: {
     readonly call: LocalCall;
     readonly type: MessageType;
-    /** Returns the error in the client's request that ended the call, or null if there was none. */
+    /**
+     * Returns the error that ended the call if the client's HTTP request was at fault, for example
+     * with invalid JSON, and otherwise null.
+     */
     readonly refusal: () => RpcError | null;
   },
 ): Promise<void> {

@@ -87,9 +87,10 @@ export class RangeReader {
     const canDivide = call.canDivide && isList(query) && isInKeyOrder(query);
     const { rangeReadBytesMax } = this.#options;
     const bytesMax = canDivide ? Math.min(WHOLE_BYTES_MAX, rangeReadBytesMax) : rangeReadBytesMax;
-    // Detect up front whether the range is so large that it must be read while it is sent.
-    // Otherwise many clients that list everything at once would all queue for the memory budget of
-    // small ranges, and each would first read a page of large values in vain.
+    // Check first whether the key range is too large to hold in memory, and must instead be read
+    // page by page while it is sent. Without this check, many clients that list all keys at once
+    // would queue for the memory budget of small ranges, and each would read a page of large values
+    // only to find that its range is too large.
     if (canDivide && machine.isLongRange(query, { bytesMax })) {
       return await this.#open(query, call);
     }

@@ -33,7 +33,10 @@ const RETRY_MS = 50;
  * renewal.
  */
 const SHARED_MS = 5;
-/** How often a pending request checks whether the leader has changed. */
+/**
+ * How often a lease renewal or TTL lookup that waits for the leader's response checks whether the
+ * leader has changed.
+ */
 const LOOK_INTERVAL_MS = 200;
 
 /**
@@ -74,8 +77,8 @@ export class LeaseTimes implements Disposable {
    */
   readonly #attemptMs: number;
   /**
-   * The number of lease requests sent since the last response, and the leader to which they were
-   * sent.
+   * The leader to which lease renewals and TTL lookups were last sent, and how many requests it has
+   * left unanswered in a row. The count lengthens the timeout of the next request.
    */
   #failed: { readonly leader: NodeId; readonly count: number } | null = null;
   readonly #dependencies: LeaseTimesDependencies;
@@ -111,7 +114,12 @@ export class LeaseTimes implements Disposable {
     return await this.#ask({ id, isRenewal: false }, options);
   }
 
-  /** @throws RaftError NOT_LEADER at the deadline, PROPOSAL_DROPPED (queueFull), STOPPED. */
+  /**
+   * Queues one lease renewal or TTL lookup for the leader. Resolves with the lease's remaining
+   * milliseconds, or with null for an unknown lease.
+   *
+   * @throws RaftError NOT_LEADER at the deadline, PROPOSAL_DROPPED (queueFull), STOPPED.
+   */
   async #ask(
     question: LeaseQuestion,
     { deadlineMs }: { readonly deadlineMs: number },

@@ -13,9 +13,9 @@ import { RunningTime } from "./running-time.ts";
 /** How often the leader checks for expired leases. etcd uses the same interval. */
 const LOOK_INTERVAL_MS = 500;
 /**
- * The most time that is subtracted from the leases' TTLs between two checks for expired leases. If
- * the process was paused for longer, the rest of the pause is ignored, because clients could not
- * renew their leases then.
+ * The most time that leases lose between two of the leader's periodic checks for expired leases. If
+ * the process was paused for longer, the rest of the pause does not count against the leases,
+ * because clients could not renew them then.
  */
 const STEP_MAX_MS: number = 2 * LOOK_INTERVAL_MS;
 /**

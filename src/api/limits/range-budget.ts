@@ -123,8 +123,8 @@ export class RangeBudget {
   }
 
   /**
-   * Counts memory that is already in use. Never waits, and may exceed the limit; that delays other
-   * reads.
+   * Counts `bytes` that a response already occupies against the memory budget for responses. It
+   * never waits and may exceed the budget, which then delays other reads.
    */
   hold(bytes: number): RangeReservation {
     let held = bytes;

@@ -21,8 +21,8 @@ export function shortMembers(facts: {
       volumes.flatMap(({ nodeId, isShort }) => (isShort ? [nodeId] : [])),
     ),
   );
-  // For this member's own volume, its current free-space check overrides what other members have
-  // reported.
+  // Whether this member itself is short of disk space is decided by its own current check, not by
+  // the volume reports that it has received from other members.
   if (spaceShortage === null) {
     short.delete(status.nodeId);
   } else {

@@ -51,7 +51,10 @@ export class SnapshotReaders {
     pieces: AsyncIterable<Piece>,
     options: {
       readonly call: Pick<RpcContext, "destroyConnection">;
-      /** True if the client has authenticated with the cluster's admin token. */
+      /**
+       * True if the client that downloads the snapshot has authenticated with the cluster's admin
+       * token, and so may use the download slot that is reserved for backups.
+       */
       readonly isProven: boolean;
       readonly bytesOf: (piece: Piece) => number;
     },

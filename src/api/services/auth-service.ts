@@ -218,9 +218,10 @@ class AuthService {
     if (!isRight) {
       throw refusal(AUTH_FAILED);
     }
-    // Clients can decode their tokens. The token of a user that the Kubernetes operator manages
-    // therefore omits the current auth revision (the counter of changes to users and roles), which
-    // would reveal changes to other users.
+    // A login token normally holds the current auth revision (the counter of changes to users and
+    // roles). Clients can decode their tokens, so that would reveal changes to other users. A user
+    // that the Kubernetes operator manages therefore gets the oldest revision at which its token is
+    // valid instead.
     const { settings } = auth;
     const revision = managed === undefined ? settings.revision : Math.max(since, settings.since);
     return { header, token: tokens.issue({ name, revision }) };

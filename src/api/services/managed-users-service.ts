@@ -227,9 +227,10 @@ class ManagedUsersService {
 }
 
 /**
- * Returns the users, roles and authentication settings that result from a change to them.
+ * Unwraps the result of trying out a change to users, roles or authentication settings, and returns
+ * the state after the change.
  *
- * @throws RpcError if the change was refused.
+ * @throws RpcError if the result says that the change was refused.
  */
 function accepted(after: ReturnType<AuthState["after"]>): AuthState {
   if (after instanceof AuthState) {

@@ -9,7 +9,8 @@ import { NO_LEADER_TEXT, toEtcdStatus } from "../status.ts";
 const OWN_FAULTS: ReadonlyMap<RpcCode, RpcCode> = new Map([
   [RPC_CODE.UNKNOWN, RPC_CODE.UNAVAILABLE],
   [RPC_CODE.RESOURCE_EXHAUSTED, RPC_CODE.UNAVAILABLE],
-  // DATA_LOSS becomes INTERNAL rather than UNAVAILABLE, so that the server still logs the error.
+  // Clients retry at another member after both INTERNAL and UNAVAILABLE. DATA_LOSS becomes
+  // INTERNAL, so that the server still logs the error.
   [RPC_CODE.DATA_LOSS, RPC_CODE.INTERNAL],
 ]);
 

@@ -24,8 +24,8 @@ export interface RestoreFacts {
   /** The number of watches that the tenant has open at this member. */
   readonly watches: number;
   /**
-   * How many bytes the volume can take before it is nearly full. It is null if there is no limit,
-   * or if the caller is the tenant's own user.
+   * How many more bytes the member's data volume can take before it is nearly full. It is null if
+   * there is no limit, or if the caller is logged in as the tenant rather than as root.
    */
   readonly spareBytes: number | null;
   /** Whether the caller is the tenant's own user, rather than root. */

@@ -72,7 +72,9 @@ export class DeliveryGate {
   }
 
   /**
-   * The size in bytes at which the next watch message stops taking the events of further revisions.
+   * The target size of the next watch message, in bytes. Once the message is this large, the events
+   * of further revisions are left for a later message. The size shrinks as undelivered messages use
+   * up their memory budget.
    */
   get messageBytes(): number {
     const free = this.#options.bytesMax - this.#heldBytes;
@@ -107,8 +109,9 @@ export class DeliveryGate {
   }
 
   /**
-   * Lets the next watch stream build its message, and counts the message just built against the
-   * memory limit. Dispose of the result when the client has received the message.
+   * Watch streams take turns to build their messages. This ends the caller's turn, and counts the
+   * message that it has built against the memory limit for undelivered messages. Dispose of the
+   * result when the client has received the message.
    */
   leave(message: { readonly bytes: number; readonly disconnect: () => void }): Disposable {
     const now = this.#dependencies.clock.now();
@@ -135,7 +138,10 @@ export class DeliveryGate {
     return !this.#isEntered && this.#turnsLeft > 0 && this.#heldBytes < this.#options.bytesMax;
   }
 
-  /** True if streams are waiting because undelivered messages have used up the memory. */
+  /**
+   * True if watch streams are waiting to build a message because undelivered messages have used up
+   * their memory budget.
+   */
   get #isBlocked(): boolean {
     return this.#waiters.length > 0 && this.#heldBytes >= this.#options.bytesMax;
   }

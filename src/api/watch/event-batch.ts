@@ -15,9 +15,9 @@ export interface EventQuery {
   readonly from: EventPosition;
   /** True if the watch has already received some events of the revision `from.revision`. */
   readonly isFragment: boolean;
-  /** The last revision to read. */
+  /** The last revision whose watch events are read (inclusive). */
   readonly through: number;
-  /** The key range that contains all wanted events. */
+  /** The key range that contains all events that the watch wants. */
   readonly range: KeyRange;
   readonly isWanted: (event: WatchEvent) => boolean;
   readonly withPrevious: boolean;
@@ -44,7 +44,10 @@ export interface EventBatch {
   readonly kind: "events";
   /** The watch events of this batch, each encoded as a WatchResponse that holds only that event. */
   readonly events: readonly Uint8Array[];
-  /** The position at which the next read continues. All earlier events have been read. */
+  /**
+   * The position in the event history at which the watch's next read continues. All earlier events
+   * have been read.
+   */
   readonly next: EventPosition;
   /**
    * True if this batch of watch events ends in the middle of a revision, and the watch has already
@@ -62,7 +65,10 @@ export class EventBatchBuilder {
   readonly #page: readonly WatchEvent[];
   readonly #events: Uint8Array[] = [];
   #bytes = 0;
-  /** The revision of the last event that the watch has received, or 0 if there is none. */
+  /**
+   * The revision of the last event that was added to this batch. It starts as the revision of which
+   * the watch has already received a part, or as 0 if there is no such revision.
+   */
   #lastRevision: number;
 
   /**

@@ -90,7 +90,7 @@ export class EventHistory {
     this.#machine = dependencies.machine;
   }
 
-  /** The newest revision that can be read. */
+  /** The newest revision whose watch events can be read from this history. */
   get revision(): number {
     return this.#revision;
   }
@@ -169,8 +169,9 @@ export class EventHistory {
   }
 
   /**
-   * Returns the next batch of events for one watch. A read ends where the batch is large enough, or
-   * at the end of a cache page, so the caller reads again until `next` is beyond what it wants.
+   * Returns the next batch of events for one watch. A batch ends when it is large enough or at the
+   * end of a cached page of events, so it may not have all the events that `query` asks for. The
+   * caller then reads again from the batch's `next` position.
    */
   read(query: EventQuery): EventBatch | CompactedEvents {
     const from = this.#skip(query);
@@ -201,20 +202,21 @@ export class EventHistory {
         assert(encoded !== null, "an event was loaded but is not encoded");
       }
       if (encoded.length === 0) {
-        // An empty encoding marks a change that never became visible to clients, so the watch skips
-        // it. This must happen before the batch's size is checked. A batch that ended at such an
-        // event could tell the client to expect another fragment of the revision, which would never
-        // come.
+        // An empty encoding marks a put that a deletion in the same transaction has undone. Clients
+        // never see it, so the watch skips it. This must happen before the size of the batch of
+        // events is checked. A batch that ended at such an event could tell the client to expect
+        // another fragment of the revision, which would never come.
         continue;
       }
       if (query.withPrevious && event.revision <= this.#machine.compaction().revision) {
-        // As in etcd, previous values from before the compaction are omitted, even if still cached.
+        // As in etcd, a watch event at or before the compacted revision is sent without the key's
+        // previous value (`prev_kv`), even if that value is still cached.
         encoded = withoutPrevious(encoded);
       }
       if (!batch.fits(encoded)) {
-        // This event does not fit into the batch, which ends here. A revision that large may have
-        // pushed the event cache over its memory limit, so evict cached pages, without sparing the
-        // one being read.
+        // This watch event does not fit into the batch, so the batch ends in front of it. A
+        // revision with so many events may have pushed the event cache over its memory limit, so
+        // evict cached pages. `undefined` means that even the page being read may be evicted.
         this.#trim(undefined);
         return batch.finish(positionOf(event));
       }

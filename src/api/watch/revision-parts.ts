@@ -4,8 +4,9 @@ import type { DeliveryGate } from "./delivery-gate.ts";
 import { MESSAGE_BYTES_MAX } from "./watch-hub.ts";
 
 /**
- * Once a watch message reaches this fraction of the maximum message size, it is sent even though
- * its revision has more events.
+ * The events of one revision are normally held back until they can be sent in one watch message.
+ * Once they reach this fraction of the maximum message size, they are sent even though the revision
+ * has more events.
  */
 const FULL_SHARE = 0.75;
 const NONE: readonly Uint8Array[] = [];
@@ -25,7 +26,10 @@ export class RevisionParts {
     this.#gate = dependencies.gate;
   }
 
-  /** The total size of the events that are being held back. */
+  /**
+   * The total size, in bytes, of the watch events that are held back until the rest of their
+   * revision has been read.
+   */
   get bytes(): number {
     return this.#bytes;
   }

@@ -33,8 +33,8 @@ export class WatchEvent implements KeyChange {
   readonly kind: "put" | "delete";
   readonly key: string;
   /**
-   * For a deletion, the modification revision of the deleted record. It is 0 until the event is
-   * encoded.
+   * If this watch event is a deletion, the `mod_revision` that the key had before it was deleted.
+   * It is 0 until the event is encoded.
    */
   #removedRevision = 0;
   #plain: Uint8Array | null = null;
@@ -54,27 +54,29 @@ export class WatchEvent implements KeyChange {
   }
 
   /**
-   * True if this event can safely be reported to a watch under the previous revision. That is done
-   * with the last event of a message that ends within a revision, so that a client that reconnects
-   * receives the whole revision again. It is safe for the deletion of a key that did not change in
-   * the previous revision.
+   * True if this event can safely be reported to a watch with a revision that is lower by one. That
+   * is done to the last event of a message that ends within a revision: a client that reconnects
+   * resumes after the revision of its last event, and so receives the whole split revision again.
+   * It is safe only for the deletion of a key that did not change in the previous revision.
    */
   get canBeBackdated(): boolean {
     return this.kind === "delete" && this.#removedRevision < this.revision - 1;
   }
 
   /**
-   * Returns a WatchResponse with only this event, or null if `encode` must be called first. The
-   * bytes are empty if the event never became visible. Responses are built by concatenating these
-   * bytes, which protobuf decodes as one message.
+   * Returns an encoded WatchResponse with only this event, or null if `encode` must be called
+   * first. The bytes are empty for a put that a deletion in the same transaction has undone, which
+   * clients never see. Responses are built by concatenating these bytes, which protobuf decodes as
+   * one message.
    */
   encoded({ withPrevious }: { readonly withPrevious: boolean }): Uint8Array | null {
     return withPrevious ? this.#withPrevious : this.#plain;
   }
 
   /**
-   * Encodes and caches the event with or without the key's previous value, or both, as requested.
-   * `records` is null if the change never became visible to clients.
+   * Encodes and caches this watch event with the key's previous value, without it, or both, as
+   * requested. `records` is null for a put that a deletion in the same transaction has undone,
+   * which clients never see.
    */
   encode(records: ChangeRecords | null, { plain, withPrevious }: EventForms): void {
     if (this.kind === "delete" && records !== null && records.previous !== null) {
@@ -97,7 +99,11 @@ export class WatchEvent implements KeyChange {
   }
 }
 
-/** Returns a copy of an encoded event whose revision is lower by one. */
+/**
+ * Returns a copy of an encoded watch event whose `mod_revision` is lower by one. This is done to
+ * the last event of a message that ends within a revision, so that a client that reconnects
+ * receives that whole revision again.
+ */
 export function backdate(encoded: Uint8Array): Uint8Array {
   const { events } = etcdserverpb.WatchResponse.decode(encoded);
   const earlier = events.map(({ kv, ...event }) => ({

@@ -132,7 +132,10 @@ export class WatchHub implements ChangeListener {
     return this.#options.progressIntervalMs ?? PROGRESS_INTERVAL_MS;
   }
 
-  /** The store's current revision. The events of the latest revisions may not be available yet. */
+  /**
+   * The store's current revision. Watches may not have been told about the events of the latest
+   * revisions yet.
+   */
   get revision(): number {
     return this.#dependencies.machine.revision();
   }
@@ -315,9 +318,10 @@ export class WatchHub implements ChangeListener {
   }
 
   /**
-   * Reads the changes that the state machine did not report while applying them from the store,
-   * page by page, and marks the affected watches as having undelivered events. Simply marking all
-   * watches would make each of them read all those changes.
+   * Catches up on a `gap`: revisions whose changes the state machine did not report while applying
+   * them. It reads those changes from the store, page by page, and marks the affected watches as
+   * having undelivered events. Simply marking all watches would make each of them read all those
+   * changes.
    */
   async #closeGap(gap: Gap): Promise<void> {
     while (this.#gap === gap && this.#history !== null) {

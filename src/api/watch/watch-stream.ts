@@ -431,11 +431,11 @@ export class WatchStream {
   }
 
   /**
-   * Returns the store's current revision if the message being built delivers the last of the past
-   * events that a watch asked for, and otherwise 0. The result goes into that message's header, as
-   * in etcd. etcd also puts the current revision into the messages before it, so a client that
-   * resumes from one of those misses events. Here they carry the revision of their last event
-   * instead.
+   * Returns the revision to put into the header of a message for a watch that started in the past.
+   * If the message delivers the last of the past events, that is the store's current revision, as
+   * in etcd. Otherwise the result is 0, and the header gets the revision of the message's last
+   * event. (etcd sends the current revision in those earlier messages too, so a client that resumes
+   * from one of them misses events.)
    */
   #caughtUpTo(watch: StreamWatch): number {
     if (!watch.isCatchingUp || isPending(watch)) {
@@ -535,8 +535,9 @@ export class WatchStream {
   }
 
   /**
-   * Sends the requested progress notification. By now every watch must have received all events up
-   * to `revision` and no later ones.
+   * Sends the progress notification that the client of this watch stream has requested. Call it
+   * only when every watch of the stream has been sent all events up to `revision` and no later
+   * ones.
    */
   #notifyProgress(revision: number): void {
     const watches = [...this.#watches.values()];

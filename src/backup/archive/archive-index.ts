@@ -204,8 +204,9 @@ function parseChangeFileName(name: string): readonly (ChangeFileEntry | Unplaced
 
 /**
  * Assigns a timeline (an unbroken history of the cluster's data) and a run (one process's sequence
- * of files) to the change files of release 0.3.0, whose names have neither. They form timeline 0,
- * unless their writer has continued the file of a later release, as it does after a downgrade.
+ * of files) to the change files of release 0.3.0, whose names have neither. Such files normally
+ * form timeline 0. But after a downgrade, a 0.3.0 archiver continues a file of a later release, and
+ * its files then join that file's timeline.
  */
 function withPlaces(
   files: readonly (ChangeFileEntry | UnplacedFileEntry)[],

@@ -80,11 +80,14 @@ export type ArchiveReason =
 export interface ArchiveState extends Timeline {
   readonly reason: ArchiveReason;
   readonly message: string;
-  /** The last revision of the cluster's present history that can be restored. */
+  /**
+   * The last revision that can be restored from the changes of the cluster's present data, or null
+   * if there is none. Archived revisions from before a rollback of the cluster do not count.
+   */
   readonly revision: number | null;
   readonly clusterRevision: number | null;
   readonly bufferedBytes: number;
-  /** The name of the oldest snapshot. */
+  /** The name of the oldest snapshot that the archive still holds, or null if it has none. */
   readonly oldestKept: string | null;
 }
 

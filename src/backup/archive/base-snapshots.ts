@@ -8,7 +8,10 @@ import type { ChangeRecorder, ProvedConnection } from "./change-recorder.ts";
 import type { History } from "./histories.ts";
 import type { KnownIndex, OwnHistory } from "./known-index.ts";
 
-/** How much older the state of a snapshot may be than the time in its name. */
+/**
+ * The time in a snapshot's file name may be up to this much later than the moment whose state the
+ * snapshot holds.
+ */
 const NAMED_LATER_MS = 2000;
 
 interface Dependencies {
@@ -83,7 +86,9 @@ export class BaseSnapshots {
   }
 
   /**
-   * Returns whether the snapshot is a state of this history, or null if that cannot be decided now.
+   * Returns whether the snapshot holds a state that the cluster had in the archived `history`, so
+   * that the history's changes can be restored on top of it. Returns null if that cannot be decided
+   * now.
    */
   async #belongs(
     snapshot: SnapshotEntry,

@@ -72,8 +72,8 @@ export interface Fingerprint {
 }
 
 /**
- * What the archiver has read about leases at one observation (mark) of the cluster. Leases must be
- * polled, because watches do not report them.
+ * The result of one poll of the cluster's leases by the archiver. Leases must be polled, because
+ * watches do not report them.
  */
 export interface LeaseReading {
   readonly timeMs: number;
@@ -89,8 +89,8 @@ export interface LeaseReading {
    */
   readonly isComplete: boolean;
   /**
-   * The rows of newly granted leases, and of the leases attached to keys that have changed since
-   * the previous reading.
+   * The stored records of the leases that were granted since the archiver's previous poll of the
+   * leases, and of the leases attached to keys that have changed since then.
    */
   readonly rows: readonly KeyValue[];
   readonly ended: readonly Int64[];
@@ -132,8 +132,8 @@ export interface ChangeFileHead {
    */
   readonly marks: readonly Mark[];
   /**
-   * The rows of the leases attached to the changed keys, except leases that ended before they could
-   * be read.
+   * The stored records of the leases attached to the keys that changed in this change file, except
+   * leases that ended before the archiver could read them.
    */
   readonly leases: readonly KeyValue[];
   /**

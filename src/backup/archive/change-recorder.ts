@@ -24,8 +24,9 @@ const FILE_AGE_MAX_MS = 5000;
  */
 const QUIET_FILE_AGE_MAX_MS = 60_000;
 /**
- * After an interruption, the next change file is closed this soon, so that the archive quickly
- * covers a whole second again and point-in-time restores become possible.
+ * After a break in polling the cluster, the archiver finishes the next change file this soon. A
+ * point-in-time restore needs a time at which the cluster was being polled, and this quickly gives
+ * the archive a whole second of such times again.
  */
 const RESUMED_FILE_AGE_MAX_MS = 1000;
 /**
@@ -39,8 +40,9 @@ const UPTIME_MARGIN_MS = 1000;
 export interface LastFile {
   readonly entry: ChangeFileEntry;
   /**
-   * What the change file records about the history of the cluster's data, or a sentence that
-   * explains why no further changes can be archived on top of the file.
+   * What the archive's last change file records about the cluster's data, such as the hash with
+   * which a live cluster is compared. A string instead explains why no further changes can be
+   * archived on top of that file.
    */
   readonly history: HistoryFacts | string;
   /** The cluster that the file belongs to, or null if the file cannot be read. */
@@ -97,11 +99,16 @@ interface Run {
   readonly fingerprints: Fingerprints;
   readonly hasDiverged: boolean;
   /**
-   * The highest revision of any snapshot that is marked, or about to be marked, as a starting point
-   * for restoring this run's changes.
+   * The highest revision of any snapshot on top of which restores may apply this sequence of change
+   * files. It includes a snapshot whose marker file, which records that permission, is about to be
+   * written.
    */
   baseRevision: number;
-  /** Describes the last stored change file, in order to decide when the next one is due. */
+  /**
+   * The time and the users that the archiver had last seen in the cluster when it stored the
+   * previous change file, or null before the first file. They decide when the next file is due.
+   * `isLate` is true after a break in polling the cluster, which makes the next file due sooner.
+   */
   closed: (Pick<Mark, "timeMs" | "users"> & { readonly isLate: boolean }) | null;
   closedHashRevision: number | null;
 }
@@ -160,14 +167,17 @@ export class ChangeRecorder {
   }
 
   /**
-   * The current connection, once its member is proved to have the archived history. It is null
-   * while the recorder is disconnected or still comparing.
+   * The archiver's connection to a member, once that member's data has been verified to match what
+   * is archived so far. It is null while the archiver is disconnected or still comparing.
    */
   get proved(): ProvedConnection | null {
     return this.#proved;
   }
 
-  /** The first revision that the cluster has reported but that is in no stored file, if any. */
+  /**
+   * The first revision that the archiver has seen in the cluster but has not yet stored in a change
+   * file, or null if it has stored them all.
+   */
   get firstUnstored(): number | null {
     const reported = this.#latest?.mark.revision ?? 0;
     return reported > this.#storedRevision ? this.#storedRevision + 1 : null;
@@ -185,9 +195,10 @@ export class ChangeRecorder {
       throw new SourceError("the connection to the cluster was interrupted");
     }
     this.#run.baseRevision = Math.max(this.#run.baseRevision, revision);
-    // The snapshot that restores will start from may contain a lease that began and ended between
-    // two of the archiver's polls, so that its end would never be recorded. The next poll therefore
-    // reports the complete list of leases.
+    // The snapshot that restores will start from may contain a lease that was granted and ended
+    // between two of the archiver's polls. The archiver never saw that lease, so it would not
+    // record its end, and a restore would bring it back. The next poll therefore records the
+    // complete list of leases.
     this.#leases?.reportAll();
   }
 
@@ -228,8 +239,9 @@ export class ChangeRecorder {
   ): Promise<Continuity> {
     const { last, place } = run.file;
     if (place.parent === null && place.number === 0) {
-      // No change file has been stored for this history of the cluster yet, so it can begin at any
-      // revision.
+      // The archiver has stored no change file in this timeline (unbroken history of the cluster's
+      // data) yet, so there is nothing to compare the cluster with. The first file simply begins at
+      // the cluster's current revision.
       run.file = new OpenFile(place, { revision, timeMs: this.#dependencies.clock.now() });
       this.#storedRevision = revision;
       return { kind: "same" };
@@ -289,10 +301,12 @@ export class ChangeRecorder {
   }
 
   /**
-   * Starts a new run (sequence of change files) that continues the current one. The snapshots
-   * marked for the current run apply to the new one only up to its first revision. This is needed
-   * after a reconnect: the comparison with the cluster covers only the archived revisions, so a
-   * snapshot of a later revision may be from a history that was rolled back.
+   * Starts a new run (sequence of change files) that continues the current one, so that restores
+   * cannot apply the new changes on top of a snapshot that is ahead of the archived revisions. The
+   * snapshots accepted for the current run apply to the new one only up to the revision at which it
+   * starts. This is needed after a reconnect: the archiver compares the cluster's data with the
+   * archive only up to the last archived revision, so a later snapshot may hold data that has since
+   * been rolled back.
    */
   #leaveBases({ file, fingerprints, hasDiverged }: Run): Run {
     const facts = { fingerprint: fingerprints.current, hasDiverged };
@@ -353,8 +367,10 @@ export class ChangeRecorder {
     const asked = { nowMs: clock.now(), steadyMs: clock.steadyMs() };
     const observation = await this.#observeOwnCluster(connection);
     const { revision, users } = observation;
-    // If the member has restarted behind a proxy, the poll may still succeed, and only the watch
-    // stream breaks. The watch is therefore checked before the poll's result is trusted.
+    // The archiver has just polled the cluster's revision. If the member has restarted behind a
+    // proxy, that poll may still have succeeded, and only the archiver's watch stream is broken.
+    // The member's data may then have changed, so check the watch before trusting the poll's
+    // result.
     watch.check();
     if (revision < run.file.last) {
       throw new SourceError(`the member went back from revision ${run.file.last} to ${revision}`);

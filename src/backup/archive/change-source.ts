@@ -17,7 +17,10 @@ export interface Observation {
    * The rows of users, roles and tenants. The same array is returned as long as they do not change.
    */
   readonly users: readonly KeyValue[];
-  /** The rows of the requested leases. Leases that do not exist are left out. */
+  /**
+   * The stored records of the leases whose ids the archiver passed to `observe`. Leases that do not
+   * exist are left out.
+   */
   readonly leases: readonly KeyValue[];
 }
 
@@ -28,9 +31,17 @@ export type WatchStep =
   | { readonly kind: "lost"; readonly why: string };
 
 export interface ChangeWatch extends Disposable {
-  /** Waits for the next revision. @throws SourceError */
+  /**
+   * Waits for the changes of the next revision, or for the news that the watch cannot continue.
+   *
+   * @throws SourceError
+   */
   next(): Promise<WatchStep>;
-  /** @throws SourceError if the watch has broken, even though nobody was waiting for it. */
+  /**
+   * Checks, without waiting for an event, that the archiver's watch on the cluster is still intact.
+   *
+   * @throws SourceError if the watch stream has broken.
+   */
   check(): void;
 }
 
@@ -49,7 +60,7 @@ export interface SourceConnection extends Disposable {
   leaseIds(): Promise<readonly Int64[]>;
   /** Calls `HashKV`. Returns null if the member does not have the revision. @throws SourceError */
   hash(revision: number): Promise<number | null>;
-  /** Watches all keys. */
+  /** Starts a watch on all of the cluster's keys, beginning at `firstRevision`. */
   watch(firstRevision: number): ChangeWatch;
 }
 

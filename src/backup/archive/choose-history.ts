@@ -5,8 +5,10 @@ import { type RestoreTarget, snapshotsBefore, targetText } from "./restore-plan.
 import { timelineOf, timeText } from "./timeline.ts";
 
 /**
- * Two states this close in time count as simultaneous, because the names of snapshots have only
- * whole seconds. Nobody can roll volumes back in so short a time.
+ * When a restore looks for the newest state in the archive, two states whose times are this close
+ * count as simultaneous, because the names of snapshots have only whole seconds. Nobody can roll
+ * the members' volumes back in so short a time, so two such states with the same revision have the
+ * same data.
  */
 const SAME_MOMENT_MS = 1000;
 

@@ -42,7 +42,10 @@ export class Fingerprints {
     return this.#current;
   }
 
-  /** Adds the encoded changes of the next revision. */
+  /**
+   * Extends the running digest of the archived changes with the encoded changes of the next
+   * revision.
+   */
   add(changes: Uint8Array): void {
     const own = digestOf(changes);
     if (this.#current !== null) {
@@ -67,21 +70,29 @@ export class Fingerprints {
   }
 
   /**
-   * Requests a new `HashKV` result for `revision`, the last archived one, whether or not one is
-   * due.
+   * Asks the cluster for a new hash of its keys (`HashKV`) at `revision`, the last archived
+   * revision, without waiting until the next periodic hash is due.
    */
   async renewNow(connection: SourceConnection, revision: number): Promise<void> {
     await this.#renewal;
     await this.#renew(connection, revision);
   }
 
-  /** Checks whether the cluster had the archived state at revision `last`. @throws SourceError */
+  /**
+   * Checks whether the live cluster had the same data as the archive at revision `last`, the last
+   * archived one. It compares a hash of all keys at an earlier revision, and a digest of the
+   * changes since.
+   *
+   * @throws SourceError
+   */
   async compare(connection: SourceConnection, last: number): Promise<Continuity> {
     if (this.#current === null) {
       return { kind: "unknown", why: "the last file has no hash to compare the cluster with" };
     }
     const { revision, hash, digest } = this.#current;
-    // The watch starts first, so that it receives the changes while the hash is computed.
+    // The comparison with the archive needs both the cluster's hash at `revision` and the changes
+    // after it. The watch for those changes starts first, so that it receives them while the hash
+    // is computed.
     using watch = connection.watch(revision + 1);
     const found = await connection.hash(revision);
     if (found === null) {
@@ -117,8 +128,9 @@ export class Fingerprints {
       const hash = await connection.hash(revision);
       this.#current = hash === null ? this.#current : { revision, hash, digest: next.digest };
     } catch (error) {
-      // If the `HashKV` call fails, the earlier hash stays valid. The loop that records changes
-      // notices by itself if the member has failed.
+      // If the `HashKV` call fails, the archiver keeps using its previous hash of the cluster's
+      // keys. The failure can be ignored here, because the loop that records changes notices by
+      // itself if the member has failed. Any other error is a bug, and is kept to be thrown later.
       this.#bug = error instanceof SourceError ? null : { error };
     } finally {
       const nowMs = this.#clock.steadyMs();

@@ -29,8 +29,9 @@ export function filesAfter(
 }
 
 /**
- * Returns the change files whose predecessor is missing, unless the predecessor was older than the
- * snapshot. The revisions alone do not show such a hole if no key changed in the missing file.
+ * Returns the change files that follow a missing file in the archiver's numbered sequence. A
+ * missing file that was older than the snapshot `base` is ignored. Comparing revisions would not
+ * reveal a missing file in which no key changed.
  */
 export function filesAfterHoles(
   files: readonly ChangeFileEntry[],
@@ -44,10 +45,11 @@ export function filesAfterHoles(
       if (continues(file, before)) {
         return false;
       }
-      // A change file with no predecessor in the list does not always follow a hole. If it is the
-      // first file after an outage of the archiver, its name does not tell when the previous file
-      // ended. That file may have been older than the snapshot and deleted as outdated, so no hole
-      // is reported.
+      // If the oldest change file in the archive names a predecessor, that predecessor is not
+      // necessarily lost. It may have been older than the snapshot and deleted as outdated. A
+      // file's name normally tells when its predecessor ended, but not for the first file after an
+      // outage of the archiver (`sinceMs` equals `untilMs`). In that case no missing file is
+      // reported.
       const isUnknown = before === undefined && file.sinceMs === file.untilMs;
       return at > 0 || (file.first > base.revision && file.sinceMs >= begunMs(base) && !isUnknown);
     }),

@@ -7,7 +7,10 @@ import {
   UNPLACED_RUN,
 } from "./archive-index.ts";
 
-/** A snapshot's state may be this much older than the time in its name. */
+/**
+ * The time in a snapshot's file name may be up to this much later than the moment whose state the
+ * snapshot holds.
+ */
 const NAMED_LATER_MAX_MS = 5000;
 
 /**
@@ -24,11 +27,15 @@ export interface History {
   /** The change files of this history, in the order of their revisions. */
   readonly files: readonly ChangeFileEntry[];
   /**
-   * How many of this history's first change files also belong to a newer history that branched off
-   * from it.
+   * Two histories (sets of snapshots and change files that belong together) can begin with the same
+   * files and then branch. This is the number of change files at the start of this history that a
+   * newer history also has.
    */
   readonly sharedCount: number;
-  /** The time and the revision of the history's last state. */
+  /**
+   * The time of the last state that this history's snapshots and change files have recorded.
+   * `revision` is the revision of that state.
+   */
   readonly untilMs: number;
   readonly revision: number;
 }
@@ -45,7 +52,10 @@ export interface Reach {
    * the range starts.
    */
   readonly snapshots: readonly SnapshotEntry[];
-  /** The position of this range's first change file among all change files of its history. */
+  /**
+   * The index, among all change files of the history, of the first file in this restorable range of
+   * revisions.
+   */
   readonly start: number;
   readonly files: readonly ChangeFileEntry[];
 }
@@ -71,7 +81,9 @@ export function historiesOf(index: ArchiveIndex): readonly History[] {
   const single = index.snapshots.filter((snapshot) => !bases.has(snapshot)).map(singleSnapshot);
   const isRewound = ({ timeline, snapshots }: History): number =>
     Number(timeline === null && snapshots[0]?.isRewound === true);
-  // The names of snapshots have whole seconds, so within a second the revision decides.
+  // Histories are sorted by the second in which they end, because the time in a snapshot's name has
+  // only whole seconds. Within one second, a snapshot saved after a rollback comes first, and then
+  // the higher revision.
   const second = ({ untilMs }: History): number => Math.floor(untilMs / 1000);
   return [...archived, ...single].sort(
     (a, b) =>
@@ -175,8 +187,9 @@ function lastRuns(runs: Runs): readonly string[] {
 function pathTo(last: string, runs: Runs, index: ArchiveIndex): History {
   const parts: (readonly ChangeFileEntry[])[] = [];
   /**
-   * For each sequence of change files (run) visited so far, the last revision that it has in common
-   * with the history being built.
+   * This loop follows each run (one archiver process's sequence of change files) back to the run
+   * that it continues. For each run visited so far, the map holds the revision at which the run
+   * `last` branched off from it, so a snapshot of that run is usable only up to that revision.
    */
   const commonUntil = new Map([[last, Infinity]]);
   let part = runs.get(last) ?? [];
@@ -197,8 +210,9 @@ function pathTo(last: string, runs: Runs, index: ArchiveIndex): History {
       ? markers.length === 0 && fitsUnplaced(snapshot, files)
       : markers.some(({ run }) => snapshot.revision <= (commonUntil.get(run) ?? 0));
   });
-  // The change files that one archiver process has written are in order even if the clock was set
-  // back. That does not hold for files of release 0.3.0.
+  // Find the newest change file. The files that one archiver process has written are listed in the
+  // order of writing, even if the clock was set back, so it is the last one. That order does not
+  // hold for the files of release 0.3.0 (`UNPLACED_RUN`), so those are searched.
   const lastFile = last === UNPLACED_RUN ? newestFile(files) : files.at(-1);
   return {
     timeline: String(lastFile?.place.timeline ?? 0),
@@ -227,10 +241,13 @@ function fitsUnplaced(snapshot: SnapshotEntry, files: readonly ChangeFileEntry[]
 }
 
 /**
- * Returns the name under which users see a history. The newest history of a timeline is named by
- * the timeline's number. A history that was written at the same time as a newer one, for example by
- * a pod that was being replaced, shares that one's name. Any other history may contradict the
- * newest, so the name of its run is appended.
+ * Returns the name under which users see a history (a set of snapshots and change files that belong
+ * together). Change files carry a timeline number, which several histories may share:
+ * - The newest of them is named by that number.
+ * - One that was written at the same time as a newer one, for example by a pod that was being
+ *   replaced, shares the newer one's name.
+ * - Any other may contradict the newest, so `run`, the name of its sequence of change files, is
+ *   appended to the number.
  */
 function timelineName(history: History, run: string, newer: readonly History[]): string {
   const relatives = newer.filter(({ files }) => {

@@ -17,7 +17,10 @@ const PAUSE_PER_LIST_TIME = 20;
 const CHECKED_AGAIN_MAX = 2000;
 const ID_BYTES = 8;
 
-/** What was read about leases, before it is given its time and revision in the archive. */
+/**
+ * The result of one poll of the cluster's leases. The archiver adds a time and a revision to it
+ * before storing it in a change file.
+ */
 export type Reading = Omit<LeaseReading, "timeMs" | "revision">;
 
 /**
@@ -72,8 +75,9 @@ export class LeaseReader {
   }
 
   /**
-   * Reads which leases have begun, changed or ended since the previous reading. Returns null if
-   * there is nothing to record.
+   * Polls the cluster for the leases that were granted, changed or ended since the previous poll.
+   * Returns null if there is nothing to archive. With `mustList`, it lists all lease ids even if
+   * the periodic listing is not due yet.
    *
    * @throws SourceError
    */
@@ -114,7 +118,11 @@ export class LeaseReader {
     return ids;
   }
 
-  /** Returns the new leases, and some known ones, whose ids may have been granted again. */
+  /**
+   * Selects which of the cluster's current lease ids (`listed`) the archiver reads in full: all ids
+   * that it has not archived yet, and a limited number of archived ones, because an id may have
+   * been revoked and granted again.
+   */
   #toCheck(listed: ReadonlySet<Int64>): readonly Int64[] {
     const again: Int64[] = [];
     for (const id of this.#known.keys()) {

@@ -47,25 +47,29 @@ export class OpenFile {
     return this.#changes.length === 0 && this.#marks.length === 0;
   }
 
-  /** True if neither keys nor leases have changed. */
+  /** True if this change file has recorded no change of keys or leases so far. */
   get isQuiet(): boolean {
     return this.#changes.length === 0 && this.#leaseReadings.length === 0;
   }
 
-  /** True if the cluster was not polled for a while before the given poll result. */
+  /**
+   * Returns true if the given poll of the cluster follows a break in polling: it is more than
+   * `MARKS_APART_MAX_MS` after the previous poll, or the clock was set back.
+   */
   isLate({ timeMs }: Mark): boolean {
     return timeMs < this.#untilMs || timeMs - this.#untilMs > MARKS_APART_MAX_MS;
   }
 
-  /** Adds the encoded changes of the next revision. */
+  /** Appends all key changes of the next revision, already encoded, to this change file. */
   addRevision(changes: Uint8Array): void {
     this.#changes.push(changes);
     this.#bytes += changes.length;
   }
 
   /**
-   * Adds the result of one poll of the cluster (a mark). The file keeps only the last mark of each
-   * second. A mark for which `isLate` is true must be the file's first mark.
+   * Adds the result of one poll of the cluster (a mark) to this change file, which keeps only the
+   * last mark of each second. A mark that follows a break in polling (see `isLate`) must be the
+   * file's first mark.
    */
   addMark(mark: Mark): void {
     const before = this.#marks.at(-1);
@@ -82,8 +86,9 @@ export class OpenFile {
   }
 
   /**
-   * Returns the change file's bytes and its entry for the archive's index. `latest` is the poll of
-   * the cluster up to whose revision changes are being added.
+   * Returns the change file's bytes and its entry for the archive's index. `latest` is the
+   * archiver's most recent poll of the cluster. It is always recorded in the file, even if the file
+   * ends before that poll's revision.
    */
   encode(
     latest: Mark,
@@ -97,8 +102,9 @@ export class OpenFile {
     const marks = this.#marks.at(-1) === latest ? this.#marks : [...this.#marks, latest];
     const leaseReadings = this.#leaseReadings;
     const history = { place: placeText(entry), hasDiverged, fingerprint, leaseReadings };
-    // Release 0.3.0 does not know `leaseReadings`, so the lease rows are repeated in the change
-    // file's `leases` field, where that release looks for them.
+    // Release 0.3.0 must be able to read this change file, but it does not know the `leaseReadings`
+    // field. The leases are therefore repeated in the `leases` field, where that release looks for
+    // them.
     const leases = leaseReadings.flatMap(({ rows }) => rows);
     const head = { clusterId, formatVersion, first, last, marks, leases, history };
     return { entry, bytes: encodeChangeFile(head, this.#changes) };
@@ -111,8 +117,9 @@ export class OpenFile {
   }
 
   /**
-   * Returns a replacement for this empty change file: the first file of a new sequence named `run`,
-   * which continues the files stored so far.
+   * Returns an empty change file to use instead of this one, which must still be empty. The new
+   * file is the first of a new sequence of files named `run`, and names the last stored file as the
+   * one that it continues.
    */
   inChildRun(run: string): OpenFile {
     const { timeline, number } = this.place;

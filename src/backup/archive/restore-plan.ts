@@ -15,8 +15,9 @@ import { readChangeFiles } from "./read-files.ts";
 import { timeText } from "./timeline.ts";
 
 /**
- * The search for a restore point ends at a recorded poll of the cluster that is this close to the
- * target time. If the closest one is further away, the files of other archivers are read too.
+ * A point-in-time restore stops reading change files once it has found a recorded state that is at
+ * most this much older than the requested time. If the best state so far is older, it also reads
+ * the files of other archivers, which may have a closer one.
  */
 const CLOSE_ENOUGH_MS = 500;
 /**
@@ -32,8 +33,9 @@ export type RestoreTarget =
 
 export interface PlannedFile extends ChangeFileEntry {
   /**
-   * True if everything recorded in this file lies before the restore's target, whatever its
-   * timestamps say. They may be wrong if the clock was ahead.
+   * True if the restore must not compare the timestamps in this change file with the time to be
+   * restored, because the file is known to be earlier or because no time was requested. The
+   * timestamps may be wrong if the archiver's clock was ahead.
    */
   readonly isAnyTimeRestored: boolean;
 }
@@ -130,8 +132,9 @@ type Point = Pick<RestorePlan, "revision" | "timeMs" | "users">;
 type Extent = Pick<ChangeFileEntry, "last" | "untilMs">;
 
 /**
- * Finds the state to restore. It goes through the change files in the order of their first
- * revisions, as long as none is missing.
+ * Finds the state to restore from an archive. It is given the change files that follow a snapshot,
+ * in the order of their first revisions, and stops at the requested time or revision, or at a gap
+ * in the revisions.
  */
 class Walk {
   /** The change files that follow the snapshot from which the restore starts. */
@@ -144,9 +147,12 @@ class Walk {
    * ahead.
    */
   readonly #earlier: ReadonlySet<Extent>;
-  /** The target revision, or Infinity if the target is a time. */
+  /** The revision to be restored, or Infinity if the restore asks for a point in time. */
   readonly #revision: number;
-  /** The target time, or Infinity if the target is not a time. */
+  /**
+   * The point in time to be restored, or Infinity if the restore asks for a revision or for the
+   * newest state.
+   */
   readonly #timeMs: number;
   readonly #files: PlannedFile[] = [];
   /**
@@ -163,8 +169,9 @@ class Walk {
   #untilMs: number;
   #formatVersion = 0;
   /**
-   * True if the archiver was polling the cluster at the time to be restored, apart from a short
-   * break.
+   * True if the change files read so far show that the archiver was polling the cluster at the
+   * point in time to be restored. A break of a few seconds between two polls still counts as
+   * polling.
    */
   #isObserved = false;
   /**
@@ -202,8 +209,9 @@ class Walk {
     if (isClose || isPassed) {
       return false;
     }
-    // A file that begins right after the target revision is still needed, since it may record a
-    // later change of users at that revision.
+    // Stop reading change files once they begin beyond the revision to be restored. A file that
+    // begins right after that revision is still needed, since it may record a change of users,
+    // which does not raise the revision.
     if (first > Math.min(this.#revision, this.#after?.revision ?? Infinity) + 1) {
       return false;
     }
@@ -215,8 +223,8 @@ class Walk {
   }
 
   /**
-   * True if the change files before this one already give a state that the cluster had at the time
-   * or revision to be restored.
+   * Returns true if a restore can do without the given change file, because the earlier files
+   * already give a state that the cluster had at the time or revision to be restored.
    */
   hasArrived({ first }: ChangeFileEntry): boolean {
     const { target, base } = this.#request;
@@ -241,8 +249,9 @@ class Walk {
     this.#formatVersion = Math.max(this.#formatVersion, file.formatVersion);
     this.#isObserved ||= hasObserved(entry, file, this.#timeMs);
     for (const mark of file.marks) {
-      // A poll (mark) that saw a revision beyond this file's end says nothing about later files,
-      // since the members' volumes may have been rolled back before those were written.
+      // Skip a recorded poll of the cluster that saw a revision beyond the end of its change file,
+      // if the restore needs later files too. The members' volumes may have been rolled back before
+      // those files were written, so the same revision number may stand for other data in them.
       if (mark.revision > file.last && this.#revision > file.last && mark.timeMs <= timeMs) {
         continue;
       }
@@ -256,9 +265,10 @@ class Walk {
   }
 
   /**
-   * Returns true if the recorded poll `mark` is a later state than the best one found so far.
-   * Changes of users do not raise the revision, so polls of the same revision are ordered by their
-   * position or time.
+   * Returns true if `mark`, a recorded poll of the cluster, is a later state than the best
+   * candidate for the restore so far. Changes of users do not raise the revision, so polls of the
+   * same revision are ordered by the order in which they were written, or by their time if that
+   * order is unknown.
    */
   #replacesBefore(mark: Mark): boolean {
     const before = this.#before;
@@ -266,9 +276,9 @@ class Walk {
       return mark.revision > before.revision;
     }
     if (before.users === null) {
-      // Without recorded users, the best state to restore so far is the snapshot itself, whose time
-      // is only known to the second. A poll of the same revision replaces it, unless the poll is
-      // from before the snapshot was begun.
+      // The best candidate for the restore so far is the snapshot itself (`users` is null only
+      // then), whose time is known only to the second. A recorded poll of the cluster at the same
+      // revision is a better candidate, unless the poll is from before the snapshot was begun.
       return mark.timeMs >= begunMs(this.#request.base);
     }
     return this.#isSequence || mark.timeMs > before.timeMs;
@@ -296,8 +306,10 @@ class Walk {
   }
 
   /**
-   * Returns the state to restore for a target revision. Changes of users have no revision, so this
-   * picks users that are never older than the keys. A deleted user therefore does not come back.
+   * Returns the state to restore when the restore asks for a revision or for the newest state.
+   * Changes of users do not raise the revision, so the users come from the archiver's last poll of
+   * the cluster at that revision, or else from its first poll after it. The users are thus never
+   * older than the keys, and a deleted user does not come back.
    */
   #pointAt(): Point {
     const revision = this.#revision;
@@ -342,7 +354,10 @@ class Walk {
     );
   }
 
-  /** True if the archiver or a snapshot has recorded the state at the target's time. */
+  /**
+   * True if the cluster's state at the point in time to be restored is known, because the archiver
+   * was polling the cluster then or a snapshot was saved then.
+   */
   #isTimeKnown(): boolean {
     const { revision, timeMs } = this.#before;
     const isSaved = this.#request.history.snapshots.some(
@@ -381,8 +396,9 @@ function covers({ sinceMs, untilMs }: ChangeFileEntry, timeMs: number): boolean 
 }
 
 /**
- * Returns true if the file shows that the cluster was being observed at `timeMs`. The file names of
- * release 0.3.0 do not show short outages, so the marks inside the file are checked too.
+ * Returns true if the change file shows that the archiver was polling the cluster at `timeMs`. The
+ * file's name gives the period of polling, but in release 0.3.0 that period hides short outages, so
+ * the times of the polls (`marks`) inside the file are checked too.
  */
 function hasObserved(entry: ChangeFileEntry, { marks, last }: ChangeFile, timeMs: number): boolean {
   const before = marks.findLast((mark) => mark.timeMs <= timeMs && mark.revision <= last);
