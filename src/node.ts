@@ -25,9 +25,9 @@ import { assert } from "./utils/assert.ts";
 import { toError } from "./utils/thrown.ts";
 
 /**
- * One member of a cluster: the public interface to the layers below. It owns the transport and
- * starts and closes it. The storage and the state machine belong to the caller, who closes them
- * after `run` has settled.
+ * One member of a Raft cluster, and the public interface to its consensus, storage and transport
+ * code. It owns the transport and starts and closes it. The storage and the state machine belong to
+ * the caller, who closes them after `run` has settled.
  *
  * Requests may be made before and during `run`. Each gets exactly one answer: its result, or a
  * RaftError that tells whether the request may still take effect (OUTCOME_UNKNOWN) or certainly did
@@ -225,10 +225,12 @@ export class RaftNode {
   }
 
   /**
-   * Waits until exactly the entries up to `index` are applied, and opens that state for hashing.
-   * The caller must read the chunks or return their iterator. Only the signal ends the wait.
+   * Waits until exactly the entries up to `index` are applied, and opens the state machine's data
+   * at that index as an iterator of chunks for hashing. The caller must read all chunks or call the
+   * iterator's `return`. If later entries are already applied, the result is a `PassedIndex`. The
+   * wait has no timeout, so only the signal can cancel it.
    *
-   * @throws like `hashState`.
+   * @throws the same errors as `hashState`.
    */
   async openStateAt(
     index: LogIndex,
@@ -258,8 +260,8 @@ export class RaftNode {
       ...this.appliedState(),
       firstIndex: status.firstIndex,
       lastIndex: status.lastIndex,
-      // Report the configuration that is on disk, with its index. A crash could undo one that is
-      // only in memory, so nobody may rely on it.
+      // Report the Raft membership configuration that is on disk, with its log index. A crash could
+      // undo a configuration that is only in memory, so nobody may rely on that.
       confState: storage.initialState().confState,
       memberBook: storage.memberBook(),
       progress: status.progress,
@@ -278,8 +280,9 @@ export class RaftNode {
   }
 
   /**
-   * Returns the applied index, and whether this node has deleted its state to make space for a
-   * snapshot. Together they tell whether this node can serve. It is much cheaper than `status`.
+   * Returns the applied index, and whether this node has deleted its state machine's data to free
+   * disk space for a snapshot from the leader. Together they tell whether this node can serve
+   * clients. This is much cheaper than building the full status with `status()`.
    */
   appliedState(): Pick<NodeStatus, "applied" | "isStateMissing"> {
     const { storage } = this.#dependencies;

@@ -43,7 +43,10 @@ export class TickSource {
     this.#isDue = false;
   }
 
-  /** Consumes the pending tick. Returns false if no tick is pending. */
+  /**
+   * Consumes the Raft tick that has become due and has not been processed yet. Returns false if
+   * there is no such tick.
+   */
   take(): boolean {
     const isDue = this.#isDue;
     this.#isDue = false;

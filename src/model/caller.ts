@@ -5,7 +5,10 @@ export interface Tenant {
    * printable ASCII and ends with a slash.
    */
   readonly prefix: string;
-  /** A random number that marks the tenant's leases, and gives their ids a space of their own. */
+  /**
+   * A random number that is stored with each of the tenant's leases as their owner. It also keeps
+   * the tenant's lease ids apart from those of other tenants.
+   */
   readonly secret: number;
   /**
    * The revision at which the tenant was created. Older history under its prefix may belong to

@@ -1,9 +1,9 @@
 import { Buffer } from "node:buffer";
 
 /**
- * Data of this size or more is appended to shared value files, each of which holds many values, and
- * the database stores only a reference. Smaller data stays in RocksDB, which writes it just as fast
- * although it writes it several times.
+ * Data of this size or more is stored outside RocksDB. It is appended to files that each hold many
+ * large values, and RocksDB stores only a reference. Smaller data stays in RocksDB, where writing
+ * it is just as fast in spite of RocksDB's write amplification.
  */
 export const LARGE_VALUE_BYTES = 3072;
 
@@ -27,16 +27,18 @@ export type KeyValueWrite =
       readonly key: Uint8Array;
       readonly value: Uint8Array;
       /**
-       * The same value, split into its first bytes (head) and the rest (tail). A store may then
-       * refer to the copy of the tail that its Raft log already has, instead of writing it again.
+       * The value of this put once more, split into its first bytes (head) and the rest (tail). The
+       * tail is already on disk in the Raft log, so a store may refer to that copy instead of
+       * writing it again.
        */
       readonly split?: SplitValue;
     }
   | { readonly op: "delete"; readonly key: Uint8Array };
 
 /**
- * Returns a put of a large value that is given in two parts, head and tail. They are only
- * concatenated if a store reads `value`.
+ * Returns a put operation for a large value that is given in two parts, its first bytes (head) and
+ * the rest (tail). The parts are only concatenated if a store reads the operation's `value`
+ * property.
  */
 export function splitPut(key: Uint8Array, split: SplitValue): KeyValueWrite {
   return {
@@ -64,8 +66,8 @@ export type RowRead = Uint8Array | null | undefined;
 export interface RowsRequest {
   readonly keys: readonly Uint8Array[];
   /**
-   * The limit for the total size of the values. The value that exceeds it is still read, but later
-   * ones are not.
+   * The limit for the total size of the values that this multi-key read returns. The value that
+   * exceeds the limit is still read, but the values of later keys are not.
    */
   readonly bytesMax: number;
 }
@@ -136,7 +138,10 @@ export interface KeyValueView {
   close(): void;
 }
 
-/** Calls `view.postponeTails`, or simply runs `read` if the view lacks that method. */
+/**
+ * Runs `read` and defers loading the parts of large values that are stored in separate files (their
+ * tails). If the view does not support that, `read` simply runs and loads whole values.
+ */
 export function postponeTails<Result>(view: KeyValueView, read: () => Result): Postponed<Result> {
   return view.postponeTails?.(read) ?? { result: read(), readTails: () => null };
 }

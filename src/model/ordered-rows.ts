@@ -53,8 +53,8 @@ export class OrderedRows {
   }
 
   /**
-   * Returns new rows with the writes applied in order. If a key occurs twice, the last write
-   * counts.
+   * Returns a copy of this sorted set of rows with the writes applied in order. If a key is written
+   * twice, the last write counts.
    */
   written(writes: readonly KeyValueWrite[]): OrderedRows {
     const chunks = [...this.#chunks];
@@ -81,7 +81,10 @@ export class OrderedRows {
     return rows;
   }
 
-  /** Returns the index of the chunk that contains `key`, or else the next higher key. */
+  /**
+   * Returns the index of the chunk (a small sorted array of rows) that contains `key`. If no row
+   * has that key, it returns the chunk with the next higher key.
+   */
   #chunkOf(key: Uint8Array): number {
     return findChunk(this.#chunks, key);
   }
@@ -121,7 +124,10 @@ function findChunk(chunks: readonly Chunk[], key: Uint8Array): number {
   });
 }
 
-/** Applies a write to a chunk and returns what replaces it: no chunk, one chunk or two halves. */
+/**
+ * Applies a write to a chunk (a small sorted array of rows) and returns the chunks that replace it:
+ * none if it has become empty, two halves if it has become too large, and otherwise one.
+ */
 function rewrite(chunk: Chunk, write: KeyValueWrite): readonly Chunk[] {
   const at = partition(chunk.length, (position) => isKeyBelow(chunk, position, write.key));
   const row = chunk[at];

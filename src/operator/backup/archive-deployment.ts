@@ -52,8 +52,8 @@ export interface ArchiveDeployment extends Manifest {
 }
 
 /**
- * Builds the Deployment of the archive pod, which copies every change of the cluster to the bucket.
- * It is harmless if two such pods run at once.
+ * Builds the Deployment of the continuous backup's pod, which copies every change of the cluster to
+ * the backup bucket. It is harmless if two such pods run at once.
  */
 export function buildArchiveDeployment(
   cluster: RaftCluster,

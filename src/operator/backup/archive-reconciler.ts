@@ -108,7 +108,10 @@ export class ArchiveReconciler implements Reconciler {
     return { requeueAfterMs: isAsked ? nextLookMs({ ...report, ...trial }) : null };
   }
 
-  /** Computes the next `status.archive` and its events from the archive pod's report. */
+  /**
+   * Computes the next `status.archive` (the state of the continuous backup) and the Kubernetes
+   * events to record, from the report of the continuous backup's pod.
+   */
   #judge(
     cluster: RaftCluster,
     { before, seen }: { readonly before: ArchiveReport; readonly seen: ArchiveReport },
@@ -220,8 +223,8 @@ export class ArchiveReconciler implements Reconciler {
 }
 
 /**
- * Adds the archive's previous folder to `status.earlierArchives`, if anything in that folder can be
- * restored.
+ * When the continuous backup moves to another folder, this adds its previous folder to
+ * `status.earlierArchives`, provided that anything in that folder can be restored.
  */
 function withEarlier(
   known: readonly EarlierArchive[] | undefined,

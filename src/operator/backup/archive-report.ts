@@ -18,9 +18,14 @@ export type ArchiveReport = Omit<ArchiveStatus, "trialRestore" | "lastTrialResto
    * written to the status.
    */
   readonly progress?: {
-    /** The last revision that can be restored. */
+    /**
+     * The latest revision of the key-value store that can be restored from the continuous backup.
+     */
     readonly revision: number;
-    /** The last revision that the cluster has reported to the pod. */
+    /**
+     * The latest revision of the key-value store that the continuous backup's pod has heard of from
+     * the cluster.
+     */
     readonly clusterRevision: number;
     readonly bufferedBytes: number;
   };
@@ -64,8 +69,9 @@ export async function askArchive(
 }
 
 /**
- * Parses the archive pod's response, or returns null if it is not a report. Only fields that the
- * CRD accepts are kept, because the pod may run another release than the operator.
+ * Parses the status response of the continuous backup's pod, or returns null if it is not a valid
+ * report. Only fields that the CRD accepts are kept, because the pod may run another release than
+ * the operator.
  */
 export function reportOf(answer: unknown): ArchiveReport | null {
   const [folder, reason] = [textAt(answer, "folder"), textAt(answer, "reason")];

@@ -15,8 +15,8 @@ import { folderOf, type RaftBackup } from "./raft-backup.ts";
 /** A finished backup Job is kept for a day, so that its logs can be read. */
 const JOB_KEPT_SECONDS = 86_400;
 /**
- * The timeout that raftctl gets for the cluster's response, chosen so that an unresponsive cluster
- * is reported within a minute.
+ * How long raftctl in a backup Job waits for the cluster to respond. It is chosen so that an
+ * unresponsive cluster is reported within a minute.
  */
 const ANSWER_MAX_SECONDS = 40;
 

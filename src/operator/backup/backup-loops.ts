@@ -51,8 +51,8 @@ function hasBackups(cluster: KubeObject): boolean {
 }
 
 /**
- * Watches the specs of RaftClusters. Clusters without backups are left out, because each reconcile
- * costs a request to the API server.
+ * The watch that triggers the backup controllers when a RaftCluster's spec changes. Clusters
+ * without backups trigger nothing, because each reconcile costs a request to the API server.
  */
 const CLUSTER_SPECS = watched(RAFT_CLUSTERS, {
   primary: true,

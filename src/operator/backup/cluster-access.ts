@@ -11,7 +11,7 @@ import {
 import { TLS_PATH } from "../kubernetes-host/manifests/pod-template.ts";
 
 export interface ClusterAccess {
-  /** The client Service, which leads to any ready member. */
+  /** The address of the cluster's client Service, which routes to any ready member. */
   readonly endpoint: string;
   readonly env: readonly unknown[];
   readonly mounts: readonly unknown[];
@@ -33,8 +33,9 @@ export function clusterAccess(cluster: RaftCluster): ClusterAccess {
     endpoint: endpointOf(cluster, `${clientServiceName(name)}.${namespace}.svc`),
     env: [
       { name: "RAFT_TLS_DIR", value: TLS_PATH },
-      // The admin token identifies the pod as an administrator, so that other clients that are
-      // reading snapshots cannot block a backup.
+      // A member limits concurrent snapshot downloads, but reserves a slot for clients with the
+      // admin token. The pod presents that token, so that other clients that are downloading
+      // snapshots cannot block a backup.
       { name: "RAFT_ADMIN_TOKEN_FILE", value: `${TOKEN_PATH}/${TOKEN_KEY}` },
     ],
     mounts: [

@@ -222,8 +222,8 @@ function s3Environment(s3: Destination["s3"]): readonly unknown[] {
     ...(name === undefined
       ? []
       : [
-          // The S3 credentials are also passed as environment variables, because images up to 0.3.0
-          // do not read them from the mounted folder.
+          // The S3 credentials are passed both as a mounted folder and as environment variables,
+          // because raftctl in images up to release 0.3.0 does not read them from the folder.
           { name: "RAFT_S3_CREDENTIALS_DIR", value: CREDENTIALS_PATH },
           fromSecret("AWS_ACCESS_KEY_ID", false),
           fromSecret("AWS_SECRET_ACCESS_KEY", false),

@@ -8,8 +8,10 @@ export type Encryption = RaftBackupSpec["encryption"];
 const IDENTITY = /^\s*AGE-SECRET-KEY-/m;
 
 /**
- * Explains why a pod could not use the Secret with the encryption keys, or returns null. Kubernetes
- * would only leave the pod in ContainerCreating. Whether a key fits a file is checked by raftctl.
+ * Explains why a backup or restore pod could not use the Secret with the backup encryption keys, or
+ * returns null if it could. Without this check, Kubernetes would leave the pod in ContainerCreating
+ * and the user would get no explanation. Whether a key can decrypt a particular file is checked
+ * later, by raftctl.
  */
 export async function whyNotUsableKeySecret(
   client: KubeClient,
@@ -17,8 +19,9 @@ export async function whyNotUsableKeySecret(
     readonly namespace: string;
     readonly encryption: Encryption;
     /**
-     * Writing a backup needs the Secret's entry `key`. Reading a backup can use any entry of the
-     * Secret.
+     * Whether the pod writes or reads a backup. Writing encrypts with the entry named `key` in the
+     * Secret of encryption keys, so that entry must exist. Reading can decrypt with any entry of
+     * the Secret.
      */
     readonly use: "write" | "read";
   },

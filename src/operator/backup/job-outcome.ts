@@ -21,7 +21,10 @@ export interface SavedFile {
 export type JobOutcome =
   | {
       readonly kind: "running";
-      /** The state is `retrying` once an attempt has failed. */
+      /**
+       * The progress of a Job that has not ended. It is `retrying` once one of the Job's pods has
+       * failed.
+       */
       readonly state: "starting" | "working" | "retrying";
       /** Why the Job's pod is not running, or null if no reason is known. */
       readonly problem: string | null;
@@ -58,8 +61,8 @@ export function outcomeOf(job: KubeObject, pods: readonly KubeObject[]): JobOutc
     };
   }
   const [newest] = own;
-  // A pod that has exited successfully still counts as working, until the Job reports that it is
-  // complete.
+  // A Job whose pod has exited successfully is still reported as "working", until the Job's own
+  // status says that it is complete.
   const isWorking =
     valueAt(nodeContainer(newest), "state", "running") !== undefined || ends.length > 0;
   const state = failures.length > 0 ? "retrying" : isWorking ? "working" : "starting";

@@ -96,8 +96,8 @@ async function askPods(
 }
 
 /**
- * Applies the archive's Service and Deployment if they are outdated. Returns the existing
- * Deployment if nothing was written, and null otherwise.
+ * Applies the Service and the Deployment of the cluster's continuous backup if they are outdated.
+ * Returns the existing Deployment if nothing was written, and null otherwise.
  */
 async function writeDeployment(
   cluster: RaftCluster,
@@ -137,8 +137,9 @@ export async function deleteArchive(
     }
   } catch (error) {
     const wasRefused = cluster.status?.archive?.reason === "Refused";
-    // Ignore FORBIDDEN if creating the continuous backup's Deployment was forbidden too, as with
-    // the RBAC roles of an older release. Then there is nothing to delete.
+    // Deleting the continuous backup's Deployment or Service has failed. FORBIDDEN is ignored if
+    // creating the Deployment was forbidden too, as with the RBAC roles of an older release,
+    // because then there is nothing to delete.
     if (!(wasRefused && error instanceof HostError && error.code === "FORBIDDEN")) {
       throw error;
     }

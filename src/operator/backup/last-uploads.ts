@@ -18,7 +18,10 @@ export interface LastUploads {
 
 interface Facts {
   readonly stage: SuspensionStage;
-  /** The current report of the archive pod, or the reason why it gives none. */
+  /**
+   * The status that the continuous backup's pod currently reports or, if it does not respond, a
+   * status that says why.
+   */
   readonly seen: ArchiveReport;
   readonly nowMs: number;
 }

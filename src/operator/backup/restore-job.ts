@@ -18,14 +18,20 @@ const SPOOL_PATH = "/spool";
  */
 export interface RestoreSource {
   readonly destination: Destination;
-  /** The key of the object, or the path in the volume. A folder ends with a slash. */
+  /**
+   * Where the snapshot or backup folder to restore from is: its object key in the S3 bucket, or its
+   * path in the backup volume. A folder ends with a slash.
+   */
   readonly path: string;
   readonly toTime?: string | undefined;
   readonly toRevision?: number | undefined;
   readonly timeline?: string;
   readonly bumpRevision?: number | undefined;
   readonly encryption?: Encryption;
-  /** The file is a copy of an etcd's database, which has no hash at its end. */
+  /**
+   * True if the file to restore from is a plain copy of etcd's database file. Unlike a snapshot,
+   * such a copy has no hash at its end that could be verified.
+   */
   readonly skipHashCheck?: true;
 }
 

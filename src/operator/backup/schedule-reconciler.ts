@@ -18,8 +18,8 @@ import type { Schedule } from "../crd/backup-schedule.ts";
  */
 const NOT_MADE_EVERY_MS = 60_000;
 /**
- * The longest wait between two reconciles of a schedule. It is limited because the system clock may
- * be changed meanwhile.
+ * The longest wait between two reconciles of a cluster's backup schedule. The operator does not
+ * simply sleep until the next backup is due, because the system clock may be changed meanwhile.
  */
 const SLEEP_MAX_MS = 3_600_000;
 

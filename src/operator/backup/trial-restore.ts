@@ -31,8 +31,8 @@ export interface TrialFacts {
   readonly folder: string;
   readonly image: string;
   /**
-   * False while there is no backup to restore yet, or while the cluster or its backups are
-   * suspended.
+   * Whether a trial restore (a test that the newest backup can be restored) may start. It is false
+   * while there is no backup to restore yet, or while the cluster or its backups are suspended.
    */
   readonly mayStart: boolean;
   readonly nowMs: number;

@@ -230,7 +230,10 @@ function usableFiles(
     nowMs,
     names,
   }: {
-    /** Names the Secret or issuer, as the subject of an error message. */
+    /**
+     * Describes the Secret or cert-manager issuer that the certificates come from. Error messages
+     * about them begin with this text.
+     */
     readonly what: string;
     readonly nowMs: number;
     readonly names: CertificateNames;

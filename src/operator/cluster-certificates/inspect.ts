@@ -16,7 +16,7 @@ import {
 
 /** The files in every member's TLS folder: its certificate, its key and the trusted CAs, in PEM. */
 export interface CertificateFiles extends KeyPair {
-  /** The CAs whose certificates members accept. */
+  /** The CA certificates against which members verify each other's certificates, in PEM. */
   readonly trusted: string;
 }
 

@@ -7,7 +7,7 @@ import { readCertificates, writeCertificates, type Certificate } from "../../tls
 import { isPast, renewalTimeMs } from "./validity.ts";
 
 export interface DesiredCertificates {
-  /** The CAs that members should trust in the end, in PEM. */
+  /** The CAs that members should trust once the certificate rotation is complete, in PEM. */
   readonly roots: string;
   /**
    * The certificate that members should use. It is a key pair if it comes from the user or from
@@ -44,10 +44,14 @@ export interface CertificateState {
 export type CertificateStep =
   | { readonly kind: "write"; readonly files: CertificateFiles; readonly why: string }
   /**
-   * Issue a new certificate from the desired CA, and write it together with the CAs in `trusted`.
+   * The next step of the rotation is to issue a new certificate for the members from the desired
+   * CA, and to write it to their Secret together with the CAs in `trusted`.
    */
   | { readonly kind: "issue"; readonly trusted: string; readonly why: string }
-  /** Nothing can be done yet. `for` continues the sentence "waiting for ...". */
+  /**
+   * The certificate rotation cannot continue yet. `for` says why, as the end of the sentence
+   * "waiting for ...".
+   */
   | { readonly kind: "wait"; readonly for: string }
   | { readonly kind: "done"; readonly renewAtMs: number };
 

@@ -70,8 +70,8 @@ export interface MemberStatus {
   readonly nodeID: string;
   readonly podName: string;
   /**
-   * The number in the name of the member's pod, or -1 if neither a pod nor the member's address
-   * shows it.
+   * The StatefulSet ordinal of the member's pod, such as 2 for `demo-2`. It is -1 if it can be
+   * derived neither from a pod nor from the member's address.
    */
   readonly ordinal: number;
   readonly address: string;
@@ -135,8 +135,9 @@ export interface AddMemberOperation {
    */
   readonly storeID?: string;
   /**
-   * The uid of the volume that the new member's pod already had when the operator began to add the
-   * member. Undoing the addition does not delete that volume if it may hold a user's data.
+   * The uid of the volume that already existed at the new member's pod ordinal when the operator
+   * began to add the member. That volume may hold a user's data, so undoing the addition does not
+   * delete it unless the node has reported it as empty.
    */
   readonly volumeUID?: string;
   /**
@@ -171,7 +172,10 @@ export interface RemoveMemberOperation {
   readonly nodeID: string;
   readonly ordinal: number;
   readonly storeID: string;
-  /** The member's volume when the removal was decided; only this volume may be deleted. */
+  /**
+   * The uid of the volume that the member had when the operator decided to remove the member. Only
+   * this volume may be deleted afterwards.
+   */
   readonly volumeUID?: string;
   /**
    * The scrub (a full check of their stored data) that the other voters must pass before this
@@ -214,8 +218,9 @@ export interface JoinTimeoutStatus {
 }
 
 /**
- * Records the move of a member to another Kubernetes node. It is written before the pod is deleted,
- * so that the pod is not deleted again after it has come back.
+ * Records that the operator is moving a member to another Kubernetes node by deleting its pod. The
+ * record is written before the deletion, so that the operator does not delete the replacement pod
+ * too.
  */
 export interface MoveStatus {
   readonly podName: string;
@@ -311,8 +316,8 @@ export interface ArchiveStatus {
   readonly recoverableFrom?: string;
   readonly recoverableUntil?: string;
   /**
-   * Why the continuous backup cannot restore anything after its latest recoverable time, as one
-   * word that programs can compare.
+   * The state of the continuous backup, as one word that programs can compare, such as `Archiving`
+   * or `Suspended`. It explains why nothing after `recoverableUntil` can be restored.
    */
   readonly reason?: string;
   readonly message?: string;
@@ -381,8 +386,8 @@ export interface RaftClusterStatus {
    */
   readonly image?: string;
   /**
-   * The CPU architectures that the images in `repository` can run on. This is written once, when
-   * the cluster is created.
+   * The repository of the Raft nodes' container image, and the CPU architectures that its images
+   * can run on. This is written once, when the cluster is created.
    */
   readonly nodeImages?: { readonly repository: string; readonly architectures: readonly string[] };
   /**

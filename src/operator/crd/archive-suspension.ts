@@ -33,11 +33,13 @@ export function suspensionStage({ spec, status }: RaftCluster): SuspensionStage 
 }
 
 /**
- * Whether a stage of suspending the cluster (scaling it to zero) has exceeded its timeout.
+ * Whether the operator has waited too long for the continuous backup to save the last writes, in
+ * this stage of suspending the cluster (scaling it to zero).
  *
- * The first status written during a suspension sets the status condition Available to False, so
- * that condition tells every operator when the suspension began. A cluster that was already
- * unavailable gets less time or none, since its continuous backup cannot read from it.
+ * The timeout counts from when the status condition Available became False. The first status
+ * written during a suspension sets that, so even a restarted operator knows when the suspension
+ * began. A cluster that was already unavailable gets less time or none, since its continuous backup
+ * cannot read from it.
  */
 export function isStageOverdue(
   { status }: RaftCluster,

@@ -24,9 +24,9 @@ export interface NodeLocation {
 }
 
 /**
- * The node options that follow from fields of the spec; add new ones here. The image may be of an
- * older release, and a node refuses to start with an option that it does not know. So the argument
- * for a new field must be left out while the field has its default.
+ * Returns the Raft node's command-line options that follow from fields of the spec. Add new options
+ * here. The image may be of an older release, and a node refuses to start with an option that it
+ * does not know. So the option for a new field must be left out while the field has its default.
  */
 export function specArguments({
   raft,

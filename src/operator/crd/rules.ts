@@ -11,8 +11,8 @@ interface FieldValue {
 }
 
 /**
- * The whole resource before and after a change. It is needed because validation errors name fields
- * by their full path.
+ * The whole resource before and after a change. Error messages about one field need it, because
+ * they refer to other fields by their full path from the resource's root.
  */
 type Roots = Omit<FieldValue, "path">;
 

@@ -6,7 +6,9 @@ export type JsonObject = Readonly<Record<string, unknown>>;
 export interface SchemaProblem {
   /** The path of the field, such as `spec.raft.tickMs`. */
   readonly path: string;
-  /** A sentence that begins with the path. */
+  /**
+   * A sentence that describes the validation problem. It begins with the path of the invalid field.
+   */
   readonly message: string;
 }
 

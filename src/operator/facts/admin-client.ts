@@ -138,8 +138,8 @@ export interface NodeTls {
   /** SHA-256 of the certificate in use; null if there is none. */
   readonly certificate: string | null;
   /**
-   * The SHA-256 fingerprints of the CAs that the node trusts for members. `clientAuthorities` has
-   * those for clients.
+   * The SHA-256 fingerprints of the CAs against which the node verifies the certificates of other
+   * members. The CAs for client certificates are listed separately.
    */
   readonly trusted: readonly string[];
   readonly clientAuthorities: readonly string[];

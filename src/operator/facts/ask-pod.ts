@@ -25,8 +25,9 @@ export interface PodAnswer {
 }
 
 /**
- * The range of volume sizes that is sent to a node. A node refuses a smaller size, with which it
- * could store nothing, and a larger one, which a network file system without a size limit reports.
+ * The range of volume sizes that the operator sends to a node as its storage limit. A node refuses
+ * a size below the minimum, because it could store nothing. It also refuses a size above the
+ * maximum, such as the one that a network file system without a size limit reports.
  */
 const CLAIM_BYTES_MIN = 64 * 1024 * 1024;
 const CLAIM_BYTES_MAX = Number.MAX_SAFE_INTEGER;
@@ -84,9 +85,10 @@ function waysToReach(
     return policy.peers === "Off" ? plaintext : tls;
   }
   // The resource's status has no TLS policy yet, so it is unknown whether the node expects TLS. If
-  // `peersByDefault` is already recorded, the cluster was created with certificates, and no node
-  // needs plaintext unless the spec turns TLS off. The operator then does not fall back to
-  // plaintext, because an attacker who makes TLS fail would get the admin token.
+  // `status.tls.peersByDefault` is recorded nevertheless, it was written when the cluster was
+  // created with certificates. No node of such a cluster needs plaintext unless the spec turns TLS
+  // off. The operator then does not fall back to plaintext, because an attacker who makes TLS fail
+  // would get the admin token.
   const isCreatedWithTls = peersByDefault !== undefined && spec.tls?.peers?.enabled !== false;
   return isCreatedWithTls ? tls : [...tls, ...plaintext];
 }

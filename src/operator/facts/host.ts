@@ -22,8 +22,9 @@ export interface VolumeObservation {
   readonly uid: string;
   readonly terminating: boolean;
   /**
-   * The capacity of the volume's claim. It is null if it is not known yet, or if the platform that
-   * runs the pods tells the node its size limit directly.
+   * The capacity of the volume's claim, which the operator sends to the Raft node as its storage
+   * limit. It is null if it is not known yet, or if the platform that runs the pods tells the node
+   * its limit directly.
    */
   readonly bytes: number | null;
   /**
@@ -128,7 +129,7 @@ export interface PodObservation {
    * from the majority's.
    */
   readonly rescue: {
-    /** A shell command that prints the member's data. */
+    /** A shell command that prints the data of this one member, with `raftctl member read`. */
     readonly read: string;
     /** A shell command that deletes the member's volume, so that the member is replaced. */
     readonly replace: string;
@@ -172,8 +173,8 @@ export interface WorkloadObservation {
    */
   readonly whereToAsk: string | null;
   /**
-   * Why the first missing pod is not created, as the platform explains it, or null if it is not
-   * known.
+   * Why a pod that the StatefulSet should have does not exist, as Kubernetes or the local runner
+   * explains it. If several pods are missing, it is about the first. Null if no reason is known.
    */
   readonly whyPodIsMissing: string | null;
   /**
@@ -201,7 +202,9 @@ export interface HostObservation {
   readonly workload: WorkloadObservation | null;
   readonly pods: readonly PodObservation[];
   readonly volumes: readonly VolumeObservation[];
-  /** The command that changes the number of members. */
+  /**
+   * The shell command with which a user changes the number of members, to be suggested in messages.
+   */
   readonly scaleCommand: string;
   /** The command with which a user changes the cluster's authentication mode. */
   readonly authCommand: string;
@@ -218,8 +221,9 @@ export interface HostObservation {
    */
   readonly makesBackups: boolean;
   /**
-   * Whether a volume that must be kept can be renamed, so that its pod gets an empty volume
-   * instead. This only works in a local cluster, not on Kubernetes.
+   * Whether the platform can rename a volume whose data must be kept, so that the next pod with
+   * that ordinal starts on an empty volume. This only works in a local cluster, where volumes are
+   * folders, and not on Kubernetes.
    */
   readonly setsVolumesAside: boolean;
   /**
@@ -273,8 +277,8 @@ export interface PodRemoval {
   readonly uid: string;
   /**
    * True to evict the pod, as a drain does, instead of deleting it. This is for a pod that the
-   * cluster can only spare while all others keep running: all evictions together stop no more pods
-   * than the disruption budget allows.
+   * cluster can only spare while all others keep running. An eviction respects the disruption
+   * budget, so this removal and a concurrent drain cannot together stop too many pods.
    */
   readonly evict: boolean;
 }

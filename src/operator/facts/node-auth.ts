@@ -31,7 +31,10 @@ export interface AnonymousCall {
   readonly address: string;
 }
 
-/** Encodes an authentication mode for the SetAuthMode call. Null leaves the mode to the clients. */
+/**
+ * Encodes an authentication mode for the SetAuthMode call. Null means that the operator does not
+ * manage the mode, so that clients may change it themselves.
+ */
 export function encodeAuthMode(mode: AuthMode | null): raft.v1.AuthMode {
   return mode === null ? Message.AUTH_MODE_UNSPECIFIED : MODES[mode];
 }

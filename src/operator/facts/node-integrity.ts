@@ -77,8 +77,9 @@ export function decodeIntegrity(status: raft.v1.IntegrityStatus.$Properties): No
 function decodeDamage(damage: raft.v1.Damage.$Properties): NodeDamage {
   const { PERMANENT, REPAIRING } = v1.Damage.Kind;
   return {
-    // A kind of damage that a later release adds counts as NoGoodCopy, because it must not cause
-    // the member to be replaced.
+    // A node of a later release may report a kind of data damage that this operator does not know.
+    // That counts as NoGoodCopy (no member has an intact copy of the data), because the operator
+    // never replaces a member for this kind.
     kind:
       damage.kind === PERMANENT
         ? "Permanent"

@@ -29,8 +29,8 @@ export interface ManagedUser {
    */
   readonly validFromMs: number;
   /**
-   * The command that changes this user. The node suggests it in the error when a client tries to
-   * change the user.
+   * The shell command with which an administrator changes this operator-managed user. If a client
+   * tries to change the user directly, the node refuses and suggests this command in the error.
    */
   readonly command: string;
 }

@@ -47,8 +47,9 @@ export interface InformerOptions {
 
 export const INFORMER_DEFAULTS: Omit<InformerOptions, "kind" | "namespace"> = {
   relistMs: 300_000,
-  // A watch without events cannot tell a dead connection from a quiet cluster. So the server is
-  // asked to end each watch soon, and a watch that outlasts that timeout counts as dead.
+  // A client that receives no watch events cannot tell a dead connection from a cluster in which
+  // nothing changes. So the API server is asked to end each watch soon, and a watch that outlasts
+  // that timeout counts as dead.
   watchTimeoutSeconds: 40,
   silenceMsMax: 45_000,
   backoff: { baseMs: 500, maxMs: 10_000 },
@@ -74,8 +75,8 @@ export interface InformerDependencies {
   readonly logger: Logger;
   readonly metrics: RuntimeMetrics;
   /**
-   * Called for each change. It must only add to a queue. Its exceptions are logged and have no
-   * other effect.
+   * Called for each change of a watched object. The callback must do nothing but add to a work
+   * queue. Exceptions that it throws are logged and have no other effect.
    */
   readonly onChange: (change: InformerChange) => void;
 }

@@ -410,9 +410,9 @@ export class KubeClient {
     let token: string | undefined;
     for (;;) {
       const resourceVersion = token === undefined ? scope.resourceVersion : undefined;
-      // A list is requested in pages only if it asks for no specific resourceVersion. A list with
-      // such a version can be served from the API server's cache, but that cache does not support
-      // paging, so a page limit would bypass it.
+      // A page limit is only sent if the list asks for no specific resourceVersion ("0" means any
+      // version). A list with a specific version can be served from the API server's cache, but
+      // that cache does not support paging, so a page limit would bypass it.
       const isLimited = resourceVersion === undefined || resourceVersion === "0";
       const url = `${collectionPath(kind, scope.namespace)}?${query({
         limit: isLimited ? String(this.#options.pageItemsMax) : undefined,

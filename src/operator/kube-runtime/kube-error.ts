@@ -5,10 +5,16 @@ import { listAt, textAt } from "../../utils/json.ts";
 export interface ApiFailure {
   /** Describes the request for messages, such as `PATCH statefulsets.apps default/demo`. */
   readonly call: string;
-  /** The object or kind that the request was about, for the error's details. */
+  /**
+   * Names the Kubernetes object or kind that the failed request was about. It is copied into the
+   * details of the resulting HostError.
+   */
   readonly what: string;
   readonly status: number;
-  /** The body, parsed if it is JSON; usually a `Status` object. */
+  /**
+   * The body of the API server's error response, parsed if it is JSON. It is usually a Kubernetes
+   * `Status` object.
+   */
   readonly body: unknown;
   readonly retryAfterMs: number | null;
 }

@@ -42,7 +42,10 @@ export interface KubeObject {
   readonly [field: string]: unknown;
 }
 
-/** An object to be written. */
+/**
+ * The fields that a Kubernetes object must have at least, to be sent to the API server in a create
+ * or apply request.
+ */
 export interface WritableObject {
   readonly apiVersion: string;
   readonly kind: string;

@@ -26,8 +26,8 @@ export interface KubeResponse {
 }
 
 /**
- * Sends one request with the cluster's credentials. Every status code is a response; only a broken
- * connection throws.
+ * Sends one HTTP request to the Kubernetes API server, with credentials. A response is returned
+ * whatever its status code is, and only a broken connection throws.
  */
 export interface KubeTransport {
   send(request: KubeRequest, signal: AbortSignal): Promise<KubeResponse>;
@@ -126,8 +126,9 @@ export class ClientNodeTransport implements KubeTransport {
   }
 
   /**
-   * Sends a request, and drops the connection pool if the request times out. Its connection may be
-   * dead, and so may the others in the pool, for example after a firewall has forgotten them all.
+   * Sends a request, and drops the connection pool if the request times out. The request's
+   * connection may be dead, and so may the others in the pool, for example after a firewall has
+   * dropped its state for all of them.
    */
   async #sendOrRenew(context: RequestContext, signal: AbortSignal): Promise<ResponseContext> {
     const used = this.#dispatcher;

@@ -165,8 +165,8 @@ export class LeaseElection {
   }
 
   /**
-   * Rejects if the Lease is lost and the work is still running by the time another process may take
-   * over.
+   * Rejects if this process has lost the Lease (`fence` aborts) and its work as leader is still
+   * running (`ended` has not aborted) by the time another process may take over.
    */
   async #overdue(fence: AbortSignal, ended: AbortSignal): Promise<void> {
     await untilAborted(fence, ended);

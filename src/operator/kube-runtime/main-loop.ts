@@ -15,8 +15,9 @@ import { WorkQueue, type WorkQueueOptions } from "./work-queue.ts";
 
 export interface Reconciler {
   /**
-   * Takes one resource closer to its spec. It receives only the name, so it must decide from what
-   * it reads and not from earlier events.
+   * Takes one resource closer to its spec. The method receives only the resource's namespace and
+   * name, so it must decide from the state that it reads, and not from the watch events that
+   * triggered it.
    */
   reconcile(
     key: ClusterKey,
@@ -40,8 +41,9 @@ export interface WatchedKind {
    */
   readonly optional?: boolean;
   /**
-   * True if a reconcile never reads objects of this kind. It then cannot see what was changed, and
-   * has to write them again to undo a change.
+   * True if a reconcile only writes objects of this kind, such as Services, and never reads them.
+   * It then cannot see a manual change, so after a watch event it has to write the objects again to
+   * undo any such change.
    */
   readonly hidden?: boolean;
   /**
@@ -94,10 +96,11 @@ export interface MainLoopDependencies {
 const OPTIONAL_BACKOFF_MS_MAX = 600_000;
 
 /**
- * Watches and reconciles. `watch` runs in every replica, so that a standby is up to date and its
- * readiness is correct; `reconcile` runs only in the leader. Events only tell which resource to
- * look at. A missed event costs only latency, because every resource is reconciled again after
- * `resyncMs`.
+ * A controller's loop, which watches Kubernetes objects and reconciles resources. `watch` runs in
+ * every replica of the operator, so that a standby is up to date and reports its readiness
+ * correctly. `reconcile` runs only in the leader. Watch events only tell which resource to
+ * reconcile. A missed event costs only latency, because every resource is also reconciled
+ * periodically (the option `resyncMs`).
  */
 export class MainLoop {
   readonly #options: MainLoopOptions;
@@ -158,7 +161,10 @@ export class MainLoop {
     );
   }
 
-  /** True while the watches report every change, wherever the operator has rights. */
+  /**
+   * True while all watches have synced and none is failing, so that no change is missed. Namespaces
+   * in which the operator has no permissions do not count.
+   */
   get seesAll(): boolean {
     const closed = this.closedNamespaces;
     return this.#informers.every(
@@ -428,7 +434,10 @@ function keyOf(text: string): ClusterKey {
   return { namespace: text.slice(0, slash), name: text.slice(slash + 1) };
 }
 
-/** The message of a HostError is complete; for any other error the stack trace is needed too. */
+/**
+ * Formats an error for the log. The operator's own error type, HostError, has a message that says
+ * everything. For any other error, the stack trace is returned too.
+ */
 function textOfError(error: unknown): string {
   if (error instanceof HostError) {
     return error.message;

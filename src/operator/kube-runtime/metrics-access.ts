@@ -8,7 +8,9 @@ import type { KubeClient } from "./kube-client.ts";
 import type { ResourceKind } from "./kube-object.ts";
 
 /**
- * The operator may only create TokenReviews if the chart's value `metrics.authentication` is set.
+ * The TokenReview kind, with which the operator authenticates requests for its metrics. The
+ * operator is only permitted to create TokenReviews if the Helm chart's value
+ * `metrics.authentication` is set.
  */
 const TOKEN_REVIEWS: ResourceKind = {
   group: "authentication.k8s.io",

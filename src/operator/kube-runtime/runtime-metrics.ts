@@ -186,7 +186,9 @@ export class RuntimeMetrics {
     });
   }
 
-  /** At each scrape, asks whether the operator is ready. */
+  /**
+   * Sets the function that is called at each metrics scrape to tell whether the operator is ready.
+   */
   followReadiness(isReady: () => boolean): void {
     this.#isReady = isReady;
   }

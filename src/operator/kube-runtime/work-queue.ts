@@ -32,7 +32,10 @@ export class WorkQueue {
    * ready.
    */
   readonly #waiting = new Map<string, number>();
-  /** The keys in progress, each with the time when a worker took it. */
+  /**
+   * The keys that workers are currently reconciling, each with the time when a worker took it from
+   * the queue.
+   */
   readonly #taken = new Map<string, number>();
   readonly #dirty = new Set<string>();
   readonly #delayed = new Map<string, { readonly dueMs: number; readonly timer: Disposable }>();
@@ -57,12 +60,12 @@ export class WorkQueue {
     return this.#waiting.size;
   }
 
-  /** Number of keys in progress. */
+  /** The number of keys that workers have taken from the queue and not finished yet. */
   get takenCount(): number {
     return this.#taken.size;
   }
 
-  /** Makes the key ready now. Returns false if the queue is full or closed. */
+  /** Queues the key for a worker without delay. Returns false if the queue is full or closed. */
   add(key: string): boolean {
     if (!this.#admit(key)) {
       return false;
@@ -76,7 +79,10 @@ export class WorkQueue {
     return true;
   }
 
-  /** Makes the key ready after the delay, unless it is already due earlier. */
+  /**
+   * Queues the key for a worker after the delay, unless it is already queued or scheduled for an
+   * earlier time.
+   */
   addAfter(key: string, delayMs: number): boolean {
     if (delayMs <= 0) {
       return this.add(key);
@@ -146,7 +152,10 @@ export class WorkQueue {
     });
   }
 
-  /** Ends the work on a key. It is ready again if it was added meanwhile. */
+  /**
+   * Reports that a worker has finished with a key that it took from the queue. If the key was added
+   * again meanwhile, it is now queued for the next worker.
+   */
   done(key: string): void {
     const takenMs = this.#taken.get(key);
     if (takenMs === undefined) {
@@ -178,7 +187,10 @@ export class WorkQueue {
     this.#measureDepth();
   }
 
-  /** Idempotent. Every waiting `take` returns null, and no keys can be added. */
+  /**
+   * Closes the queue. Every worker that is waiting in `take` gets null, and no more keys can be
+   * added. It is idempotent.
+   */
   close(): void {
     this.#closed = true;
     this.clear();

@@ -13,8 +13,8 @@ import { quantityValue } from "../crd/schema.ts";
 import { eventsOf } from "./object-events.ts";
 
 /**
- * How long to wait for the kubelet to grow a mounted file system before its pod is restarted. It
- * normally takes about a minute.
+ * After a volume has been expanded, how long the operator waits for the kubelet to grow the mounted
+ * file system before it restarts the pod instead. Growing it normally takes about a minute.
  */
 const GROWS_IN_USE_MS = 300_000;
 
@@ -43,9 +43,10 @@ export async function resizeClaim(
 }
 
 /**
- * Returns the pods that must be recreated so that their file system grows, because the resize has
- * been pending for longer than an online resize takes. A pod that was created after the resize
- * became pending is left out.
+ * Returns the pods that must be recreated so that the file system on their expanded volume grows,
+ * because the resize has been pending for longer than an online resize takes. A pod that was
+ * created after the resize became pending is left out, because it has already mounted the volume
+ * anew.
  */
 export function podsToRemount(
   clusterName: string,

@@ -36,9 +36,9 @@ export async function listClaims(
 
 /**
  * Returns the pod ordinals at which a volume claim belongs to the cluster even without the
- * cluster's label. Until the contents of the volumes are known, that is every ordinal. Afterwards
- * it is only those of members, and of a member that was just removed. So a volume that somebody
- * created at a free ordinal is never deleted.
+ * cluster's label. Until the cluster is bootstrapped, the contents of the volumes are unknown, so
+ * that is every ordinal. Afterwards it is only the ordinals of members, and of a member that was
+ * just removed. So a volume that somebody created at an unused ordinal is never deleted.
  */
 function ordinalsTaken({ metadata, status }: RaftCluster): readonly number[] {
   if (status?.clusterID === undefined || status.operation?.type === "Bootstrap") {

@@ -25,8 +25,9 @@ export interface EndingNamespacesDependencies {
   readonly clock: Clock;
   readonly logger: Logger;
   /**
-   * Returns the namespaces to check: those that have clusters, and whose deletion may remove the
-   * operator's permissions there or the operator itself.
+   * Returns the namespaces to poll for whether they are being deleted: those that have
+   * RaftClusters, and whose deletion may remove the operator's permissions there or the operator
+   * itself.
    */
   readonly namespaces: () => readonly string[];
   /** Removes the finalizers of the RaftUsers in a namespace that is being deleted. */
@@ -137,9 +138,9 @@ export class EndingNamespaces {
 
   #report(namespace: string, error: unknown): void {
     const isForbidden = error instanceof HostError && error.code === "FORBIDDEN";
-    // If a request is forbidden in a namespace that is known to be being deleted, the operator's
-    // Role there is simply gone already. In any other namespace it means that the Role, as that of
-    // an older release, does not allow reading the namespace.
+    // A 403 has two possible causes here. If the namespace is known to be being deleted, the
+    // operator's Role there is simply gone already. Otherwise the Role does not allow reading the
+    // Namespace object, as is the case with the Roles of older releases.
     const isOldRole = isForbidden && !this.#ending.has(namespace);
     const isNews = isOldRole && !this.#forbiddenUntilMs.has(namespace);
     if (isOldRole) {

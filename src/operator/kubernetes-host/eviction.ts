@@ -7,8 +7,9 @@ import { POD_DISRUPTION_BUDGETS } from "../kube-runtime/kube-kinds.ts";
 import { describeRef, type ObjectRef } from "../kube-runtime/kube-object.ts";
 
 /**
- * Says that a pod has to be deleted directly, because evicting it can never succeed. `event` tells
- * the user what to correct, and is null if the disruption budget is simply configured that way.
+ * Says that a pod has to be deleted directly, because evicting it can never succeed. `event` is a
+ * Kubernetes event that tells the user what to correct. It is null if there is nothing to correct,
+ * because the PodDisruptionBudget is meant to allow no eviction.
  */
 export interface EvictionObstacle {
   readonly event: ClusterEvent | null;

@@ -22,8 +22,9 @@ const NODES_MS = 60_000;
  */
 const NODES_OF_MOVE_MS = 1000;
 /**
- * For this long after a member's pod was scheduled, it counts as just placed. During that time, the
- * scheduler's choice is taken as evidence of which Kubernetes nodes are available.
+ * For this long after a member's pod was scheduled, it counts as just placed. During that time the
+ * operator refreshes its list of Kubernetes nodes more often, and does not wait for a pod that it
+ * has moved to become ready before it checks the new placement.
  */
 const JUST_PLACED_MS = 60_000;
 /**
@@ -46,19 +47,20 @@ interface KubernetesNodeList {
 export interface BetterNodes {
   /**
    * The pods that could move to a Kubernetes node with fewer members of their cluster. Null if no
-   * member has to move, so that no search was made.
+   * search was made, for example because the members are already spread well enough.
    */
   readonly podNames: ReadonlySet<string> | null;
   /**
-   * Checks whether the Kubernetes nodes are unchanged, so that the list of pods that could move
-   * still holds. Absent if the Kubernetes nodes were not listed.
+   * Checks whether the Kubernetes nodes still have the same names, labels and taints, so that the
+   * result of the search for pods that could move to another Kubernetes node is still valid. Absent
+   * if the Kubernetes nodes were not listed.
    */
   readonly isCurrent?: (signal: AbortSignal) => Promise<boolean>;
 }
 
 /**
- * Finds out whether a pod could run on another Kubernetes node. This needs requests only for
- * clusters that have too many pods on one Kubernetes node.
+ * Finds out whether a member's pod could run on another Kubernetes node. It only queries the API
+ * server for that if a Raft cluster has too many pods on one Kubernetes node.
  */
 export class KubernetesNodes {
   readonly #client: KubeClient;
@@ -83,11 +85,13 @@ export class KubernetesNodes {
 
   /**
    * Finds the pods that could move, with their volumes, to a Kubernetes node that has fewer pods of
-   * this cluster. Only an attempt shows whether that node has enough memory and CPU left.
+   * this cluster. Free memory and CPU are not checked, so only an attempt shows whether a pod fits
+   * there.
    *
-   * The search runs while the pod of every member is ready. A pod that was moved only has to be
-   * scheduled again, which shows whether a better node was still available. Pods without a member
-   * never become ready, so they are ignored.
+   * The search only runs while the pod of every member is ready. The exception is a pod that the
+   * operator has just moved: it only has to be scheduled, because its placement already shows
+   * whether a better Kubernetes node was available. Pods that are not Raft members never become
+   * ready, so they are ignored.
    */
   async podsWithBetterNode(
     facts: {
@@ -182,7 +186,10 @@ export class KubernetesNodes {
     return this.#kubernetesNodes;
   }
 
-  /** The requirements that the volumes of the pod's claims have for a Kubernetes node. */
+  /**
+   * Returns the node affinity of each PersistentVolume that the pod uses. A Kubernetes node must
+   * match all of them to run the pod.
+   */
   async #termsOfVolumes(
     pod: KubeObject,
     claims: readonly KubeObject[],

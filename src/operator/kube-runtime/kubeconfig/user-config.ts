@@ -94,8 +94,8 @@ export class UserConfig extends KubeConfig {
   }
 
   /**
-   * The latest result of the credential plugin, to be passed to `renewCredential`. Null if there is
-   * no plugin.
+   * The credential that the kubeconfig's exec plugin returned last, or null if there is no plugin.
+   * If the API server refuses it, pass it to `renewCredential`.
    */
   get credential(): object | null {
     return this.#credential;

@@ -238,10 +238,12 @@ function nodeContainer(cluster: RaftCluster, image: string): Container {
 }
 
 /**
- * The startup probe allows ten minutes for the recovery of a large database. Liveness only checks,
- * patiently, that the event loop runs: restarting a member because it lacks a leader or disk space
- * would harm others. Readiness only decides which pods receive clients, because the StatefulSet is
- * Parallel.
+ * Returns the probes of a member's container.
+ * - The startup probe allows ten minutes for the recovery of a large database.
+ * - The liveness probe only checks, with generous timeouts, that the event loop runs. Restarting a
+ *   member because it lacks a leader or disk space would harm the other members.
+ * - The readiness probe only decides which pods receive clients. It does not hold up the start of
+ *   other pods, because the StatefulSet's `podManagementPolicy` is Parallel.
  */
 function probes(): Readonly<Record<string, unknown>> {
   const livez = { httpGet: { path: "/livez", port: "http" } };

@@ -8,9 +8,10 @@ import type { JsonObject } from "../../crd/schema.ts";
 import { hashOf } from "../../crd/template-hash.ts";
 
 /**
- * The part of the spec that the pod template is built from. Each pod carries a hash of it, which
- * tells a change by the user from new defaults of the operator. Add every new field that the
- * template depends on, whatever its default.
+ * Returns the part of the spec that the pod template is built from. Each pod carries a hash of it,
+ * so that the operator can tell whether a template differs because the user changed the spec or
+ * only because a newer operator has other defaults. Add every new spec field that the template
+ * depends on here, whatever its default is.
  */
 export function templateInput(
   spec: RaftClusterSpec,
@@ -67,8 +68,9 @@ const HASHED_WITH_DEFAULT: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Removes the fields that have their default value, except those that the first release already had
- * (`HASHED_WITH_DEFAULT`).
+ * Removes the spec fields that have their default value before the spec is hashed, so that a new
+ * field in the CRD does not change the hash and restart the pods. The fields that the first release
+ * already had (`HASHED_WITH_DEFAULT`) are kept.
  */
 function withoutNewDefaults(
   schema: Schema | undefined,
@@ -99,9 +101,10 @@ function fieldsOf(schema: Schema | undefined): Readonly<Record<string, Schema>> 
 type Path = readonly [string, ...string[]];
 
 /**
- * Spec fields for which an empty value results in the same pod as none, outer fields first. An
- * empty `affinity` or `topologySpreadConstraints` is different: it turns off the operator's default
- * rules for spreading pods.
+ * The spec fields for which an empty list or mapping results in the same pod as leaving the field
+ * out. A field is listed before the fields nested in it. `affinity` and `topologySpreadConstraints`
+ * are not listed, because an empty value there turns off the operator's default rules for spreading
+ * pods.
  */
 const MAY_BE_EMPTY: readonly (readonly [path: Path, empty: unknown])[] = [
   [["imagePullSecrets"], []],
