@@ -49,8 +49,9 @@ export class LastingSession implements ClientSession {
   }
 
   /**
-   * Returns the current session, and opens one if necessary. Concurrent commands wait for the first
-   * command to open it. If that attempt fails, the next command tries.
+   * Returns the current client session, and opens one if necessary. If several commands need a
+   * session at the same time, the first one opens it and the others wait. If that attempt fails,
+   * the next command tries.
    */
   async #open(limits: CallLimits): Promise<{
     readonly opening: Promise<OpenedSession>;

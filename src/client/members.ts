@@ -213,7 +213,10 @@ export class Members {
     }
   }
 
-  /** Switches the connection to the leader, if the client can reach it. */
+  /**
+   * Moves the client from the member that it is connected to over to the leader named in that
+   * member's list, if the client can reach the leader.
+   */
   async #followLeader({ connection, list }: Found): Promise<void> {
     const leader = list?.members.find(({ nodeId }) => nodeId === list.leaderId)?.clientAddress;
     if (!leader || leader === connection.address) {

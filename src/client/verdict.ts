@@ -98,9 +98,10 @@ export function judge(
       return { kind: "fail", outcome: "done" };
     }
   }
-  // This attempt was refused. But if an earlier attempt may have taken effect, a refusal such as a
-  // full disk does not tell whether it did, so retry until the outcome is known. Otherwise the
-  // request fails as not done.
+  // The member refused this attempt of the request. If an earlier attempt may have taken effect, a
+  // refusal such as a full disk does not tell whether it did, so retry until the outcome is known.
+  // Fail as not done if no earlier attempt is in doubt, or if the status code (`DECISIVE`) shows
+  // that every attempt must have been refused.
   return before.isUncertain && !DECISIVE.has(code)
     ? { kind: "repeat", progress: before }
     : { kind: "fail", outcome: "notDone" };

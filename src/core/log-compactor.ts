@@ -17,8 +17,8 @@ const STRIDE_ENTRIES_MIN = 64;
 const FOLLOWER_RETAIN_FACTOR = 4;
 
 /**
- * On a nearly full volume, the log keeps only this share of `retainBytes`. Members that lag further
- * behind get a snapshot instead.
+ * On a nearly full volume, the Raft log keeps only this share of the bytes that it is configured to
+ * retain. Members that lag further behind get a snapshot instead.
  */
 const SHORT_RETAIN_SHARE = 1 / 8;
 
@@ -80,11 +80,11 @@ function isWorthACut(index: LogIndex, facts: CompactionFacts): boolean {
 }
 
 /**
- * Returns the highest index up to which the log may be compacted for the sake of one member: just
- * below the next entry that the member will be sent, counting a snapshot in progress. Returns
- * Infinity for a member that is not connected, or already needs entries that the log no longer has.
- * A member that is receiving a snapshot always counts as connected, because the transport cancels a
- * snapshot that is not being read.
+ * Returns the highest index up to which the log may be compacted without removing entries that one
+ * member still needs. That is just below the next entry that the member will be sent, counting a
+ * snapshot in progress. Returns Infinity (no restriction) for a member that is not connected, or
+ * already needs entries that the log no longer has. A member that is receiving a snapshot always
+ * counts as connected, because the transport cancels a snapshot that is not being read.
  */
 function findFloor(peer: ProgressStatus, facts: CompactionFacts): LogIndex {
   const { firstIndex, retainBytes, sizes } = facts;
@@ -100,9 +100,10 @@ function findFloor(peer: ProgressStatus, facts: CompactionFacts): LogIndex {
 }
 
 /**
- * Returns the index of the next entry that a member will be sent. When a snapshot has arrived it is
- * no longer pending, but `match` changes only with the member's next response. Until then only
- * `next` includes the snapshot, and a compaction beyond `next` would cost the member another
+ * Returns the index of the next entry that a member will be sent, which log compaction must keep.
+ * It normally follows `match` or the pending snapshot. But once a snapshot has been delivered it is
+ * no longer pending, and `match` changes only with the member's next response. Until then only
+ * `next` reflects the snapshot, and compacting beyond `next` would make the member need another
  * snapshot.
  */
 function findNext(

@@ -70,7 +70,10 @@ interface ApplySlice {
    */
   readonly results: readonly CommandResult[];
   readonly stateWrites: readonly KeyValueWrite[];
-  /** When the commands were passed to the state machine. */
+  /**
+   * The time at which this batch's commands were passed to the state machine, for the metric of
+   * apply durations.
+   */
   readonly startMs: number;
 }
 
@@ -122,8 +125,8 @@ export class OutputProcessor {
   }
 
   /**
-   * Step 1: sends the messages that need not wait for the disk. The transport has a queue for each
-   * peer and never waits, so a dead peer delays nobody.
+   * Step 1 of processing a Raft output: sends the messages that need not wait for the disk write.
+   * The transport has a queue for each peer and never waits, so a dead peer delays nobody.
    */
   sendImmediateMessages(output: RaftOutput): void {
     const immediate = output.outboundMessages.filter((message) => !message.requirePersistence);
@@ -150,8 +153,9 @@ export class OutputProcessor {
   }
 
   /**
-   * Step 2: takes the snapshot that was written to disk and verified while it arrived. It becomes
-   * the current state only with the atomic write in `persist` (step 3).
+   * Step 2 of processing a Raft output: fetches the data of a received snapshot, which was written
+   * to disk and verified while it arrived. It becomes the current state only in step 3, with the
+   * atomic write in `persist`.
    */
   applySnapshot(snapshot: Snapshot): StagedSnapshot {
     const { incoming, crashPoint } = this.#dependencies;
@@ -192,8 +196,8 @@ export class OutputProcessor {
   }
 
   /**
-   * Step 4: sends, in order, the messages that had to wait until the Raft output's entries and
-   * HardState were durable.
+   * Step 4 of processing a Raft output: sends, in order, the messages that had to wait until the
+   * output's entries and HardState were durable.
    */
   sendPersistedMessages(output: RaftOutput): void {
     const persisted = output.outboundMessages.filter((message) => message.requirePersistence);
@@ -207,10 +211,11 @@ export class OutputProcessor {
   }
 
   /**
-   * Step 5: applies the committed entries and writes the results in one batch, or in several if the
-   * state machine stops early. Stopping early bounds the memory for committed entries; otherwise a
-   * node that ran out of memory once would do so again at each start. After a crash between two
-   * batches, the applied index is that of the first batch.
+   * Step 5 of processing a Raft output: applies the committed entries and writes the results in one
+   * batch. The state machine may stop before the last entry to bound the memory of a batch, and the
+   * rest then follows in further batches. Without that bound, a node that ran out of memory once
+   * would do so again at each start. After a crash between two batches, the applied index is that
+   * of the first batch.
    */
   async applyCommittedEntries(entries: readonly Entry[]): Promise<void> {
     const { marks } = this.#dependencies;
@@ -309,9 +314,9 @@ export class OutputProcessor {
   }
 
   /**
-   * Applies the configuration changes among the entries and returns the result; null if there is
-   * none. It checks the type of an entry, never its length: an empty ConfChangeV2 leaves a joint
-   * configuration, and only an empty normal entry has no effect.
+   * Applies the configuration changes among the entries and returns the resulting configuration, or
+   * null if there were no changes. Entries are told apart by their type, never by being empty: an
+   * empty normal entry has no effect, but an empty ConfChangeV2 ends a joint configuration.
    */
   #applyConfiguration(entries: readonly Entry[]): AppliedConfiguration | null {
     const { storage } = this.#dependencies;

@@ -22,8 +22,9 @@ export class PeerActivity {
   #tick = 0;
 
   /**
-   * `recentTicks` is how many ticks a response counts as recent. `isForgotten` is true if the
-   * algorithm checks the quorum, and so resets its own `recentActive` flags.
+   * `recentTicks` is the number of ticks for which a member's response to the leader counts as
+   * recent. `isForgotten` is true if CheckQuorum is on, because the Raft algorithm then resets its
+   * own `recentActive` flags at every check.
    */
   constructor(options: { readonly recentTicks: number; readonly isForgotten: boolean }) {
     this.#recentTicks = options.recentTicks;

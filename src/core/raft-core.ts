@@ -157,8 +157,8 @@ export class RaftCore {
   }
 
   /**
-   * Tells the algorithm that the applied state is about to be deleted. The call is ignored unless
-   * this node is a follower.
+   * Tells the Raft algorithm that this node is about to delete its applied state, to make space for
+   * a snapshot. The call is ignored unless this node is a follower.
    */
   giveUpState(): StepResult {
     this.#assertStepping("giving up the state");
@@ -378,8 +378,9 @@ function whyNotSafeConfig(config: RaftConfig): readonly string[] {
 }
 
 /**
- * The Raft algorithm logs the same lines as etcd's, with values in the text. Each line goes into a
- * field of the log record, so that the log messages of this program stay constant.
+ * Adapts the program's logger for the Raft algorithm, which logs the same lines as etcd's, with
+ * values in the text. Each line goes into a field of the log record, so that the record's message
+ * is always the same.
  */
 function createRaftLogger(logger: Logger): RaftLogger {
   return {

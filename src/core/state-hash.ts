@@ -34,7 +34,10 @@ export function openState(
   }
 }
 
-/** The state at one index, which stays open until all chunks are read or their iterator returns. */
+/**
+ * A read-only view of the state machine's state at one log index. It stays open until all chunks
+ * are read or `return` is called on their iterator.
+ */
 export interface OpenedState {
   readonly kind: "opened";
   readonly chunks: AsyncIterable<Uint8Array>;

@@ -50,8 +50,8 @@ export interface CallServerOptions {
   readonly port: string;
   readonly messageBytesMax: number;
   /**
-   * The memory limit for all unary requests together, counted from their first byte until their
-   * response. Streams have a separate limit of the same size.
+   * The memory limit for all unary requests on a port together. A request counts from its first
+   * byte until it is answered. Streaming calls have a separate limit of the same size.
    */
   readonly requestsBytesMax: number;
   readonly requestTimeoutMs: number;

@@ -31,8 +31,9 @@ class CountingReader extends protobuf.BufferReader {
 }
 
 /**
- * Wraps a request in a reader that makes the generated decoder stop at the limit of fields. A small
- * request is returned unchanged, because it cannot reach that limit.
+ * Wraps a request in a reader that makes the generated protobuf decoder throw if the request has
+ * more than FIELDS_MAX fields. A small request is returned unchanged, because it cannot reach that
+ * limit.
  */
 export function limitFields(bytes: Uint8Array): Uint8Array | protobuf.Reader {
   return bytes.length <= FIELDS_MAX * FIELD_BYTES_MIN

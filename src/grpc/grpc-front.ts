@@ -34,10 +34,10 @@ const KEEPALIVE_TIMEOUT_MS = 20_000;
  */
 const HANDSHAKE_TIMEOUT_MS = 10_000;
 /**
- * How many cancelled calls may still run on a connection, for each stream that the connection may
- * have open. Without a quorum, a write continues for seconds after its short deadline while the
- * client already retries. The memory of such calls is limited together with that of all other
- * proposals and reads.
+ * A connection's limit for calls that the client has cancelled but that still run is this many
+ * times its limit for open streams. Such calls pile up while the cluster has no quorum, because a
+ * write then continues for seconds after its short deadline while the client already retries. Their
+ * memory is limited together with that of all other proposals and reads.
  */
 const UNFINISHED_PER_STREAM = 10;
 /**
@@ -127,8 +127,8 @@ export class GrpcFront {
   readonly #slabs = new SlabPool();
   #isDraining = false;
   /**
-   * These two callbacks are set during a graceful stop. The first is called when the last call has
-   * been answered, and the second when the last connection has closed.
+   * This callback and the next one are set during a graceful stop. This one is called when the last
+   * call has been answered, and the next one when the last connection has closed.
    */
   #notifyAnswered: (() => void) | null = null;
   #notifyClosed: (() => void) | null = null;
@@ -206,7 +206,9 @@ export class GrpcFront {
     const answered = new Promise<void>((resolve) => {
       this.#notifyAnswered = resolve;
     });
-    // GOAWAY tells clients to use another node; each connection closes after its last call.
+    // Drain all connections, starting with those whose protocol is not known yet or that are still
+    // in their TLS handshake. HTTP/2 clients get a GOAWAY, which tells them to use another node,
+    // and each connection closes after its last call.
     for (const { onDrain } of this.#unserved.values()) {
       onDrain();
     }

@@ -48,9 +48,10 @@ export function messagePrefix({ byteLength }: { readonly byteLength: number }): 
 }
 
 /**
- * Returns the message if `bytes` holds exactly one, as most requests do. Returns null if it does
- * not, or if a MessageReader has to check a limit. The result shares the memory of `bytes`, unless
- * `bytes` is much larger than the message.
+ * Returns the gRPC message if `bytes` holds exactly one, as the body of most requests does. Returns
+ * null if it does not, or if the message exceeds `messageBytesMax`; the caller must then use a
+ * MessageReader. The result shares the memory of `bytes`, unless `bytes` is a small view of a much
+ * larger buffer.
  */
 export function wholeMessage(bytes: Buffer, messageBytesMax: number): WireMessage | null {
   const messageBytes = bytes.byteLength - PREFIX_BYTES;
@@ -233,7 +234,8 @@ export async function decompress(
     const unzip = encoding === "gzip" ? gunzip : inflate;
     unzip(message.bytes, { maxOutputLength: messageBytesMax }, (cause, bytes) => {
       if (cause === null) {
-        // A small result is a view of one of zlib's large output chunks, so it is copied.
+        // A small decompressed message is a view of one of zlib's large output buffers. Copy it, so
+        // that it does not keep the whole buffer in memory.
         resolve(bytes.length * 4 < bytes.buffer.byteLength ? Buffer.from(bytes) : bytes);
       } else if ("code" in cause && cause.code === "ERR_BUFFER_TOO_LARGE") {
         const sentence = `Received message that decompresses to a size larger than ${messageBytesMax}`;

@@ -132,8 +132,8 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
   }
 
   /**
-   * True if the response is complete but not sent yet, and a callback that was registered with
-   * `onEnd` is waiting for it to be sent.
+   * True if the call's response is complete but not sent yet, and a callback is waiting (through
+   * `onEnd`) for the response's memory to be released.
    */
   get isAnswerHeld(): boolean {
     return this.#endCallbacks !== null && this.#isAnswered && !this.#hasLeft;
@@ -260,7 +260,10 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
     this.stream.write({ head: messagePrefix(message), body: message });
   }
 
-  /** Writes the prefix of a message. The caller then writes the message's parts to the stream. */
+  /**
+   * Writes the five-byte gRPC prefix of a response message that is sent in parts. The caller then
+   * writes the parts to the stream.
+   */
   protected beginMessage(message: { readonly byteLength: number }): void {
     this.#begin();
     this.traffic.sentBytes += message.byteLength;

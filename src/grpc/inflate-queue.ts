@@ -21,7 +21,10 @@ export class InflateQueue {
     return { [Symbol.dispose]: () => this.#end() };
   }
 
-  /** Hands the released slot to the next waiting message, if there is one. */
+  /**
+   * Releases a decompression slot, and hands it to the next message that waits to be decompressed,
+   * if there is one.
+   */
   #end(): void {
     const next = this.#waiting.shift();
     if (next === undefined) {

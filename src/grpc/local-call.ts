@@ -68,7 +68,10 @@ export class LocalCall implements ResponseStream {
     });
   }
 
-  /** Sends a request; resolves when another one can be sent. */
+  /**
+   * Sends one request message to the service. Resolves when the service has read enough for another
+   * one to be sent.
+   */
   async send(message: Uint8Array): Promise<void> {
     if (!this.isOpen) {
       return;
@@ -130,7 +133,7 @@ export class LocalCall implements ResponseStream {
     }
   }
 
-  /** Resolves when the service does nothing more for the call. */
+  /** Resolves when the service's handler has finished all work for this call. */
   async released(): Promise<void> {
     await this.#released;
   }
@@ -172,7 +175,8 @@ export class LocalCall implements ResponseStream {
   }
 
   /**
-   * Fails the call with DEADLINE_EXCEEDED. The server resets a call when its deadline has passed.
+   * Fails this in-process call with DEADLINE_EXCEEDED, because the gRPC server resets a call's
+   * stream when its deadline has passed.
    */
   reset(): void {
     this.#finish(

@@ -21,8 +21,9 @@ export class MessagePacer {
   }
 
   /**
-   * Returns null if a message of this size may be processed now. Otherwise it returns a promise for
-   * the next event loop iteration, after which the caller must ask again.
+   * Counts a received message of this size against the work that is allowed in one event loop
+   * iteration. Returns null if the message may be processed now. Otherwise it returns a promise for
+   * the next iteration, after which the caller must ask again.
    */
   take(bytes: number): Promise<void> | null {
     this.#next ??= this.#yieldToIo().then(() => {

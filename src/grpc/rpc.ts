@@ -24,13 +24,16 @@ export interface RpcContext {
   readonly signal: AbortSignal;
   /**
    * Aborted when the server ends a streaming call before its client does, and missing if the server
-   * never will. The call's general abort signal (`signal`) fires then too, but it is created on
-   * first use, which costs an allocation for each call.
+   * never will. The context's `signal` property is aborted then too, but reading it creates an
+   * AbortSignal for each call. A handler that watches only this signal avoids that allocation.
    */
   readonly serverLimit?: AbortSignal;
   /** Aborted when the process stops: a stream then reads no new requests and ends. */
   readonly stopping: AbortSignal;
-  /** True once nothing can be sent any more: the client has left. Only known for unary calls. */
+  /**
+   * True once the client has gone, so that no response can be sent any more. It is only known for
+   * unary calls.
+   */
   readonly isClosed?: boolean;
   /** The IP address and port of the client's end of the connection; missing within the process. */
   readonly peer?: string;
@@ -49,8 +52,9 @@ export interface RpcContext {
   /** Sets a trailer, which is sent with the status, also when the call fails. */
   setTrailer(name: string, value: string): void;
   /**
-   * Calls back once nothing of the call is in memory any more: the method has returned or failed,
-   * and its answer was sent or never will be. Calls back at once if that is already so.
+   * Calls `callback` once nothing of the gRPC call is in memory any more: its handler has returned
+   * or failed, and its response was sent or never will be. If that is already so, the callback is
+   * called at once.
    */
   onEnd(callback: () => void): void;
   /**
@@ -67,7 +71,8 @@ export interface DividedAnswer {
   /** The total size of all parts. */
   readonly byteLength: number;
   /**
-   * Yields each part once the client has received the previous one. It is iterated at most once.
+   * Yields the parts of the response. The next part is requested only when the client has received
+   * the previous one. It is iterated at most once.
    */
   readonly parts: AsyncIterable<Uint8Array>;
 }
@@ -88,11 +93,15 @@ export type RpcMethod =
   | {
       readonly kind: "stream";
       readonly name: string;
-      /** The method's type in metrics. The default is `bidi_stream`. */
+      /**
+       * The type under which this streaming method appears in the gRPC metrics. The default is
+       * `bidi_stream`.
+       */
       readonly shape?: RpcShape;
       /**
-       * The server pulls the next answer when the previous one was sent, which gives backpressure
-       * in both directions.
+       * Handles a streaming call. The server pulls the next response from the result only when the
+       * previous one was sent, and the handler pulls the requests, which gives backpressure in both
+       * directions.
        */
       call(requests: AsyncIterable<Uint8Array>, context: RpcContext): AsyncIterable<Uint8Array>;
     };

@@ -42,7 +42,10 @@ export class StreamCall extends Http2Call {
   readonly #arrived = new WakeUp();
   readonly #taken = new WakeUp();
   #isWhole = false;
-  /** True when nobody will read the remaining requests. */
+  /**
+   * True once the streaming call's remaining request messages will never be read, so that they can
+   * be discarded.
+   */
   #isAbandoned = false;
   #takingLimit: Disposable | null = null;
   /**
@@ -92,9 +95,9 @@ export class StreamCall extends Http2Call {
   }
 
   /**
-   * Sends a response. Returns null if it can be sent at once, or else a promise that resolves when
-   * the client has read enough, or never will. It rejects if the process stops and the client reads
-   * nothing.
+   * Sends one response message of a streaming call. Returns null if it can be sent at once.
+   * Otherwise it returns a promise that resolves when the client has read enough, or when the
+   * stream has closed. The promise rejects if the process is stopping and the client reads nothing.
    */
   write(answer: Uint8Array): Promise<void> | null {
     if (!this.stream.isOpen) {

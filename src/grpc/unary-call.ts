@@ -27,7 +27,8 @@ export class UnaryCall extends Http2Call {
   #reader: MessageReader | null = null;
   #request: WireMessage | null = null;
   /**
-   * True once the call was handed to its UnaryListener, which is then responsible for closing it.
+   * True once this call's request is complete or has failed. The listener that runs the method is
+   * told about that, and is then responsible for closing the call.
    */
   #isTold = false;
   readonly #taken = new WakeUp();

@@ -89,8 +89,9 @@ export function openChannel(
   address: string,
   options: {
     /**
-     * If true, channels to one address may share a connection, even one after another. Use false
-     * for a pod that may be replaced, because it then has a new IP address under the same name.
+     * If true, gRPC channels to the same address may share a connection, and a new channel may
+     * reuse the connection of an earlier one. Use false for a pod that may be replaced, because it
+     * then has a new IP address under the same name.
      */
     readonly isShared: boolean;
     readonly answerBytesMax?: number;

@@ -1,8 +1,9 @@
 import type { Socket } from "node:net";
 
 /**
- * The most connections that have not presented a valid authentication token yet. This is more than
- * all members, operators and people that would connect to a node at the same moment.
+ * The most connections to a port that may be open without having presented a valid authentication
+ * token yet. The limit is higher than the number of members, Kubernetes operators and people that
+ * would connect to a node at the same moment.
  */
 export const UNPROVEN_MAX = 100;
 

@@ -104,7 +104,8 @@ export class MessageRouter {
   #observedLeader: NodeId | null = null;
   #observedMissedTicks = 0;
   /**
-   * True if no leader could be asked for a read index. Reads are tried again after the next Ready.
+   * True if linearizable reads are on hold because there was no leader to send a ReadIndex request
+   * to. They are tried again after the next Ready.
    */
   #areReadsHeld = false;
 

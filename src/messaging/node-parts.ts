@@ -30,10 +30,11 @@ import { MessageRouter } from "./message-router.ts";
  */
 const LEARNER_LAG_ENTRIES_MAX = 1000;
 /**
- * After members' volumes are restored from an old copy, they must not reuse terms that the lost
- * history already used. So the first election after a start normally takes the wall clock in
- * seconds as its term. If the clock is behind the node's term, the election skips a random number
- * of terms below this bound instead. 2^53 terms are still enough for any cluster.
+ * After members' volumes are restored from an old copy, the members must not reuse Raft terms that
+ * the lost history already used. So the first election after a start normally uses the wall-clock
+ * time in seconds as its term. If that time is below the node's current term, the election instead
+ * skips a random number of terms, fewer than this constant. Even so, 2^53 terms are enough for any
+ * cluster.
  */
 const TERMS_SKIPPED_MAX = 65_536;
 /** The resolution of request deadlines: a deadline may fire up to this much late. */

@@ -59,7 +59,10 @@ export function meantField(text: string): string {
   return name === undefined ? "" : `: did you mean ${name}: ${value}?`;
 }
 
-/** Returns the offset of the quote or bracket that is still open at `offset`. */
+/**
+ * Finds where an unclosed quote (if `isQuote`) or bracket begins, for a YAML syntax error at
+ * `offset`. Returns `offset` itself if there is none.
+ */
 function lastOpened(document: Document.Parsed, offset: number, isQuote: boolean): number {
   let opened = offset;
   visit(document, {

@@ -12,12 +12,15 @@ import type { RaftCore } from "../raft-core.ts";
 export const RECOVERY_ELECTIONS_MIN = 10;
 /**
  * After this many election timeouts without a leader, the node suspects that a disaster recovery
- * has replaced its cluster with a new one. It is below RECOVERY_ELECTIONS_MIN, because the member
- * that is being recovered may have lost the leader earlier than this one.
+ * has replaced its cluster with a new one. A recovery requires its member to have been without a
+ * leader for longer (RECOVERY_ELECTIONS_MIN), but that member may have lost the leader earlier than
+ * this node did.
  */
 const LEADERLESS_ELECTIONS = 5;
 /**
- * Before it takes part in an election, a node waits for unreachable members for at least this many
+ * A node that has had no leader for a long time, or was not running, first tries to reach all
+ * members before it takes part in an election, because one of them may report that a disaster
+ * recovery has replaced the cluster. It waits for unreachable members for at least this many
  * election timeouts, and for at least WAIT_ATTEMPTS connection attempts.
  */
 const WAIT_ELECTIONS = 5;
@@ -74,9 +77,13 @@ export class ElectionGuard {
   #observedAtMs: number;
   /** When this node last knew a leader. */
   #leaderAtMs = Number.NEGATIVE_INFINITY;
-  /** Since when this node has been connected to a quorum; null while it is not. */
+  /** The time since which this node has been connected to a quorum, or null while it is not. */
   #quorumSinceMs: number | null = null;
-  /** When a candidate whose log is ahead of this node's applied index last asked for a vote. */
+  /**
+   * The time of the last vote request from a candidate whose log is ahead of this node's applied
+   * index. This node may have missed a membership change, so such a request counts as having
+   * reached a quorum.
+   */
   #askedAtMs = Number.NEGATIVE_INFINITY;
   #isHeld = false;
 
@@ -150,7 +157,8 @@ export class ElectionGuard {
   }
 
   /**
-   * Returns false if the message belongs to an election that this node must not take part in yet.
+   * Returns false if the message must be dropped because it belongs to an election, and this node
+   * has suspended elections while it checks whether a disaster recovery has replaced its cluster.
    */
   admits(message: Message): boolean {
     const { core, clock } = this.#dependencies;

@@ -66,8 +66,8 @@ export class LeadershipTransfers {
   }
 
   /**
-   * Passes each transfer that has not begun to `start`, which returns the chosen node, or throws a
-   * RaftError if the transfer cannot begin.
+   * Calls `start` for each requested leadership transfer that has not begun yet. `start` returns
+   * the node that is to become the leader, or throws a RaftError if the transfer cannot begin.
    */
   startWaiting(start: (request: TransferRequest) => NodeId): void {
     for (const transfer of this.#transfers) {
@@ -86,9 +86,9 @@ export class LeadershipTransfers {
   }
 
   /**
-   * Answers the transfers that have succeeded or failed, judging by the algorithm's status after a
-   * turn of the run loop. The algorithm gives a transfer up after an election timeout, and this
-   * node then continues to lead.
+   * Answers the callers whose leadership transfers have succeeded or failed, judging by the Raft
+   * algorithm's status after an iteration of the run loop. The algorithm abandons a transfer after
+   * an election timeout, and this node then continues to lead.
    */
   observe(status: Pick<RaftStatus, "id" | "role" | "leader" | "leadTransferee">): void {
     for (const transfer of this.#transfers) {

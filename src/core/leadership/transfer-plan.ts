@@ -51,8 +51,8 @@ function checkTarget(to: NodeId, status: RaftStatus): NodeId {
 }
 
 /**
- * Returns the responding voter with the longest log, other than this node. The lowest id wins a
- * tie.
+ * Chooses the target of a leadership transfer: the responding voter with the longest log, other
+ * than this node. The lowest id wins a tie.
  */
 function findBest(status: RaftStatus): NodeId {
   let best: { readonly id: NodeId; readonly match: number } | null = null;

@@ -55,9 +55,9 @@ export function planClusterRecovery(storage: Storage, clusterId: string): Cluste
   const replaced: Entry[] = [];
   for (const entry of unappliedEntries(storage)) {
     if (entry.type !== "normal") {
-      // The recovery replaces this unapplied membership change with an empty entry, but still
-      // records it in the stored member list. Node ids that the change used must never be reused,
-      // and a data format version that it enabled may already be in use.
+      // A disaster recovery replaces each unapplied membership change with an empty entry, but
+      // still records the change in the stored member list. Node ids that the change used must
+      // never be reused, and a data format version that it enabled may already be in use.
       const change = decodeConfChange(entry.type, entry.data);
       memberBook = updateMemberBook(memberBook, { index: entry.index, change, confState });
       replaced.push({ ...entry, type: "normal", data: EMPTY_BYTES, context: EMPTY_BYTES });

@@ -172,8 +172,9 @@ export class FormatAgreement {
 }
 
 /**
- * Decodes a configuration change that asks for a format version. Returns null for any other change,
- * and also for invalid bytes, because they come from a peer and must not stop this node.
+ * Decodes a configuration change that asks the cluster to switch to a data format version. Returns
+ * null for any other change, and also for invalid bytes, because they come from a peer and must not
+ * stop this node.
  */
 function readWish(data: Uint8Array): { readonly nodeId: NodeId; readonly version: number } | null {
   try {

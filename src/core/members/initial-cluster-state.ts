@@ -10,10 +10,10 @@ export const INITIAL_SNAPSHOT_INDEX = 1;
 export const INITIAL_SNAPSHOT_TERM = 1;
 
 /**
- * The initial state of a cluster's first members: they are voters and have applied an empty
- * snapshot. Every first member must be assigned exactly this state; Bootstrap creates a cluster
- * with one. Pure: two calls with the same members return equal assignments, which Storage accepts
- * twice.
+ * Returns the initial state of a new cluster's first members: they are voters and have applied an
+ * empty snapshot. Every first member must be assigned exactly this state; the Bootstrap call
+ * creates a cluster with a single first member. Two calls with the same members return equal
+ * results, so an assignment can be repeated and the storage accepts it again.
  *
  * @throws InvariantError if there is no member, or if two have the same id.
  */

@@ -4,7 +4,7 @@ import { RaftError } from "../errors.ts";
 import { type GiveUpReason, type WaitLimits, Waiter } from "../requests/waiter.ts";
 
 interface ExitWaiter {
-  /** Index of the joint configuration. */
+  /** The log index of the joint configuration whose end the caller is waiting for. */
   readonly index: LogIndex;
   readonly caller: Waiter<LogIndex>;
 }

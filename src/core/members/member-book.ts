@@ -15,8 +15,9 @@ export function memberIds(confState: ConfState): readonly NodeId[] {
 }
 
 /**
- * True for an id that was used by a former member, and so is never used again. An id above the
- * highest one may still be used.
+ * Returns true if the node id belongs to a former member, and so is never used again. That holds
+ * for every id that is not in the member list and not above the highest id that the cluster has
+ * assigned so far.
  */
 export function isRemovedMember(nodeId: NodeId, book: MemberBook): boolean {
   return nodeId <= book.highestNodeId && !book.members.some((member) => member.nodeId === nodeId);

@@ -63,9 +63,10 @@ export function encodeMemberContext(members: readonly MemberAddress[]): Uint8Arr
 }
 
 /**
- * Encodes the context of the configuration change that switches to a format version: the context's
- * own version, then the format version in 2 bytes. A release that does not know the version stops
- * at this entry and reports a newer format.
+ * Encodes the `context` field of the configuration change that switches the cluster to a data
+ * format version. One byte gives the version of the field's own encoding, and the format version
+ * follows in 2 bytes. A release that does not know the version stops at this log entry and reports
+ * a newer format.
  */
 export function encodeFormatContext(formatVersion: number): Uint8Array {
   const bytes = Buffer.alloc(3);

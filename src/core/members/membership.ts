@@ -107,9 +107,10 @@ function isFulfilled(
 }
 
 /**
- * Adds a new member, or changes the address of a present one. In the second case the member's
- * volume id is already known, and the change adds the member in its current role: the Raft
- * configuration stays the same, and the stored member list gets the new address.
+ * Plans the configuration change that adds a new member as a learner, or that changes the address
+ * of an existing member (one with the same node id and volume id). An existing member is added
+ * again in its current role, so the Raft configuration stays the same and only the stored member
+ * list gets the new address.
  */
 function planAddLearner(
   member: MemberAddress,

@@ -36,7 +36,10 @@ export interface AddLearnerRequest extends MembershipCall {
 
 export interface AddPeerRequest extends MembershipCall {
   readonly nodeId: NodeId;
-  /** The voter that is removed in the same change, or null. */
+  /**
+   * The voter that is removed in the same configuration change that promotes the new voter, or null
+   * if none is removed.
+   */
   readonly replacesNodeId: NodeId | null;
 }
 

@@ -28,7 +28,8 @@ export interface PendingProposal {
   /** The context of the proposal's log entry, which holds its request id. */
   readonly context: Uint8Array;
   /**
-   * The entry's data. Empty for a configuration change, whose data is created when it is proposed.
+   * The data of the proposal's log entry. It is empty for a configuration change, whose data is
+   * only created when the change is passed to the Raft algorithm.
    */
   readonly data: Uint8Array;
   readonly answer: Promise<ProposalAnswer>;

@@ -39,7 +39,10 @@ interface Receiving {
   readonly message: SnapshotMessage;
   readonly progress: { bytes: number };
   readonly abort: AbortController;
-  /** Resolves when the transfer no longer holds resources; never rejects. */
+  /**
+   * Resolves when the incoming snapshot transfer has ended and no longer holds resources. It never
+   * rejects.
+   */
   ended: Promise<void>;
 }
 
@@ -131,7 +134,10 @@ export class IncomingSnapshots {
     return { from: message.from, index: indexOf(message), bytesReceived: progress.bytes };
   }
 
-  /** True if no snapshot is being received, or waiting for the algorithm to accept or ignore it. */
+  /**
+   * True if no snapshot is being received, and no received snapshot is waiting for the Raft
+   * algorithm to accept or ignore it.
+   */
   get isIdle(): boolean {
     return this.#receiving === null && this.#arrived === null && this.#offered === null;
   }
@@ -188,10 +194,11 @@ export class IncomingSnapshots {
   }
 
   /**
-   * Makes `receiving` the current transfer and cancels the previous one. Resolves when the previous
-   * transfer has released its resources.
+   * Makes `receiving` the one snapshot transfer that this node receives, and cancels the previous
+   * one. Resolves when the previous transfer has released its resources.
    *
-   * @throws RaftError TRANSPORT | STOPPED.
+   * @throws RaftError TRANSPORT if a newer snapshot is being received, STOPPED if the node is
+   * stopping.
    */
   #takePlace(receiving: Receiving): Promise<void> {
     if (this.#isClosed) {
@@ -269,8 +276,8 @@ export class IncomingSnapshots {
   }
 
   /**
-   * Closes the source of the chunks in the background. This is not awaited, because a source that
-   * waits for its next chunk would not return before that chunk arrives.
+   * Closes the stream of a snapshot's chunks in the background. This is not awaited, because a
+   * stream that is waiting for its next chunk would not close before that chunk arrives.
    */
   #end(chunks: AsyncIterable<Uint8Array>): void {
     endChunks(chunks).catch((err: unknown) => {

@@ -44,8 +44,8 @@ interface Sending {
 interface Failures {
   readonly count: number;
   /**
-   * The timer that delays reporting the last failure to the algorithm; null if it was reported at
-   * once.
+   * The backoff timer that delays telling the Raft algorithm about the last failed snapshot
+   * transfer, and so delays the retry. It is null if the failure was reported at once.
    */
   readonly pause: Disposable | null;
 }
@@ -82,11 +82,12 @@ export class OutgoingSnapshots {
   }
 
   /**
-   * Starts a snapshot transfer. The state and the member list are available only at the applied
-   * index. If that has moved on since the message was created (a configuration change was applied
-   * or a received snapshot installed), there is no matching state and nothing is sent. This must be
-   * reported to the Raft algorithm, or it would wait for that peer forever; it requests a newer
-   * snapshot after the peer's next heartbeat response.
+   * Starts sending the snapshot that the Raft algorithm has asked for. The state and the member
+   * list are available only at the current applied index. If that index has advanced since the
+   * message was created (a configuration change was applied or a received snapshot installed),
+   * there is no matching state and nothing is sent. This must be reported to the Raft algorithm, or
+   * it would wait for that peer forever; it requests a newer snapshot after the peer's next
+   * heartbeat response.
    */
   send(message: MessageOf<"snapshot">): void {
     const { storage, logger, metrics, reportSnapshot } = this.#dependencies;
@@ -135,7 +136,10 @@ export class OutgoingSnapshots {
     this.#transfer(message, chunks);
   }
 
-  /** Handles the transport's report of how a transfer ended, and passes it on to the algorithm. */
+  /**
+   * Handles the transport's report of how a snapshot transfer to a member ended, and passes it on
+   * to the Raft algorithm.
+   */
   report(nodeId: NodeId, outcome: SnapshotOutcome): void {
     const { clock, logger, metrics, reportSnapshot } = this.#dependencies;
     const sent = this.#sending.get(nodeId);

@@ -8,8 +8,9 @@ import { decodeMemberContext, encodeMemberContext } from "../members/member-cont
  */
 const SNAPSHOT_DESCRIPTION_VERSION = 1;
 /**
- * The encoding version of `Snapshot.data` when the cluster uses a data format version above the
- * first. This encoding has the format version in 2 bytes before the list of members.
+ * The version of the encoding of `Snapshot.data` that is used once the cluster has switched from
+ * its first data format version to a later one. This encoding stores the data format version in 2
+ * bytes before the list of members.
  */
 const FORMAT_DESCRIPTION_VERSION = 2;
 const HEAD_BYTES = 17;

@@ -28,7 +28,7 @@ const WAITS_MAX = 50;
 export interface SnapshotSpaceDependencies {
   readonly storage: Pick<Storage, "space" | "giveUpState" | "isStateMissing">;
   readonly core: { giveUpState(): StepResult };
-  /** The newest format version that all members support. */
+  /** Provides the newest data format version that all members support. */
   readonly formats: { readonly knownByAll: number };
   /** Runs a task in the run loop, at a moment when nothing else is being written. */
   readonly loopTasks: (task: () => Promise<void>) => Promise<void>;
@@ -81,7 +81,10 @@ export class SnapshotSpace {
     }
   }
 
-  /** True while this member still has its applied state and is allowed to delete it. */
+  /**
+   * True while this member still has its applied state and is allowed to delete it to make space
+   * for an incoming snapshot.
+   */
   get #isKept(): boolean {
     const { storage, formats } = this.#dependencies;
     return (
@@ -95,8 +98,8 @@ export class SnapshotSpace {
   /**
    * Throws if the volume has too little free space to continue writing a received snapshot. If this
    * member has no old state that it could delete, it first waits a while, because more space may
-   * appear: new writes count twice until the space is measured again, and the files of a deleted
-   * state are removed in the background.
+   * appear: the estimate of free space counts new writes twice until the volume is measured again,
+   * and the files of a deleted state are removed in the background.
    */
   async #check(): Promise<void> {
     const { storage, clock } = this.#dependencies;

@@ -14,7 +14,9 @@ type SpaceStorage = Pick<Storage, "space" | "memberBook" | "lastIndex" | "logSiz
 
 export interface SpaceRefusal {
   readonly reason: string;
-  /** True if some space will be free soon, so that waiting may help. */
+  /**
+   * True if some disk space will be free soon, so that the refused proposal may fit if it waits.
+   */
   readonly isSettling: boolean;
   /**
    * True if the refused proposal lacks disk space only because space is set aside for earlier
@@ -30,7 +32,10 @@ export interface SpaceRefusal {
 export interface TightestVolume {
   readonly freeBytes: number;
   readonly marginBytes: number;
-  /** The number of members, each of which may accept writes that end up on this volume. */
+  /**
+   * The number of members in the cluster. Each of them may accept writes, and all those writes are
+   * replicated to this volume.
+   */
   readonly members: number;
 }
 
@@ -119,10 +124,11 @@ export class ClusterSpace {
   }
 
   /**
-   * Returns the reports on nearly full volumes that this node sends to its peers: its own, and
-   * those that it received directly from the volumes' owners. In this way the leader informs a
-   * member about others that this member cannot reach. A report that came through a third member is
-   * not passed on, because two members could then keep it alive forever.
+   * Returns the free-space reports of nearly full volumes that this node sends to its peers: the
+   * report of its own volume, and those that other members have sent it about theirs. In this way
+   * the leader informs a member about others that this member cannot reach. A report that came
+   * through a third member is not passed on, because two members could then keep an outdated report
+   * alive forever by repeating it to each other.
    */
   tightVolumes(): readonly MemberVolume[] {
     const heard = this.#reports().flatMap(({ from, volumes }) =>

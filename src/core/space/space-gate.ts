@@ -38,8 +38,8 @@ export class SpaceGate {
   }
 
   /**
-   * Returns true if all members have space for the proposal even if it adds data, so that it need
-   * not wait.
+   * Returns true if all members have disk space for the proposal, even assuming that it makes the
+   * stored data larger. Such a proposal need not wait for space.
    */
   isOpen(data: Uint8Array): boolean {
     return this.#whyNotPass(data, "grow") === null;
@@ -110,8 +110,8 @@ export class SpaceGate {
   }
 
   /**
-   * Returns true if a small write may pass now. It is rate-limited only while there is no space for
-   * ordinary writes.
+   * Returns true if a small write may be proposed now. Small writes are rate-limited only while a
+   * volume is so full that it has no space for ordinary writes.
    */
   #take(write: { readonly client: string }, data: Uint8Array): boolean {
     const { space, clock } = this.#dependencies;

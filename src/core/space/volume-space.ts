@@ -43,7 +43,10 @@ type FreeSpace = Omit<StorageSpace, "usedBytes">;
 /** The space that a proposal needs. */
 export interface SpaceRequest {
   readonly bytes: number;
-  /** The bytes of earlier proposals that are not on all volumes yet. */
+  /**
+   * The total size of earlier proposals that are still pending, and so are not stored on all
+   * members' volumes yet.
+   */
   readonly waitingBytes: number;
   readonly use: SpaceUse;
 }

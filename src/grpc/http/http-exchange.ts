@@ -50,7 +50,10 @@ export interface LocalCalls {
   /** The memory budget that all HTTP and gRPC requests on this listening port share. */
   readonly requestMemory: RequestMemory;
   readonly messagePacer: MessagePacer;
-  /** Begins a call with the same limits and metrics as one by gRPC. */
+  /**
+   * Starts a call to a gRPC method from within the process. It has the same limits and metrics as a
+   * call that arrives over the network.
+   */
   open(options: Omit<LocalCallOptions, "peerName" | "destroyConnection">): LocalCall;
 }
 

@@ -6,7 +6,10 @@ import type { HttpExchange, HttpHead } from "./http-exchange.ts";
 export interface Http1ExchangeOptions {
   /** True if the client waits for "100 Continue" before it sends the body. */
   readonly isContinueDue: boolean;
-  /** True if the connection is to be closed after an answer that begins now. */
+  /**
+   * Returns true if a response that starts now is the last one on its connection, which is closed
+   * afterwards.
+   */
   readonly isLast: () => boolean;
 }
 

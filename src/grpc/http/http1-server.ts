@@ -158,8 +158,9 @@ export class Http1Server {
 }
 
 /**
- * Estimates the memory of a request. Node.js buffers a part of the body even while earlier requests
- * on the connection are still being served.
+ * Estimates the memory that an HTTP/1.1 request takes while it waits to be served. `isBehindOthers`
+ * is true if earlier requests on the connection are still being served; Node.js buffers a part of
+ * the body even then.
  */
 function waitingBytes(request: IncomingMessage, isBehindOthers: boolean): number {
   const { headers, rawHeaders, readableHighWaterMark } = request;

@@ -23,7 +23,10 @@ import type { SlabPool } from "./slab-pool.ts";
 /** The id of a client's first stream. This client never opens a second one on a connection. */
 const STREAM_ID = 1;
 const HEADER_LIST_BYTES_MAX = 16 * 1024;
-/** While this many bytes are unsent, further messages stay in the stream's queue. */
+/**
+ * While the connection has this many bytes of frames that are not yet written to its socket,
+ * further messages stay in the stream's queue and are not put into frames.
+ */
 const OUTPUT_HIGH_BYTES = 512 * 1024;
 
 export type HeaderFields = ReadonlyMap<string, string>;
@@ -61,8 +64,9 @@ export class ClientStream {
   });
   readonly #queue: Message[] = [];
   /**
-   * The next four fields hold the server's HTTP/2 limits: how many bytes may be sent on the
-   * connection, on this stream (now and initially), and in one frame.
+   * This field and the next three hold the server's HTTP/2 limits on what we send: the connection's
+   * flow control window, the stream's current window, the stream's initial window, and the largest
+   * frame size.
    */
   #window = DEFAULT_WINDOW_BYTES;
   #streamWindow = DEFAULT_WINDOW_BYTES;
@@ -298,8 +302,9 @@ export class ClientStream {
   }
 
   /**
-   * Reopens the flow control windows of the connection and the stream. Received data is processed
-   * at once, so both windows grow by the same amount.
+   * Records that `bytes` of response data were processed, and sends WINDOW_UPDATE frames once half
+   * of the window is used. Received data is processed at once, so the windows of the connection and
+   * of its only stream grow by the same amount.
    */
   #consume(bytes: number): void {
     this.#receivedBytes += bytes;

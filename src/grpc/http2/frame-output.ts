@@ -15,8 +15,8 @@ export interface FrameHead {
   /** The length of the frame's payload, which the caller adds with `append`. */
   readonly length: number;
   /**
-   * If true, the frame triggers no socket write. It is sent together with the next frame that does,
-   * or by `sendWaiting`.
+   * If true, the frame is not urgent and triggers no socket write. It is sent together with the
+   * next frame that does, or when the output's `sendWaiting` method is called.
    */
   readonly canWait?: boolean;
 }
@@ -69,7 +69,10 @@ export class FrameOutput {
     return this.#pendingBytes === 0 && !this.#isWriting;
   }
 
-  /** True if only frames marked `canWait` are pending, and no write is scheduled or running. */
+  /**
+   * True if all unsent frames are ones that trigger no socket write of their own (`canWait`), and
+   * no write is scheduled or running.
+   */
   get isWaiting(): boolean {
     return this.#pendingBytes > 0 && !this.#isScheduled && !this.#isWriting;
   }
@@ -103,8 +106,9 @@ export class FrameOutput {
   }
 
   /**
-   * Appends to the current frame. Returns true if the bytes were copied; a large piece is not, and
-   * must not change until `afterWrite` calls back.
+   * Appends bytes to the payload of the frame that is being written. Returns true if they were
+   * copied. A large piece is not copied, so the caller must not modify it until a callback
+   * registered with `afterWrite` has run.
    */
   append(bytes: Uint8Array): boolean {
     const { length } = bytes;
@@ -146,7 +150,9 @@ export class FrameOutput {
     this.#schedule();
   }
 
-  /** Drops what is pending; nothing more is sent. */
+  /**
+   * Discards the frames that are not yet written to the socket. Nothing more is sent afterwards.
+   */
   close(): void {
     this.#isClosed = true;
     this.#chunks = [];
@@ -157,7 +163,10 @@ export class FrameOutput {
     }
   }
 
-  /** Writes now if the socket is free, else as soon as it is. */
+  /**
+   * Writes the collected frames to the socket now or, if a write is in progress, as soon as that
+   * has finished.
+   */
   flush(): void {
     this.#isScheduled = false;
     if (this.#isWriting || this.#isClosed) {

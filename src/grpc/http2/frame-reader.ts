@@ -15,7 +15,10 @@ export class FrameReader {
   /** The first octets of an incomplete frame header. */
   readonly #head: Buffer = Buffer.alloc(FRAME_HEAD_BYTES);
   #headBytes = 0;
-  /** The payload of an incomplete frame. */
+  /**
+   * Collects the payload of a frame that arrives in several chunks from the socket. It is null
+   * while there is no such frame.
+   */
   #cut: Buffer | null = null;
   #cutBytes = 0;
 
@@ -95,7 +98,11 @@ export class FrameReader {
     return { start, end };
   }
 
-  /** Reads a frame header in place if the chunk holds all of it. */
+  /**
+   * Reads the next frame's nine-byte header, without copying if the current chunk from the socket
+   * holds all of it. Returns the buffer and offset of the header, or null if it is still
+   * incomplete.
+   */
   #takeHead(): { readonly bytes: Buffer; readonly at: number } | null {
     const at = this.#at;
     if (this.#chunk.length - at >= FRAME_HEAD_BYTES) {

@@ -64,7 +64,10 @@ export interface FrameReceiverDependencies extends Http2StreamDependencies {
   readonly work: WorkBudget;
   /** Called for each new request. Must not throw. */
   readonly onRequest: (stream: ResponseStream, headers: RequestHeaders) => void;
-  /** Called when the client has caused a stream to be reset. */
+  /**
+   * Called when a stream is reset because of the client, for example when it sends RST_STREAM. `by`
+   * says which side has reset the stream.
+   */
   readonly onReset: (stream: Http2Stream, by: ClosedBy) => void;
 }
 

@@ -66,7 +66,10 @@ export class FrameSender {
     return this.#initialWindow;
   }
 
-  /** Bytes of all streams that are written but not in frames yet. */
+  /**
+   * The bytes of response data, over all streams of the connection, that are queued and not yet put
+   * into DATA frames.
+   */
   get queuedBytes(): number {
     return this.#queuedBytes;
   }
@@ -168,7 +171,7 @@ export class FrameSender {
     }
   }
 
-  /** Drops what a closed stream had queued. */
+  /** Discards the unsent response data of a stream that was closed. */
   forget(stream: Http2Stream): void {
     this.#ready.delete(stream.id);
     this.#queuedBytes -= stream.queuedBytes;
@@ -317,8 +320,8 @@ export class FrameSender {
   }
 
   /**
-   * RFC 9113 section 6.10: a block that is too long for one frame continues in others, with nothing
-   * in between.
+   * Sends a header block. A block that is too long for one HEADERS frame continues in CONTINUATION
+   * frames, with no other frame in between (RFC 9113 section 6.10).
    */
   #sendHeaders(
     { id: streamId }: Http2Stream,

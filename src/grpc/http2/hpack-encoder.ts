@@ -12,17 +12,24 @@ export interface ResponseField {
   readonly name: string;
   readonly value: string;
   /**
-   * True for a field that many answers repeat unchanged: from its second use on it takes one octet.
+   * True for a header field that many responses repeat unchanged. It is added to HPACK's dynamic
+   * table, so that it takes only one byte from its second use on.
    */
   readonly isRepeated?: boolean;
 }
 
-/** The fields of one HEADERS frame, encoded in advance without the dynamic table. */
+/**
+ * The header fields of one HEADERS frame. They are HPACK-encoded in advance as literals, which do
+ * not depend on a connection's dynamic table.
+ */
 export class HeaderBlock {
   readonly fields: readonly ResponseField[];
   readonly literal: Buffer;
   readonly hasRepeated: boolean;
-  /** True if many answers use this block: encoders then cache its encoded form. */
+  /**
+   * True if many responses use this header block. Each connection's HPACK encoder then caches its
+   * encoded form.
+   */
   readonly isShared: boolean;
 
   constructor(options: { readonly fields: readonly ResponseField[]; readonly isShared: boolean }) {
@@ -34,11 +41,15 @@ export class HeaderBlock {
 }
 
 /**
- * Encodes the header blocks of one connection, RFC 7541. The dynamic table holds only the first
- * repeated fields and never evicts, so their indexes are known without a copy of the peer's table.
+ * Encodes the header blocks of one connection with HPACK (RFC 7541). It adds only fields marked as
+ * often repeated to the dynamic table, and stops adding before any entry would be evicted. So it
+ * knows their indexes without keeping a copy of the peer's table.
  */
 export class HpackEncoder {
-  /** The fields that we added to the dynamic table, in that order, each as `name: value`. */
+  /**
+   * The header fields that this encoder has added to HPACK's dynamic table, oldest first, each as
+   * `name: value`.
+   */
   readonly #inserted: string[] = [];
   #insertedBytes = 0;
   #isIndexing = true;

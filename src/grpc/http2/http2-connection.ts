@@ -28,8 +28,8 @@ import { WorkBudget } from "./work-budget.ts";
 const OUTPUT_PAUSE_BYTES = 512 * 1024;
 const WORK_UNITS_PER_SECOND = 20_000;
 /**
- * How much a client may still send after its connection was ended. Closing a socket with unread
- * data would discard our last frames.
+ * After we have ended a connection, we still read and discard up to this many bytes from the
+ * client. Closing a socket that has unread data would discard the last frames that we sent.
  */
 const LINGER_BYTES_MAX = 1024 * 1024;
 const LINGER_MS = 1000;
@@ -80,7 +80,7 @@ export class Http2Connection implements StreamOwner, Arriving {
   readonly #streams = new StreamTable();
   #chunkCount = 0;
   #isDraining = false;
-  /** True when incoming data is no longer processed. */
+  /** True once the connection is being closed, so that incoming data is no longer processed. */
   #isEnded = false;
   #isPaused = false;
   #lingerBytes = 0;

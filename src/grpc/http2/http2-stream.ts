@@ -32,20 +32,26 @@ export interface Http2StreamListener {
 export interface ResponseStream {
   /** The client's address, for logs. */
   readonly peerName: string;
-  /** True if a message may be written in parts. */
+  /**
+   * True if one gRPC message of the response may be written to this stream in several parts,
+   * instead of in a single write.
+   */
   readonly takesParts: boolean;
   /** Sets the receiver of the request. Without a listener it is ignored. */
   listen(listener: Http2StreamListener): void;
   readonly isOpen: boolean;
   readonly isRemoteEnded: boolean;
   /**
-   * Bytes that are written but not in frames yet, because the client's windows or its socket are
-   * full.
+   * The bytes of the response that were written to this stream but are not in DATA frames yet,
+   * because the client's flow control windows are used up or the socket is full.
    */
   readonly queuedBytes: number;
   /** Sends the response headers. It must be called once, before anything is written. */
   respond(block: HeaderBlock): void;
-  /** Writes `head`, then `body`. Neither may be modified until the listener's `left` is called. */
+  /**
+   * Writes `head`, then `body`, to the response body. They may be sent without being copied, so
+   * neither may be modified until the stream calls its listener's `left` method.
+   */
   write(part: { readonly head: Uint8Array; readonly body: Uint8Array }): void;
   /**
    * Ends the answer after everything written, with or without trailers. A client that is still
@@ -83,8 +89,9 @@ export interface Http2StreamDependencies {
 }
 
 /**
- * A request and its answer. The fields are for the connection only. The code that answers uses a
- * `ResponseStream`.
+ * The server's state of one HTTP/2 stream, which carries a request and its response. Only the
+ * connection's own code may use the public fields. Request handlers see the stream through the
+ * `ResponseStream` interface.
  */
 export class Http2Stream implements ResponseStream {
   readonly id: number;

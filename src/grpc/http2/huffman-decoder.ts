@@ -16,7 +16,10 @@ const STATE_MASK = 0x1ff;
 interface TreeNode {
   readonly children: [TreeNode | null, TreeNode | null];
   symbol: number | null;
-  /** The node's index among the inner nodes, which is its state in the decoder's table. */
+  /**
+   * The index of this node among the inner nodes of the Huffman code tree. The decoder's transition
+   * table uses it as the number of a state.
+   */
   state: number;
   /**
    * True if the path from the root of the Huffman tree to this node has fewer than 8 bits, which

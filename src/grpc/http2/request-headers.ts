@@ -31,8 +31,8 @@ const REQUEST_PSEUDO_FIELDS: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * The header section of a valid request. Requests with equal blocks share one object, which never
- * changes.
+ * The decoded headers of a valid HTTP/2 request. Requests whose encoded header blocks are equal
+ * share one cached object, which never changes.
  */
 export class RequestHeaders {
   readonly method: string;

@@ -57,7 +57,10 @@ export class StreamTable {
     return true;
   }
 
-  /** Records that the request of an already closed stream has finished. */
+  /**
+   * Records that the server has finished working on a request whose stream had already closed, so
+   * that it no longer counts as a cancelled call that still runs.
+   */
   countFinished(): void {
     this.#unfinishedCount -= 1;
   }

@@ -23,7 +23,10 @@ export class WorkBudget {
     this.#filledAtMs = this.#clock.now();
   }
 
-  /** Spends units of the budget, and returns false if it is overdrawn. */
+  /**
+   * Deducts `units` from the connection's rate limit for frame floods. Returns false if the limit
+   * is exceeded.
+   */
   spend(units: number): boolean {
     if (this.#units < units) {
       this.#fill();

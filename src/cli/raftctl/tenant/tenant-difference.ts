@@ -15,7 +15,10 @@ export type TenantChange =
   | ({ readonly kind: "put" } & TenantKey)
   | { readonly kind: "delete"; readonly key: Uint8Array };
 
-/** A change, with the size of the present key and value that it overwrites or deletes. */
+/**
+ * A put or deletion that a tenant restore will write. `replacedBytes` is the size of the existing
+ * key and value that it overwrites or deletes.
+ */
 export type PlannedChange = TenantChange & { readonly replacedBytes: number };
 
 /** What must be written to turn a tenant's present keys into those of a backup. */
@@ -38,7 +41,8 @@ export interface Difference {
    */
   readonly leases: Readonly<Record<"kept" | "replaced" | "ended", readonly Int64[]>>;
   /**
-   * The backup's leases that have no keys and still must be granted, each with its time to live.
+   * The leases of the backup that the restore must grant although no key is attached to them. Each
+   * lease id maps to the lease's time to live.
    */
   readonly emptyLeases: ReadonlyMap<Int64, number>;
   /**

@@ -22,14 +22,16 @@ import {
 } from "./tenant-difference.ts";
 
 /**
- * The limits for the keys and bytes of one transaction. They are small because the writes of other
- * tenants may have to wait for one such transaction.
+ * The most keys, and in the next constant the most bytes, that a tenant restore writes in one
+ * transaction. The limits are small because the writes of other tenants may have to wait for one
+ * such transaction.
  */
 const GROUP_KEYS = 128;
 const GROUP_BYTES = 256 * 1024;
 /**
- * The most bytes of present values that one transaction overwrites or deletes. Members refuse a
- * transaction above twice this size, however small the new values are.
+ * The most bytes of existing values that one transaction of a tenant restore overwrites or deletes.
+ * Members refuse a transaction that replaces more than twice this size, however small the new
+ * values are.
  */
 const GROUP_REPLACED_BYTES = 4 * MIB;
 
@@ -73,7 +75,10 @@ async function prefixOf(context: CommandContext, name: string): Promise<string> 
 }
 
 interface RestoreParts {
-  /** A connection to each member. The writes are sent to the first one. */
+  /**
+   * A connection to each member of the cluster. The restore sends its writes over the first
+   * connection.
+   */
   readonly members: readonly [TenantClient, ...TenantClient[]];
   readonly snapshot: Snapshot;
   readonly saved: TenantKeys;

@@ -23,8 +23,9 @@ export async function userRemove(context: CommandContext): Promise<ExitCode> {
   const options = { deadlineMs: timeoutSeconds(command) * 1000, signal };
   const answers = await askNodes(asked.endpoints, options);
   const leader = leaderOf(answers);
-  // Any member accepts the admin calls that list and delete users, so the leader need not be among
-  // the given endpoints.
+  // Choose the leader if it has responded, or else any member that has. Every member accepts the
+  // admin calls that list and delete users, so the leader need not be among the endpoints that the
+  // command was given.
   const member =
     answers.find(({ status }) => leader !== null && status === leader) ??
     answers.find(({ status }) => status !== null);
@@ -59,7 +60,11 @@ export async function userRemove(context: CommandContext): Promise<ExitCode> {
   }
 }
 
-/** @throws CliError if a RaftUser resource declares this user, or might do so; HostError. */
+/**
+ * Checks that the user is no longer declared by a RaftUser resource in Kubernetes.
+ *
+ * @throws CliError if a RaftUser resource declares this user, or might do so; HostError.
+ */
 async function requireNoRaftUser(
   context: CommandContext,
   { resource }: Asked,
