@@ -312,8 +312,9 @@ export class NodeProcess implements ProcessControl {
   async giveUpRecovery(request: RecoveryRequest): Promise<void> {
     await this.#inTurn(async () => {
       checkGivingUp(request, this.#storage.identity());
-      // A request to cancel a disaster recovery is refused while the process is stopping. It may be
-      // stopping because that recovery failed halfway, after it had already reached the disk.
+      // A request to cancel a disaster recovery is refused while the process is stopping. The
+      // process may be stopping because that recovery failed halfway, after it had already changed
+      // the disk, and then it is too late to cancel.
       if (isEnding(this.#state)) {
         throw new RpcError(RPC_CODE.UNAVAILABLE, "this node is stopping");
       }
@@ -650,8 +651,9 @@ export class NodeProcess implements ProcessControl {
   }
 
   /**
-   * Opens the client port for a member, and closes it for any other node. Resolves when that is
-   * done; rejects with a ListenError, which is fatal, if another program has taken the port.
+   * Opens the client port if this node is a member of its cluster and is fit to serve, and closes
+   * the port otherwise. Resolves when that is done; rejects with a ListenError, which is fatal, if
+   * another program has taken the port.
    */
   #followMembership(): Promise<void> {
     this.#integrity.noteMember();

@@ -58,8 +58,9 @@ export interface NodeProcessOptions {
   /** The name that clients see. If it is empty, the first label of the peer address is used. */
   readonly memberName: string;
   /**
-   * If this is false, a volume that the cluster knows under another peer address is treated as a
-   * copy and is not started.
+   * True if the node may start on a volume that the cluster knows under another peer address. If
+   * this is false, such a volume is treated as a copy of another member's, and the Raft node is not
+   * started on it.
    */
   readonly volumeMayMove: boolean;
   readonly adminTokenFile: string;

@@ -5,7 +5,7 @@ import type { MemberDivergence } from "../api/process-control.ts";
  * majority's, and its cluster was replaced in a disaster recovery.
  */
 export interface Withdrawal {
-  /** The most recent reason, as users see it. */
+  /** The most recent reason why the member was taken out of service, as it is shown to users. */
   readonly sentence: string;
   /** Where the member's log or state differs from the majority's, or null if it does not. */
   readonly divergence: MemberDivergence | null;
@@ -81,8 +81,9 @@ export function toWithdrawn(
 }
 
 /**
- * Records that the member's cluster was not replaced in a disaster recovery after all. The member
- * stays out of service.
+ * Clears the record that this member's cluster was replaced by a new one in a disaster recovery,
+ * for when the cluster was not replaced after all. A member that was taken out of service stays out
+ * of service.
  */
 export function withoutAbandonment(state: ProcessState): ProcessState {
   return state.kind === "active" || state.withdrawal === null
@@ -90,7 +91,10 @@ export function withoutAbandonment(state: ProcessState): ProcessState {
     : { kind: state.kind, withdrawal: { ...state.withdrawal, isAbandoned: false } };
 }
 
-/** Begins or continues the shutdown. A restart takes precedence over a stop, in either order. */
+/**
+ * Returns the state of a process that is shutting down, either to stop or to restart. If both are
+ * requested, the process restarts, whichever request came first.
+ */
 export function toEnding(state: ProcessState, ending: Ending): ProcessState {
   return {
     kind: state.kind === "restarting" ? "restarting" : ending,

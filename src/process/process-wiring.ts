@@ -28,8 +28,9 @@ import type { Readiness } from "./readiness.ts";
 import { createProcessMetrics, createWatchHubs } from "./service-parts.ts";
 
 /**
- * The share of the memory limit for requests that are not answered yet. Streams get as much again.
- * Both come from the 30% of the limit that is not assigned to the heap, caches or read responses.
+ * The share of the memory limit for clients' requests that are not answered yet. Clients' streaming
+ * calls get a separate share of the same size. Both come from the 30% of the limit that is not
+ * assigned to the heap, caches or read responses.
  */
 const REQUESTS_MEMORY_SHARE = 0.1;
 const REQUESTS_BYTES_MAX = 64 * 1024 * 1024;
@@ -60,7 +61,8 @@ export interface ProcessParts extends NodeProcessDependencies {
   readonly registry: Registry;
   readonly tls: NodeTls;
   /**
-   * Returns the node even if it was taken out of service, or null if it has not been created yet.
+   * Returns this process's Raft node even if it was taken out of service, or null if it has not
+   * been created yet.
    */
   readonly assigned: () => AssignedNode | null;
   /**

@@ -14,7 +14,10 @@ export interface ReadinessFacts {
    * leader has sent one.
    */
   readonly memberIds: readonly number[];
-  /** Why a peer refuses this node; null if none does. */
+  /**
+   * Says which peer refuses this node's connection, and why. It is null if no peer does, or while a
+   * leader is known.
+   */
   readonly refusal: string | null;
   readonly incomingSnapshot: IncomingSnapshot | null;
   /** True if the applied state was deleted to free space for an incoming snapshot. */

@@ -2,7 +2,10 @@ import { describeShortage } from "../core/space/volume-space.ts";
 import { STATE_DELETED } from "../storage/space/full-volume.ts";
 import type { Storage } from "../storage/types.ts";
 
-/** Why a member refuses writes, or everything, for lack of disk space; null if it does not. */
+/**
+ * Returns why a lack of disk space makes this member refuse writes, or null if it does not. A
+ * member that has deleted its state to make room for a snapshot refuses reads too.
+ */
 export function spaceShortageOf(storage: Storage): string | null {
   return storage.isStateMissing?.() === true ? STATE_DELETED : describeShortage(storage.space?.());
 }

@@ -101,9 +101,11 @@ export interface RaftConfig {
    */
   readonly disableConfChangeValidation: boolean;
   /**
-   * Reads always go through a quorum, because a lease can allow stale reads after a restart or a
-   * pause. `leaseBased` exists only because etcd's test scripts set it: it makes `forgetLeader`
-   * fail and changes nothing else. It needs `checkQuorum`, and RaftCore refuses it. Default "safe".
+   * How linearizable reads are confirmed. In fact they are always confirmed by a quorum, because a
+   * leader lease can allow stale reads after a restart or a pause. The value "leaseBased" exists
+   * only because etcd's test scripts set it: it makes `forgetLeader` fail and changes nothing else.
+   * It needs `checkQuorum`, and `RaftCore`, which drives the algorithm in a real node, refuses it.
+   * Default "safe".
    */
   readonly readOnly: "safe" | "leaseBased";
   /**
@@ -131,11 +133,15 @@ export interface RaftConfig {
    */
   readonly commitInVotes: boolean;
   /**
-   * True (default, raft-rs): `Ready.committedEntries` were durable before this Ready, and
-   * `advanceAppend` returns what the Ready's own persistence has committed. False (etcd): a Ready
-   * may commit entries that it also asks to persist, and LightReady is always empty; RaftCore
-   * refuses it. Danger when false: a caller that applies before it persists applies entries that a
-   * crash can undo.
+   * Chooses when committed entries are handed to the application.
+   * - True (the default, as in raft-rs): `Ready.committedEntries` has only entries that were
+   *   durable before this Ready. Entries that become committed by persisting this Ready are
+   *   returned by `advanceAppend`, in a LightReady.
+   * - False (as in etcd): a Ready may commit entries that it also asks to persist, and LightReady
+   *   is always empty. `RaftCore`, which drives the algorithm in a real node, refuses false.
+   *
+   * Danger when false: a caller that applies before it persists applies entries that a crash can
+   * undo.
    */
   readonly lightReady: boolean;
   /**

@@ -18,9 +18,10 @@ export interface RaftDependencies {
   /** Returns a uniformly random integer in [0, bound). */
   readonly random: (bound: number) => number;
   /**
-   * Returns a term derived from the wall clock, which grows faster than elections raise terms. The
-   * first election after a start uses this term if it is above the terms that the node knows. By
-   * default there is none.
+   * Returns a term that is derived from the wall clock, and so grows faster than elections raise
+   * terms. The first election after a start uses it if it is above the terms that the node knows,
+   * so that a node restored from an old copy of its volume does not reuse terms that it has
+   * forgotten. By default, no such term is used.
    */
   readonly calendarTerm?: () => Term;
   readonly logger: RaftLogger;

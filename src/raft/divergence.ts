@@ -111,8 +111,9 @@ export function contradict(raft: Raft, role: FollowerRole, index: LogIndex): voi
 /**
  * After volumes were restored from old copies, a follower may have committed entries that differ
  * from the leader's. Such a follower asks the leader for a read index here. The leader responds
- * only after committing an entry of its own term, so the response shows whether the divergence is
- * final. The request is repeated every few heartbeats, because messages may get lost.
+ * only after committing an entry of its own term, so the response shows whether the majority has
+ * committed the leader's conflicting entries, which makes the divergence permanent. The request is
+ * repeated every few heartbeats, because messages may get lost.
  */
 export function askWhetherDecided(raft: Raft, role: FollowerRole): void {
   if (role.contradictedAt === null || role.leader === null) {

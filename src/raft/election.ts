@@ -128,8 +128,9 @@ export function receiveVoteRequest(raft: Raft, message: VoteRequest): StepResult
 }
 
 /**
- * Adopts a commit index that came with a vote, if the entry is in this log. Otherwise a node that
- * does not know that a membership change is committed could block every election (raft-rs).
+ * Adopts the commit index that a vote request or response carried, as raft-rs does, if this node's
+ * log has the entry at that index with the same term. Otherwise a node that does not know that a
+ * membership change is committed could block every election.
  */
 export function commitByVote(
   raft: Raft,

@@ -1,8 +1,9 @@
 import type { Entry } from "./types.ts";
 
 /**
- * Approximate size of an entry besides its payload, on the wire and in memory. Without it, empty
- * entries would not be limited.
+ * The approximate size of a log entry besides its payload, on the wire and in memory. It is added
+ * to each entry's size, because otherwise any number of empty entries would fit into a limit on
+ * bytes.
  */
 const ENTRY_OVERHEAD_BYTES = 24;
 
@@ -35,8 +36,9 @@ export function entryBytesOfAll(entries: readonly Entry[]): number {
 }
 
 /**
- * Returns how many entries to read from storage for a limit of `maxBytes`. It is one more than can
- * possibly fit, so that the reader can tell that the last one does not fit.
+ * Returns how many log entries to read from storage to fill a limit of `maxBytes`. It is one more
+ * than would fit if all entries were empty, so that the caller can tell that the size limit, and
+ * not the count, ended the batch.
  */
 export function countOfFitting(maxBytes: number): number {
   return Math.floor(Math.max(0, maxBytes) / ENTRY_OVERHEAD_BYTES) + 1;

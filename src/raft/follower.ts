@@ -295,9 +295,10 @@ function answerHeartbeat(raft: Raft, role: FollowerRole, message: MessageOf<"hea
 }
 
 /**
- * Requests a snapshot because this node has lost entries that it once acknowledged. A leader never
- * sends a commit index that the node has not acknowledged, so the volume must have been restored
- * from an older copy. The leader does not send those entries again, but a snapshot contains them.
+ * Requests a snapshot because a heartbeat's commit index is beyond the end of this follower's log.
+ * A leader's heartbeat never carries a commit index that the follower has not acknowledged, so the
+ * follower has lost entries: its volume must have been restored from an older copy. The leader does
+ * not send those entries again, but a snapshot contains them.
  */
 function askForLostEntries(
   raft: Raft,

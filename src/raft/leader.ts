@@ -282,8 +282,9 @@ function whyRefused(
 }
 
 /**
- * Proposes to leave a joint configuration that ends automatically, once the entry that started it
- * is applied. Repeated at every apply, because the proposal may be dropped.
+ * Proposes to leave a joint configuration that is meant to end automatically, once the entry that
+ * started it is applied. The leader calls this again whenever it has applied entries, because the
+ * proposal may be dropped.
  */
 export function proposeLeavingJoint(raft: Raft, role: LeaderRole): void {
   const configuration = describeConfiguration(raft.confState);

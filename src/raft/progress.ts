@@ -52,8 +52,9 @@ export class Progress {
    */
   ackedRead = 0;
   /**
-   * True if the peer was part of the quorum that confirmed the last reads. Heartbeats for reads to
-   * other peers may be delayed.
+   * True if the peer was part of the quorum whose heartbeat responses confirmed the latest
+   * linearizable reads. If it is false, a heartbeat that only serves to confirm reads may be
+   * delayed for this peer, since other peers will probably respond first.
    */
   isQuick = true;
   /**

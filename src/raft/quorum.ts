@@ -6,8 +6,8 @@ import type { ConfState, LogIndex, NodeId } from "./types.ts";
  */
 
 /**
- * What the voters have acknowledged. A voter without a response has no index, which differs from
- * index 0.
+ * Looks up the highest index that each voter has acknowledged. A voter that has not responded gives
+ * undefined, which is not the same as index 0.
  */
 export interface AckedIndexes {
   ackedIndex(id: NodeId): LogIndex | undefined;
@@ -19,8 +19,9 @@ export type VoteResult = "won" | "lost" | "pending";
 export type Voters = Pick<ConfState, "voters" | "votersOutgoing">;
 
 /**
- * The highest index that a majority has acknowledged. Infinity if there are no voters, so that an
- * empty half never blocks the other.
+ * Returns the highest index that a majority of `voters` has acknowledged. Returns Infinity if there
+ * are no voters, so that an empty half of a joint configuration never limits what the other half
+ * commits.
  */
 export function majorityCommittedIndex(voters: readonly NodeId[], acked: AckedIndexes): LogIndex {
   const count = voters.length;

@@ -275,7 +275,10 @@ export class RaftLog {
     return page;
   }
 
-  /** Lets the next Ready try again to read an entry that was damaged. Each tick calls this. */
+  /**
+   * Lets the next Ready try again to read the next entry to apply, after that entry was found
+   * damaged on disk. Each tick calls this, because the entry may have been repaired meanwhile.
+   */
   retryDamaged(): void {
     this.#isNextDamaged = false;
   }

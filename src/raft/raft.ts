@@ -127,8 +127,9 @@ export class Raft {
       },
       dependencies,
     );
-    // The first election after a start skips terms in case the volume was restored from an old
-    // copy. An empty log cannot come from such a copy, so no terms are skipped then.
+    // The first election after a start skips terms, because a volume that was restored from an old
+    // copy may have forgotten terms that were already used. An empty log cannot come from such a
+    // copy, so no terms are skipped then.
     this.#termsSkippedMax =
       this.log.lastIndex() < this.log.firstIndex() ? 0 : config.termsSkippedMax;
     this.confState = normalizeConfState(confState);
@@ -331,9 +332,10 @@ export class Raft {
     const { electionElapsed } = this;
     this.becomeFollower(message.term, isFromLeader ? message.from : null);
     if (message.type === "requestVote" && this.log.isStateMissing) {
-      // A node that has deleted its applied state and waits for a snapshot has the longest election
-      // timeout, so keep its timer running. Without pre-vote, candidates that can never win would
-      // restart it for ever. Granting a vote still restarts it.
+      // The vote request has made this node a follower in a higher term, which reset its election
+      // timer. Undo that reset if the node has deleted its applied state and waits for a snapshot.
+      // Such a node has the longest election timeout, so without pre-vote, candidates that can
+      // never win would keep it from ever campaigning. Granting a vote still resets the timer.
       this.electionElapsed = electionElapsed;
     }
     return null;
@@ -352,8 +354,9 @@ export class Raft {
       // helps if the leader was elected before the others enabled pre-vote.
       this.acknowledgeAppend(message.from, 0);
     } else if (message.type === "requestPreVote") {
-      // A candidate of an older term must learn the current term, or two nodes could refuse each
-      // other for ever.
+      // Reject a pre-vote request of an older term explicitly instead of ignoring it, so that the
+      // candidate learns the current term. Otherwise two nodes could refuse each other their votes
+      // for ever.
       const last = this.log.lastEntryId();
       this.logger.info(
         `${hex(this.id)} [logterm: ${last.term}, index: ${last.index}, vote: ${hex(this.vote)}] rejected ${messageName(message.type)} from ${hex(message.from)} [logterm: ${message.logTerm}, index: ${message.index}] at term ${this.term}`,
@@ -489,7 +492,8 @@ export class Raft {
       newest.to === this.id &&
       newest.term === this.term
     ) {
-      // The leader's new acknowledgement to itself covers the previous one, which can be dropped.
+      // The last queued message is this leader's acknowledgement of its own earlier entries. Drop
+      // it, because the acknowledgement that is queued next has a higher index and covers them too.
       this.messagesAfterAppend.pop();
     }
     this.acknowledgeAppend(this.id, index);
@@ -602,7 +606,11 @@ export class Raft {
     }
   }
 
-  /** Replaces the log by a leader's snapshot; returns false if the snapshot is of no use here. */
+  /**
+   * Replaces this follower's log by a snapshot from the leader. Returns false and keeps the log if
+   * the snapshot is outdated, if its configuration lacks this node, or if it was not requested and
+   * the log already has its last entry. In that last case, only the commit index advances.
+   */
   restore(snapshot: Snapshot): boolean {
     const { index, term, confState } = snapshot.metadata;
     const { role, log } = this;

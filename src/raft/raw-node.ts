@@ -103,7 +103,10 @@ export class RawNode {
   #softState: SoftState;
   /** The hard state as it was last handed to the application in a Ready. */
   #hardState: HardState;
-  /** The highest term that is durable. No message of a later term may be sent yet. */
+  /**
+   * The highest term that this node has persisted. Messages of a later term must wait until that
+   * term is persisted too.
+   */
   #durableTerm: Term;
 
   /**
@@ -359,14 +362,17 @@ export class RawNode {
     for (const message of outstanding.ownMessages) {
       this.#raft.step(message);
     }
-    // Mark the Ready's entries as durable only after this node's votes and acknowledgements to
-    // itself have been stepped, as etcd does. If its own vote has just started a new term, the
-    // entries are marked with the next Ready instead.
+    // Mark the Ready's entries as durable only after this node has processed the votes and
+    // acknowledgements that it addressed to itself, as etcd does. If its pre-vote for itself has
+    // just started an election and so raised the term, this call leaves the entries unmarked, and
+    // they are marked with the next Ready instead.
     this.#raft.persisted(outstanding);
     return this.#lightReady ? this.#takeLightReady() : EMPTY_LIGHT_READY;
   }
 
-  /** Reports that all committed entries that were handed out are applied. */
+  /**
+   * Reports that the application has applied all committed entries that it was given in Readies.
+   */
   advanceApply(): void {
     this.advanceApplyTo(this.#raft.log.applying);
   }
@@ -382,7 +388,10 @@ export class RawNode {
     return describeStatus(this.#raft);
   }
 
-  /** True if this node leads in `term` now, whether that is durable or not. */
+  /**
+   * Returns true if this node is now the leader of `term`, even if it has not persisted that term
+   * yet.
+   */
   leadsIn(term: Term): boolean {
     return this.#raft.role.name === "leader" && this.#raft.term === term;
   }
@@ -409,7 +418,10 @@ export class RawNode {
     return { kind: "dropped", reason: isDisabled ? "forwardingDisabled" : "noLeader" };
   }
 
-  /** Sends one round of heartbeats for all reads that have arrived since the last Ready. */
+  /**
+   * On a leader, sends one round of heartbeats to confirm all linearizable reads that have arrived
+   * since the last Ready.
+   */
   #prepare(): void {
     const { role } = this.#raft;
     if (role.name === "leader") {

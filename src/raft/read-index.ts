@@ -22,21 +22,31 @@ interface ReadRequest {
 
 interface NumberedRead extends ReadRequest {
   readonly sequence: number;
-  /** The leader's commit index when the read arrived. */
+  /**
+   * The read index: the leader's commit index when it received this linearizable read. The read may
+   * be served once that index is applied.
+   */
   readonly index: LogIndex;
 }
 
 export class ReadQueue {
   /**
-   * Reads that arrived before this leader had committed an entry of its own term. Until then its
-   * commit index may be lower than what was committed before.
+   * The linearizable reads that arrived before this leader had committed an entry of its own term.
+   * They must wait, because until then its commit index may be lower than what earlier leaders have
+   * committed.
    */
   readonly #postponed: ReadRequest[] = [];
   readonly #numbered: NumberedRead[] = [];
   readonly #countMax: number;
-  /** The highest read sequence number that was sent with a heartbeat. */
+  /**
+   * The sequence number of the newest linearizable read for which the leader has sent heartbeats to
+   * confirm its leadership.
+   */
   sentSequence = 0;
-  /** The highest read sequence number that a quorum has confirmed. */
+  /**
+   * The sequence number of the newest linearizable read for which a quorum has confirmed this
+   * node's leadership.
+   */
   confirmedSequence = 0;
 
   constructor(countMax: number) {
@@ -71,7 +81,10 @@ export class ReadQueue {
     this.#numbered.push(read);
   }
 
-  /** Removes and returns the reads up to `sequence`, oldest first. */
+  /**
+   * Removes and returns the waiting linearizable reads whose sequence number is at most `sequence`,
+   * oldest first.
+   */
   takeUpTo(sequence: number): readonly NumberedRead[] {
     let count = 0;
     while ((this.#numbered[count]?.sequence ?? Number.POSITIVE_INFINITY) <= sequence) {

@@ -3,7 +3,9 @@ import type { Entry, HardState, LogIndex, NodeId, Snapshot } from "./types.ts";
 
 export type RoleName = "follower" | "preCandidate" | "candidate" | "leader";
 
-/** Volatile state, which is never stored. */
+/**
+ * The node's role and its known leader. As in etcd's SoftState, they are volatile and never stored.
+ */
 export interface SoftState {
   readonly leader: NodeId | null;
   readonly role: RoleName;
@@ -25,8 +27,8 @@ export interface ReadState {
 export type Ready = LeadingReady | WaitingReady;
 
 /**
- * A Ready from a leader whose term is durable. Its `messages` promise nothing about the leader's
- * own log, so they may be sent at once.
+ * A Ready from a leader that has already persisted its current term. Its `messages` do not claim
+ * that anything is on the leader's own disk, so they may be sent before the Ready is written.
  */
 export interface LeadingReady extends ReadyWork {
   readonly kind: "leading";
@@ -34,15 +36,18 @@ export interface LeadingReady extends ReadyWork {
 }
 
 /**
- * A Ready from a node that is not a leader with a durable term. All its messages must wait for the
- * disk, so they are in `persistedMessages`.
+ * A Ready from any node except a leader that has already persisted its current term. None of its
+ * messages may be sent before the Ready is written to disk, so they are all in `persistedMessages`.
  */
 export interface WaitingReady extends ReadyWork {
   readonly kind: "waiting";
   readonly messages: readonly [];
 }
 
-/** The contents of every Ready, in the order of processing. */
+/**
+ * The fields that all kinds of Ready (a batch of work for the application) have in common, in the
+ * order of processing.
+ */
 export interface ReadyWork {
   /** The sequence number of this Ready on its node, counting from 1. */
   readonly number: number;
@@ -68,7 +73,10 @@ export interface ReadyWork {
   readonly mustSync: boolean;
 }
 
-/** The result of `advanceAppend`: the node's own acknowledgement may commit more entries. */
+/**
+ * The additional work that `advanceAppend` returns once a Ready is durable. A leader's own copy of
+ * the entries then counts towards the quorum, which may commit more entries.
+ */
 export interface LightReady {
   /** The new commit index, or null if it is unchanged. It need not be stored. */
   readonly commitIndex: LogIndex | null;

@@ -15,8 +15,8 @@ export interface SendOptions {
    */
   readonly evenIfEmpty: boolean;
   /**
-   * If true, a message without entries only serves to carry the commit index, so it may need no
-   * acknowledgement.
+   * If true, an append message without entries is sent only to tell the peer the commit index, so
+   * the peer may be allowed to skip the acknowledgement.
    */
   readonly tellsCommit?: true;
 }
@@ -111,7 +111,11 @@ export function sendAppend(
   return true;
 }
 
-/** Adds entries and the commit index to a message that was not sent yet. */
+/**
+ * Adds entries and the current commit index to the newest append message for a peer, if that
+ * message has not been sent yet and can take them. Returns false if a new message is needed
+ * instead.
+ */
 function extendOpenAppend(
   raft: Raft,
   progress: Progress,

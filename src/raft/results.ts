@@ -26,7 +26,8 @@ export type ProposeResult =
   | {
       readonly kind: "appended";
       /**
-       * The id of the first appended entry. The other entries of a batch follow it without a gap.
+       * The term and index of the first entry that the proposal appended. If several entries were
+       * proposed together, the others follow at consecutive indexes.
        */
       readonly entry: EntryId;
       /** Why the configuration change was replaced by an empty normal entry; null if it was not. */

@@ -15,7 +15,7 @@ export interface FollowerRole {
    * if it has asked for none.
    */
   requestedSnapshot: LogIndex;
-  /** This log is known to agree with the leader's up to this index. */
+  /** The index up to which this follower's log is known to agree with the leader's log. */
   agreedTo: LogIndex;
   /**
    * The lowest index at which this follower has committed an entry that is known to differ from the
@@ -71,8 +71,9 @@ export class LeaderRole {
   }
 
   /**
-   * Adjusts to a changed configuration: keeps what is known of members that stay, forgets those
-   * that left, even if they were added again, and probes new members from `next`.
+   * Updates the leader's replication progress after a configuration change. It keeps the progress
+   * of members that stay, and forgets that of members that were removed, even if the same change
+   * added them again. New members are probed from the index `change.next`.
    */
   track(
     members: readonly NodeId[],

@@ -7,9 +7,9 @@ import type { ConfState, LogIndex, NodeId, Term } from "./types.ts";
 export interface ProgressStatus {
   readonly id: NodeId;
   readonly state: "probe" | "replicate" | "snapshot";
-  /** The highest index known to be durable on this member. */
+  /** The highest log index that the leader knows this member to have stored durably. */
   readonly match: LogIndex;
-  /** Next index to send. */
+  /** The index of the next log entry that the leader will send to this member. */
   readonly next: LogIndex;
   /** Entries that the member lacks: the leader's last index minus `match`. */
   readonly lag: number;

@@ -17,8 +17,9 @@ export type EntriesResult =
   | { readonly kind: "entries"; readonly entries: readonly Entry[] }
   | { readonly kind: LogReadFailure }
   /**
-   * The data of the first entry is damaged, and the store is repairing it. The algorithm neither
-   * sends nor applies that entry or later ones, and asks again.
+   * The data of the first requested entry is damaged on disk, and the store is repairing it. The
+   * Raft algorithm neither sends nor applies that entry or later ones, and tries the read again
+   * later.
    */
   | { readonly kind: "damaged" };
 

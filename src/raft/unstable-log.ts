@@ -13,7 +13,10 @@ const NO_ENTRIES: readonly Entry[] = [];
  *    durable             | handed out, not acknowledged   | to be handed out
  */
 export class UnstableLog {
-  /** The index of the first unstable entry, or the index that it will have if there is none yet. */
+  /**
+   * The index of the first log entry that is not durable yet. If all entries are durable, it is the
+   * index that the next entry will have.
+   */
   offset: LogIndex;
   offsetInProgress: LogIndex;
   snapshot: Snapshot | null = null;
@@ -32,8 +35,8 @@ export class UnstableLog {
   }
 
   /**
-   * Returns the first index of the log if it starts from the uninstalled snapshot held here, else
-   * null.
+   * If a received snapshot is waiting to be installed, returns the index after that snapshot, which
+   * is where the log now starts. Otherwise returns null.
    */
   firstIndex(): LogIndex | null {
     return this.snapshot === null ? null : this.snapshot.metadata.index + 1;
@@ -69,8 +72,8 @@ export class UnstableLog {
   }
 
   /**
-   * Records that a Ready has handed all unstable entries and the snapshot to the application for
-   * writing.
+   * Records that a Ready has handed all entries that are not durable yet, and the pending snapshot
+   * if there is one, to the application for writing, so that later Readies do not repeat them.
    */
   acceptInProgress(): void {
     this.offsetInProgress = this.offset + this.#entries.length;
@@ -78,8 +81,9 @@ export class UnstableLog {
   }
 
   /**
-   * Records that the log up to `id` is durable, and drops those entries. If the entry was replaced
-   * after it was handed out, it now has another term, and nothing is dropped.
+   * Records that the log up to the entry `id` is durable, and drops those entries from this
+   * in-memory buffer. If that entry was replaced while the application was writing it, the entry at
+   * its index now has another term, and nothing is dropped.
    */
   stableTo(id: EntryId): void {
     const term = this.term(id.index);
@@ -109,7 +113,10 @@ export class UnstableLog {
     }
   }
 
-  /** Replaces the log by `snapshot`. */
+  /**
+   * Discards the entries that are not durable yet, and holds `snapshot` as the new start of the log
+   * until it is installed.
+   */
   restore(snapshot: Snapshot): void {
     this.offset = snapshot.metadata.index + 1;
     this.offsetInProgress = this.offset;

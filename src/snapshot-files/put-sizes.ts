@@ -12,8 +12,8 @@ export function putCommandBytes(key: Uint8Array, value: Uint8Array, lease: Lease
     type: "put",
     key,
     value,
-    // A tenant's lease id is combined with the tenant's 53-bit secret before it is stored, so a
-    // short id becomes longer.
+    // Assume the longest encoding for the lease id. A tenant's lease id is XORed with the tenant's
+    // 53-bit secret before it is stored, so even a small id becomes a large number.
     lease: typeof lease === "number" && lease > 0 ? Number.MAX_SAFE_INTEGER : lease,
     prevKv: false,
     ignoreValue: false,

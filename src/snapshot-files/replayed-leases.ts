@@ -18,22 +18,25 @@ const NAMED_IDS_MAX = 5;
 export interface ReadLeases {
   readonly revision: number;
   /**
-   * True if this poll of the leases is part of the restored state. Otherwise it only supplies the
-   * rows of leases that restored keys refer to.
+   * True if this poll of the leases counts as made before the target of the point-in-time restore,
+   * so that it decides which leases exist afterwards. Otherwise it only supplies the data, such as
+   * the time to live, of leases that restored keys refer to.
    */
   readonly isRestored: boolean;
   /**
-   * The cluster's revision when the leases were read. By then a lease id may have been revoked and
-   * granted again.
+   * The cluster's revision when the continuous backup polled these leases. By then a lease id may
+   * have been revoked and granted again, so the poll may describe a later lease with the same id.
    */
   readonly readRevision: number;
   /**
-   * True if the snapshot that the restore starts from may be newer than this poll of the leases.
+   * True if the continuous backup may have made this poll of the leases before the snapshot that
+   * the restore starts from. The poll may then list leases that had ended by the time of the
+   * snapshot.
    */
   readonly mayPrecedeSnapshot: boolean;
   /**
-   * True if this poll lists all leases of the cluster, and false if it has only some, such as those
-   * that changed.
+   * True if this poll by the continuous backup lists all leases of the cluster, and false if it has
+   * only some, such as those that changed.
    */
   readonly isComplete: boolean;
   readonly rows: readonly KeyValue[];
@@ -53,8 +56,8 @@ export class ReplayedLeases {
   /** The leases that exist in the restored state, whether or not they have keys. */
   #alive = new Set<LeaseId>();
   /**
-   * The leases that the archiver has not read since a change attached a key to them, each with the
-   * revision of that change.
+   * The leases that the continuous backup has not polled since a replayed change attached a key to
+   * them, each with the revision of that change.
    */
   readonly #unread = new Map<LeaseId, number>();
   /** The leases whose recorded data may belong to another grant of the same lease id. */
@@ -65,7 +68,10 @@ export class ReplayedLeases {
    * may describe another lease.
    */
   readonly #loosenedAt = new Map<LeaseId, number>();
-  /** The sequence number of the last lease that was granted before the snapshot. */
+  /**
+   * The serial number of the last lease that was granted before the snapshot that the restore
+   * starts from. Each grant of a lease gets a higher number than the one before.
+   */
   #savedNumber = 0;
 
   setSavedNumber({ value }: KeyValue): void {
@@ -82,20 +88,28 @@ export class ReplayedLeases {
     return this.#alive.has(id);
   }
 
-  /** Records that a restored change attaches a key to the lease `id`. */
+  /**
+   * Records that a change which a point-in-time restore replays attaches a key to the lease `id` at
+   * `revision`.
+   */
   name(id: LeaseId, revision: number): void {
     this.#unread.set(id, revision);
   }
 
-  /** Records that a change after the restore point detaches a restored key from the lease `id`. */
+  /**
+   * Records that at `revision`, which is after the target of a point-in-time restore, a restored
+   * key was detached from the lease `id`. From then on, the lease may have ended and its id may
+   * have been granted again.
+   */
   loosen(id: LeaseId, revision: number): void {
     this.#loosenedAt.set(id, this.#loosenedAt.get(id) ?? revision);
   }
 
   /**
-   * Merges one archived poll of the cluster's leases into the leases to restore. Every change that
-   * attaches a key to a lease or detaches one must already have been reported to this object, up to
-   * `knownRevision`, which is at least the restored revision.
+   * Merges one poll of the cluster's leases, which the continuous backup recorded, into the leases
+   * that a point-in-time restore will create. `knownRevision` is at least the revision being
+   * restored. Up to that revision, every change that attaches a key to a lease or detaches one must
+   * already have been reported through `name` or `loosen`.
    */
   take(reading: ReadLeases, knownRevision: number): void {
     const { revision, readRevision, isRestored, isComplete, rows, ended } = reading;
@@ -175,13 +189,20 @@ export class ReplayedLeases {
     };
   }
 
-  /** True if this grant of the lease id had already ended when the snapshot was saved. */
+  /**
+   * Returns true if a lease that the continuous backup polled had already ended when the snapshot
+   * was saved. That is so if it was granted before the snapshot, but the lease known under its id
+   * has another serial number or is missing.
+   */
   #isOutdated({ id, lease }: { readonly id: LeaseId; readonly lease: Lease }): boolean {
     return lease.number <= this.#savedNumber && lease.number !== this.#rows.get(id)?.number;
   }
 }
 
-/** Writes a lease id as etcdctl does: 16 hexadecimal places, one of which a minus sign takes. */
+/**
+ * Formats a lease id as etcdctl does: in hexadecimal, padded with zeros to 16 characters. The minus
+ * sign of a negative id counts as one of those characters.
+ */
 function idText(id: LeaseId): string {
   const text = id.toString(16);
   return text.startsWith("-") ? `-${text.slice(1).padStart(15, "0")}` : text.padStart(16, "0");

@@ -50,7 +50,10 @@ import type { Snapshot } from "./snapshot.ts";
 const WAITING_BYTES_MAX = 32 * 1024 * 1024;
 const WAITING_ROW_BYTES = 250;
 
-/** The changes of several complete revisions. A group may overlap with the groups before it. */
+/**
+ * The archived changes of keys for several complete revisions, to be replayed in a point-in-time
+ * restore. A group may repeat revisions that earlier groups already had.
+ */
 export interface ChangeGroup {
   /** The archived polls of the cluster's leases, in the order in which they were made. */
   readonly leases: readonly ReadLeases[];
@@ -65,10 +68,14 @@ export interface ChangeGroup {
 export interface Replay {
   readonly revision: number;
   readonly formatVersion: number;
-  /** The rows of users, roles and tenants to restore, or null to keep those of the snapshot. */
+  /**
+   * The database rows of the users, roles and tenants that a point-in-time restore should use, or
+   * null to keep those of the snapshot that it starts from.
+   */
   readonly users: readonly KeyValue[] | null;
   /**
-   * Yields at least all changes from the snapshot up to `revision`. It may be called repeatedly.
+   * Yields the archived changes to replay, in groups. They include at least all changes from the
+   * snapshot up to the revision that is being restored. It may be called repeatedly.
    */
   readonly groups: () => AsyncIterable<ChangeGroup>;
   /**
@@ -134,7 +141,7 @@ class ReplayedRows {
     }
     for (const [key, id] of this.#leaseOfKey) {
       // If the snapshot was rewound to an earlier revision, it may have keys whose lease no longer
-      // exists in it. Such keys are not recorded as attached to a lease.
+      // exists in it. Remove such keys from the map of keys that are attached to a lease.
       if (!this.#leases.isAlive(id)) {
         this.#leaseOfKey.delete(key);
       }
@@ -229,8 +236,10 @@ class ReplayedRows {
   }
 
   /**
-   * Records that a change after the restore point detaches a key from its lease. From then on, what
-   * the archiver read about that lease id may belong to a later grant of the same id.
+   * Takes a change that happened after the target revision of a point-in-time restore, and records
+   * whether it detaches a restored key from its lease. From that change on, the lease may have
+   * ended, so what the continuous backup polled about its id may belong to a later lease with the
+   * same id.
    */
   #noteLater(change: {
     readonly revision: number;

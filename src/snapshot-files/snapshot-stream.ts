@@ -6,7 +6,8 @@ import { isOwnSnapshot, readHeader, type SnapshotHeader } from "./snapshot-heade
 import { type CheckedBytes, SnapshotCheck } from "./snapshot-check.ts";
 
 /**
- * The size limit of a chunk. Real chunks are far smaller, so a larger length can only be damage.
+ * The size limit of one length-prefixed chunk of state in a snapshot file. Real chunks are far
+ * smaller, so a larger length means that the file is damaged.
  */
 const CHUNK_BYTES_MAX = 64 * 1024 * 1024;
 

@@ -75,7 +75,10 @@ export class SortedRows implements StateStage, Disposable {
     }
   }
 
-  /** Merges the written rows and returns a view of them, valid until this object is disposed of. */
+  /**
+   * Merges all rows that were written to this sorter, and returns a view that reads them in key
+   * order. The view is valid until this object is disposed of.
+   */
   async finish(): Promise<KeyValueView> {
     const { parent, signal } = this.#options;
     await this.#writeRun();
@@ -207,7 +210,10 @@ function* merge(runs: readonly Iterable<Row>[]): Generator<Row, void, void> {
 }
 
 function viewOf(file: BlockFile, blocks: readonly Block[]): KeyValueView {
-  /** Returns the number of the only block that can have the key, or -1. */
+  /**
+   * Returns the index of the only block of sorted rows that can contain `key`, or -1 if the key
+   * sorts before all blocks.
+   */
   const blockOf = (key: Uint8Array): number =>
     firstIndex(blocks, ({ firstKey }) => firstKey.compare(key) > 0) - 1;
   const rowsOf = (number: number): readonly Row[] => {

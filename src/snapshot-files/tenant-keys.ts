@@ -20,11 +20,17 @@ import { rowsStage } from "./row-stages.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { type ScratchRequest, withSortedState } from "./sorted-state.ts";
 
-/** Keys whose lease had already ended in the snapshot get this time to live, in seconds. */
+/**
+ * When a tenant's keys are extracted from a snapshot, a key may refer to a lease that had already
+ * ended. Such a key gets a lease with this time to live, in seconds.
+ */
 const ENDED_LEASE_TTL = 60;
 const NAMES_SHOWN_MAX = 10;
 
-/** A key as a tenant would put it. */
+/**
+ * A key that was extracted from a snapshot, with what a tenant needs to put it again: the key
+ * without the tenant's prefix, its value and its lease.
+ */
 export interface TenantKey {
   readonly key: Uint8Array;
   readonly value: Uint8Array;
@@ -33,7 +39,10 @@ export interface TenantKey {
 }
 
 export interface TenantKeys {
-  /** The tenant's key prefix in the snapshot, or null if all keys of the snapshot are taken. */
+  /**
+   * The key prefix of the tenant whose keys are extracted from the snapshot. It is null if the
+   * snapshot has no tenants, in which case all of its keys are extracted.
+   */
   readonly prefix: string | null;
   readonly count: number;
   /** The time to live of each of the tenant's leases in seconds, including leases without keys. */
@@ -42,9 +51,15 @@ export interface TenantKeys {
 }
 
 export interface TenantChoice {
-  /** User names or key prefixes. The first one that exists in the snapshot is used. */
+  /**
+   * The user names or key prefixes that may identify the tenant to extract from a snapshot. The
+   * first one that exists in the snapshot is used.
+   */
   readonly names: readonly string[];
-  /** If this is false and the snapshot has no tenants, all of its keys are taken. */
+  /**
+   * True if the snapshot must contain one of the requested tenants. If this is false and the
+   * snapshot has no tenants, all of its keys are extracted instead.
+   */
   readonly isRequired: boolean;
 }
 
@@ -106,8 +121,8 @@ function isNeeded({ key }: KeyValue, prefix: Uint8Array): boolean {
   switch (key[0]) {
     case TABLE_LATEST: {
       const stored = keyOfLatest(key);
-      // A key that equals the prefix is skipped, because it would be an empty key for the tenant.
-      // Only root can have written it.
+      // A stored key that equals the tenant's prefix is skipped, because without the prefix it
+      // would be an empty key. Only the root user can have written such a key.
       const isLonger = stored.length > prefix.length;
       return isLonger && compareBytes(stored.subarray(0, prefix.length), prefix) === 0;
     }

@@ -24,7 +24,8 @@ export function tenantSnapshot({ name, revision, leases, pages }: TenantState): 
     revision,
     formatVersion: FORMAT_VERSION_LEASES,
     origin: `tenant ${name}`,
-    // The size and the hash are empty, because this snapshot is not in a file yet.
+    // The file size and the SHA-256 hash are left empty, because this snapshot is generated from a
+    // tenant's keys and has not been written to a file yet.
     bytes: 0,
     sha256: "",
     stageTo: async (stage) => {

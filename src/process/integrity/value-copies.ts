@@ -4,8 +4,8 @@ import type { Storage } from "../../storage/types.ts";
 import { StorageError } from "../../storage/types.ts";
 
 /**
- * A response with copies of values ends with the value that reaches this size. The caller asks
- * again for the remaining values.
+ * When a peer asks for good copies of its damaged values, no more copies are added to the response
+ * once it has reached this size. The peer asks again for the remaining values.
  */
 const RESPONSE_BYTES_MAX: number = 4 * 1024 * 1024;
 

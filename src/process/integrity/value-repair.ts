@@ -18,8 +18,9 @@ import { pause } from "./pacer.ts";
  */
 const PENDING_MAX = 20_000;
 /**
- * The most values that are repaired in one batch. Each repair costs a sync, and a value that a log
- * entry needs may have to wait for one whole batch.
+ * The most damaged values that are repaired in one batch. Batches are small because each repair
+ * costs a disk sync, and a value that blocks applying the log may have to wait for one whole batch
+ * before its own repair.
  */
 const BATCH_VALUES_MAX = 32;
 const BATCH_BYTES_MAX: number = 2 * 1024 * 1024;
@@ -54,7 +55,10 @@ export interface ValueRepairDependencies {
    * Called after the set of damaged values has changed, with the number of values just repaired.
    */
   readonly changed: (repairedCount: number) => void;
-  /** Called with the reason if this member can never apply its next entry. */
+  /**
+   * Called with the reason if this member can never apply its next log entry, because the entry
+   * needs a damaged value that all other members have already removed.
+   */
   readonly stuck: (sentence: string) => void;
   /** Called with an error of the store or an unexpected error. Repairs continue a second later. */
   readonly failed: (error: unknown) => void;
@@ -81,7 +85,10 @@ export interface PendingValue {
    * and so has a newer state than this member. It is null if no such peer is known.
    */
   removedBy: NodeId | null;
-  /** Why the last repair attempt failed. */
+  /**
+   * Why the last attempt to repair this damaged value failed, as a message with each peer's
+   * response.
+   */
   problem: string;
 }
 
@@ -105,8 +112,8 @@ export class ValueRepair implements ValueRepairs {
   readonly #suspects: Set<number>;
   readonly #rememberedFiles: ReadonlySet<number>;
   /**
-   * The files with damaged values that are not tracked yet, because the limit on pending repairs
-   * was reached.
+   * The numbers of the files that must be scanned again later, because damaged values in them could
+   * not be queued for repair while the repair queue was full.
    */
   readonly #postponed = new Set<number>();
   #checking: { readonly file: number; readonly steps: CheckSteps } | null = null;
@@ -144,12 +151,17 @@ export class ValueRepair implements ValueRepairs {
     return this.#pending;
   }
 
-  /** False once every known damaged value is repaired, or waits for its next attempt. */
+  /**
+   * True while the background repair of damaged values has work to do now. It is false once every
+   * known damaged value is either repaired or waiting for its next repair attempt.
+   */
   get isBusy(): boolean {
     return this.#isBusy;
   }
 
-  /** The files that have, or may have, damaged values. */
+  /**
+   * The numbers of the files of large values in which a value is known or suspected to be damaged.
+   */
   get damagedFiles(): readonly number[] {
     const files = Array.from(this.#pending.values(), ({ value }) => value.file);
     return [...new Set([...files, ...this.#suspects, ...this.#postponed])].sort((a, b) => a - b);
@@ -201,8 +213,8 @@ export class ValueRepair implements ValueRepairs {
   }
 
   /**
-   * Waits until the value is repaired, so that a log entry can be applied. Unlike a client's read,
-   * this keeps waiting even if no member has a good copy.
+   * Waits until the damaged value `id`, which is needed to apply a log entry, is repaired. A
+   * client's read stops waiting if no member has a good copy, but this method keeps waiting.
    */
   async #waitFor(id: string): Promise<void> {
     const { signal } = this.#closing;
@@ -231,7 +243,8 @@ export class ValueRepair implements ValueRepairs {
       try {
         const startedMs = clock.now();
         if (await this.#step()) {
-          // This pause leaves half of the time to clients while many values are repaired.
+          // Pause for as long as this round of repairs took, up to a limit, so that repairing many
+          // damaged values leaves about half of the time for serving clients.
           await pause(clock, Math.min(clock.now() - startedMs, RETRY_MS_MIN), signal);
           continue;
         }
@@ -251,15 +264,19 @@ export class ValueRepair implements ValueRepairs {
     }
   }
 
-  /** Does one round of repair work. Returns false if there was nothing to do. */
+  /**
+   * Does one round of repairing damaged values: it collects new damage reports and repairs the
+   * values that are due, or else scans for more damage. Returns false if there was nothing to do.
+   */
   async #step(): Promise<boolean> {
     const hadReports = this.#admitReports();
     const batch = this.#takeDue();
     if (batch.length > 0) {
       await this.#repair(batch);
     }
-    // A waiting read takes its damaged value as repaired once that value is not in the list of
-    // pending repairs. So newly reported damage must be added to the list before reads are woken.
+    // A read that waits for the repair of a damaged value assumes that the repair is done once the
+    // value is not in the list of pending repairs. So newly reported damage must be added to that
+    // list before such reads are woken.
     const hasMoreReports = this.#admitReports();
     if (!hasMoreReports) {
       this.#tellObservers();
@@ -400,8 +417,9 @@ export class ValueRepair implements ValueRepairs {
   }
 
   /**
-   * Stops tracking a value that is no longer damaged. Reads that wait for it are notified here,
-   * because a round of repair work skips notifying them if it has collected new damage reports.
+   * Stops tracking a value that is no longer damaged, and wakes the reads that wait for its repair.
+   * They are woken here because the repair loop, which otherwise wakes them after each round, skips
+   * that step when new damage has just been reported.
    */
   #finish({ value: { id } }: PendingValue): void {
     const observers = this.#observers.get(id) ?? [];
@@ -422,8 +440,9 @@ export class ValueRepair implements ValueRepairs {
       return copy?.kind ?? { failure };
     }
     const outcome = await this.#dependencies.checks.repair(value, copy.data);
-    // The store rejects a peer's copy that is not the damaged value. That happens if the peer has a
-    // log entry of another term at the same index, so it is treated as a peer that has no copy.
+    // The store reports `wrongCopy` if the bytes from a peer are not those of the value that is
+    // being repaired. That happens if the peer has a log entry of another term at the same index,
+    // so the peer is treated as having no copy.
     return outcome === "wrongCopy" ? "absent" : outcome;
   }
 
@@ -464,9 +483,9 @@ export class ValueRepair implements ValueRepairs {
       }
       one.isLost = true;
     }
-    // This member gives up on a damaged value only if every peer says that it has removed the
-    // value. A peer that is unreachable, or that cannot read its copy now, may still send a good
-    // copy later.
+    // This member gives up waiting for the repair of a damaged value only if every peer says that
+    // it has already deleted its own copy. A peer that is unreachable, or that cannot read its copy
+    // now, may still send a good copy later.
     const isRemovedByAll = answers.length > 0 && answers.every((answer) => answer === "absent");
     if (isNeeded && isRemovedByAll && missingMs >= GIVE_UP_AFTER_MS) {
       stuck(
@@ -496,7 +515,8 @@ export class ValueRepair implements ValueRepairs {
   }
 
   /**
-   * Takes one step in scanning the files that may have more damage. Returns false if none is left.
+   * Takes one step in scanning the files in which a damaged value was found, to look for more
+   * damaged values. Returns false if no file is left to scan.
    */
   async #scanSuspects(): Promise<boolean> {
     const { checks, changed } = this.#dependencies;

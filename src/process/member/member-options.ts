@@ -77,8 +77,8 @@ export function checkMemberOptions(options: MemberOptions): CheckedMemberOptions
       "listen-admin": "127.0.0.1:0",
       "admin-token-file": "none",
       "memory-limit-mb": MEMORY_LIMIT_MIB_DEFAULT,
-      // A member's address never changes, so a folder that was created under another address is a
-      // copy of another member's.
+      // Refuse to start on a data folder that was created under another peer address. An embedded
+      // member's address never changes, so such a folder must be a copy of another member's.
       "moved-volume": "refuse",
       ...nodeOptions,
       "data-dir": folder,

@@ -22,7 +22,8 @@ const CLUSTER_ID_DEFAULT = "raftcluster";
 const REQUEST_MS_MAX = 10_000;
 const ASK_AGAIN_MS = 100;
 /**
- * The fixed token of members that have no token file. It is no secret, so they only use loopback.
+ * The admin token that embedded members use if no token file is configured. It is fixed and public,
+ * so such members may communicate only over loopback.
  */
 const LOCAL_TOKEN = "Bearer members-on-one-machine";
 

@@ -19,8 +19,9 @@ const ROOMY_LIMIT_BYTES: number = 900 * 1024 * 1024;
 const GROWTH_PERCENT_MIN = 40;
 const GROWTH_PERCENT_STEP = 20;
 /**
- * The share of the memory limit that uncollected garbage may take. Thousands of connections keep
- * many old objects alive, and garbage of twice their size would not fit.
+ * The share of the memory limit that uncollected garbage may take. Normally the heap may grow by
+ * twice the size of its live old objects between full collections. But thousands of connections
+ * keep so many old objects alive that this much garbage would not fit into memory.
  */
 const GARBAGE_SHARE = 0.1;
 const GARBAGE_BYTES_MIN: number = 96 * 1024 * 1024;
@@ -48,9 +49,10 @@ export function limitGarbage(
   { limitBytes }: { readonly limitBytes: number },
   { clock }: { readonly clock: Pick<Clock, "every"> },
 ): void {
-  // Without this flag, V8 also runs a full collection after each 64 MiB of new Buffers, which is
-  // every 600 puts of 16 kB. With the flag, Buffers count towards the heap's own limit, and a
-  // snapshot leaves 150 MiB of them uncollected, so only large nodes use it.
+  // Without the V8 flag that is set below, V8 also runs a full garbage collection after each 64 MiB
+  // of new Buffers, which is every 600 puts of 16 kB. With the flag, Buffers count towards the
+  // heap's own limit instead, and a snapshot leaves 150 MiB of them uncollected. So only nodes with
+  // a large memory limit set the flag.
   if (
     limitBytes >= ROOMY_LIMIT_BYTES &&
     Number.parseInt(process.versions.node, 10) >= COUNTS_BUFFERS_WITH_HEAP

@@ -12,8 +12,9 @@ const CACHES_BYTES_MIN = 24 * MIB;
 /** The most memory for memtables and caches. More is useless for the data that one node holds. */
 const CACHES_BYTES_MAX = 768 * MIB;
 /**
- * The share of the node's budgeted memory that is kept outside the heap when the heap must be
- * shrunk.
+ * If V8's heap limit is too large for the node's memory limit, the process restarts with a smaller
+ * heap. At least this share of the memory budget is then left outside the heap, for caches and read
+ * responses.
  */
 const CACHES_SHARE = 0.3;
 /**
@@ -38,7 +39,10 @@ const KEYS_SHARE = 0.25;
 const LONG_RANGES_SHARE = 0.2;
 /** The size limit of a response that is held in memory as a whole, however much memory there is. */
 const RANGE_ANSWER_BYTES_MAX = 16 * MIB;
-/** The space that a response needs besides its largest value, for the key and the header. */
+/**
+ * The bytes that the response to a read of a single key needs besides the value, for the key and
+ * the header.
+ */
 const ANSWER_OVERHEAD_BYTES = 64 * 1024;
 /**
  * The size of each of V8's semi-spaces, which hold young objects. In a container, Node.js chooses
@@ -46,7 +50,10 @@ const ANSWER_OVERHEAD_BYTES = 64 * 1024;
  * costs a tenth of the CPU of a leader with 1,000 clients.
  */
 export const SEMI_SPACE_MIB = 16;
-/** V8 adds three semi-spaces to --max-old-space-size. */
+/**
+ * The memory for V8's young generation. V8's heap limit is --max-old-space-size plus three
+ * semi-spaces, the areas that hold young objects.
+ */
 const YOUNG_BYTES: number = 3 * SEMI_SPACE_MIB * MIB;
 /** The smallest size of V8's old space. With less, a loaded node collects garbage all the time. */
 const OLD_BYTES_MIN = 48 * MIB;

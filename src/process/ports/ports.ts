@@ -52,8 +52,9 @@ export interface PortsDependencies {
 }
 
 /**
- * A peer's largest message is a frame with one entry. An entry is at most as large as the highest
- * `--request-bytes-max` that any member may have.
+ * The size limit of one message from a peer. The largest such message carries a single log entry,
+ * which is at most as large as the highest `--request-bytes-max` that any member may be configured
+ * with.
  */
 const PEER_REQUEST_BYTES_MAX = 72 * 1024 * 1024;
 /**

@@ -180,8 +180,9 @@ async function stageEtcd(
   let groupBytes = 0;
   for await (const { key, value } of file.entriesReversed("key")) {
     if (value.length === 0) {
-      // `etcdutl snapshot restore --bump-revision` writes such an empty entry. It only raises the
-      // revision.
+      // Skip an entry of etcd's `key` bucket that has an empty value. `etcdutl snapshot restore
+      // --bump-revision` writes such an entry only to raise the revision, so it is not a change of
+      // any key.
       continue;
     }
     group.push(...history.rowsOf(readEvent(path, { key, value })));

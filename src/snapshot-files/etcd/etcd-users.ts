@@ -32,8 +32,9 @@ export async function readEtcdUsers(
     return AuthState.EMPTY;
   }
   const mode = isEnabled ? "Require" : "Off";
-  // The `since` fields, which decide from which auth revision on login tokens are valid, can all be
-  // the current auth revision, because nobody has logged in to the new cluster yet.
+  // A login token is valid only if it was issued at or after the auth revision in a `since` field.
+  // When etcd's users are imported, all these fields can be the current auth revision, because
+  // nobody has logged in to the restored cluster yet.
   return new AuthState({
     settings: { mode, revision, since: revision, command: null },
     users,

@@ -87,7 +87,7 @@ export interface AuthSettings {
   readonly revision: number;
   /**
    * The auth revision (a counter of changes to users and roles) at which authentication was last
-   * turned off. Older logins are invalid.
+   * turned off. Logins that happened at a lower auth revision are invalid.
    */
   readonly since: number;
   /**
@@ -159,8 +159,9 @@ export class AuthState {
   }
 
   /**
-   * Returns the state without a tenant whose keys are being deleted, or the reason why the tenant
-   * cannot be removed.
+   * Returns the auth state without the tenant that has the key prefix `prefix`, for when that
+   * tenant's keys are being deleted. Returns a refusal if there is no such tenant, or if its user
+   * still exists.
    */
   withoutTenant(prefix: string): AuthState | ProposalRefusal {
     const name = userOfTenant(this.users, prefix);

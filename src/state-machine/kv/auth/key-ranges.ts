@@ -36,8 +36,8 @@ export class KeyRanges {
   }
 
   /**
-   * Returns whether the set contains the whole range. As in etcd, an empty range counts as covered
-   * if its start key is.
+   * Returns whether this set of keys contains every key from `start` to `end`. As in etcd, an empty
+   * range counts as covered if its start key is in the set.
    */
   covers({ start, end }: StringBounds): boolean {
     const range = this.around(start);

@@ -4,9 +4,9 @@ import { keyOfLeaseKey, leaseKeyBounds, leaseKeyKey } from "../rows/lease-rows.t
 import type { KeyRanges } from "./key-ranges.ts";
 
 /**
- * Returns whether all keys attached to a lease are within `keys`. It reads one row for each range
- * that contains some of them, however many keys the lease has. Keys that are deleted but whose rows
- * have not been removed yet count too.
+ * Returns whether all keys attached to the lease with the serial number `number` are within `keys`.
+ * It reads one database row for each range of `keys` that contains some of them, however many keys
+ * the lease has. Keys that are deleted but whose rows have not been removed yet count too.
  */
 export function areLeaseKeysAmong(
   keys: KeyRanges,

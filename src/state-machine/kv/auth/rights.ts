@@ -55,7 +55,10 @@ export function rightsOfAccess(access: Access): Rights {
   }
 }
 
-/** Returns the keys that the permissions cover, leaving out the permissions of the type `other`. */
+/**
+ * Returns the keys that the permissions cover, ignoring the permissions of the type `other`. For
+ * example, ignoring "write" gives the readable keys, from the "read" and "readwrite" permissions.
+ */
 function rangesOf(permissions: readonly Permission[], other: PermissionType): KeyRanges {
   return KeyRanges.of(
     permissions

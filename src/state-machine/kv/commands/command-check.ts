@@ -12,14 +12,17 @@ import type { KvRangeRequest } from "./query.ts";
 import { writesTwice } from "./txn-writes.ts";
 
 /**
- * Limit for compares, for the operations of a branch, and for nested transactions, counted as in
- * etcd: each nesting level uses up as much as its longest list.
+ * The most compares in a transaction, and the most operations in each of its branches. As in etcd,
+ * a nested transaction gets only what is left after subtracting its parent's longest list. For
+ * example, if the parent has 100 compares, the nested transaction may have 28 operations in a
+ * branch.
  */
 export const TXN_OPERATIONS_MAX = 128;
 
 /**
- * The maximum nesting depth of transactions. It is the deepest nesting that the limit on the number
- * of operations allows, and is low enough that recursion does not overflow the stack.
+ * The maximum nesting depth of transactions. Each level uses up at least one of the operations that
+ * a transaction may have, so that limit allows no deeper nesting. The depth is low enough that
+ * recursion does not overflow the stack.
  */
 export const TXN_DEPTH_MAX: number = TXN_OPERATIONS_MAX + 1;
 

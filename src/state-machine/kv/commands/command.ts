@@ -59,8 +59,8 @@ import type {
 import { formatOfTxn, readTxn, readTxnResult, writeTxn, writeTxnResult } from "./txn-codec.ts";
 
 /**
- * The first bytes of every command. Without them, random bytes could look like a newer format,
- * which would stop the node.
+ * The first bytes of every encoded command. Without them, a log entry of arbitrary bytes could be
+ * mistaken for a command in a newer format, and a node stops when it has to apply such a command.
  */
 const MAGIC = [0x6b, 0x76] as const;
 const HEADER_BYTES = 4;
@@ -135,7 +135,8 @@ export function encodeCalled(caller: Caller, command: Uint8Array): Uint8Array {
   if (caller.kind === "anonymous" || caller.kind === "unproven") {
     return command;
   }
-  // No user has an empty name, so the empty name stands for the cluster itself.
+  // The cluster itself (a member, the operator, or another holder of its shared token) is encoded
+  // as a caller with an empty name, which no user can have.
   const { name, revision } = caller.kind === "user" ? caller : { name: "", revision: 0 };
   // A command is wrapped in a header that names its caller. That header must carry at least the
   // format version of the wrapped command, because only the outer version is compared with what all
@@ -164,8 +165,8 @@ function readCaller(reader: ByteReader): Caller {
 }
 
 /**
- * Puts are by far the most frequent command, so their size is computed first and one allocation is
- * enough.
+ * Encodes a put command. Puts are by far the most frequent command, so this function computes the
+ * size first and allocates only one buffer.
  */
 function encodePut(command: KvPutCommand): Uint8Array {
   const { key, value, lease } = command;

@@ -37,7 +37,10 @@ export class KeyCover {
     return this.#count((bound) => bound < key);
   }
 
-  /** Counts the bounds for which `isBelow` is true, by binary search. */
+  /**
+   * Returns how many of the sorted starts and ends of the key ranges satisfy `isBelow`, by binary
+   * search.
+   */
   #count(isBelow: (bound: string) => boolean): number {
     let low = 0;
     let high = this.#bounds.length;

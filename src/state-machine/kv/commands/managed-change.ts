@@ -37,7 +37,10 @@ export interface Declaration {
   readonly access: Access;
   readonly limits: UserLimits;
   readonly acceptsCertificates: boolean;
-  /** Certificates whose validity begins earlier are revoked. */
+  /**
+   * The user's client certificates count as revoked if their validity (`notBefore`) begins before
+   * this time, in seconds since 1970.
+   */
   readonly notBeforeSeconds: number;
   /**
    * An opaque string that serves to revoke credentials. Changing it invalidates the user's earlier

@@ -53,8 +53,9 @@ export interface KvDeleteLargeRangeCommand {
    */
   readonly counted: { readonly revision: number; readonly keys: number };
   /**
-   * Set if `key` is the prefix of a tenant that is removed together with its keys. Both happen in
-   * one entry, so that a late deletion cannot hit the keys of the next user with that prefix.
+   * Set if `key` is the prefix of a tenant that is removed together with its keys. One log entry
+   * does both, because a separate deletion of the keys could arrive late and hit the keys of a new
+   * tenant with the same prefix.
    */
   readonly endsTenant?: true;
 }
@@ -99,16 +100,16 @@ export interface KvTxnCommand {
   readonly failure: readonly KvTxnOperation[];
   /**
    * If set, only keys that are actually read count against the transaction's limit on keys read;
-   * keys that a range request merely counts do not. Older releases do not know this field, so a
-   * transaction is proposed with it only after it was refused without it. Only the outermost
-   * transaction has it.
+   * keys that a range request merely counts do not. Older releases do not know this field, so it is
+   * set only to retry a transaction that was refused for exceeding that limit. It is never set on a
+   * nested transaction.
    */
   readonly paysForReadKeys?: true;
   /**
    * If set, the transaction may have more operations and a larger result, and keys that it only
-   * counts do not use up its limit on keys read. Older releases do not know this field, so a
-   * transaction is proposed with it only after it was refused without it. Only the outermost
-   * transaction has it.
+   * counts do not use up its limit on keys read. Older releases do not know this field, so it is
+   * set only to retry a transaction that was refused for exceeding the normal limits. It is never
+   * set on a nested transaction.
    */
   readonly isLarge?: true;
 }
@@ -146,8 +147,9 @@ export interface KvLeaseGrantCommand {
   /** The lease's time to live, in seconds. */
   readonly ttl: number;
   /**
-   * If a tenant owns the lease, this is that tenant's secret number (see `tenantLeaseId`), which
-   * identifies the tenant.
+   * Identifies the tenant that owns the lease; absent if no tenant does. The value is the tenant's
+   * secret number, which is also XORed with its lease ids to keep them apart from those of other
+   * tenants.
    */
   readonly owner?: number;
 }
