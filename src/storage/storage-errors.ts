@@ -1,8 +1,9 @@
 import { type IdentityAssignment, StorageError, type StoreIdentity } from "./types.ts";
 
 /**
- * The advice in errors about damage that cannot be repaired. If the node is the only voter of its
- * cluster, the process replaces exactly these words, because that volume must not be deleted.
+ * The advice that ends error messages about damage that cannot be repaired. The only voter of a
+ * cluster must not delete its volume, so on such a node the damage report searches for exactly this
+ * text and substitutes other advice.
  */
 export const REPLACE_ADVICE = "replace this member by a new one on an empty volume";
 export const REPLACE_OR_RESTORE_ADVICE: string = `${REPLACE_ADVICE}, or restore the volume`;

@@ -60,8 +60,9 @@ export interface StoreChecks {
   /** Sets the function that is called whenever a read meets a damaged value. */
   observe(listener: () => void): void;
   /**
-   * Returns up to `count` values that reads have found damaged since the last call, including those
-   * found while the store was opened. Returns null once no report is left.
+   * Removes up to `count` damage reports from the queue that reads (and opening the store) fill,
+   * and returns the damaged values. Values that nothing refers to any more are left out, so the
+   * result may be empty. Returns null if the queue is empty.
    */
   takeReports(count: number): readonly DamagedValue[] | null;
   /**
@@ -80,11 +81,15 @@ export interface StoreChecks {
   repair(value: DamagedValue, copy: Uint8Array): Promise<RepairOutcome>;
   /** Verifies the checksums of the large values in one file that rows still refer to. */
   checkFile(file: number): CheckSteps;
-  /** Checks all data that the store has when the first step begins. */
+  /**
+   * Verifies the checksums of all stored data, in short steps that the caller iterates over. It
+   * covers the data that exists when the first step begins.
+   */
   scrub(): CheckSteps;
   /**
-   * Prepares later scrubs (full checks of the stored data) by recording checksums of new files. It
-   * should be run to its end every few seconds, and usually has nothing to do.
+   * Records the checksums of RocksDB's new table (SST) files, which later scrubs (full checks of
+   * the stored data) compare against. The caller should iterate over all its steps every few
+   * seconds. Usually there is nothing to do.
    */
   prepareScrub(): CheckSteps;
 }

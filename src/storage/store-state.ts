@@ -39,7 +39,10 @@ export interface LogBounds {
   readonly previousTerm: Term;
 }
 
-/** The entry up to which the state machine's rows are applied. */
+/**
+ * The index and term of the last entry that was applied to the state machine's rows, with the
+ * cluster's configuration and member list as of that entry.
+ */
 export interface AppliedState extends EntryId {
   readonly confState: ConfState;
   readonly memberBook: MemberBook;
@@ -174,7 +177,8 @@ function withCommit(stored: HardState, next: HardState, commit: LogIndex): HardS
 }
 
 /**
- * The state after an apply batch is written.
+ * Returns the store's metadata as it is after a batch of applied entries (`operations`) has been
+ * written.
  *
  * @throws InvariantError if the applied index would decrease or pass the end of the log.
  */
@@ -234,8 +238,9 @@ export function stateTorn(state: StoreState, torn: LogIndex): StoreState {
 }
 
 /**
- * Returns the state after the rows are deleted to make space for a snapshot. Log, term and vote
- * stay, because other members rely on them.
+ * Returns the store's metadata after the state machine's rows have been deleted to make disk space
+ * for an incoming snapshot. The Raft log, term and vote are kept, because other members rely on
+ * them.
  */
 export function stateGivenUp(state: StoreState): StoreState {
   return { ...state, applied: { ...state.applied, isMissing: true } };
@@ -251,9 +256,10 @@ export interface Filling {
 }
 
 /**
- * Returns the state of a volume that belongs to no cluster yet, after it is filled with the rows of
- * a restored snapshot. Its log stays empty: only a new cluster begins with these rows, while an
- * existing cluster sends its own state instead.
+ * Returns the store's metadata after a volume that belongs to no cluster yet has been filled with
+ * the rows of a restored snapshot. The Raft log stays empty, because the rows are only used if the
+ * volume bootstraps a new cluster. If it joins an existing cluster, that cluster sends its own
+ * state instead.
  */
 export function stateFilled(state: StoreState, filling: Filling): StoreState {
   assert(

@@ -164,7 +164,7 @@ export interface StagedState {
 export interface LogSizesView {
   /** Size of the whole log. */
   readonly bytes: number;
-  /** Size from the first entry to `index`, inclusive. */
+  /** Returns the size in bytes of the Raft log from its first entry up to and including `index`. */
   bytesThrough(index: LogIndex): number;
   /**
    * Returns the highest index after which the log still has at least `bytes` of entries, or null if
@@ -252,7 +252,8 @@ export interface Storage extends RaftStorage {
    */
   giveUpState?(): Promise<void>;
   /**
-   * Returns true from a call of `giveUpState` until a snapshot is installed, even across restarts.
+   * Returns true if the state machine's rows were deleted to make space for a snapshot (by
+   * `giveUpState`), and no snapshot has been installed since. This is remembered across restarts.
    */
   isStateMissing?(): boolean;
   /** Removes entries up to and including `index`, which must be applied. Not synced. */
@@ -260,8 +261,9 @@ export interface Storage extends RaftStorage {
   /**
    * On a nearly full volume, frees the disk space of deleted data, which would otherwise happen
    * only after many other writes. The node's run loop calls it all the time, and it does nothing if
-   * there is nothing to free. With `isAsked`, it also frees space on a volume that has enough, but
-   * at a limited rate, and not if the whole store is small.
+   * there is nothing to free. `isAsked` marks an explicit request to free space. It is then also
+   * freed on a volume that is not nearly full, but at a limited rate, and not if the whole store is
+   * small.
    */
   reclaim?(options?: { readonly isAsked: boolean }): Promise<void>;
   /** The current size of the log, without reading it. */
@@ -273,9 +275,10 @@ export interface Storage extends RaftStorage {
    */
   stateView(): KeyValueView & { readonly appliedIndex: LogIndex };
   /**
-   * Reads the given keys in order, from the same rows as `stateView`, but faster for many rows.
-   * Only the code that applies entries may call it, because for that code nothing can change
-   * between two reads.
+   * Reads the given keys of the state machine in order. It sees the same rows as a view from
+   * `stateView`, but is faster for many rows. It gives no snapshot isolation, so only the code that
+   * applies entries may call it: that code is the only writer, so no row can change between its
+   * reads.
    */
   readRows(request: RowsRequest): readonly RowRead[];
   /** Bytes on disk and in memory, for metrics. */

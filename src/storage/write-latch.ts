@@ -21,10 +21,11 @@ export class WriteLatch {
   }
 
   /**
-   * Runs `work` as the store's only writer. `work` must perform its writes through `run`.
+   * Runs `work` as the store's only writer. `work` must wrap each disk write in the method `run`,
+   * which remembers a failure. `name` identifies the work in error messages.
    *
-   * @throws InvariantError if other work is running.
-   * @throws StorageError of the first failed write, for every later call.
+   * @throws InvariantError if another call of this method is still running.
+   * @throws StorageError if any earlier write has failed. It is the error of the first such write.
    */
   async exclusive<T>(name: string, work: () => Promise<T>): Promise<T> {
     assert(

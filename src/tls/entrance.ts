@@ -44,7 +44,8 @@ export interface EntranceOptions {
 
 export interface EntranceDependencies {
   /**
-   * Returns the node's certificate, or null if it has none. The object changes when the files do.
+   * Returns the node's certificate and key, or null if it has none. It returns the same object
+   * until the certificate files on disk change.
    */
   readonly credentials: () => Credentials | null;
   readonly policy: () => TlsPolicy;

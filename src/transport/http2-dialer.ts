@@ -81,7 +81,10 @@ export class Http2Dialer implements PeerDialer {
   }
 }
 
-/** A call that cannot even begin: it ends at once, like a call that cannot connect. */
+/**
+ * Stands in for a call to a peer that cannot even begin, for example because TLS is required but
+ * cannot be used. It fails at once with UNAVAILABLE, like a call that cannot connect.
+ */
 class ImpossibleCall implements PeerCall {
   readonly remoteHost = null;
 

@@ -22,7 +22,8 @@ export interface MemoryNetworkOptions {
 
 export interface MemoryNetworkDependencies {
   /**
-   * Runs a delivery later, never within the call: `setImmediate`, or whenever a simulation chooses.
+   * Schedules the delivery of messages on the in-memory network. It must call `deliver` later,
+   * never synchronously: for example with `setImmediate`, or at a time that a simulation chooses.
    */
   readonly schedule: (deliver: () => void) => void;
 }
@@ -57,8 +58,8 @@ export class MemoryNetwork {
   readonly #links = new Map<string, Link>();
   readonly #cut = new Set<string>();
   /**
-   * The snapshot transfers in progress, by the name of their link. A link carries only one at a
-   * time.
+   * The snapshot transfers in progress, by a key that is made of the sender's and the receiver's
+   * node ids. Each such pair can have only one transfer at a time.
    */
   readonly #transfers = new Map<string, MemoryTransfer>();
 
@@ -118,7 +119,8 @@ export class MemoryNetwork {
       throw new RangeError(`node ${nodeId} is on the network already`);
     }
     this.#members.set(nodeId, transport);
-    // A restarted member has new streams, so messages to or from its previous run are lost.
+    // The member that attaches may be restarting. On a real network that breaks its connections, so
+    // the messages in transit to or from its previous run are dropped here too.
     for (const [name, { ends }] of this.#links) {
       if (ends.includes(nodeId)) {
         this.#links.delete(name);

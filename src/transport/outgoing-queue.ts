@@ -19,10 +19,10 @@ export interface DroppedMessages {
 }
 
 /**
- * Messages that wait for one peer, in two lanes: those with entries, and all others, which are sent
- * first. So heartbeats and votes do not wait behind megabytes of entries. The order is kept within
- * each lane, because an append that overtakes another is rejected. Between the lanes the algorithm
- * needs no order.
+ * The Raft messages that wait to be sent to one peer. There are two queues: one for messages with
+ * log entries, and one for all others, which are sent first. So heartbeats and votes do not wait
+ * behind megabytes of entries. Each queue keeps its order, because a follower rejects an append
+ * that has overtaken an earlier one. Raft needs no order between the two queues.
  */
 export class OutgoingQueue {
   readonly #control: BoundedQueue<WaitingMessage>;

@@ -60,8 +60,9 @@ export interface PeerLinkDependencies {
    */
   readonly createHello: (peer: PeerAddress) => Hello;
   /**
-   * Returns the IP address and port at which the peer was last reported to be, or null if only its
-   * regular address is known.
+   * Returns the peer's current IP address and port, as last passed to the transport's
+   * `setPeerPlaces` to bypass DNS. Returns null if only its address in the cluster's member list is
+   * known.
    */
   readonly foundAt: (peer: PeerAddress) => string | null;
   /**
@@ -272,8 +273,9 @@ export class PeerLink {
   }
 
   /**
-   * Returns the address for the next connection attempt. It alternates between the peer's reported
-   * IP address and its regular address while neither works.
+   * Returns the address for the next connection attempt. That is the IP address at which the peer
+   * was last reported to be, if there is one, or else its address in the cluster's member list.
+   * While attempts keep failing, it alternates between the two.
    */
   #nextAddress(): string {
     const foundAt = this.#dependencies.foundAt(this.peer);
@@ -375,8 +377,8 @@ export class PeerLink {
       if (epoch !== null) {
         sawEpoch(epoch);
       } else if (grpcCode === GRPC_FAILED_PRECONDITION || grpcCode === GRPC_UNIMPLEMENTED) {
-        // Whoever responded has refused the handshake for good, so the peer's last known IP address
-        // may belong to another node now. Forget that address.
+        // The server at this address has refused the stream's handshake with a permanent error. So
+        // the peer's last known IP address may belong to another node now, and it is forgotten.
         lastHosts.delete(this.peer.nodeId);
         refused(this.peer.nodeId, reason, { isRemoved, isAbandoned });
       }

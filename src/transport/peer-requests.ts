@@ -29,7 +29,10 @@ export class PeerRequests {
     this.#clock = dependencies.clock;
   }
 
-  /** When the current wait for a request began; null if nobody is waiting. */
+  /**
+   * The time at which the pending call of `next` began to wait for the peer's next request on this
+   * stream, or null if no call is waiting.
+   */
   get waitingSinceMs(): number | null {
     return this.#waitingSinceMs;
   }

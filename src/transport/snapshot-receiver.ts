@@ -18,7 +18,10 @@ interface Arrival {
   readonly message: MessageOf<"snapshot">;
   readonly requests: PeerRequests;
   readonly abort: AbortController;
-  /** Resolves when the node has finished with this snapshot, whether it took it or not. */
+  /**
+   * Resolves when the node has finished handling this incoming snapshot, whether it has accepted or
+   * rejected it.
+   */
   readonly settled: Promise<void>;
 }
 
@@ -95,7 +98,10 @@ export class SnapshotReceiver {
     }
   }
 
-  /** Ends the transfer that is under way. Resolves when the node has finished with it. */
+  /**
+   * Aborts the snapshot that is being received, if any, with `error`. Resolves when the node has
+   * stopped processing that snapshot.
+   */
   async close(error: TransportError): Promise<void> {
     const current = this.#current;
     if (current !== null) {

@@ -57,11 +57,14 @@ export interface MemberVolume {
   /** The volume's reserve of free space, which writes of new values may not use. */
   readonly marginBytes: number;
   /**
-   * True if the free space has fallen to the volume's reserve (`marginBytes`), and not much has
-   * been freed since.
+   * True if the free space has fallen to the safety margin (`marginBytes`, the space kept free of
+   * new data). It stays true until enough space has been freed again.
    */
   readonly isShort: boolean;
-  /** True while RocksDB merges files, so that more space will be free soon. */
+  /**
+   * True while RocksDB is flushing or compacting files on this volume, which will free some space
+   * soon.
+   */
   readonly isSettling: boolean;
   /**
    * The last index of the member's log when it measured its free space, or 0 if that is unknown.
@@ -157,19 +160,25 @@ export interface Transport {
   /** Transmits the queued messages now, instead of when the current synchronous work ends. */
   flush?(): void;
   /**
-   * Sends a snapshot on its own stream, where other messages to the same peer can overtake it. Only
-   * one at a time to each peer. The outcome is always reported, once, by `snapshotSent`. The chunks
-   * are read to their end or returned early, which releases what they hold open.
+   * Sends a snapshot on a stream of its own, so later messages to the same peer can overtake it.
+   * Only one snapshot at a time can be sent to each peer. The outcome is always reported exactly
+   * once, by a call of `TransportReceiver.snapshotSent`. The transport either reads the snapshot's
+   * chunks to the end or closes their iterator, which releases the resources behind them.
    */
   sendSnapshot(snapshot: SnapshotTransfer): void;
   /** Replaces the list of peers by those in the cluster's committed member list. */
   setPeers(peers: readonly PeerAddress[]): void;
   /**
-   * Returns whether a peer is reached. If a transport lacks this method, its node does not wait for
-   * the other members before an election (see `ElectionGuard`).
+   * Returns whether this node currently reaches a peer. Before taking part in an election, a node
+   * uses this to wait for the other members, which would tell it if a disaster recovery has
+   * replaced its cluster (see `ElectionGuard`). If a transport lacks this method, its node does not
+   * wait.
    */
   contactOf?(nodeId: NodeId): PeerContact;
-  /** How long one attempt to connect to a peer may take before it is given up. The default is 0. */
+  /**
+   * How long one attempt to connect to a peer may take before the transport gives it up. If a
+   * transport lacks this property, callers assume that an attempt takes no time.
+   */
   readonly attemptMs?: number;
   /** Closes the connection to a peer and opens a new one at once. */
   redial?(nodeId: NodeId): void;

@@ -250,8 +250,8 @@ export class ByteReader {
   }
 
   /**
-   * Reads the rest of a varint that may not fit into a number. `low` is the value of its first
-   * digits.
+   * Reads the remaining bytes of a varint that may be too large for a JavaScript number. `low` is
+   * the value of the bytes that have already been read, and `what` names the field in errors.
    */
   #largeInt64(what: string, low: bigint): Int64 {
     let value = low;
@@ -276,7 +276,10 @@ export class ByteReader {
   }
 }
 
-/** Appends fields to a buffer that doubles as needed. Not for code that runs for every put. */
+/**
+ * Encodes binary fields into a buffer that doubles in size as needed. Do not use it in hot paths,
+ * such as code that runs for every put request.
+ */
 export class ByteWriter {
   #buffer: Buffer;
   #length = 0;

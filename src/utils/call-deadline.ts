@@ -35,7 +35,7 @@ export class CallDeadline implements Disposable {
     return this.#expired;
   }
 
-  /** Restarts the timeout. */
+  /** Restarts the timer, so that the signal now aborts `timeoutMs` from this call. */
   extend(timeoutMs: number): void {
     this.#timer?.[Symbol.dispose]();
     this.#timer = this.#clock.after(timeoutMs, () => {

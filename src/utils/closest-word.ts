@@ -17,7 +17,8 @@ export function closestWord(typed: string, words: readonly string[]): string | n
 
 /** The number of edits between two words, where swapping two neighbours counts as one. */
 function countMistakes(from: string, to: string): number {
-  // Much longer text is no typing mistake, and comparing it would take long.
+  // If the typed text (`from`) is more than twice as long as the known word (`to`), it cannot be a
+  // typo of that word. Stop early, because comparing a long text is slow.
   if (Math.abs(from.length - to.length) > to.length) {
     return Infinity;
   }

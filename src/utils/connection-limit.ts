@@ -17,8 +17,9 @@ const CONNECTION_BYTES = 12 * 1024;
  */
 const FILES_SHARE = 0.5;
 /**
- * The memory of a TLS connection with a watch, including the garbage of its calls: 4,800 of them
- * took 570 MiB.
+ * The estimated memory of one TLS client connection with an open etcd watch, including the objects
+ * of its calls that are not garbage collected yet. In a measurement, 4,800 such connections took
+ * 570 MiB.
  */
 const TLS_CONNECTION_BYTES = 120 * 1024;
 /**

@@ -3,7 +3,10 @@ import { NATIVE_CHECKSUMS } from "./native-checksums.ts";
 /** Castagnoli's polynomial, bits reversed. */
 const POLYNOMIAL = 0x82f63b78;
 const TABLE_ENTRIES = 256;
-/** Bytes processed in one step, with one table for each. */
+/**
+ * The CRC is computed with the slicing-by-8 algorithm, which processes this many bytes in each step
+ * and has one lookup table for each of them.
+ */
 const SLICES = 8;
 const WORD_BYTES = 4;
 /**

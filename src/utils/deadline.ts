@@ -84,8 +84,9 @@ class Deadline implements Disposable {
 }
 
 /**
- * Any number of deadlines with at most one timer. Adding and cancelling take O(1) and leave nothing
- * behind, unlike 100,000 timers or a heap with cancelled ones.
+ * Manages any number of deadlines with at most one real timer. Adding and cancelling a deadline
+ * take O(1), and a cancelled deadline keeps no memory. That makes it cheaper than 100,000 separate
+ * timers, or a heap in which cancelled deadlines stay until they are due.
  */
 export class DeadlineTimers {
   readonly #stepMs: number;
@@ -171,8 +172,8 @@ export class DeadlineTimers {
 }
 
 /**
- * Removes the deadlines of one time interval one at a time and calls `end` for each, because a
- * callback may cancel other deadlines of that interval.
+ * Empties a group of deadlines that expire together (`step`), and calls `end` for each deadline.
+ * They are removed one at a time, because a call of `end` may cancel other deadlines of the group.
  */
 function endStep(step: Step, end: (deadline: Deadline) => void): void {
   for (let deadline = step.first; deadline !== null; deadline = step.first) {

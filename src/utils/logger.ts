@@ -5,7 +5,10 @@ import { errorText } from "./thrown.ts";
 
 export type LogLevel = "debug" | "info" | "warn" | "error";
 
-/** Messages are constant and values go into fields, so that lines of one kind can be counted. */
+/**
+ * A structured logger. Pass a constant text as `message` and put variable values into `fields`, so
+ * that log lines of the same kind can be searched for and counted.
+ */
 export interface Logger {
   debug(message: string, fields?: Readonly<Record<string, unknown>>): void;
   info(message: string, fields?: Readonly<Record<string, unknown>>): void;

@@ -25,8 +25,8 @@ export class NumberMap<Value extends object> {
   #keys = new Float64Array(SLOTS_AT_FIRST);
   #values: (Value | undefined)[] = createSlots(SLOTS_AT_FIRST);
   /**
-   * The hash chains: `#heads` has the first slot of each bucket, and `#nexts` the next slot after
-   * each.
+   * The buckets of the map's hash table, each a linked list of array slots. `#heads` has the first
+   * slot of each bucket, and `#nexts` has, for each slot, the next slot in the same bucket.
    */
   #heads = new Int32Array(SLOTS_AT_FIRST).fill(NONE);
   #nexts = new Int32Array(SLOTS_AT_FIRST);
@@ -43,7 +43,10 @@ export class NumberMap<Value extends object> {
     return this.#size;
   }
 
-  /** Returns a new key on each call, for values that have no key of their own. */
+  /**
+   * Returns a new integer on each call. A caller can use it as the key for a value that has no
+   * natural key.
+   */
   nextKey(): number {
     this.#lastKey += 1;
     return this.#lastKey;
@@ -139,8 +142,8 @@ export class NumberMap<Value extends object> {
   }
 
   /**
-   * Closes the gaps that removed entries have left, and grows or shrinks the arrays to fit the
-   * size.
+   * Moves the map's entries together in its backing arrays, to close the gaps that removed entries
+   * have left. It also grows or shrinks those arrays to fit the number of entries.
    */
   #compact(): void {
     const keys = this.#keys;
@@ -169,8 +172,9 @@ export class NumberMap<Value extends object> {
 }
 
 /**
- * Returns the number of slots for `size` entries. At least half stay free, so that compacting costs
- * no more than adding, on average.
+ * Returns the new capacity of the map's backing arrays, given the number of entries (`size`) and
+ * the current capacity (`slots`). At least half of the slots stay free, so that the arrays rarely
+ * need compacting and the amortized cost of adding an entry stays constant.
  */
 function slotsFor(size: number, slots: number): number {
   if (size > slots / 2) {

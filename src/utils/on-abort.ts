@@ -17,8 +17,10 @@ interface Listener {
 const SHARED = new WeakMap<AbortSignal, NumberMap<Listener>>();
 
 /**
- * Like `onAbort`, for a signal that every open call listens to. An `AbortSignal` scans all its
- * listeners before it adds one, so adding 40,000 of them directly would take a minute.
+ * Calls `callback` when the signal aborts, like `onAbort`, but for a signal with very many
+ * listeners, such as one for each open gRPC call. All callbacks share one real listener, because an
+ * `AbortSignal` scans all its listeners before it adds one: adding 40,000 directly would take a
+ * minute.
  */
 export function onSharedAbort(signal: AbortSignal, callback: () => void): Disposable {
   let listeners = SHARED.get(signal);
@@ -35,7 +37,8 @@ export function onSharedAbort(signal: AbortSignal, callback: () => void): Dispos
 
 function callAll(listeners: NumberMap<Listener>): void {
   for (const { key, callback } of listeners.values()) {
-    // An earlier callback may have disposed this listener.
+    // One of the abort callbacks that this loop has already run may have unregistered this
+    // listener. It is called only if it is still registered.
     if (listeners.delete(key)) {
       callback();
     }

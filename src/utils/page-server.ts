@@ -21,8 +21,9 @@ export function textPage(status: number, body: string): Page {
 }
 
 /**
- * An HTTP server for the pages of a program: health, metrics, version. `pageOf` gets the path
- * without its query; if it fails, `failed` is told and the connection is closed.
+ * Creates an HTTP server for a program's health, metrics and version endpoints. `pageOf` is called
+ * with the request's path, without the query string, and returns the response. If it throws or
+ * rejects, `failed` is called and the connection is closed.
  */
 export function createPageServer(
   pageOf: (path: string) => Page | Promise<Page>,
@@ -71,7 +72,8 @@ async function respond(
     "content-length": Buffer.byteLength(page.body),
     "cache-control": "no-store",
     ...(page.status === 405 ? { allow: "GET, HEAD" } : {}),
-    // Close the connection if the request has a body, which nobody reads.
+    // This server never reads request bodies. If the request has one, close the connection after
+    // the response instead of reusing it.
     ...(request.headers["content-length"] === undefined &&
     request.headers["transfer-encoding"] === undefined
       ? {}

@@ -12,7 +12,10 @@ const SEAL_BYTES = 4;
 const SEALED = new WeakSet<Uint8Array>();
 const RECEIVED_CHECKSUMS = new WeakMap<Uint8Array, number>();
 
-/** Writes the checksum of all other bytes to the first four, little-endian. */
+/**
+ * Computes the CRC-32C of a snapshot chunk without its first four bytes, and writes it into those
+ * four bytes (the seal), little-endian.
+ */
 export function sealChunk(chunk: Uint8Array): void {
   viewOf(chunk).setUint32(0, crc32c(chunk, { start: SEAL_BYTES }), true);
   SEALED.add(chunk);
@@ -35,14 +38,18 @@ export function noteReceivedChecksum(chunk: Uint8Array, checksum: number): void 
   RECEIVED_CHECKSUMS.set(chunk, checksum);
 }
 
-/** Whether the first four bytes, which must exist, are the checksum of all others. */
+/**
+ * Returns true if the first four bytes of a snapshot chunk (the seal) equal the CRC-32C of its
+ * other bytes. The chunk must have at least four bytes.
+ */
 export function isSealIntact(chunk: Uint8Array): boolean {
   return (RECEIVED_CHECKSUMS.get(chunk) ?? crc32c(chunk)) === checksumBySeal(chunk);
 }
 
 /**
- * Returns the CRC-32C that the whole snapshot chunk has if the checksum in its first four bytes
- * matches the other bytes.
+ * A snapshot chunk begins with a four-byte checksum of its other bytes (the seal). Assuming that
+ * the seal is correct, this derives the CRC-32C of the whole chunk from it, without reading the
+ * other bytes.
  */
 function checksumBySeal(chunk: Uint8Array): number {
   return combineCrc32c(crc32c(chunk, { end: SEAL_BYTES }), {

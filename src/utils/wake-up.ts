@@ -1,5 +1,6 @@
 /**
- * Wakes one waiting caller. A call of `ring` before `wait` is not lost, and several calls of `ring`
+ * A signal by which one task wakes another: the method `ring` wakes the single caller that is
+ * blocked in `wait`. A `ring` that comes before `wait` is not lost, and several calls of `ring`
  * wake the caller only once.
  */
 export class WakeUp {
@@ -12,7 +13,10 @@ export class WakeUp {
     this.#wake = null;
   }
 
-  /** Resolves when `ring` was called since the last wait. */
+  /**
+   * Waits until the method `ring` is called. Resolves at once if `ring` has already been called
+   * since the previous wait ended.
+   */
   async wait(): Promise<void> {
     if (!this.#isRung) {
       await new Promise<void>((resolve) => {

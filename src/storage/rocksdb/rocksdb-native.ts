@@ -48,8 +48,8 @@ export interface NativeRows {
 export interface NativeBinding {
   db_init(pathOrHandle: string | bigint): Native;
   /**
-   * Opens the database and then calls `callback`. For the handle of a database that is already
-   * open, it returns the columns instead.
+   * Opens the database and then passes its column families to `callback`. If `db` was created from
+   * the handle of a database that is already open, it returns the column families directly instead.
    */
   db_open(
     db: Native,

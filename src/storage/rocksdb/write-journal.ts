@@ -45,12 +45,13 @@ interface Bounds {
 }
 
 /**
- * Records which keys of the state were written, in memory of a fixed size that the reading and the
- * writing thread share. A position counts the bytes that were recorded since the database was
- * opened. Only one thread may write at a time.
+ * A journal of the state machine's recently written keys, which tells a read snapshot whether a key
+ * may have changed since the snapshot was taken. It is kept in memory of a fixed size that the
+ * reading and the writing thread share. A position in the journal is the number of bytes that were
+ * recorded since the database was opened. Only one thread may write at a time.
  *
- * Each batch is recorded before RocksDB gets it. A reader that asks after it has read from the
- * database therefore learns about every write that it may have seen.
+ * Each batch is recorded before RocksDB gets it. A reader that checks the journal after it has read
+ * from the database therefore learns about every write that it may have seen.
  */
 export class WriteJournal {
   static readonly BYTES: number = 8 * (POSITIONS + 2 + MARKS) + RING_BYTES;
@@ -99,7 +100,10 @@ export class WriteJournal {
     return this.#deletions[0] ?? 0;
   }
 
-  /** Records a batch that is about to be written. Call `settle` afterwards. */
+  /**
+   * Adds the keys of a write batch to this journal of written keys. Call it before RocksDB gets the
+   * batch, and call the method `settle` once RocksDB has finished the write.
+   */
   record(writes: readonly { readonly key: Uint8Array; readonly value: unknown }[]): void {
     let at = this.recorded;
     // The journal's position advances by the bytes of the keys that are put, and deleted keys add
@@ -120,7 +124,10 @@ export class WriteJournal {
     this.#store(RECORDED, this.#append(NO_KEY, at));
   }
 
-  /** Records that a range is about to be deleted. Call `settle` afterwards. */
+  /**
+   * Notes in this journal of written keys that a key range is about to be deleted. Call the method
+   * `settle` once RocksDB has finished the deletion.
+   */
   recordDeletion({ start, end }: Bounds): void {
     this.record([]);
     // A range deletion normally tells open read snapshots that any row may have changed. But the
@@ -140,27 +147,35 @@ export class WriteJournal {
     this.#store(SETTLED, this.recorded);
   }
 
-  /** Returns false only if the key was certainly not written after `position`. */
+  /**
+   * Returns true if `key` may have been written after `position` in this journal of written keys.
+   * False positives are possible, but false negatives are not.
+   */
   mayHaveWritten(key: Uint8Array, position: number): boolean {
     return this.#isMarked(key, key.length, position);
   }
 
-  /** Returns false only if certainly no key within the bounds was written after `position`. */
+  /**
+   * Returns true if any key within `bounds` may have been written after `position` in this journal
+   * of written keys. False positives are possible, but false negatives are not.
+   */
   mayHaveWrittenWithin(bounds: Bounds, position: number): boolean {
     return this.#isMarked(bounds.start, sharedLength(bounds), position);
   }
 
   /**
-   * True if the keys that were put after `position` will soon be overwritten in the ring buffer of
-   * recently put keys.
+   * True if so many keys were put since `position` in this journal of written keys that its ring
+   * buffer will soon overwrite the oldest of them. A caller that needs those keys should fetch them
+   * now.
    */
   isFarBehind(position: number): boolean {
     return this.recorded - position > RING_BYTES / 4;
   }
 
   /**
-   * Returns the keys that were put between two journal positions, with one character for each byte,
-   * or null if the ring buffer has already overwritten some of them.
+   * Returns the keys that were put between the positions `from` and `to` in this journal of written
+   * keys, as Latin-1 strings (one character for each byte). Returns null if the journal's ring
+   * buffer has already overwritten some of them.
    */
   putsBetween(from: number, to: number): readonly string[] | null {
     if (to - from > RING_BYTES) {
@@ -239,8 +254,9 @@ function slotOf(hash: number): number {
 }
 
 /**
- * Returns the length of a prefix that all keys within the bounds share. For example, it is 2 for
- * the range from a/ to a0.
+ * Returns the length of a prefix that all keys from `start` to `end` (exclusive) share. For
+ * example, it is 2 for the range from "a/" to "a0": "0" is the byte after "/", so every key in that
+ * range begins with "a/".
  */
 function sharedLength({ start, end }: Bounds): number {
   let length = 0;

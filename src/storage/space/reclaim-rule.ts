@@ -1,24 +1,28 @@
 import type { StorageSpace } from "../types.ts";
 
 /**
- * The least time between two forced RocksDB flushes that reclaim disk space. To force a flush, two
- * memtables of every column family are filled with padding.
+ * The least time between two RocksDB flushes that are forced in order to reclaim disk space.
+ * Forcing a flush is costly, because it is done by writing enough dummy data to fill two memtables
+ * of every column family.
  */
 export const RECLAIM_PAUSE_MS = 3000;
 /**
- * How many times a forced flush needs the size of the memtables on disk: once in the write-ahead
- * log, for the padding that fills them, and once for their data in new files.
+ * RocksDB is forced to flush by filling its memtables with dummy data (padding). That temporarily
+ * needs this many times the size of the memtables on disk: once for the padding in the write-ahead
+ * log, and once for the new table files.
  */
 const COPIES = 2;
 /**
  * The share of the volume's safety margin (the disk space kept free of new data) that must stay
- * free during a forced flush, because the next start may need it.
+ * free while RocksDB is forced to flush its memtables to reclaim space. If the node restarts, it
+ * may need that much to open the database.
  */
 const LEFT_SHARE = 1 / 16;
 
 /**
- * Returns true if flushing all memtables, which writes `paddingBytes`, would free space, and the
- * volume has enough space to do it.
+ * Decides whether to force RocksDB to flush all memtables, so that it frees the disk space of
+ * deleted data. A flush is forced by filling the memtables with `paddingBytes` of dummy data.
+ * Returns true if that would free space, and the volume has enough room for it.
  */
 export function isReclaimWorthIt(facts: {
   readonly space: StorageSpace;

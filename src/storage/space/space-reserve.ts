@@ -28,8 +28,8 @@ export class SpaceReserve {
   }
 
   /**
-   * Finds an existing reserve file in the folder `path`. If it has a size other than `bytes`, it is
-   * deleted.
+   * Creates the object that manages the placeholder file that reserves disk space in the folder
+   * `path`. An existing placeholder file is kept if its size is `bytes`, and is deleted otherwise.
    */
   static async find(options: {
     readonly path: string;

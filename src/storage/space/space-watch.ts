@@ -56,16 +56,16 @@ const RESUME_SHARE = 1 / 4;
 /** Asking for the free space starts a new measurement if the last one is older than this. */
 const MEASURE_AFTER_MS = 500;
 /**
- * Every byte takes space twice: it is written first to the write-ahead log, and later to a table
- * file.
+ * When disk usage is estimated, each byte written to RocksDB counts this many times: it goes first
+ * to the write-ahead log, and later to a table file.
  */
 const WRITE_COPIES = 2;
 const WRITE_AHEAD_LOG_SUFFIX = ".log";
 const MANIFEST_PREFIX = "MANIFEST-";
 /**
- * RocksDB begins a new manifest only at a start or at 1 GiB, and its Node.js binding cannot change
- * that. A warning asks for a restart once the manifest takes this share of the safety margin (the
- * disk space kept free of new data).
+ * RocksDB's MANIFEST file keeps growing until the database is reopened or the file reaches 1 GiB,
+ * and the Node.js binding cannot change that limit. So a warning asks the user to restart the node
+ * once the file takes this share of the safety margin (the disk space kept free of new data).
  */
 const MANIFEST_SHARE_MAX = 1 / 2;
 
@@ -135,8 +135,9 @@ export class SpaceWatch {
   }
 
   /**
-   * Takes the first measurement. It must be called before the database is opened, because on a full
-   * volume it releases the reserved space that opening needs.
+   * Creates the watcher and measures the volume's free space for the first time. It must be called
+   * before the database is opened: on a full volume it deletes the placeholder file that reserves
+   * disk space, because RocksDB needs that space to open.
    */
   static async start(
     options: SpaceWatchOptions,

@@ -26,8 +26,9 @@ import { ValueFiles } from "../values/value-files.ts";
  */
 const SHARED_MEMORY = "/dev/shm";
 /**
- * The database files that are symlinked into a temporary folder instead of copied, since RocksDB
- * only reads them. Linking the lock file keeps other processes out of the volume.
+ * On a full volume, the database is first opened in a temporary folder elsewhere. This matches the
+ * files that are symlinked into that folder instead of copied, since RocksDB only reads them. The
+ * LOCK file is linked too, so that locking it keeps other processes out of the real database.
  */
 const LINKED = /^(?:\d+\.(?:sst|log)|MANIFEST-\d+|LOCK)$/;
 const COPIED = /^(?:CURRENT|IDENTITY)$/;

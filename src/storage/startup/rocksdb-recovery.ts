@@ -99,9 +99,12 @@ export function readLog(
 }
 
 /**
- * Deletes the rows and entries of replaced or never installed snapshots, rows that were discarded
- * to make space for a snapshot, and entries that an interrupted compaction has left. Returns the
- * column families that should be flushed to free the space.
+ * Deletes obsolete data when the store is opened:
+ * - the rows and log entries of snapshots that were replaced or never installed,
+ * - rows that were discarded to make space for an incoming snapshot,
+ * - log entries that an interrupted log compaction has left behind.
+ *
+ * Returns the column families that should be flushed to free the space.
  */
 export function deleteLeftovers(
   db: RocksDb,

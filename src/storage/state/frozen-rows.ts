@@ -39,27 +39,29 @@ const VERY_SLOW_READ_MS = 100;
 
 /** Receives the rows of a scan. */
 interface RowSink {
-  /** How many more rows are needed at most. */
+  /** The most rows that the scan may still pass to this receiver. The scan stops when it is 0. */
   wanted: number;
   take(row: StoredRow): void;
 }
 
 /**
- * The stored rows of one generation, frozen when this object is created.
+ * A read snapshot of the state machine's rows, taken when this object is created. It covers one
+ * generation (the key prefix that changes with each installed Raft snapshot).
  *
- * The binding has no snapshots, but an iterator acts as one: it never sees later writes. However,
- * its bounds are fixed, and it steps over every tombstone up to the next row, however far beyond
- * the wanted range that is. There are two remedies:
+ * The RocksDB binding has no snapshots, but an iterator acts as one: it never sees later writes.
+ * However, its bounds are fixed, and it steps over every tombstone up to the next row, however far
+ * beyond the wanted range that is. There are two remedies:
  *
- * 1. If the journal shows that nothing in the wanted range was written since, the database itself
- *    can be read instead. A get is then a point lookup. A scan opens an iterator with exactly its
- *    bounds, unless there is no sign of tombstones and the frozen iterator is therefore faster.
- * 2. A long run of tombstones is remembered as a gap once a read has crossed it. Later reads leave
- *    it out, also those of later views.
+ * - If the journal of recently written keys shows that the wanted range is unchanged, the live
+ *   database can be read instead. A get is then a point lookup. A scan opens an iterator with
+ *   exactly its bounds, unless there is no sign of tombstones and the snapshot's iterator is
+ *   therefore faster.
+ * - Once a read has crossed a long run of tombstones, that key range is remembered as a gap. Later
+ *   reads skip it, including those of later read snapshots.
  *
- * The applied index is read through the frozen iterator, from the record that every apply batch
- * writes, so it always matches the rows. Until it is closed, this object keeps the memtables and
- * files of that moment.
+ * The applied index is read through the snapshot's iterator, from a record that is written with
+ * every batch of applied entries, so it always matches the rows. Until it is closed, this object
+ * keeps RocksDB from freeing the memtables and files that existed when it was created.
  */
 export class FrozenRows {
   readonly appliedIndex: LogIndex;
@@ -235,8 +237,10 @@ export class FrozenRows {
   }
 
   /**
-   * Passes the rows of `part` to `sink` in ascending order. `cursor` is either the one that serves
-   * as this snapshot, or a new one that was opened at `openedAtMs`.
+   * Passes the rows of the key range `part` to `sink` in ascending order. `cursor` is either the
+   * long-lived RocksDB iterator that acts as this read snapshot, or a new iterator over the live
+   * database. For a new one, `openedAtMs` says when it was opened, so that opening it counts
+   * towards the measured duration of the read.
    */
   #readForward(
     cursor: RocksDbCursor,
@@ -348,9 +352,10 @@ export class FrozenRows {
   }
 
   /**
-   * Finds the long runs of tombstones in a range that a slow read has crossed, by reading it again
-   * row by row. If the cause was a cold disk or a busy processor, no step is slow this time. It
-   * moves the cursor.
+   * Finds and remembers the long runs of RocksDB tombstones in a range that was slow to read. It
+   * reads the range again row by row and times each step: a step that crosses such a run is slow
+   * again, whereas a delay from a cold disk or a busy processor does not repeat. This changes the
+   * position of `read.cursor`.
    */
   #examine(
     range: KeyRange,
@@ -358,7 +363,10 @@ export class FrozenRows {
       readonly elapsedMs: number;
       readonly isOneStep: boolean;
       readonly cursor: RocksDbCursor;
-      /** The key range that the slow read was asked for. The read may have run past its end. */
+      /**
+       * The key range that the caller wanted when the read turned out to be slow. The cursor may
+       * have run past the end of this range while it skipped tombstones.
+       */
       readonly part: KeyRange;
     },
   ): void {
@@ -450,8 +458,8 @@ function fromText(text: string): Uint8Array {
 }
 
 function readAppliedIndex(cursor: RocksDbCursor, generation: number): LogIndex {
-  // The record of the applied index is the first key in the cursor's range, where a new cursor
-  // begins.
+  // The key under which the applied index is stored sorts first in the cursor's range. The cursor
+  // is new and still at the start of that range, so no seek is needed.
   const [row] = cursor.next(1);
   if (row === undefined || Buffer.compare(row.key, stateRecordKey(generation, "applied")) !== 0) {
     throw createRecordCorruption("applied record", "it is missing");

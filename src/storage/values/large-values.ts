@@ -92,9 +92,9 @@ export class LargeValues {
    */
   #appendedCount = 0;
   /**
-   * The file position after the data of the most recently appended large log entries. The next
-   * write to the log records in RocksDB that the file is synced up to there. It is null if nothing
-   * remains to be recorded.
+   * The position in the file of large values at which the data of the most recently appended log
+   * entries ends. The next write to the Raft log also stores this position in RocksDB, as a record
+   * of how far that file is synced. It is null if no such record is pending.
    */
   #unmarkedEnd: LogPlace | null = null;
 
@@ -160,10 +160,12 @@ export class LargeValues {
 
   /**
    * Syncs the files with the large values of a received snapshot, and returns the writes that must
-   * begin the RocksDB batch that installs the snapshot. Those writes create the `valuesSynced`
-   * record (how far such files are synced) if the store has none. A program that opens the store
-   * without the option `hasValueFiles` relies on that record to learn that rows may refer to such
-   * files.
+   * begin the RocksDB batch that installs the snapshot.
+   *
+   * If the database does not have the record `valuesSynced` yet, which says how far such files are
+   * synced, those writes create it. Its presence also tells a program that later opens the store
+   * that rows may refer to such files, even if that program does not pass the option
+   * `hasValueFiles`.
    */
   async prepareInstall(generation: number): Promise<readonly WriteOperation[]> {
     const stage = this.#stages.get(generation);
@@ -175,8 +177,8 @@ export class LargeValues {
   }
 
   /**
-   * Removes the value files of the old rows. It is called once a snapshot has durably replaced all
-   * rows.
+   * Deletes the files of large values that only the previous rows referred to. It is called once an
+   * installed Raft snapshot has durably replaced all rows of the state machine.
    */
   async installed(log: Pick<LogBounds, "generation" | "firstIndex">): Promise<void> {
     await this.removeAll(log.firstIndex);
@@ -197,8 +199,9 @@ export class LargeValues {
   }
 
   /**
-   * Deletes the files that neither the log nor any row has ever referred to, such as those of a
-   * snapshot that a crash interrupted. Must be called at the start, after the log has been read.
+   * Deletes the files of large values that neither the log nor any row has ever referred to, such
+   * as those of an incoming snapshot that a crash interrupted. It must be called while the store is
+   * being opened, after the Raft log has been read.
    */
   removeUnreferenced({ generation, firstIndex }: LogBounds): void {
     for (const file of this.files.sizes.keys()) {
@@ -210,8 +213,9 @@ export class LargeValues {
   }
 
   /**
-   * Notes which value file has the data of an entry. It is called while the log is read at the
-   * start.
+   * Records that the data of the log entry `index` is in the given file of large values, so that
+   * the file is kept while the log has that entry. It is called while the store is being opened and
+   * reads its Raft log.
    */
   found({ file }: LogPlace, index: LogIndex): void {
     this.files.expect(file);
@@ -262,8 +266,8 @@ export class LargeValues {
   }
 
   /**
-   * Removes a value file. Call it only if no row refers to the file any more, even after a power
-   * failure.
+   * Removes a file of large values. Call it only once the writes that removed the last references
+   * to the file are durable, so that a power failure cannot bring back a row that refers to it.
    */
   remove(file: number): void {
     this.#lastIndexes.delete(file);
@@ -285,8 +289,8 @@ export class LargeValues {
   }
 
   /**
-   * Returns true if the log that begins with `firstIndex`, or a snapshot that is being received,
-   * may have data in the file.
+   * Returns true if this file of large values may hold data of the Raft log, whose first entry is
+   * now `firstIndex`, or of a snapshot that is being received.
    */
   #isNeeded(file: number, firstIndex: LogIndex): boolean {
     const last = this.#lastIndexes.get(file);

@@ -37,7 +37,10 @@ const THREADS_DEFAULT = 4;
  */
 const THREADS_KEPT_FREE = 2;
 
-/** Reads from value files. Both methods verify the checksum, and fail with a StorageError. */
+/**
+ * Reads large values from the files that hold them outside RocksDB. Both methods verify the
+ * checksum, and fail with a StorageError.
+ */
 export interface TailFiles {
   readInto(target: Uint8Array, place: ValuePlace): void;
   readInBackground(run: TailRun): Promise<void>;
@@ -53,7 +56,10 @@ interface Request {
   readonly reject: (error: unknown) => void;
 }
 
-/** Returns how many reads from value files may run in the thread pool at the same time. */
+/**
+ * Returns how many reads from the files of large values may run in the Node.js thread pool at the
+ * same time. The limit leaves some threads free for syncing writes.
+ */
 export function readsMaxFor(environment: NodeJS.ProcessEnv): number {
   const threads = Number.parseInt(environment["UV_THREADPOOL_SIZE"] ?? "", 10) || THREADS_DEFAULT;
   return Math.max(1, threads - THREADS_KEPT_FREE);

@@ -160,7 +160,8 @@ export class ValueCollector {
 
   /**
    * Schedules a few more files of large values to be checked for unused space. It is called
-   * whenever the Raft log begins a new such file.
+   * whenever the data of appended log entries begins a new file, so that garbage collection keeps
+   * pace with the writes.
    */
   lookAtMore(): void {
     this.#due = Math.min(
@@ -291,8 +292,9 @@ export class ValueCollector {
   }
 
   /**
-   * Begins to copy the next live values of the file that is being rewritten. If none are left, it
-   * returns the file as unused.
+   * Starts copying the next group of live values out of the file of large values that is being
+   * garbage collected. If no values are left to copy, the result marks that file as unused, so that
+   * it can be deleted.
    */
   #copyNext(rewriting: Rewriting, space: StorageSpace): Collected | null {
     const { file, generation } = rewriting;

@@ -40,8 +40,8 @@ const OPEN_FILES_MAX = 1024;
 const OPEN_FILES_SHARE = 1 / 16;
 const PROCESS_FILES_USUAL = 1024;
 /**
- * A scratch buffer for the unneeded bytes between two values that are read together. Nobody looks
- * at its content, so all reads can share it.
+ * When one `readv` call reads several large values from a file, the unneeded bytes between them go
+ * into this scratch buffer. Nobody looks at its content, so all reads can share it.
  */
 const GAP = Buffer.allocUnsafeSlow(RUN_GAP_BYTES_MAX);
 
@@ -109,7 +109,9 @@ export class ValueFiles implements TailFiles {
     this.#highest = files.at(-1) ?? 0;
   }
 
-  /** The size of every value file that has not been removed, by its number. */
+  /**
+   * Maps the number of each file of large values that has not been removed to its size in bytes.
+   */
   get sizes(): ReadonlyMap<number, number> {
     return this.#sizes;
   }
@@ -119,8 +121,9 @@ export class ValueFiles implements TailFiles {
   }
 
   /**
-   * Allocates the number for a new value file, above all that the store has had since it was
-   * opened. After the highest possible number, the numbers of deleted files are used again.
+   * Allocates the number for a new file of large values. It is higher than any file number that the
+   * store has had since it was opened. Once the highest possible number has been used, the numbers
+   * of deleted files are reused.
    */
   create(): number {
     const file = this.#highest < FILE_NUMBER_MAX ? this.#nextNumber() : this.#nextFreeNumber();
@@ -197,7 +200,9 @@ export class ValueFiles implements TailFiles {
   }
 
   /**
-   * Reads and verifies a value, synchronously. @throws StorageError VALUE_DAMAGED or READ_FAILED.
+   * Reads the large value at `place` from its file synchronously, and verifies its checksum.
+   *
+   * @throws StorageError VALUE_DAMAGED or READ_FAILED.
    */
   read(place: ValuePlace): Uint8Array {
     const bytes = Buffer.allocUnsafeSlow(place.length);
@@ -206,7 +211,8 @@ export class ValueFiles implements TailFiles {
   }
 
   /**
-   * Reads a value into `target` and verifies it, synchronously.
+   * Reads the large value at `place` from its file into `target` synchronously, and verifies its
+   * checksum.
    *
    * @throws StorageError VALUE_DAMAGED or READ_FAILED.
    */
@@ -222,7 +228,8 @@ export class ValueFiles implements TailFiles {
   }
 
   /**
-   * Reads adjacent values in the thread pool, and verifies them.
+   * Reads large values that are adjacent in one file into their target buffers, using the Node.js
+   * thread pool, and verifies their checksums.
    *
    * @throws StorageError VALUE_DAMAGED, READ_FAILED or CLOSED.
    */
@@ -264,7 +271,8 @@ export class ValueFiles implements TailFiles {
   }
 
   /**
-   * Reads values of one file, in the order of their offsets, without blocking the thread.
+   * Reads several large values from one file with a single asynchronous read. `places` must all be
+   * in that file, sorted by offset.
    *
    * @throws StorageError VALUE_DAMAGED or READ_FAILED.
    */
@@ -392,8 +400,8 @@ export class ValueFiles implements TailFiles {
   }
 
   /**
-   * Deletes a file as soon as no open view needs it. Call it only once nothing durable refers to
-   * the file.
+   * Deletes a file of large values as soon as no open read snapshot needs it. Call it only once no
+   * row or log entry on disk refers to the file, even after a power failure.
    */
   remove(file: number): void {
     const bytes = this.#sizes.get(file) ?? 0;

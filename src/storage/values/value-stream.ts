@@ -27,8 +27,9 @@ interface StreamFile {
   readonly number: number;
   readonly path: string;
   /**
-   * The descriptor of the new file. If each append is synced, it resolves only once the file's
-   * existence would survive a power failure.
+   * Resolves to the descriptor of this file of large values once it has been created. If the writer
+   * syncs every append, the promise also waits for the folder to be synced, so that the file
+   * survives a power failure.
    */
   readonly descriptor: Promise<number>;
   /**
@@ -71,7 +72,10 @@ export class ValueStream {
     this.#syncsEachAppend = options.syncs !== "each-file";
   }
 
-  /** The number of the file that the next values go to, or null if they will begin a new file. */
+  /**
+   * The number of the file to which the next large values will be appended, or null if the next
+   * append will begin a new file.
+   */
   get current(): number | null {
     return this.#file?.number ?? null;
   }
@@ -106,7 +110,12 @@ export class ValueStream {
     return { start: { file: file.number, offset: start }, places, durable };
   }
 
-  /** Makes all values durable, and ends the current file. @throws StorageError */
+  /**
+   * Syncs all large values that were appended so far, and closes the file that is being appended
+   * to.
+   *
+   * @throws StorageError
+   */
   async finish(): Promise<void> {
     const file = this.#file;
     this.#file = null;
@@ -116,7 +125,7 @@ export class ValueStream {
     await this.#finished();
   }
 
-  /** Closes the current file without syncing it. */
+  /** Closes the file that large values are being appended to, without syncing it. */
   async close(): Promise<void> {
     await this.#finishing;
     const file = this.#file;

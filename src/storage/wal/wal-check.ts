@@ -89,17 +89,19 @@ export async function checkWriteAheadLog(path: string): Promise<WalFindings> {
 }
 
 /**
- * Judges the place where the valid records of a file end:
+ * Classifies the place where the valid records of a write-ahead log file end:
  *
- * - Nothing is missing after it: the file is complete, or its last write was torn by a crash and
- *   never acknowledged.
- * - Writes are missing, and later ones are there: a hole. A power failure leaves one if the missing
- *   writes were never synced, because their pages reach the disk in any order.
- * - The missing writes had been synced, or nothing proves that they had not: damage.
+ * - "complete" or "torn": no later write exists after a missing one. The file is complete, or its
+ *   last write was cut short by a crash and never acknowledged.
+ * - "hole": writes are missing although later ones exist, and the missing writes were never synced.
+ *   A power failure can cause that, because unsynced pages reach the disk in any order.
+ * - Corruption, which is thrown: the missing writes had been synced, or nothing proves that they
+ *   had not.
  *
- * Damage after the range that the last sync mark covers looks like a torn write.
+ * Each batch records how far the log was synced when it was written. Damage after the last position
+ * recorded that way cannot be told from a torn write.
  *
- * @param after.nextSequence is the number of the first write that is missing, if any is.
+ * @param after.nextSequence is the sequence number of the first write that is missing, if any is.
  * @throws StorageError CORRUPTION
  */
 function judgeEnd(

@@ -35,7 +35,10 @@ export interface WalFile {
    * batch records one.
    */
   readonly syncedTo: number | null;
-  /** The offset after the last valid record before any torn or corrupt write. */
+  /**
+   * The offset in the write-ahead log file at which its valid records end. Records after a torn or
+   * corrupt write do not count.
+   */
   readonly end: number;
   /** The first place with an incomplete or invalid batch, or null if the file has none. */
   readonly tear: WalTear | null;
@@ -109,18 +112,25 @@ async function readBlock(
 
 /**
  * Reads the blocks of one write-ahead log file in order. Up to the first torn or corrupt write,
- * each record must begin where the one before it ends. After that, valid records are searched for:
- * they show that data is missing in the middle of the log, and their batches record what had been
- * synced.
+ * each record must begin where the previous one ends. After such a write, the rest of the file is
+ * searched for valid records. Finding any shows that data is missing in the middle of the log. Each
+ * batch found there also says how far the log had been synced, which tells whether the missing data
+ * was already durable.
  */
 class WalFileReader {
   readonly #beforeTear = new BatchReader();
   readonly #afterTear = new BatchReader();
   /** The offset after the last record before the first torn or corrupt write. */
   #end = 0;
-  /** The offset of the last batch that begins before the first torn or corrupt write. */
+  /**
+   * The offset in the write-ahead log file at which the latest write batch begins. It stops
+   * advancing at the first torn or corrupt write.
+   */
   #batchOffset = 0;
-  /** Offset of the first record that fails its check. */
+  /**
+   * The offset in the write-ahead log file of the first record that is incomplete or fails its
+   * checksum, or null if none has been found so far.
+   */
   #tornAt: number | null = null;
 
   /** Processes the next block of the file. @throws WalOrderError */
@@ -157,8 +167,8 @@ class WalFileReader {
   }
 
   /**
-   * Reads a block's records until one fails its check. Returns the position in the block at which
-   * it stopped.
+   * Reads the records in one block of the write-ahead log until one is incomplete or fails its
+   * checksum. Returns the position in the block at which it stopped.
    */
   #readToTear(block: Uint8Array, blockOffset: number): number {
     let at = 0;
@@ -230,7 +240,10 @@ class BatchReader {
     return part === undefined || beginsBatch !== this.isOpen;
   }
 
-  /** Adds the next record. A part of a batch whose beginning is missing is ignored. */
+  /**
+   * Processes the next record of the write-ahead log, which holds a whole write batch or a part of
+   * one. A middle or last part is ignored if the first part of its batch is missing.
+   */
   add(block: Uint8Array, record: WalRecord): void {
     this.hasRecords = true;
     const part = PARTS[record.type];

@@ -19,7 +19,10 @@ const OFFSET_TYPE = 6;
  */
 const MASK_DELTA = 0xa282ead8;
 
-/** The part of a batch that a record contains, by type. Other types contain no part of a batch. */
+/**
+ * Maps the type number of a record in RocksDB's write-ahead log to the part of a write batch that
+ * the record contains. Types that are not listed contain no part of a batch.
+ */
 export const PARTS: Readonly<Record<number, "full" | "first" | "middle" | "last">> = {
   1: "full",
   2: "first",

@@ -42,7 +42,11 @@ export class WalSync {
     return descriptor !== null && fstatSync(descriptor).size > before;
   }
 
-  /** Syncs the open log file. It must be called directly after `runWrite`. */
+  /**
+   * Calls fdatasync on RocksDB's write-ahead log file, through the descriptor that this object
+   * holds. It must be called directly after the method `runWrite` has performed the write that is
+   * to become durable.
+   */
   async sync(): Promise<void> {
     const file = this.#file;
     assert(file !== null, "only a write to a known file is synced");
@@ -50,9 +54,10 @@ export class WalSync {
   }
 
   /**
-   * Opens the log file that RocksDB writes to now. It must be called directly after a write that
-   * RocksDB has synced itself. If the file cannot be opened, RocksDB keeps syncing all writes,
-   * which is slower but just as safe.
+   * Opens RocksDB's current write-ahead log file, so that this object can sync later writes through
+   * its own descriptor. It must be called directly after a write with RocksDB's own sync option,
+   * when all earlier log files are durable. If the file cannot be opened, RocksDB keeps syncing all
+   * writes itself, which is slower but just as safe.
    */
   follow(): void {
     this.leave();

@@ -14,9 +14,10 @@ const db: RocksDb = await RocksDb.attach(data);
 const respond = (response: WriterResponse): void => port.postMessage(response);
 
 /**
- * Frees the memory of a written batch at once. This thread creates few objects, so garbage
- * collection is rare: a snapshot left 100 MiB of batches here. Node.js 20 lacks `transfer`, but
- * collects after 64 MiB.
+ * Frees the memory of a batch as soon as it has been written, by detaching its buffer with
+ * `transfer(0)`. The writer thread creates few objects, so its garbage collector rarely runs:
+ * receiving one Raft snapshot was seen to leave 100 MiB of batches uncollected. Node.js 20 lacks
+ * `transfer`, but it collects garbage once 64 MiB of buffers have accumulated.
  */
 function free(memory: ArrayBufferLike & { readonly transfer?: (bytes: number) => unknown }): void {
   memory.transfer?.(0);

@@ -118,8 +118,10 @@ export class WorkerBatchWriter implements BatchWriter {
   }
 
   /**
-   * Writes a batch in this thread and syncs the write-ahead log in the thread pool. Returns false
-   * if that sync cannot cover the batch, which must then be written again with RocksDB's own sync.
+   * Writes a batch in this thread without a sync, and then calls fdatasync on the write-ahead log
+   * file in the thread pool. Returns false if the batch did not go to the file that is open for
+   * syncing, for example because RocksDB has begun a new one. The caller must then write the batch
+   * again with RocksDB's own sync option.
    */
   async #writeAndSync(operations: readonly WriteOperation[]): Promise<boolean> {
     try {
