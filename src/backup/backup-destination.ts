@@ -22,8 +22,10 @@ export interface BackupDestination extends Partial<Disposable> {
   /** Deletes an object. It does nothing if the object does not exist. */
   delete(key: string): Promise<void>;
   /**
-   * Checks, without writing, that the configured encryption keys allow new backups here. Returns
-   * false if that cannot be decided, because permission to read the earlier backups is missing.
+   * Checks, without writing, that new backups may be written to this destination with the
+   * configured encryption settings. For example, plaintext must not be added to a folder of
+   * encrypted backups. Returns false if that cannot be decided, because permission to read the
+   * earlier backups is missing.
    *
    * @throws BackupError REFUSED if a key is missing or unusable.
    */

@@ -1,7 +1,8 @@
 /**
- * Lets an archiver copy the buffer of the one that it replaces, so that changes which only the new
- * one can upload are not lost. A buffer holds the cluster's data in plaintext, so both sides prove
- * that they know a shared secret, by TLS with a pre-shared key.
+ * An archiver (the continuous backup process) keeps change files in a local buffer until they are
+ * uploaded. This module lets a new archiver copy the buffer of the archiver that it replaces, so
+ * that files which the old one could not upload are not lost. A buffer holds the cluster's data in
+ * plaintext, so both sides prove that they know a shared secret, by TLS with a pre-shared key.
  */
 import { createHash } from "node:crypto";
 import type { IncomingMessage, ServerResponse } from "node:http";
@@ -16,8 +17,9 @@ import { BackupError } from "./backup-error.ts";
 const SILENCE_MAX_MS = 5000;
 const CONNECTIONS_MAX = 16;
 /**
- * The TLS settings that force authentication by the pre-shared key. TLS 1.3 would also accept a
- * certificate in place of the key, but these TLS 1.2 ciphers do not.
+ * The TLS settings for copying buffered backup files between two continuous backup processes, which
+ * must authenticate with a pre-shared key. TLS 1.3 would also accept a certificate in place of the
+ * key, so only TLS 1.2 with pre-shared key ciphers is allowed.
  */
 const TLS = {
   maxVersion: "TLSv1.2",
@@ -27,20 +29,28 @@ const TLS = {
 export interface SharedBuffer {
   readonly disk: BackupDestination;
   /**
-   * Names the archive folder that the buffered files will be uploaded to. Archivers of different
-   * folders do not share their buffers.
+   * Identifies the backup folder that this archiver (continuous backup process) uploads its
+   * buffered files to. An archiver takes over another one's buffered files only if both upload to
+   * the same folder.
    */
   readonly folder: string;
   readonly secret: string;
 }
 
-/** The files that wait in another archiver's buffer. */
+/**
+ * The backup files that another archiver (continuous backup process) has not uploaded yet, and the
+ * address from which they can be copied.
+ */
 export interface Offer {
   readonly address: HostPort;
   readonly names: readonly string[];
 }
 
-/** Serves the list of files at `/`, and each file under its name. @throws ListenError */
+/**
+ * Starts a TLS server from which the next archiver (continuous backup process) can copy the files
+ * that this one has not uploaded yet. It serves the list of files at `/`, and each file under its
+ * name. @throws ListenError
+ */
 export async function offerBuffer(
   buffer: SharedBuffer,
   address: HostPort,

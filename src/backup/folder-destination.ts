@@ -94,9 +94,10 @@ export class FolderDestination implements BackupDestination {
   }
 
   /**
-   * Classifies a directory entry. A broken symbolic link counts as a file, so that a restore
-   * reports it and does not silently use an older backup. A link to a folder is only followed for
-   * the archive's `changes` folder, since other links may form a loop.
+   * Classifies a directory entry while a backup folder is listed. A broken symbolic link counts as
+   * a file, so that a restore reports it and does not silently use an older backup. Links to
+   * folders are not followed, since they may form a loop. The exception is the subfolder `changes`,
+   * which holds the continuous backup's files.
    */
   async #kindOf(key: string, entry: Dirent): Promise<"file" | "folder" | "other"> {
     if (!entry.isSymbolicLink()) {
@@ -113,8 +114,10 @@ export class FolderDestination implements BackupDestination {
   }
 
   /**
-   * Decides whether a listing descends into a subfolder. Unreadable folders, such as lost+found,
-   * are skipped, unless they belong to the archive.
+   * Decides whether the listing of a backup folder descends into a subfolder. Unreadable
+   * subfolders, such as lost+found, are skipped. The continuous backup's `changes` folder and its
+   * subfolders are always entered, so that a permission problem there causes an error instead of
+   * hiding backups.
    */
   async #mayEnter(key: string): Promise<boolean> {
     const [readable] = await Promise.allSettled([

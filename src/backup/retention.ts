@@ -8,7 +8,10 @@ export { snapshotName } from "./snapshot-names.ts";
 const DAY_MS = 86_400_000;
 
 export interface PrunedFolder {
-  /** The key of the oldest snapshot that is left. */
+  /**
+   * The object key (path) of the oldest snapshot that remains in the backup folder after outdated
+   * snapshots were deleted.
+   */
   readonly oldest: string;
   /**
    * Why an outdated snapshot was not deleted, for example because of a bucket's Object Lock. It is
@@ -24,9 +27,10 @@ interface NamedSnapshot {
 }
 
 /**
- * Deletes old snapshots in the folder of `key`, which is the snapshot that was just saved. It
- * begins with the oldest, and stops at the first that cannot be deleted. It never deletes the new
- * snapshot, the snapshots of an archive, or files with other names, such as compressed copies.
+ * Deletes outdated snapshots from the folder that contains `key`, the snapshot that was just saved.
+ * It begins with the oldest, and stops at the first that cannot be deleted. It never deletes the
+ * new snapshot, the snapshots that a continuous backup needs for point-in-time recovery, or files
+ * with other names, such as compressed copies.
  */
 export async function pruneFolder(
   destination: Pick<BackupDestination, "list" | "delete">,
@@ -61,8 +65,9 @@ export async function pruneFolder(
       continue;
     }
     try {
-      // If the snapshot has a compressed copy, that copy still needs the `.hash` and `.rewound`
-      // files beside it.
+      // Delete the snapshot together with the `.hash` and `.rewound` metadata files beside it. If
+      // somebody has made a compressed copy of the snapshot, keep those two files, because a
+      // restore from the copy still needs them.
       const names = compressed.has(old)
         ? [old]
         : [`${old}${HASH_SUFFIX}`, old, `${old}${REWOUND_SUFFIX}`];
@@ -85,15 +90,17 @@ export async function pruneFolder(
 }
 
 /**
- * Returns the names of the snapshots on top of which a continuous backup's archived changes can be
- * restored. The later ones are needed as well as the first, because an archiver can only delete the
- * changes before one of them.
+ * Returns the names of the snapshots on top of which a continuous backup's change files can be
+ * applied. Pruning must keep all of them, not just the oldest, because the continuous backup can
+ * delete its own outdated change files only up to a later snapshot from which a restore can start
+ * instead.
  */
 function snapshotsOfArchive(names: readonly string[]): ReadonlySet<string> {
   const { snapshots, files, markers } = archiveIndexOf([...storedNames(names).keys()]);
-  // Release 0.3.0 writes no marker files that link snapshots to archived changes. A snapshot
-  // therefore counts as part of its archive if it is not newer than that release's last change
-  // file, plus a margin for a change file that is not uploaded yet.
+  // Find the time up to which snapshots may be needed by a continuous backup of release 0.3.0.
+  // Later releases write a marker file for each snapshot that their change files build on, but
+  // 0.3.0 does not. So every snapshot counts as needed if it is not newer than that release's last
+  // change file, plus a margin for a change file that is not uploaded yet.
   const unmarkedUntilMs = files
     .filter(({ place }) => place.run === UNPLACED_RUN)
     .reduce((last, { untilMs }) => Math.max(last, untilMs + UNPLACED_APART_MAX_MS), -Infinity);
@@ -104,8 +111,8 @@ function snapshotsOfArchive(names: readonly string[]): ReadonlySet<string> {
 }
 
 /**
- * Sorts snapshots by time, the newest first. A time in the future comes from a wrong clock, so such
- * a snapshot is placed by its revision.
+ * Sorts snapshots by time, the newest first. A timestamp after `nowMs` comes from a wrong clock, so
+ * such a snapshot is sorted as older than every snapshot with a higher revision.
  */
 function newestFirst(snapshots: readonly NamedSnapshot[], nowMs: number): readonly NamedSnapshot[] {
   const timeOf = ({ timeMs, revision }: NamedSnapshot): number =>
@@ -119,8 +126,10 @@ function newestFirst(snapshots: readonly NamedSnapshot[], nowMs: number): readon
 }
 
 /**
- * Returns the snapshot with the highest revision since the cluster was last known to have been
- * rolled back. That is not the newest in time if a later one was saved from a lagging member.
+ * Returns the snapshot with the highest revision. It need not be the latest in time, because a
+ * later snapshot may come from a lagging member. If a `.rewound` marker file in `listed` shows that
+ * the cluster was rolled back, snapshots from before the last rollback are ignored. `snapshots`
+ * must be sorted newest first.
  */
 function furthestOfHistory(
   snapshots: readonly NamedSnapshot[],

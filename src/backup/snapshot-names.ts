@@ -7,9 +7,10 @@ const NAME = /^(\d{8}T\d{6})Z-(\d+)\.snapshot$/;
 export const HASH_SUFFIX = ".hash";
 
 /**
- * Appended to a snapshot's name, this gives a marker file which says that the backup folder already
- * held a higher revision than the cluster, as happens after a rollback. The earlier backups are
- * then from another history, however high their revisions are.
+ * The suffix of a marker file beside a snapshot. The marker says that when the snapshot was saved,
+ * the folder already had backups with a higher revision than the cluster's, as happens after the
+ * cluster is restored to an earlier state. Those backups must then count as older than this
+ * snapshot, despite their higher revisions.
  */
 export const REWOUND_SUFFIX = ".rewound";
 
@@ -23,7 +24,11 @@ export function baseMarkerName(snapshot: string, run: string): string {
   return `changes/${snapshot}.${run}.base`;
 }
 
-/** Parses a name made by `baseMarkerName`. Returns null for any other name. */
+/**
+ * Parses the name of a marker file, `changes/SNAPSHOT.RUN.base`, which says that a restore may
+ * apply the change files of one archiver process (`run`) on top of that snapshot. Returns null for
+ * any other name.
+ */
 export function parseBaseMarkerName(
   name: string,
 ): { readonly snapshot: string; readonly run: string } | null {

@@ -18,40 +18,49 @@ export interface Period {
 
 export interface Gap {
   readonly fromMs: number;
-  /** The end of the gap, or null if no snapshot has ended it yet. */
+  /**
+   * The end of a period that cannot be restored. Null if the period is still open, because the
+   * continuous backup does not yet have the new snapshot from which restores are possible again.
+   */
   readonly untilMs: number | null;
 }
 
 /**
- * Describes which times and revisions can be restored from an archive. Each list ends with its
- * newest entry.
+ * Describes which times and revisions can be restored from a backup folder. Each list is sorted
+ * from oldest to newest.
  */
 export interface Timeline {
   /**
-   * The periods that can be restored by time or by revision. A snapshot that no changes follow is a
-   * period of one moment.
+   * The periods that can be restored to any time or revision within them. A snapshot without
+   * backed-up changes after it appears as a period whose start and end are equal.
    */
   readonly periods: readonly Period[];
   /**
-   * The periods that can only be restored by revision. The archiver caught up with these revisions
-   * later, so it does not know their times.
+   * The periods that can be restored to a revision but not to a point in time. The continuous
+   * backup was not following the cluster then, and fetched these revisions afterwards, so it does
+   * not know when they were written.
    */
   readonly byRevisionOnly: readonly Period[];
-  /** The times that cannot be restored. Times before changes were first archived are not listed. */
+  /**
+   * The periods in which no point-in-time restore is possible. The time before the continuous
+   * backup first ran is not listed as a gap.
+   */
   readonly gaps: readonly Gap[];
 }
 
 /**
- * A range of archived revisions without a gap, and the parts of its time during which the archiver
- * was polling the cluster.
+ * A range of revisions that the continuous backup has recorded without a gap. `observed` lists the
+ * periods within it in which the backup process was polling the cluster; only those can be restored
+ * by time.
  */
 interface Stretch extends Period {
   readonly observed: readonly Period[];
 }
 
 /**
- * Computes what can be restored, judging by the file names alone. The newest history must come
- * first.
+ * Computes which times and revisions can be restored from a backup folder, using only the file
+ * names. `histories` are the folder's chains of snapshots and change files, and must be sorted
+ * newest first.
  */
 export function timelineOf(histories: readonly History[]): Timeline {
   const stretches = joinStretches(histories.flatMap(stretchesOf));
@@ -72,9 +81,10 @@ function stretchesOf(history: History): readonly Stretch[] {
 }
 
 /**
- * Converts a restorable part of a history to a `Stretch` (a range of revisions without a gap),
- * leaving out the change files that it shares with a newer history. Returns null if it shares all
- * of them.
+ * Computes the range of revisions and times that `reach` can restore. A reach is one snapshot plus
+ * the change files that follow it without a gap. If a newer history (chain of backup files)
+ * branched off from this one, the first `sharedCount` change files belong to both, and are left out
+ * here so that they are not listed twice. Returns null if no file remains after that.
  */
 function stretchOf({ timeline, sharedCount }: History, reach: Reach): Stretch | null {
   const { base, untilRevision } = reach;
@@ -95,8 +105,10 @@ function stretchOf({ timeline, sharedCount }: History, reach: Reach): Stretch | 
       untilRevision: revision,
       timeline,
     }));
-  // While the archiver catches up after an outage, its files still carry the time of the last poll
-  // before the outage. Their revisions were written later, at times that are not known.
+  // Derive from each change file the period that can be restored by time. Files whose time has not
+  // advanced since the previous file are skipped. The archiver (the continuous backup process)
+  // wrote those while catching up after an outage, so they still carry the time of its last poll
+  // before the outage, and the real times of their revisions are unknown.
   const ofFiles = files
     .filter(({ sinceMs, untilMs }, at) => sinceMs < untilMs || untilMs !== files[at - 1]?.untilMs)
     .filter(({ untilMs }) => untilMs >= base.timeMs)
@@ -128,8 +140,9 @@ function joinPeriods(periods: readonly Period[]): readonly Period[] {
 }
 
 /**
- * Joins the ranges of revisions that several archivers have recorded for the same history of the
- * cluster's data.
+ * Merges the ranges of backed-up revisions that overlap or touch and belong to the same timeline
+ * (an unbroken history of the cluster's data). Several ranges occur when different continuous
+ * backup processes have recorded that timeline.
  */
 function joinStretches(stretches: readonly Stretch[]): readonly Stretch[] {
   const joined: Stretch[] = [];
@@ -157,9 +170,10 @@ function around(left: Period, right: Period): Period {
 }
 
 /**
- * Splits a range of archived revisions into the periods in which the cluster was polled, rounded to
- * whole seconds, and the revisions between them, which have no times and can only be restored by
- * revision.
+ * Splits a range of backed-up revisions by how it can be restored. `periods` can be restored by
+ * time, because the continuous backup was polling the cluster then and knows when each revision
+ * existed; their times are rounded to whole seconds. The revisions between those periods have no
+ * known times, and are returned as `byRevisionOnly`.
  */
 function splitStretch(stretch: Stretch): Pick<Timeline, "periods" | "byRevisionOnly"> {
   const { timeline } = stretch;
@@ -184,8 +198,9 @@ function splitStretch(stretch: Stretch): Pick<Timeline, "periods" | "byRevisionO
 }
 
 /**
- * Returns the times between the archived ranges of revisions. These times cannot be restored.
- * `unfinished` is the newest history of the archive if it is still waiting for a snapshot.
+ * Returns the time gaps between the ranges of revisions that the continuous backup has recorded. No
+ * point-in-time restore is possible within a gap. `unfinished` is the newest chain of change files
+ * if it has no base snapshot yet, and otherwise null; such a chain adds a last gap that has no end.
  */
 function gapsBetween(stretches: readonly Stretch[], unfinished: History | null): readonly Gap[] {
   const gaps: Gap[] = [];
@@ -196,8 +211,9 @@ function gapsBetween(stretches: readonly Stretch[], unfinished: History | null):
       gaps.push({ fromMs: lastSecond(untilMs), untilMs: nextSecond(stretch.fromMs) });
     }
     untilMs = Math.max(untilMs ?? 0, stretch.untilMs);
-    // Release 0.3.0 also counted snapshots from before its archiver first started as part of its
-    // history (timeline 0). The time after such a snapshot is not a gap.
+    // Gaps are only reported from the time when the continuous backup first ran. In backups of
+    // release 0.3.0 (timeline "0"), snapshots from before that time appear as ranges of zero
+    // length, so such a range does not count as the start of the continuous backup.
     isArchived ||= stretch.timeline !== "0" || stretch.untilMs > stretch.fromMs;
   }
   if (untilMs !== null && isArchived && unfinished !== null && unfinished.untilMs > untilMs) {
@@ -232,7 +248,9 @@ export interface PeriodText {
 }
 
 /**
- * The JSON form of a `Timeline`, as used by `/status`, `--json` and the status of a RaftCluster.
+ * The JSON form of the restorable periods of a backup folder and the gaps between them. It appears
+ * in the continuous backup's `/status` endpoint, in raftctl's `--json` output and in the status of
+ * a RaftCluster.
  */
 export interface TimelineText {
   readonly periods: readonly PeriodText[];

@@ -9,7 +9,11 @@ import { BackupError } from "../backup-error.ts";
  */
 const HEADER_BYTES_MAX = 128 * 1024;
 
-/** age encrypts each file with a random file key, which the header holds for each recipient. */
+/**
+ * The key with which an age-encrypted file is decrypted: either private keys ("identities"), or the
+ * file's own key. age encrypts each file with a random file key, and stores that key in the header,
+ * encrypted to each public key. Whoever knows the file key needs no private key.
+ */
 export type DecryptionKey =
   | { readonly kind: "identities"; readonly identities: readonly string[]; readonly from: string }
   | { readonly kind: "file key"; readonly fileKey: Uint8Array };

@@ -20,7 +20,10 @@ const FILE_KEYS_MAX = 64;
 export const KEY_OPTION = "--encryption-key (in Kubernetes, encryption.secretName)";
 
 export interface EncryptionSettings {
-  /** An age identity file, or a folder of keys. */
+  /**
+   * The path of an age private key file, or of a folder of key files such as a mounted Secret. Null
+   * if none was given.
+   */
   readonly keyPath: string | null;
   /** Additional public keys that can decrypt new files. */
   readonly recipients: readonly string[];
@@ -45,7 +48,10 @@ export class BackupEncryption {
     this.#settings = settings;
   }
 
-  /** Checks the keys, so that a bad one is reported before any work. @throws BackupError */
+  /**
+   * Loads and validates the encryption keys, so that an unusable key is reported before the command
+   * does any work. @throws BackupError
+   */
   static async open(settings: EncryptionSettings): Promise<BackupEncryption> {
     for (const text of settings.recipients) {
       await checkRecipient({ text, place: "--recipient" });

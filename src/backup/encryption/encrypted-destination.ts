@@ -22,12 +22,16 @@ export class EncryptedDestination implements BackupDestination, Disposable {
   readonly #stored: BackupDestination;
   readonly #encryption: BackupEncryption;
   /**
-   * The folder that must be checked for encrypted backups before the first plaintext is written to
-   * it, if any.
+   * When encryption is off, this is the backup folder that must still be checked for encrypted
+   * backups, because plaintext must not be added to such a folder. Null if no check is needed, or
+   * once it is done.
    */
   #uncheckedFolder: string | null;
 
-  /** `folder` is the key of the folder of backups, or null if a single object is used. */
+  /**
+   * Wraps the destination `stored`, which holds the encrypted files. `options.folder` is the path
+   * of the backup folder within it, or null if the command uses only a single file.
+   */
   constructor(
     stored: BackupDestination,
     options: { readonly encryption: BackupEncryption; readonly folder: string | null },
@@ -55,9 +59,10 @@ export class EncryptedDestination implements BackupDestination, Disposable {
       this.#encryption.forget(name);
       throw error;
     }
-    // Before plaintext is written, the folder is checked for encrypted backups, and the check is
-    // repeated as long as reading is denied. A successful write ends that: the credentials are
-    // valid, so the account simply lacks read permission and another check would be denied too.
+    // Stop checking the folder for encrypted backups. That check keeps plaintext from being added
+    // to them, and is repeated before each write as long as reading the folder is denied. This
+    // successful write shows that the credentials are valid, so the account simply lacks read
+    // permission, and further checks would be denied too.
     this.#uncheckedFolder = null;
   }
 
@@ -107,7 +112,10 @@ export class EncryptedDestination implements BackupDestination, Disposable {
   }
 }
 
-/** Returns the newest name that matches, or no name. */
+/**
+ * Returns a list with the newest of the file names that match `pattern`, judged by the timestamp in
+ * the pattern's capture group. The list is empty if no name matches.
+ */
 function newestOf(names: readonly string[], pattern: RegExp): readonly string[] {
   return names
     .flatMap((name) => {
@@ -120,8 +128,9 @@ function newestOf(names: readonly string[], pattern: RegExp): readonly string[] 
 }
 
 /**
- * Returns null if the read is denied or the object is missing. Unencrypted backups must keep
- * working for an account that may not read the earlier ones.
+ * Awaits a read of earlier backups, and returns null if it is denied or the object is missing. Such
+ * reads only check whether a folder holds encrypted backups, and an account that may write but not
+ * read must still be able to save unencrypted backups.
  */
 async function ifReadable<T>(reading: Promise<T>): Promise<T | null> {
   try {

@@ -18,9 +18,15 @@ export interface Keys {
   readonly identities: readonly string[];
   /** The public keys (age recipients) that new files are encrypted to. */
   readonly recipients: readonly string[];
-  /** Why these keys must not be used for new files, or null if they may. */
+  /**
+   * The reason why these encryption keys must not be used to encrypt new backup files, or null if
+   * they may be used.
+   */
   readonly unfitForWriting: string | null;
-  /** False if the keys came through a pipe, which can be read only once. */
+  /**
+   * True if the encryption keys can be reloaded from their file or folder. False if they came
+   * through a pipe, which can be read only once.
+   */
   readonly canBeReadAgain: boolean;
 }
 

@@ -4,7 +4,11 @@ import { BackupError } from "../backup-error.ts";
 import { DeleteObjectCommand, HeadObjectCommand, type S3Client } from "./s3-client.ts";
 import { statusOf } from "./s3-errors.ts";
 
-/** The name of the metadata entry that tells which write has created an object. */
+/**
+ * The name of the S3 metadata field in which each upload stores a random id. After an unclear
+ * response, the uploader reads this field to tell whether the object is its own or another
+ * writer's.
+ */
 export const WRITE_ID = "raft-write-id";
 
 /**
@@ -80,7 +84,11 @@ function mayBeStored(error: unknown): boolean {
   return status === undefined || status === 404 || status >= 500 || CONFLICTS.has(status);
 }
 
-/** Returns true if this write has created the object, and false if there is no object. */
+/**
+ * Finds out with a HEAD request whether an S3 upload took effect although it ended with `failure`.
+ * Returns true if the object exists and was created by this upload, and false if there is no
+ * object.
+ */
 async function isStored(client: S3Client, wanted: NewObject, failure: unknown): Promise<boolean> {
   const { object, writeId, bytes } = wanted;
   const found = await client.send(new HeadObjectCommand(object)).catch((error: unknown) => {

@@ -48,7 +48,10 @@ export async function readCredentialFiles(
   };
 }
 
-/** Reads until two results agree, so that a rotation cannot pair an old ID with a new secret. */
+/**
+ * Reads the S3 credential files in `folder` repeatedly until two reads in a row agree. A single
+ * read during a rotation could pair the old access key ID with the new secret key.
+ */
 async function readConsistently(folder: string): Promise<Settings> {
   let before = await readAll(folder);
   for (let reads = 1; reads < READS_MAX; reads += 1) {

@@ -21,8 +21,9 @@ const COLD_CLASSES: ReadonlySet<unknown> = new Set(["GLACIER", "DEEP_ARCHIVE"]);
 
 /** Defaults for settings that the AWS client reads only from environment variables. */
 const DEFAULT_ENVIRONMENT = {
-  // A program without credentials must report that, and not use those of the machine that it runs
-  // on.
+  // Do not fetch credentials from the EC2 instance metadata service. If no S3 credentials are
+  // configured, the program must report that, and not silently use the IAM role of the machine that
+  // it runs on.
   AWS_EC2_METADATA_DISABLED: "true",
   // The SDK is bundled into this program, so its warning about future releases does not apply.
   AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED: "true",

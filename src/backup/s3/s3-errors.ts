@@ -23,8 +23,9 @@ const full: Problem = {
   text: ({ bucket }) => `bucket ${bucket} is full: free some space in it, or raise its quota`,
 };
 /**
- * A conflict is reported as a temporary failure and never as EXISTS, because only a HEAD request
- * shows that an object exists.
+ * The error for an S3 conflict response to an upload. It is reported as a temporary failure and
+ * never as EXISTS, because servers also send a conflict while another write to the key is still in
+ * progress. Only a HEAD request proves that the object exists.
  */
 const conflict = unavailable(
   (request) =>
@@ -86,7 +87,9 @@ const PROBLEMS: Readonly<Record<string, Problem>> = {
   TemporaryRedirect: elsewhere,
   AuthorizationHeaderMalformed: elsewhere,
   IllegalLocationConstraintException: elsewhere,
-  // Credentials were available before the request, so this error means that they have expired.
+  // The S3 client reports this error when it cannot get credentials. Requests are only sent after
+  // credentials were obtained once, so here it means that they have expired and could not be
+  // renewed.
   CredentialsProviderError: unavailable(
     ({ location }, error) =>
       `the credentials for ${location} have expired, and there are no new ones: ${error.message}`,

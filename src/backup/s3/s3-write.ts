@@ -40,7 +40,9 @@ export async function writeObject(
 ): Promise<void> {
   const { client, object, checksum } = target;
   const writeId = randomUUID();
-  // Encryption and metadata are sent only when a multipart upload begins. S3 refuses them on parts.
+  // The fields for server-side encryption and the object's metadata go only into the request that
+  // creates the object (PutObject or CreateMultipartUpload). S3 refuses them in the requests that
+  // upload parts.
   const labelled = { ...object, ...encryptionFields(target), Metadata: { [WRITE_ID]: writeId } };
   const parts: { PartNumber: number; ETag?: string; ChecksumSHA256?: string }[] = [];
   let bytes = 0;

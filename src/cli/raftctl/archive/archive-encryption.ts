@@ -12,12 +12,14 @@ import { destinationFailed } from "../snapshot/snapshot-destination.ts";
 const FIRST_CHECK_MAX_MS = 10_000;
 
 /**
- * Checks that the command's encryption keys allow it to write to the backup folder, and returns the
- * folder to use. Without this check, the archiver would treat wrong keys as a failed upload and
- * retry for ever, and its pod would replace a working pod.
+ * Checks at the start of the archiver (the continuous backup process) that its encryption keys
+ * allow it to write to the backup folder, and returns the folder to use. Without this check, an
+ * archiver with wrong keys would retry its uploads for ever, yet its pod would become ready and
+ * replace a working pod.
  *
- * If the folder cannot be read now, the returned folder repeats the check with each listing, until
- * it has a result. The archiver lists its folder before it follows the cluster or deletes a file.
+ * If the folder cannot be read now, the returned folder object repeats the check whenever it is
+ * listed, until the check has a result. That is early enough, because the archiver lists its folder
+ * before it starts to watch the cluster or deletes a file.
  *
  * @throws CliError
  */

@@ -114,8 +114,9 @@ class ObservedMember implements SourceConnection {
   constructor(member: PinnedConnection, signal: AbortSignal) {
     this.#member = member;
     this.#signal = signal;
-    // Remember any loss of the connection, because gRPC would silently reconnect, possibly to a
-    // member with a different history.
+    // Remember if the connection to this member is ever lost. gRPC would reconnect silently, and
+    // the address might then lead to a member with different data, for example after the cluster
+    // was restored. The continuous backup must not mix that member's changes with the earlier ones.
     const channel = member.client.getChannel();
     channel.watchConnectivityState(connectivityState.READY, Infinity, () => {
       this.#wasInterrupted = true;

@@ -8,7 +8,10 @@ import type { RaftCluster } from "../../../operator/crd/api-types.ts";
 /** The fields of `spec.bootstrap.restore` that say where a backup folder is and how it is read. */
 export interface FolderAccess {
   readonly source: Destination;
-  /** The folder's path. It includes the destination's prefix and ends with a slash. */
+  /**
+   * The backup folder's path within the bucket or volume. It begins with the prefix that is
+   * configured for the backup destination, and ends with a slash.
+   */
   readonly path: string;
   readonly encryption?: { readonly secretName: string };
 }
@@ -75,8 +78,9 @@ export function earlierFolders(
     }),
   ];
   const found = new Map<string, EarlierFolder>();
-  // If a backup folder is mentioned twice, the later settings for storage and encryption win:
-  // RaftBackup resources come last, and record how their files were really written.
+  // Merge the entries for the same backup folder, which both the RaftCluster and its RaftBackups
+  // may refer to. The later entry's storage and encryption settings win, because the RaftBackups
+  // come last in `mentions` and record how their files were really written.
   for (const next of mentions) {
     const known = found.get(next.folder);
     const encryption = next.restore.encryption ?? known?.restore.encryption;

@@ -54,8 +54,9 @@ async function folderBackups(context: CommandContext, path: string): Promise<Exi
     ({ unreadable } = listing);
     const index = archiveIndexOf(listing.readable);
     const all = historiesOf(index);
-    // If some files are unreadable, skip the test for whether the folder's continuous backup was
-    // deleted: the unreadable snapshots would make it look as if it had been.
+    // `withoutRemovedArchive` drops change files whose predecessors were deleted. Skip it if some
+    // files are only unreadable for now (in cold storage, or compressed in an unsupported format),
+    // because those are missing from the listing and would be mistaken for deleted files.
     const listed = unreadable.length > 0 ? all : withoutRemovedArchive(all, note);
     timeline = timelineText(timelineOf(listed));
     const [first] = await newestFirst(folder, listed, { signal, note });

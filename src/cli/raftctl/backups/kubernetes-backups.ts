@@ -26,7 +26,7 @@ interface KnownBackups {
   readonly namespace: string;
   /** The RaftCluster resource, or null if it was deleted and only its backups remain. */
   readonly cluster: RaftCluster | null;
-  /** Sorted by the time of their creation, from the oldest to the newest. */
+  /** The cluster's RaftBackup resources, sorted by creation time with the oldest first. */
   readonly backups: readonly RaftBackup[];
   readonly timeline: TimelineText;
   readonly earlier: readonly EarlierFolder[];
@@ -143,15 +143,16 @@ function backupLines(backups: readonly RaftBackup[]): readonly string[] {
 }
 
 /**
- * Returns the value of `spec.bootstrap.restore` for the current cluster's newest backup, or null if
- * it has no backup. Folders of earlier clusters are not considered, because the output has separate
- * manifests for them.
+ * Returns the value of `spec.bootstrap.restore` that restores the current cluster's newest backup,
+ * or null if it has no backup. Backup folders of earlier clusters with the same name are not
+ * considered, because `raftctl backups` prints separate restore manifests for them.
  */
 function newestRestore({ cluster, backups, timeline, earlier }: KnownBackups): Restore | null {
   const toTime = timeline.periods.at(-1)?.until;
   const current = cluster === null ? null : currentFolder(cluster);
-  // For a moment after a recovery from quorum loss, the status still describes the backup folder of
-  // the old cluster that the recovery replaced.
+  // Get the folder that the continuous backup's status refers to, in order to compare it with the
+  // cluster's current backup folder. They differ for a moment after a recovery from quorum loss,
+  // when the status still describes the old cluster that was replaced.
   const archived = cluster?.status?.archive?.folder;
   if (
     toTime !== undefined &&

@@ -72,11 +72,12 @@ export async function startCheck(
 }
 
 /**
- * Returns true if a member's integrity check serves at least one request whose id is not in
- * `oldIds`, the request ids that existed before this command sent its own. Such a check began to
- * read the data after that moment, so its result is acceptable even if another user requested it.
- * Insisting on our own request id would let two users who check at once overwrite each other's
- * results for ever.
+ * Returns true if a member's integrity check (a scrub or a hash comparison) was requested after
+ * this command began. `check.ids` are the ids of all requests that the check answers, and `oldIds`
+ * are those that existed before this command sent its own. Such a check has read recent enough
+ * data, so its result is accepted even if another user requested it. A member keeps only its last
+ * result, so if each command insisted on its own request id, two concurrent commands could
+ * overwrite each other's results for ever.
  */
 export function isNewerThan(
   oldIds: ReadonlySet<string>,
@@ -116,7 +117,10 @@ export class Polling {
     return true;
   }
 
-  /** Returns the message for a timeout without progress in the given phase. */
+  /**
+   * Returns the error message for the case that a member's integrity check has made no progress for
+   * the whole `--timeout`. `phase` says what was going on, such as "waiting for repairs".
+   */
   gaveUp(phase: string): string {
     return `gave up after ${this.#run.patienceMs / 1000} s (--timeout) without progress while ${phase}`;
   }

@@ -93,8 +93,8 @@ async function runChecks(
   // Ask the members for their status again, because comparing their state hashes may have found
   // more damaged data, and the membership may have changed.
   const { answers } = await look();
-  // For a damaged member that no longer responds, keep its last status, so that the damage is still
-  // reported.
+  // If a member's scrub found corrupted data and the member has since stopped responding, use the
+  // status that it reported then, so that the corruption still appears in the result.
   const latest = answers.map((answer) => {
     const earlier = scrubbed.find((each) => each.answer.endpoint === answer.endpoint);
     return answer.status === null && earlier?.outcome.kind === "damaged"

@@ -140,9 +140,9 @@ async function compareAt(
       runningComparison: running,
       runningScrub: scrub,
     } = assignedOf(answer)?.integrity ?? {};
-    // The member reports a newly finished comparison of state hashes, which another user may have
-    // requested. Accept it only if our own request (`id`) is no longer running, because the other
-    // user's result may be less complete.
+    // Accept the member's last finished comparison of state hashes if it is newer than this
+    // command, even if another user requested it. But if the comparison for our own request (`id`)
+    // is still running, wait for that one, because the other user's result may be less complete.
     if (last && isNewerThan(oldIds, last) && !running?.ids.includes(id)) {
       return { kind: "finished", comparison: last };
     }

@@ -76,8 +76,9 @@ class MemberScrub {
   readonly #first: AssignedNodeStatus;
   readonly #run: CheckRun;
   /**
-   * The ids of scrubs (full checks of stored data) whose results do not count, because they are too
-   * old or did not pass.
+   * The request ids of this member's scrubs (full checks of stored data) whose results `raftctl
+   * check` ignores, because they began before the command did, or because they did not pass and
+   * must be repeated.
    */
   readonly #oldIds: Set<string>;
   #starts = 0;
@@ -119,8 +120,9 @@ class MemberScrub {
       if (lastScrub.passed) {
         return this.#passed(lastScrub, integrity);
       }
-      // The damage was repaired only after the scrub (the full check of stored data) had ended, so
-      // a new scrub is needed to get a passing result.
+      // The last scrub (a full check of the member's stored data) found corruption, which has been
+      // repaired since. Mark that scrub's result as outdated, so that a new scrub is started to
+      // confirm the repair.
       lastScrub.ids.forEach((id) => this.#oldIds.add(id));
     }
     return runningScrub !== null && isNewerThan(this.#oldIds, runningScrub)

@@ -19,9 +19,10 @@ export interface LocalTls {
 }
 
 /**
- * Reads the TLS settings of a cluster on this machine. They follow the last TLS policy that the
- * nodes received, because the nodes may not match the RaftCluster's spec yet. Returns null while
- * connections use plaintext, and until every node has a certificate.
+ * Reads the TLS settings for connecting to a cluster on this machine. They are based on the TLS
+ * policy in the RaftCluster's status, which the nodes last received, because a change of the spec
+ * may not have reached the nodes yet. Returns null while connections use plaintext, and until every
+ * node has a certificate.
  */
 export async function readLocalTls(
   folder: string,

@@ -38,7 +38,10 @@ const SAME_EVERYWHERE: ReadonlySet<number> = new Set([
 /** All calls to a member succeeded, but what it sent is incomplete or damaged. */
 export class UnusableDataError extends CliError {}
 
-/** A read that needs a single member from its beginning to its end, such as a backup. */
+/**
+ * Describes a long-running read, such as a snapshot download, that one member must serve from start
+ * to finish. If that member fails, the read starts over on another.
+ */
 export interface LongRead<Prepared, Result> {
   readonly options: KvClientOptions;
   /** Prints why the attempt on one member failed, before the next attempt begins. */
@@ -57,8 +60,9 @@ export interface LongRead<Prepared, Result> {
     limit: { readonly timeoutMs: number },
   ) => Promise<Prepared>;
   /**
-   * Does the read. It may be called again for another member, so it must leave nothing behind if it
-   * fails.
+   * Performs the long-running read, such as a snapshot download, with the result of `prepare`.
+   * After a failure it may be called again for another member, so it must not leave partial output
+   * behind.
    */
   readonly read: (prepared: Prepared) => Promise<Result>;
 }

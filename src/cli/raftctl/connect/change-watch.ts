@@ -40,8 +40,9 @@ export class GrpcChangeWatch implements ChangeWatch {
   readonly #listening: Disposable;
   readonly #woken = new WakeUp();
   /**
-   * The batch of revisions received from the watch that `next()` is currently handing out, before
-   * any that arrived later. They are stored newest first, so that `pop` returns the oldest.
+   * The watch's complete revisions that `next()` is returning one at a time. They are stored newest
+   * first, so that `pop` returns the oldest. Revisions that arrive meanwhile are queued in a
+   * separate array until this one is empty.
    */
   #taken: Received[] = [];
   #waiting: Received[] = [];

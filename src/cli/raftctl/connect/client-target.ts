@@ -70,9 +70,9 @@ export async function clientTarget(context: CommandContext): Promise<ClientTarge
 }
 
 /**
- * Returns the credentials for a cluster that the user owns: the user given with `--login`, or else
- * the admin token, which permits everything. `$ETCDCTL_USER` is ignored, because it may be meant
- * for another cluster.
+ * Returns the credentials for a cluster whose admin token raftctl can look up itself, such as a
+ * local cluster. They are the user given with `--login`, or else that token, which permits
+ * everything. `$ETCDCTL_USER` is ignored, because it may be meant for another cluster.
  */
 async function ownerAccess(
   { command, environment }: Pick<CommandContext, "command" | "environment">,

@@ -44,7 +44,8 @@ export interface KvClientOptions {
   readonly hint?: string;
   /**
    * The cluster's admin token, which the admin port requires. On the client port, the token permits
-   * everything, and snapshots requested with it do not wait for other readers.
+   * everything, and lets a snapshot download start even if other clients have reached the limit on
+   * concurrent downloads.
    */
   readonly token?: string | undefined;
   /** The etcd user to log in as. If it is set, the admin token is not sent. */

@@ -53,9 +53,10 @@ export class KubernetesKeys implements KeyStore {
     const policy = status?.tls?.policy;
     const isSecure = policy?.client === "Require";
     const needsCertificate = isSecure && policy.clientCertificates === "Require";
-    // Read keys with the admin token whenever authentication is not off, even in the mode Allow,
-    // which accepts anonymous clients. The cluster's owner uses that mode to find clients that are
-    // still anonymous, and `raftctl ui` must not show up as one.
+    // Decide whether `raftctl ui` reads keys with the admin token. It does so whenever
+    // authentication is not Off, even in the mode Allow, which still accepts anonymous clients.
+    // Administrators use that mode to find the clients that do not log in yet, and `raftctl ui`
+    // must not show up among them.
     const hasUsers = this.#needsUser || (status?.auth?.mode ?? "Off") !== "Off";
     if (needsCertificate || hasUsers || spec.networkPolicy?.clients !== undefined) {
       return await this.#readForwarded(metadata.name, request, signal);

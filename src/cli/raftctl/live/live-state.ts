@@ -73,8 +73,8 @@ export interface Change {
   readonly unixMs: number;
   readonly subject: string;
   /**
-   * Describes the change. It is displayed after the name of the pod or the operator that it is
-   * about, and continues that sentence.
+   * The text of an entry in the list of recent cluster changes, such as "is back". It is displayed
+   * after the entry's subject (a pod's name, or the operator), and the two form a sentence.
    */
   readonly text: string;
   readonly isWarning: boolean;
@@ -90,7 +90,10 @@ export type LiveMessage =
 export interface LiveReading {
   readonly view: ClusterView;
   readonly conditions: readonly LiveCondition[];
-  /** The events that the operator has reported, as far back as they are known. */
+  /**
+   * The events that the operator has reported about the cluster, such as its Kubernetes events. The
+   * list goes back as far as events are still available.
+   */
   readonly reports: readonly Change[];
   readonly notices: readonly string[];
 }

@@ -221,8 +221,9 @@ async function newDocument(
 }
 
 /**
- * Returns the manifest of a cluster with all defaults. It has no spec, so that a manifest that is
- * applied later may still choose the size of the volumes.
+ * Returns the manifest of a RaftCluster that uses only defaults. The spec is omitted rather than
+ * filled with the defaults, so that the volume size does not count as chosen, and a manifest that
+ * is applied later may still set it.
  */
 export function plainDocument(key: ClusterKey): JsonObject {
   return { apiVersion: `${API_GROUP}/${API_VERSION}`, kind: KIND, metadata: { ...key } };

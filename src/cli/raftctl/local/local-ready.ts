@@ -89,9 +89,9 @@ function isFull({ status }: RaftCluster): boolean {
 const READY = "ready";
 
 /**
- * Describes how far the cluster serves clients, for example "ready" or "serving with 2 of 3
- * members". Returns null if no member serves clients, or while all members exist but the cluster is
- * not yet Ready or not yet encrypted.
+ * Returns a short status text about whether the cluster serves clients, for example "ready" or
+ * "serving with 2 of 3 members". Returns null if there is nothing to announce yet: no member serves
+ * clients, or all members exist but the cluster is not yet Ready or is still setting up TLS.
  */
 export function servingSentence(resource: RaftCluster): string | null {
   if (conditionStatus(resource, "Ready") === "True") {
@@ -152,8 +152,9 @@ interface Access {
 }
 
 /**
- * Returns true if the member accepts a trial put that changes neither data nor revision. Like a
- * real put, and unlike a delete, it needs both a majority and free space on every volume.
+ * Returns true if the member accepts a trial put that changes neither data nor revision. A put is
+ * used as the readiness probe because it needs both a quorum and free space on every member's
+ * volume, whereas a delete succeeds even when a volume is full.
  */
 async function writeNothing(endpoint: string, access: Access): Promise<boolean> {
   const client = new KvClient({ endpoints: [endpoint], timeoutMs: WRITE_MAX_MS, ...access });
@@ -170,9 +171,9 @@ async function writeNothing(endpoint: string, access: Access): Promise<boolean> 
 }
 
 /**
- * Tests whether a member with a custom state machine is ready, by opening a client session. A state
- * machine with its own store does not support sessions, but its refusal also shows that the member
- * responds.
+ * Tests whether a member that runs a custom state machine is ready, by opening a client session.
+ * State machines that manage their own storage do not support sessions. Their UNIMPLEMENTED error
+ * counts as ready too, because it shows that the member responds.
  */
 async function openSession(endpoint: string, { security, signal }: Access): Promise<boolean> {
   const channel = openChannel(endpoint, { isShared: true, security });

@@ -27,7 +27,10 @@ interface ManifestInput {
 }
 
 export interface ManifestFile extends RaftClusterManifest {
-  /** The resource as written, without defaults, so that missing fields stay unchanged. */
+  /**
+   * The RaftCluster exactly as the manifest file has it, without defaults filled in. Applying it to
+   * an existing cluster therefore does not reset the fields that the file omits.
+   */
   readonly written: JsonObject;
   /** Returns the file and line of a field, as in `demo.yaml:7`. */
   readonly placeOf: (field: string) => string;
@@ -37,8 +40,9 @@ export interface ManifestFile extends RaftClusterManifest {
    */
   readonly notes: readonly string[];
   /**
-   * Rethrows an error. If it says that the existing cluster refuses a field of the spec, the
-   * message gets the file name and line of that field.
+   * Rethrows an error from applying this manifest. If the error says that a field of the spec
+   * cannot be applied to the existing cluster, the manifest's file name and that field's line
+   * number are added to the message.
    */
   readonly rethrow: (error: unknown) => never;
 }

@@ -181,10 +181,10 @@ function requireLoss(survivors: readonly Survivor[], { status }: RaftCluster): v
   }
   const earlier = status?.recovery;
   if (earlier !== undefined && survivors.every(({ node }) => node.storeId !== earlier.storeID)) {
-    // Allow a new recovery from quorum loss without counting the voters: an earlier recovery is
-    // unfinished, and the member whose data it was to keep is now lost too. That member may already
-    // have left the old cluster, so the other members never continue by themselves, even with a
-    // quorum.
+    // Skip the check of whether the surviving voters still form a quorum, and allow a new recovery.
+    // An earlier recovery from quorum loss is unfinished, and the member whose data it was going to
+    // use is now lost too. That recovery may already have taken the member out of the old cluster,
+    // so the remaining members never resume by themselves, even if they have a quorum.
     return;
   }
   const members = survivors.flatMap(({ node }) => node.members);

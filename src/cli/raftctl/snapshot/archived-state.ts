@@ -30,7 +30,10 @@ import { readObject } from "./snapshot-status.ts";
 
 export interface ArchivedState {
   readonly snapshot: Snapshot;
-  /** A time at which the cluster had already reached the state that is being restored. */
+  /**
+   * A time (in Unix milliseconds) by which the backed-up cluster had reached the state that is
+   * being restored. The cluster may have reached that state earlier.
+   */
   readonly timeMs: number;
   /**
    * The location of the base snapshot, to which the changes from the continuous backup are applied.
@@ -87,14 +90,14 @@ export async function openArchivedState(
 }
 
 /**
- * Filters the histories (chains of backup files) of a backup folder, leaving out those whose first
- * files of changes were deleted. If the subfolder `changes/` is deleted while a continuous backup
- * runs, the files that it writes afterwards have no predecessor, and they must not keep the
- * folder's snapshots from being restored.
+ * Leaves out those of a backup folder's histories (chains of snapshots and change files) whose
+ * first change files were deleted. This happens if somebody deletes the subfolder `changes/` while
+ * a continuous backup runs. The change files written afterwards cannot be restored, and must not
+ * prevent a restore from the folder's snapshots.
  *
- * A chain that has no snapshot but still has its first file is kept: its snapshot is still being
- * written, and the folder's other snapshots may be from a chain that the cluster no longer
- * continues.
+ * A history that has no snapshot but still has its first change file is kept. Its snapshot is still
+ * being written, and the folder's other snapshots may hold data that the cluster has since
+ * abandoned, so a restore must not silently fall back to them.
  */
 export function withoutRemovedArchive(
   histories: readonly History[],
@@ -117,10 +120,12 @@ export function withoutRemovedArchive(
 }
 
 /**
- * Returns the histories (chains of backup files) with the truly newest one first. They arrive
- * sorted by time, but a lagging member or a wrong clock can give a later time to a lower revision
- * of the same history, and then the highest revision is the newest. Snapshots are read only in that
- * rare case.
+ * Reorders the histories of a backup folder (each a standalone snapshot, or a chain of snapshots
+ * and change files) so that the one with the cluster's latest state comes first. The input is
+ * sorted by time, which can mislead: a snapshot from a lagging member, or with a wrong clock, has a
+ * later time but an older state. So if the first entry is a standalone snapshot and another history
+ * has a higher revision, their keys are compared, and that history goes first if the snapshot is
+ * one of its earlier states. Files are read only in that rare case.
  *
  * @throws BackupError; ConfigurationError
  */
@@ -191,9 +196,9 @@ async function passesThrough(
 }
 
 /**
- * Opens the first of the given histories (chains of backup files). If one of its files is damaged
- * or missing, the files that another backup process wrote for the same sequence of revisions are
- * tried.
+ * Opens the state to restore from the first of the given histories (chains of backup files). If one
+ * of its files is damaged or missing, this falls back to the other histories of the same timeline,
+ * which are copies of the same revisions that another continuous backup process wrote.
  */
 async function openFirst(
   folder: ArchiveFolder,

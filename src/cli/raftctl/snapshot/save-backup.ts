@@ -37,8 +37,9 @@ interface SavedBackup extends SavedObject {
 
 interface BackupRequest extends SnapshotRequest {
   /**
-   * Called with the name of a new snapshot in a folder, once its revision is known and before it is
-   * written.
+   * A callback that gets the file name of a snapshot that is being saved to a backup folder. It is
+   * called once the snapshot's revision, which is part of the name, is known, and before the file
+   * is written.
    */
   readonly begun?: (name: string) => Promise<void>;
 }

@@ -47,7 +47,10 @@ type Target =
 export interface OutputOptions {
   /** True if an existing local file may be replaced. An object in S3 is never replaced. */
   readonly replaces: boolean;
-  /** The default is the encryption that the command line asks for. */
+  /**
+   * How the snapshot is encrypted when it is written. By default, `--encryption-key` and
+   * `--recipient` decide.
+   */
   readonly encryption?: BackupEncryption;
 }
 
@@ -57,7 +60,7 @@ export interface OutputOptions {
  * or path is reported first, and so that the reader of a pipe ends if the work fails.
  */
 export class SnapshotOutput implements Disposable {
-  /** The name of the output in messages. */
+  /** What messages to the user call the file, S3 object or pipe that the snapshot is written to. */
   readonly name: string;
   /** Prints the command's result, on standard error if the snapshot goes to standard output. */
   readonly print: (line: string) => void;
@@ -273,8 +276,9 @@ async function findTarget(
   const object = await findDestination(context, path, encryption);
   if (object !== null) {
     if (isFolderKey(object.key)) {
-      // Refuse a folder as the output of this single snapshot, such as an export or a tenant's
-      // keys. Among a cluster's backups, the file would be mistaken for one of them.
+      // This code writes one-off snapshots, such as an export to etcd's format or a copy of one
+      // tenant's keys, so the user must name a file. If such a snapshot got a generated name in a
+      // backup folder, it would be mistaken for a backup of the whole cluster.
       throw usage(`${path} is a folder: give the name of a file, or s3://BUCKET/KEY`);
     }
     return { kind: "object", object };

@@ -79,15 +79,17 @@ async function restoreCluster(
 ): Promise<void> {
   const { signal } = context;
   const { folder, key } = placeOf(context, name);
-  // The lock prevents another raftctl from creating an empty cluster of this name meanwhile.
+  // Hold the local cluster's lock during the restore, so that another raftctl process cannot create
+  // an empty cluster of the same name meanwhile.
   const lock = runLock(folder);
   await lock.acquire({ waitMs: 0, signal });
   try {
     await requireNone({ folder, key });
     const volumes = localVolumes(folder);
     await restore(context, volumes.dataFolder(0), snapshot);
-    // Register the restored data folder as the new cluster's first volume only after the restore
-    // has succeeded.
+    // Record the data folder as the volume of the new local cluster's first member. This comes
+    // after the restore, so that a failed restore does not leave a registered volume with partial
+    // data.
     await volumes.ensure(0);
     const made = plainDocument(key);
     await new LocalStore({ folder }).apply((before) => mergeFile(before, made), Date.now(), signal);

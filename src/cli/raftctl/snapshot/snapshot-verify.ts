@@ -61,7 +61,8 @@ async function verify(
 ): Promise<Verified> {
   const { terminal, signal } = context;
   const { destination } = folder;
-  // Print each message only once, because the backup's newest state is looked up twice below.
+  // Print each message only once. The verification below searches the backup folder for its newest
+  // state twice, and both searches may produce the same warnings.
   const noted = new Set<string>();
   const request = {
     signal,
@@ -107,9 +108,10 @@ async function verify(
     // unknown, but each file has a digest that is checked.
     await openArchivedState(folder, { ...request, target: { kind: "newest" } });
   }
-  // Choose the timeline (an unbroken chain of backed-up changes) whose changes will be replayed up
-  // to the verified snapshot. A new snapshot belongs to no timeline until the continuous backup has
-  // seen it. In that case try the newest timeline; comparing the result with the snapshot's hash
+  // As a second test, the verified snapshot's state is rebuilt from an earlier snapshot plus the
+  // backed-up changes. Choose the timeline (an unbroken chain of such changes) for that, preferably
+  // the snapshot's own. A new snapshot belongs to no timeline until the continuous backup has
+  // noticed it. In that case try the newest timeline; comparing the result with the snapshot's hash
   // shows whether it was the right one.
   const archived = [history, ...histories].find(({ timeline }) => timeline !== null);
   const earlier = archived === undefined ? null : leadingTo(newest, archived);
@@ -131,9 +133,11 @@ async function verify(
 }
 
 /**
- * Returns the newest snapshot that was saved with a hash of all keys, and its history (its chain of
- * backup files). It need not belong to the newest history: a standalone snapshot may be newer than
- * that history's snapshots, yet older than its last change.
+ * Picks the snapshot to verify: the newest one that was saved with the cluster's hash of all keys.
+ * Returns it with its history (the chain of backup files that it belongs to), or null if no
+ * snapshot has a hash. `histories` are sorted newest first, but the snapshot need not be in the
+ * first: a continuous backup may have the latest changes while a standalone snapshot is newer than
+ * all of its snapshots.
  */
 function newestWithHash(
   histories: readonly History[],
@@ -154,9 +158,10 @@ function newestWithHash(
 }
 
 /**
- * Prepares a test that replays backed-up changes up to a snapshot's revision. Returns `history` (a
- * chain of backup files) with only the snapshots before that revision, or null if its changes do
- * not reach that revision from such a snapshot.
+ * Prepares a test that rebuilds a snapshot's revision from an earlier snapshot plus the backed-up
+ * changes. Returns a copy of `history` (a chain of snapshots and change files) that keeps only the
+ * snapshots before that revision, which forces a restore to replay changes. Returns null if the
+ * revision cannot be reached that way.
  */
 function leadingTo({ revision }: SnapshotEntry, history: History): History | null {
   const snapshots = history.snapshots.filter((one) => one.revision < revision);

@@ -31,7 +31,9 @@ const OTHER_FORMAT = /\.(?:zst|xz|bz2|lz4)(?:\.|$)/;
 
 interface Options {
   readonly encryption: BackupEncryption;
-  /** Returns the folder for the temporary copy of a zip file. */
+  /**
+   * Returns the folder in which a zipped backup file is temporarily copied in order to unpack it.
+   */
   readonly scratchFolder: () => Promise<string>;
 }
 

@@ -9,7 +9,7 @@ import type { SavedFolder } from "./saved-folder.ts";
 export interface UnreadableFiles {
   readonly reason: "storageClass" | "compression";
   readonly count: number;
-  /** The times of the oldest and of the newest file. */
+  /** The time of the oldest of the unreadable backup files. `until` is the time of the newest. */
   readonly from: string;
   readonly until: string;
 }

@@ -55,15 +55,15 @@ export interface MemberView {
 
 export interface VolumeUse {
   readonly usedBytes: number;
-  /** The size at which the member begins to refuse writes. */
+  /** The disk usage of the member's volume at which the member begins to refuse writes. */
   readonly limitBytes: number;
 }
 
 export interface ClusterView {
   readonly name: string;
   /**
-   * Where the data comes from: "nodes" if every node was asked, or "resource" for the status that
-   * the operator last wrote.
+   * Where this view of the cluster comes from: "nodes" if every node was asked directly, or
+   * "resource" if it is built from the status that the operator last wrote to the RaftCluster.
    */
   readonly source: "nodes" | "resource";
   /** The rows of the table that `raftctl status` prints, sorted by pod. */

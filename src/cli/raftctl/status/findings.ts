@@ -9,7 +9,10 @@ import { type ComparisonView, damageSummary, type DamageView } from "./integrity
 
 type Asking = Pick<CommandContext, "command" | "invocation">;
 
-/** These options select the cluster, so a suggested command needs them too. */
+/**
+ * The command-line options that select a cluster. When raftctl suggests a follow-up command, it
+ * repeats those that the user gave, so that the command reaches the same cluster.
+ */
 const SELECTING = [
   "namespace",
   "dir",
@@ -100,8 +103,9 @@ function keyLines({ keys, values }: DamageView): readonly string[] {
 }
 
 /**
- * Returns the advice for corrupted values of which no member has an intact copy. It recommends the
- * newest backup, because a backup completes only if it can read every value.
+ * Returns the advice to restore from a backup, for corrupted values of which no member has an
+ * intact copy. It recommends the newest backup. That backup cannot contain the corruption, because
+ * saving a backup fails if any value is unreadable.
  */
 function restoreAdvice(
   context: Asking,

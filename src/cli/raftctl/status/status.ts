@@ -78,8 +78,8 @@ export async function status(context: CommandContext): Promise<ExitCode> {
   } else {
     const { screen } = terminal;
     for (const line of drawOnce(view, screen)) {
-      // Write to the screen directly if there is one, because `terminal.out` would escape the
-      // colours.
+      // On an interactive terminal, write with `screen.write`. `terminal.out` escapes control
+      // characters, which would destroy the ANSI colour codes in the table.
       if (screen === null) {
         terminal.out(line);
       } else {
@@ -178,8 +178,9 @@ async function kubernetesReader(
     ({ name } = resource.metadata);
     const recorded = viewOfResource(resource, Date.now());
     const answers = await askPods(proxy, resource, signal);
-    // If the API server reaches no pod at all, the fault may be its own, so the status that the
-    // operator wrote to the RaftCluster is shown instead (except with --watch).
+    // Metrics are requested from the pods through the API server's proxy. If no pod responds, the
+    // proxy may be at fault rather than the pods, so the status that the operator wrote to the
+    // RaftCluster is shown instead (except with --watch).
     const isReached = [...answers.values()].some(({ kind }) => kind === "gauges");
     const view =
       isReached || command.flags.has("watch") ? withAnswers(recorded, answers) : recorded;
@@ -243,8 +244,8 @@ function watchOutput(context: CommandContext): WatchOutput {
 }
 
 /**
- * Prints the table once, then a line for each change, so that a log file is not filled with
- * repetitions.
+ * Returns the output of `status --watch` for a file or pipe. It prints the table of members once,
+ * and then one line for each change, so that a log file is not filled with repeated tables.
  */
 function linesOutput({
   terminal,

@@ -67,8 +67,9 @@ export class TenantCapacity {
   }
 
   /**
-   * True if every member can stop counting the old values that a restore overwrites against the
-   * tenant's storage limit.
+   * True if all members support exempting the tenant's old key versions, such as those that a
+   * restore overwrites, from its storage limit. That needs a recent release, and a caller who is
+   * root rather than the tenant's own user.
    */
   get releasesHistory(): boolean {
     return this.#facts.every(({ isOlderRelease, isOwnLogin }) => !isOlderRelease && !isOwnLogin);
@@ -148,8 +149,9 @@ export class TenantCapacity {
   }
 
   /**
-   * Asks a member for its limits and free space. Returns null if it is unavailable: such a member
-   * stores nothing now, so it does not stop the restore.
+   * Asks a member for its limits and free disk space during a tenant's restore. Returns null if the
+   * member is unavailable. Such a member is not storing the restore's writes, so its free space is
+   * no reason to stop the restore.
    */
   async #ask(member: TenantClient): Promise<MemberCapacity | null> {
     try {

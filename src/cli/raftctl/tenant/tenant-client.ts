@@ -44,8 +44,9 @@ const CALLS_AT_ONCE = 16;
  */
 const CONNECT_OTHER_MS = 3000;
 /**
- * The size limit of one write in the Raft log that is assumed for older releases, which do not
- * report it: the default `--request-bytes-max`, minus room for the caller's name.
+ * The assumed size limit of one write, for members of older releases, which do not report their
+ * limit. It is the default of `--request-bytes-max`, minus 8 bytes because each Raft log entry also
+ * records which user sent the write.
  */
 const OLDER_COMMAND_BYTES_MAX = 1.5 * 1024 * 1024 - 8;
 /**
@@ -203,8 +204,9 @@ export class TenantClient implements Disposable {
   }
 
   /**
-   * Opens the tenant's keys and leases at the current revision. A key whose lease expires meanwhile
-   * is left out, since the next revision deletes it anyway.
+   * Starts reading the tenant's keys and leases as of the current revision. `progress` gets the
+   * number of keys read so far. A key whose lease expires during this call is left out, since the
+   * cluster is about to delete it anyway.
    */
   async state(progress: (keys: number) => void): Promise<TenantState> {
     const member = this.#member;
@@ -249,9 +251,10 @@ export class TenantClient implements Disposable {
   }
 
   /**
-   * Makes the old versions that the tenant's keys have so far, such as those that a restore has
-   * overwritten, stop counting against its storage limit. It does so by putting and deleting the
-   * key that equals the tenant's prefix (see `StoredBytes`).
+   * Stops the existing MVCC history of the tenant's keys, such as the values that a restore has
+   * overwritten, from counting against the tenant's storage limit. To do so, it puts and then
+   * deletes the key that equals the tenant's prefix. Members treat that put as a signal to leave
+   * all earlier history out of the tenant's usage (see `StoredBytes`).
    */
   async releaseHistory(): Promise<void> {
     const key = Buffer.from(this.prefix);
@@ -261,7 +264,10 @@ export class TenantClient implements Disposable {
     });
   }
 
-  /** Writes the changes in a single revision, after granting their leases. */
+  /**
+   * Writes a batch of puts and deletes to the tenant's keys atomically, in a single revision. The
+   * leases that the puts refer to are granted first.
+   */
   async write(changes: readonly TenantChange[]): Promise<void> {
     const puts = changes.filter((change) => change.kind === "put");
     const leases = new Map(puts.flatMap(({ lease }) => (lease ? [[lease.id, lease.ttl]] : [])));
