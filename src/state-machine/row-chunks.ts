@@ -169,7 +169,10 @@ function readChunk(
   return { payload: chunk.subarray(HEADER_BYTES), isLast: chunk[LAST_OFFSET] === 1 };
 }
 
-/** The complete rows at the front of `stream`. */
+/**
+ * Parses the complete snapshot rows at the front of `stream`. `rest` is the beginning of a row that
+ * continues in the next chunk.
+ */
 function parseRows(stream: Buffer): {
   readonly rows: readonly (KeyValue & KeyValueWrite)[];
   readonly rest: Buffer;

@@ -49,8 +49,9 @@ export type CommandRejection =
   | "UNIMPLEMENTED"
   | "RESOURCE_EXHAUSTED"
   /**
-   * A client session stores the results of commands for retries. A stored result may have
-   * PERMISSION_DENIED or UNAUTHENTICATED only on members that know format version 11.
+   * These two codes were added with users, in cluster format version 11. Client sessions store the
+   * results of commands for retries, and a stored result may have one of these codes only on
+   * members that know that format version.
    */
   | "PERMISSION_DENIED"
   | "UNAUTHENTICATED";
@@ -88,13 +89,13 @@ export interface SnapshotOptions {
   readonly chunkBytesMax: number;
   readonly signal: AbortSignal;
   /**
-   * Who receives the chunks. A receiver times out if no chunk arrives for a long time, so the state
-   * machine may send it short chunks in between. A peer only passes the chunks to `applySnapshot`,
-   * in a cluster that uses `formatVersion`, so they may also depend on how this member stores its
-   * state.
+   * Who receives the snapshot's chunks. A receiver times out if no chunk arrives for a long time,
+   * so the state machine may send it chunks that are not full. A peer only passes the chunks to
+   * `applySnapshot`, in a cluster that uses `formatVersion`, so chunks for a peer may also depend
+   * on how this member stores its state.
    *
-   * Without a reader, the chunks are hashed, and all members must produce the same ones at the same
-   * index.
+   * If this is not set, the chunks are hashed to compare the members' states, so all members must
+   * produce the same chunks at the same index.
    */
   readonly reader?:
     | { readonly kind: "client" }

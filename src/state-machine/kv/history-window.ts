@@ -80,8 +80,9 @@ export class HistoryWindow {
 }
 
 /**
- * Returns the revision up to which `maxRevisions` allows compaction. It is rounded down to a step,
- * so that not every write is followed by a compaction.
+ * Returns the revision up to which history may be compacted so that the last `maxRevisions`
+ * revisions are kept. It is rounded down to a multiple of a hundredth of `maxRevisions`, so that
+ * not every write is followed by a compaction.
  */
 function beyondRevisions({ revision }: Mark, { maxRevisions }: HistoryBounds): number {
   const grain = Math.max(1, Math.floor(maxRevisions / GRAINS));

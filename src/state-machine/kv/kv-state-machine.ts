@@ -385,9 +385,9 @@ export class KvStateMachine implements StateMachine {
       pending.finish();
       this.#pending = pending;
       this.auth.take(pending.auth);
-      // Watches may start at the compacted revision, so its changes are kept in memory once their
-      // rows are removed. Keep them now, because reads may see that the rows are gone before this
-      // batch of log entries is reported as applied.
+      // Watches may start at the compacted revision, so that revision's changes are kept in memory
+      // once their rows are removed. They are stored here instead of in `applied`, because a read
+      // may see that the rows are gone before `applied` is called for this batch of log entries.
       this.#compactedChanges = pending.compactedChanges ?? this.#compactedChanges;
       return results;
     } finally {
@@ -464,8 +464,10 @@ export class KvStateMachine implements StateMachine {
   }
 
   /**
-   * Returns the compacted revision if no key within `bounds` was put or deleted between `revision`
-   * and that compacted revision. Returns null if a key was changed, or if that is not certain.
+   * Checks whether a watch that starts at `revision`, which is already compacted, can skip the
+   * compacted history without missing an event. Returns the compacted revision if no key within
+   * `bounds` was put or deleted between `revision` and that compacted revision. Returns null if a
+   * key was changed, or if that is not certain.
    *
    * @throws StateMachineError CLOSED.
    */
@@ -509,8 +511,9 @@ export class KvStateMachine implements StateMachine {
   }
 
   /**
-   * Like `range`, but does not block while a key's large value is read from disk. If `reading` is
-   * not null, the value must not be used before that promise resolves.
+   * Reads a range from the applied state, like `range`, but does not block while a single key's
+   * large value is read from disk. If `reading` is not null, the value in `result` must not be used
+   * before that promise resolves.
    */
   get(request: KvRangeRequest): {
     readonly result: KvRangeResult;
@@ -800,9 +803,10 @@ export class KvStateMachine implements StateMachine {
   }
 
   /**
-   * Returns the key counts as they will be after the pending batch of log entries, for a read that
-   * already sees that batch in the store before it is reported as applied. If no batch is pending,
-   * a snapshot has just replaced the state, and nothing is counted yet.
+   * A read may already see a batch of log entries in the store before `applied` is called for that
+   * batch. This returns the key counts for such a read, which include the batch. If no batch is
+   * pending, the store is ahead because a snapshot has just replaced the state, and nothing is
+   * counted yet.
    */
   #countsAhead(): KeyCounts {
     return this.#pending?.countsAfter(this.#counts) ?? KeyCounts.NONE;

@@ -192,7 +192,10 @@ export class DraftRows implements Rows {
   }
 }
 
-/** The rows of a view in one direction, read in pages. The view does not change. */
+/**
+ * Iterates over the rows of a store view in one direction, and reads them in pages. The view is a
+ * snapshot, so a page never becomes outdated.
+ */
 class StoredPages {
   readonly #reverse: boolean;
   readonly #scan: KeyValueView["scan"];
@@ -243,7 +246,7 @@ function isInside(key: Uint8Array, { start, end }: Range): boolean {
   return Buffer.compare(key, start) >= 0 && Buffer.compare(key, end) < 0;
 }
 
-/** The rest of a range after the row `key`. */
+/** Returns the part of `range` that an iteration has yet to visit after the row `key`. */
 function pastOf(
   range: Range,
   { key, reverse }: { readonly key: Uint8Array; readonly reverse: boolean },

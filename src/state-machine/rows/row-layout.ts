@@ -36,7 +36,10 @@ export function keyAfter(key: Uint8Array): Buffer {
   return Buffer.concat([key, Uint8Array.of(0)]);
 }
 
-/** The range of keys that fulfill all bounds. It may be empty, with `start` after `end`. */
+/**
+ * Returns the range of row keys that satisfy `prefix`, `start` and `end` together. It may be empty,
+ * with `start` after `end`.
+ */
 export function rangeOf({ prefix = "", start = "", end }: RowBounds): {
   readonly start: Uint8Array;
   readonly end: Uint8Array;

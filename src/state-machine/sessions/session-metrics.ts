@@ -13,7 +13,10 @@ export interface SessionActivity {
   readonly evicted: number;
 }
 
-/** The size of all sessions in the applied state. */
+/**
+ * The number of client sessions in the applied state, and of the results that they keep for
+ * retries.
+ */
 export interface SessionUsage {
   readonly sessions: number;
   readonly results: number;

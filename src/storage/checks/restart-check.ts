@@ -15,9 +15,10 @@ const ATTEMPTS = 3;
 const PAUSE_MS = 1000;
 
 /**
- * Checks the files of an open database that only the next start would need: the manifest, the
- * write-ahead log, and the names of the table files. A running database notices no damage in these,
- * because it keeps them open and does not read them again.
+ * Checks that the open RocksDB database could be opened again after a restart. It checks what only
+ * the next start would need: the manifest, the write-ahead log, and the presence of the table (SST)
+ * files. A running database notices no damage in these, because it keeps the files open and does
+ * not read them again.
  *
  * @throws StorageError CORRUPTION.
  */

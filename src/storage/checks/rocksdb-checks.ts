@@ -29,7 +29,10 @@ import type { ValuePlace } from "../values/value-place.ts";
  * about a millisecond.
  */
 const ROWS_PER_STEP = 512;
-/** The number of references to large values that are looked up in one query. */
+/**
+ * While the stored data is checked or repaired, one database query looks up at most this many
+ * references to large values, which are stored in separate files.
+ */
 const VALUES_PER_LOOKUP = 128;
 /**
  * A step of a scrub (a full check of the stored data) ends once it has read this many bytes of

@@ -31,7 +31,10 @@ export class SharedDescriptor {
     }
   }
 
-  /** Closes the file now, or once the last running call has finished. Call it only once. */
+  /**
+   * Closes the file descriptor now, or once the last asynchronous `node:fs` call that uses it has
+   * finished. Call it only once.
+   */
   leave(): void {
     this.#isLeft = true;
     this.#closeIfUnused();

@@ -59,7 +59,7 @@ export class EntryWindow {
     }
   }
 
-  /** Removes the entries below `firstIndex`. */
+  /** Removes the log entries below `firstIndex` from this in-memory cache. */
   compact(firstIndex: LogIndex): void {
     while ((this.firstIndex ?? firstIndex) < firstIndex) {
       this.#dropFirst();

@@ -31,7 +31,10 @@ export class LogSizes implements LogSizesView {
     return this.#bytes;
   }
 
-  /** Counts new entries. They replace all entries from the index of the first one on. */
+  /**
+   * Adds new entries to the tracked size of the Raft log. They replace all entries from the index
+   * of the first one on.
+   */
   append(entries: readonly Entry[]): void {
     const first = entries[0];
     if (first === undefined) {
@@ -55,7 +58,10 @@ export class LogSizes implements LogSizesView {
     }
   }
 
-  /** Stops counting the entries below `firstIndex`, where the log now begins. */
+  /**
+   * Subtracts the entries below `firstIndex`, where the Raft log now begins, from the tracked size
+   * of the log.
+   */
   compact(firstIndex: LogIndex): void {
     const kept = this.#segments.findIndex((segment) => endOf(segment) > firstIndex);
     const dropped = this.#segments.splice(0, kept === -1 ? this.#segments.length : kept);
@@ -76,8 +82,8 @@ export class LogSizes implements LogSizesView {
   }
 
   /**
-   * Estimates the size of the log up to and including `index`. It walks from the front, which is
-   * fast for an index near the start.
+   * Estimates the size of the Raft log up to and including `index`. It adds up sizes from the start
+   * of the log, so it is fast for an index near the start.
    */
   bytesThrough(index: LogIndex): number {
     let sum = 0;
@@ -126,7 +132,10 @@ function endOf(segment: Segment): LogIndex {
   return segment.firstIndex + segment.count;
 }
 
-/** Returns the segment reduced to `count` entries, with its size scaled in proportion. */
+/**
+ * Shortens a segment (a group of log entries of which only the total size is known) to `count`
+ * entries, and scales its size in proportion.
+ */
 function takeShare(segment: Segment, count: number): Segment {
   return { ...segment, count, bytes: Math.round((segment.bytes * count) / segment.count) };
 }

@@ -108,7 +108,10 @@ export function truncateOperations(
   return operations;
 }
 
-/** The operations that put `entries` in the place of those with the same indexes. */
+/**
+ * Returns the database writes that overwrite stored log entries with `entries`, which have the same
+ * indexes. The other entries stay as they are.
+ */
 export function replaceOperations(
   { db, files }: LogStore,
   generation: number,

@@ -15,7 +15,7 @@ const LASTING_AFTER_MS = 100;
 export interface Reader {
   readonly appliedIndex: LogIndex;
   readonly openedAtMs: number;
-  /** The total size of the rows that this reader has returned. */
+  /** The total size of the rows that have been read from this read snapshot so far. */
   readonly readBytes: number;
   /**
    * The garbage-collected files of large values that stay on disk because this read snapshot may
@@ -104,8 +104,9 @@ export class OpenReaders {
   }
 
   /**
-   * Returns the read snapshots of outdated rows that have been open for some time, or already keep
-   * removed files on disk.
+   * Returns the long-running reads that may hold back disk space. These are the read snapshots that
+   * no longer show the current rows, and that either have been open for `LASTING_AFTER_MS` or
+   * already keep garbage-collected files on disk.
    */
   lasting(): readonly Reader[] {
     const openedBeforeMs = performance.now() - LASTING_AFTER_MS;

@@ -7,8 +7,9 @@ import { resumeBytesOf } from "../space/space-watch.ts";
  */
 const CRITICAL_SHARE = 9 / 16;
 /**
- * On a critically full volume, open read snapshots are ended even if that frees only this share of
- * the safety margin (the disk space that should always stay free).
+ * Read snapshots are normally aborted only if that frees enough disk space for writes to resume. On
+ * a critically full volume, it is enough to free this share of the safety margin (the disk space
+ * that should always stay free).
  */
 const CRITICAL_GAIN_SHARE = 1 / 16;
 

@@ -40,11 +40,12 @@ interface Progress {
 
 interface Watched {
   /**
-   * The size of the store when this long-running read was first sampled, which is about the most
-   * that it has to read.
+   * The size of the store when the progress of this long-running read was first measured. It is
+   * about the most that the read can have to cover, so it is used to estimate when the read will
+   * finish.
    */
   readonly storeBytes: number;
-  /** The most recent samples of how much the reader has read, oldest first. */
+  /** The most recent samples of how many bytes this long-running read has read, oldest first. */
   readonly progress: Progress[];
   /**
    * The RocksDB table files that the reader's iterator may keep on disk, or null until they are
@@ -90,8 +91,9 @@ export class ReaderWatch {
   }
 
   /**
-   * Samples the free space and the readers' progress, and ends readers if necessary. The store's
-   * single writer calls this between its writes. It never waits for the disk.
+   * Samples the free disk space and the progress of long-running reads, and aborts reads if a
+   * nearly full volume needs the space that they hold. The store's single writer calls this between
+   * its writes. It never waits for the disk.
    */
   look(measured: StorageSpace): void {
     const now = performance.now();
@@ -179,8 +181,8 @@ export class ReaderWatch {
   }
 
   /**
-   * Ends as many readers as needed to free space, but spares those that will probably finish within
-   * `waitMs`.
+   * Aborts as many long-running reads as needed to free disk space, but spares those that will
+   * probably finish within `waitMs`.
    */
   #endReaders(
     held: readonly HeldSpace<Reader>[],
@@ -227,7 +229,10 @@ export class ReaderWatch {
   }
 }
 
-/** Whether a reader could read the rest of the store within `waitMs` at its recent speed. */
+/**
+ * Estimates whether a long-running read would finish within `waitMs` at its recent speed, assuming
+ * that it reads the whole store.
+ */
 function willFinish({ storeBytes, progress }: Watched, waitMs: number): boolean {
   const [first, last] = [progress[0], progress.at(-1)];
   if (first === undefined || last === undefined) {

@@ -13,7 +13,10 @@ const TAG_COMPACT_CURSOR = 5;
 const TAG_DROPPED_COLUMN = 202;
 const TAGS_OF_NUMBERS: ReadonlySet<number> = new Set([2, 3, 4, 9, 10, 200, 203, 300]);
 const TAGS_OF_BYTES: ReadonlySet<number> = new Set([1, 201]);
-/** Tags with this bit are followed by a length and bytes, so that older programs can skip them. */
+/**
+ * In RocksDB's manifest, a field whose tag has this bit is followed by a length and bytes, so that
+ * programs that do not know the tag can skip it.
+ */
 const TAG_IGNORABLE_BIT = 1 << 13;
 /** The tag that ends the optional fields of a new file's record in the manifest. */
 const FIELD_END = 1;

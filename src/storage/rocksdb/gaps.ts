@@ -62,13 +62,15 @@ export interface Gap extends Span {
    */
   readonly keeps: "both" | "start" | "end";
   /**
-   * True if an iterator without bounds has run into these tombstones from a key range before them.
+   * True if a RocksDB iterator without bounds, while scanning an earlier key range, has overshot
+   * the end of that range and run into this run of tombstones.
    */
   readonly wasOverrun: boolean;
   /**
    * A live row directly before this run of tombstones stops iterators from running into it. This
-   * field holds the store's counters of writes and deletions at the time when such a row was last
-   * known to exist, or null if none was ever known.
+   * field says when such a row was last known to exist, as the position in the journal of recent
+   * writes and the number of deletions at that time. That is used to tell whether the row may have
+   * been deleted since. It is null if no such row was ever known.
    */
   readonly anchored: { readonly position: number; readonly deletions: number } | null;
 }

@@ -20,15 +20,17 @@ const ROWS_SHARE = 0.7;
  */
 const ROWS_VOLUME_SHARE = 1 / 256;
 /**
- * The largest share of the volume for one memtable of the log. Two memtables, which are flushed
- * together, then hold as much as the retained log. Larger ones would save writes to files, but the
- * write-ahead log would be longer, and flushing the column would need more space.
+ * The largest share of the volume for one RocksDB memtable of the Raft log's column family. Two
+ * memtables, which are flushed together, then hold as much as the Raft log retains. Larger ones
+ * would save writes to SST files, but RocksDB's write-ahead log would be longer, and flushing the
+ * column family would need more space.
  */
 const LOG_VOLUME_SHARE = 1 / 128;
 /**
- * The share of the volume for one memtable of the Raft state. That state is only a few records, but
- * they are written with every batch. The memtable is small so that it is soon full and flushed,
- * because until then it keeps the write-ahead log of all columns on disk.
+ * The share of the volume for one RocksDB memtable of the Raft state (such as term, vote and commit
+ * index). That state is only a few records, but they are written with every batch. The memtable is
+ * small so that it is soon full and flushed, because until then RocksDB cannot delete the
+ * write-ahead log, which all column families share.
  */
 const RAFT_STATE_VOLUME_SHARE = 1 / 4096;
 const RAFT_STATE_MEMTABLE_BYTES_MIN = 64 * KIB;

@@ -302,7 +302,10 @@ export class RocksDb {
     return this.#binding.db_get_handle(this.#db);
   }
 
-  /** The memory that the main thread and the writer thread share, to be passed to `attach`. */
+  /**
+   * The memory in which the main thread and the writer thread share the sequence number of the last
+   * synced write and the journal of recently written keys. Pass it to `attach` in the other thread.
+   */
   get synced(): SharedArrayBuffer {
     return this.#synced.shared;
   }
@@ -312,7 +315,10 @@ export class RocksDb {
     return this.#binding.db_get_latest_sequence(this.#db);
   }
 
-  /** Converts an error to a StorageError, for code that syncs the database's files from outside. */
+  /**
+   * Converts a failed write to a StorageError, for code that syncs the database's files itself,
+   * bypassing RocksDB.
+   */
   writeError(error: unknown): StorageError {
     return translate(error, {
       attempt: "write to",

@@ -89,9 +89,10 @@ function* learnPartialBlocks(
 }
 
 /**
- * Returns the number of keys that `KeyCounts` still counts although they were deleted when their
- * lease ended, because their rows are not removed yet. The row that attaches a key to its lease is
- * deleted together with the key's own row.
+ * Returns the number of keys within `bounds` that were deleted when their lease ended, but that the
+ * in-memory `KeyCounts` still include because their rows are not removed yet. It finds them by
+ * scanning the rows that attach keys to the ended leases, since each of those is deleted together
+ * with the key's own row.
  */
 function* countEndedLeaseKeys(
   { view, deletions }: CountedRecords,

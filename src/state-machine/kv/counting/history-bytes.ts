@@ -22,7 +22,8 @@ export class HistoryBytes {
   #bytes = 0;
 
   /**
-   * Adds bytes that a compaction at `revision` will free. If `revision` is older than the newest
+   * Adds the size of an overwritten or deleted record, which a compaction at `revision` will free.
+   * Sizes are summed in buckets of consecutive revisions. If `revision` is older than the newest
    * bucket, the bytes are added to that bucket and freed with it.
    */
   add(bytes: number, at: { readonly revision: number; readonly compacted: number }): void {

@@ -87,9 +87,10 @@ export class KeyCounts {
   }
 
   /**
-   * Returns the counted blocks (runs of consecutive keys) that `bounds` cover only partly and whose
-   * keys have not been read yet. Read their keys and call `learn`, so that `within` can count those
-   * parts too.
+   * Keys are counted in blocks (runs of consecutive keys), and counting only a part of a block
+   * requires the list of its keys. This returns the counted blocks that `bounds` cover only partly
+   * and whose keys are not cached yet. Read their keys and pass them to the method `learn`, so that
+   * the method `within` can count those parts too.
    */
   partsWithin(bounds: KeyBounds): readonly KeyBounds[] {
     const parts: KeyBounds[] = [];
@@ -171,8 +172,8 @@ export class KeyCounts {
   }
 
   /**
-   * Returns the counts after rows were added and removed. Each move is a key and the change in its
-   * number of rows.
+   * Returns the key counts after rows were added and removed. Each element of `moves` is a key with
+   * 1 if its row was added, -1 if it was removed, or 0 if neither.
    */
   with(moves: Iterable<readonly [string, number]>): KeyCounts {
     const { starts } = this.#blocks;

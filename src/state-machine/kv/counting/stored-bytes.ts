@@ -54,7 +54,8 @@ interface Account {
   later: HistoryBytes;
   /**
    * Only records that are overwritten or deleted after this revision count as history in the
-   * tenant's storage use.
+   * tenant's storage use. It starts as the tenant's `since` revision, and moves to each put of the
+   * key that equals the tenant's prefix, which `tenant restore` writes to reset the count.
    */
   chargedAfter: number;
   isEarlierCounted: boolean;
@@ -86,8 +87,9 @@ export class StoredBytes {
   #pass: Pass | null = null;
 
   /**
-   * Returns the bytes that the tenant with this prefix stores; null if there is no such tenant, or
-   * if it is not fully counted yet.
+   * Returns the bytes that the tenant with this key prefix stores, including its history after the
+   * compacted revision `compacted`. Returns null if there is no such tenant, or if its data is not
+   * fully counted yet.
    */
   of(prefix: string, compacted: number): number | null {
     const account = this.#accountOf(prefix);
@@ -111,7 +113,10 @@ export class StoredBytes {
       .map((tenant) => known.get(tenant) ?? newAccount(tenant, revision));
   }
 
-  /** Updates the tenants' byte counts with the changes of one batch, which must be in order. */
+  /**
+   * Updates the tenants' storage use with the puts and deletions of one batch of commands, which
+   * must be in order. `compacted` is the current compacted revision.
+   */
   take(changes: readonly WrittenChange[], compacted: number): void {
     if (this.#accounts.length === 0) {
       return;
@@ -145,9 +150,9 @@ export class StoredBytes {
   }
 
   /**
-   * Adds one more page of the existing data to the tenants' byte counts, and returns false if
-   * everything is counted already. `view` must show the state after the last changes that were
-   * passed to `take`.
+   * Adds one more page of the existing keys or history to the tenants' storage use, and returns
+   * false if everything is counted already. `view` must show the state after the last changes that
+   * were passed to the method `take`. `compacted` is the current compacted revision.
    */
   countNext(view: KeyValueView, compacted: number): boolean {
     for (const account of this.#accounts) {

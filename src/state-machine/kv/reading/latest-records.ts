@@ -30,7 +30,10 @@ export interface LatestRecords {
   count(request: CountRequest): Generator<void, number, void>;
 }
 
-/** The latest records in a store's view, which must stay open. */
+/**
+ * Returns a reader of each key's latest record that reads directly from a view of the store,
+ * without a cache. The view must stay open while the reader is used.
+ */
 export function storedRecords(records: CountedRecords): LatestRecords {
   const { view, deletions } = records;
   const head = (key: Uint8Array): Uint8Array | null => {

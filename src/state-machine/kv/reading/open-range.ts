@@ -24,9 +24,10 @@ export async function openRange(
   try {
     const source = sourceOf(view);
     const isWhole = request.limit <= 0 && !hasBounds(request);
-    // A count-only request runs first, to validate the range request and count its keys. If the
-    // range has no limit or filter, all its records will be read anyway, and counting may take as
-    // long as reading. Then only the first key is counted, which is enough for validation.
+    // Before a range is streamed, a count-only request validates it and counts its keys. A range
+    // without a limit or filter needs no such count: all its records will be read anyway, and
+    // counting may take as long as reading. For such a range, the count-only request covers only
+    // the start key, which is enough for validation.
     const asked = isWhole ? { ...request, rangeEnd: new Uint8Array(0) } : request;
     const steps = rangeSteps({ ...asked, countOnly: true }, source);
     const counted = await views.finishInTurns(steps, signal);

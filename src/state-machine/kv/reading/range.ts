@@ -55,8 +55,8 @@ export const RECORD_OVERHEAD_BYTES = 400;
 const KEPT_SLACK = 256;
 
 /**
- * The size of a range is estimated from this many records. A range with fewer than
- * ESTIMATED_KEYS_MIN keys is not sampled.
+ * To estimate the size of a range response, the average value size is taken from the first
+ * SAMPLED_KEYS records. No records are read for a range with fewer than ESTIMATED_KEYS_MIN keys.
  */
 const SAMPLED_KEYS = 8;
 const ESTIMATED_KEYS_MIN = 128;
@@ -82,8 +82,9 @@ export interface RangeSource {
   readonly compactedRevision: number;
   readonly resultBytesMax: number;
   /**
-   * Counts keys against the caller's limit on keys read, and returns false if that is exceeded. It
-   * is called for the keys that were read, and then for those that were only counted.
+   * Counts keys against the caller's limit on keys read, such as a transaction's, and returns false
+   * if that limit is exceeded. A range request calls it for the keys whose records it has read, and
+   * then for the keys that it has only counted.
    */
   readonly charge?: (keys: number, use: KeyUse) => boolean;
   /**
@@ -207,8 +208,9 @@ export function headPages(
 }
 
 /**
- * Decodes the records, and applies the request's filters and limit. Short pages are combined,
- * because each page that is yielded costs a response and a pause.
+ * Decodes the records of a streamed range, and applies the request's filters and limit. Short pages
+ * are combined, because each page that is yielded costs a response message and a pause in which
+ * other work runs.
  */
 function* matching<Item extends Pick<KvRecord, "modRevision" | "createRevision">>(
   pages: Iterable<readonly LocatedRecord[]>,
@@ -323,7 +325,10 @@ class RangeCollector {
     this.#isCopied = isBounded || this.#order !== null || request.keysOnly;
   }
 
-  /** True if further records cannot change the result, so that they only have to be counted. */
+  /**
+   * True if further records cannot change the range response, so that the remaining keys only have
+   * to be counted.
+   */
   get isComplete(): boolean {
     return (
       this.#request.rangeEnd.length > 0 &&
@@ -338,9 +343,9 @@ class RangeCollector {
   }
 
   /**
-   * Adds records from a page until the result is complete, and returns how many it added. These
-   * records count against a transaction's read limit, so the total must not depend on page
-   * boundaries, which differ between members.
+   * Adds records from a page to the range response until further records cannot change it, and
+   * returns how many it added. The added records count against a transaction's read limit, so their
+   * total must not depend on page boundaries, which differ between members.
    */
   add(page: readonly LocatedRecord[]): number {
     let added = 0;
@@ -380,7 +385,10 @@ class RangeCollector {
     }
   }
 
-  /** Drops the kept records that can no longer be in the result. Call it after each page. */
+  /**
+   * Once enough records have been collected for a range response, sorts them and drops those beyond
+   * the request's limit. Call it after each page of records.
+   */
   *dropUnneeded(): Generator<void, void, void> {
     if (this.#kept.length > 2 * this.#limit + KEPT_SLACK) {
       yield* this.#sort();
@@ -389,7 +397,8 @@ class RangeCollector {
   }
 
   /**
-   * Returns the final result. `uncollected` is the number of keys that were counted but not added.
+   * Returns the range response from the collected records. `uncollected` is the number of further
+   * keys in the range, which were counted without being read.
    */
   *finish(uncollected: number): Generator<
     void,

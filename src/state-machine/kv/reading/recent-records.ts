@@ -144,7 +144,10 @@ function* readBlock(block: KeyBounds, source: RecentRecordsSource): RecordPages<
   );
 }
 
-/** Reads rows from the store and keeps their records in the cache. */
+/**
+ * Yields the latest records within `bounds` from the store, in pages, and adds them to the record
+ * cache.
+ */
 function* readRows(bounds: KeyBounds, source: RecentRecordsSource): RecordPages<void> {
   for (const page of latestRecords(source.view, bounds)) {
     keep(page, source);

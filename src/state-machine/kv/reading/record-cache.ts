@@ -18,14 +18,20 @@ const LOAD_MAX = 1 / 2;
  * full.
  */
 const PROBES_MAX = 32;
-/** Each entry starts with the lengths of its key and record. */
+/**
+ * The size of the header of an entry in the record cache, which holds the lengths of the entry's
+ * key and record.
+ */
 const HEADER_BYTES = 8;
 /**
  * A record that was only read is not cached if it is larger than this, because it would evict many
  * records that are written often.
  */
 const READ_BYTES_MAX: number = 16 * 1024;
-/** This value in an entry's record length marks the entry as deleted. */
+/**
+ * In the record cache, an entry is marked as deleted by writing this value in place of its record's
+ * length.
+ */
 const DELETED = 0xffff_ffff;
 
 /**
@@ -80,7 +86,8 @@ export class RecordCache {
   }
 
   /**
-   * Copies an entry's key and record, without the first `skipped` bytes; null if it is not cached.
+   * Returns a copy of a cached key followed by its record, without the first `skipped` bytes (pass
+   * the key's length to get only the record); null if the key is not cached.
    */
   #copy(key: string, skipped: number): Buffer | null {
     const hash = hashOf(key);
@@ -88,7 +95,10 @@ export class RecordCache {
     return found === undefined ? (this.#old.copy(key, hash, skipped) ?? null) : found;
   }
 
-  /** Caches a record that was read instead of written, unless it is too large. */
+  /**
+   * Caches a record that was read from the store, unless it is so large that it would evict many
+   * recently written records.
+   */
   keep(key: string, record: Uint8Array): void {
     const kept = cachedForm(record);
     if (kept.length <= READ_BYTES_MAX) {
@@ -160,8 +170,9 @@ class Generation {
   }
 
   /**
-   * Copies an entry's key and record, without the first `skipped` bytes. Returns undefined if the
-   * key has no entry, and null if its entry is marked as deleted.
+   * Returns a copy of a cached key followed by its record, without the first `skipped` bytes.
+   * Returns undefined if this half (generation) of the cache has no entry for the key, and null if
+   * the entry is marked as deleted.
    */
   copy(key: string, hash: number, skipped: number): Buffer | null | undefined {
     const entries = this.#entries;
@@ -228,12 +239,18 @@ class Generation {
     return Buffer.allocUnsafeSlow(this.#entriesBytes);
   }
 
-  /** Returns the offset of a slot's entry; -1 if the slot is free or does not exist. */
+  /**
+   * Returns the offset in the cache's buffer of the entry that a hash table slot points to; -1 if
+   * the slot is free or does not exist.
+   */
   #placeIn(slot: number): number {
     return (this.#slots[slot] ?? 0) - 1;
   }
 
-  /** The slot of the key, or the free one that it would get; -1 if there is neither. */
+  /**
+   * Returns the key's slot in the cache's hash table, or the free slot that it would get; -1 if
+   * probing finds neither.
+   */
   #slotOf(key: string, hash: number): number {
     const mask = this.#slots.length - 1;
     for (let probe = 0; probe < PROBES_MAX && probe <= mask; probe += 1) {
@@ -265,7 +282,10 @@ function entryBytes(key: string, record: Uint8Array): number {
   return HEADER_BYTES + key.length + record.length;
 }
 
-/** FNV-1a, with its bits mixed once more, because the lowest ones choose the slot. */
+/**
+ * Hashes a key for the record cache's hash table. It uses FNV-1a and mixes the bits once more,
+ * because only the lowest bits choose the slot.
+ */
 function hashOf(key: string): number {
   let hash = 0x811c_9dc5;
   for (let character = 0; character < key.length; character += 1) {

@@ -45,8 +45,8 @@ export function areUnchanged(
     }
   }
   // No key of the range was put since `revision`, so the range is unchanged unless a key was
-  // deleted. If a deletion is possible, the range is a single key at this point, and finding its
-  // old record proves that it was not deleted.
+  // deleted. A range of several keys with a possible deletion was already rejected above. For a
+  // single key, finding a record from before `revision` proves that it was not deleted.
   return !mayHaveDeletion || keys > 0;
 }
 

@@ -33,8 +33,9 @@ export interface ChangeRow extends Change {
   /** The record that a put has written, if this row stores it; otherwise null. */
   readonly record: Uint8Array | null;
   /**
-   * The position of the change whose row holds the record that this change replaced; null if there
-   * was no such record, or if it is stored in the HISTORY table.
+   * Where the key's previous record is stored: the position of the earlier change whose row in the
+   * CHANGES table holds it. It is null if the key had no previous record, or if that record is
+   * stored in the HISTORY table instead.
    */
   readonly replaced: ChangePosition | null;
   /**

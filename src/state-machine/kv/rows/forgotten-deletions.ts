@@ -66,7 +66,10 @@ export class ForgottenDeletions {
       : new ForgottenDeletions(known.unknownThrough, known.prefixes);
   }
 
-  /** True if all deletions from `revision` on are known. */
+  /**
+   * True if this summary of the deletions that compaction has erased from the history covers all of
+   * them from `revision` on.
+   */
   knowsSince(revision: number): boolean {
     return revision > this.#unknownThrough;
   }
@@ -99,9 +102,9 @@ export class ForgottenDeletions {
   }
 
   /**
-   * Encodes this summary of compacted deletions as a row. Store it only after the cleanup of a
-   * compaction has removed a change, and only if the store already uses the row layout
-   * `RECORD_IN_CHANGE`.
+   * Encodes this summary of the deletions that compaction has erased from the history as a row.
+   * Store it only after the cleanup of a compaction has removed a change, and only if the store
+   * already uses the row layout that stores each value once (`RECORD_IN_CHANGE`).
    */
   toRow({ next }: Compaction): KeyValue {
     const writer = new ByteWriter()

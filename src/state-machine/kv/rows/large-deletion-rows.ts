@@ -21,7 +21,10 @@ export interface EndedLease {
   readonly id: LeaseId;
   readonly number: number;
   readonly revision: number;
-  /** How many of the lease's keys have had their deletion written as a change so far. */
+  /**
+   * How many keys of this ended lease have had their deletion written to the revision history so
+   * far.
+   */
   readonly changes: number;
   /**
    * The background removal of the ended lease's keys has already handled all keys below this key.
@@ -36,7 +39,10 @@ export interface EndedLease {
 export interface EndedRange {
   readonly kind: "range";
   readonly revision: number;
-  /** How many of the range's keys have had their deletion written as a change so far. */
+  /**
+   * How many keys of this deleted range have had their deletion written to the revision history so
+   * far.
+   */
   readonly changes: number;
   /**
    * The start of the part of the deleted range whose rows remain to be removed. No deleted key

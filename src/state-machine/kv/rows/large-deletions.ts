@@ -126,8 +126,8 @@ export class LargeDeletions {
   }
 
   /**
-   * True if a range deletion covers the latest record of `key`. The record is read only if the key
-   * lies within a deleted range.
+   * True if the latest record of `key` was deleted by a large range deletion whose rows are still
+   * being removed in the background. The record is read only if the key lies within such a range.
    */
   hasRangeWith(key: Uint8Array, view: KeyValueView): boolean {
     if (!this.ranges.some((range) => isWithin(key, range))) {

@@ -27,7 +27,10 @@ export interface Lease {
   readonly owner?: number;
 }
 
-/** The row format of a lease that a tenant owns. Such a row ends with the owner. */
+/**
+ * The format version of the row of a lease that a tenant owns. Such a row has one more field at its
+ * end, which identifies the tenant.
+ */
 const OWNED_LEASE = 2;
 
 export function encodeLeaseNumber(number: number): Uint8Array {
@@ -71,7 +74,10 @@ export function decodeLease(row: KeyValue): { readonly id: LeaseId; readonly lea
   return { id: toInt64(key.readBigInt64BE(1)), lease };
 }
 
-/** The key of the row that says that `key` belongs to the lease. */
+/**
+ * Returns the key of the row that attaches a client's `key` to the lease with the serial number
+ * `number`.
+ */
 export function leaseKeyKey(number: number, key: Uint8Array): Buffer {
   const row = Buffer.allocUnsafe(1 + UINT64_BYTES + key.length);
   row[0] = TABLE_LEASE_KEYS;

@@ -79,7 +79,10 @@ export function* recordsOf(
   }
 }
 
-/** Resolves the first of `rows` to whole records, as many as fit into a page. */
+/**
+ * Returns the whole records for the first few of `rows`, as many as fit into a page. Rows that are
+ * only references to a record are resolved.
+ */
 function firstRecords(
   view: KeyValueView,
   rows: readonly LocatedRecord[],
@@ -230,8 +233,8 @@ class LatestCursor {
 }
 
 /**
- * A cursor over the keys that have HISTORY rows. It seeks from key to key, so the length of a key's
- * history does not matter.
+ * A cursor over the clients' keys that have rows in the HISTORY table (the overwritten records). It
+ * seeks from key to key, so its cost does not depend on how often a key was overwritten.
  */
 class HistoryCursor {
   readonly #view: KeyValueView;

@@ -124,7 +124,8 @@ export function referenceTo(record: Uint8Array): Uint8Array {
 }
 
 /**
- * Converts a record to the format of the first release, in which it is identical on all members.
+ * Converts a key's stored record to the format of the first release. Members may store the same
+ * record in different formats, but in this format its bytes are identical on all of them.
  */
 export function plainRecord(record: Uint8Array): Uint8Array {
   if (record[0] === KV_ROW_FORMAT_FIRST) {

@@ -44,7 +44,7 @@ export class ImportedHistory {
   readonly #leases = new Map<LeaseId, Lease>();
   /**
    * For each key, the revision of its oldest imported event so far. Events are imported newest
-   * first, so the key's next event was valid until this revision.
+   * first, so the record of the key's next imported event was valid until this revision.
    */
   readonly #next = new Map<string, number>();
 
@@ -89,7 +89,10 @@ export class ImportedHistory {
     return rows;
   }
 
-  /** Returns the rows that belong to no key: the revision, the compaction and the leases. */
+  /**
+   * Completes the import of another store's history. Returns the rows that belong to no key: those
+   * of the current revision, the compacted revision and the leases.
+   */
   finish({ revision }: { readonly revision: number }): readonly KeyValueWrite[] {
     const compacted = this.#compactedRevision;
     const swept = { revision: compacted, next: { revision: compacted + 1, sub: 0 } };

@@ -23,11 +23,13 @@ import { decodeRecord, encodeRecord, referenceTo } from "../rows/stored-record.t
 import { decodeRevision, encodeRevision, FIRST_REVISION } from "../rows/stored-state.ts";
 
 /**
- * When a snapshot is received, a large record in the first release's row layout is moved to the
- * CHANGES table. That needs the sequence number of its put within the revision, which that layout
- * does not store. So it gets a number from this one upwards, which no real change has. Two
- * snapshots never assign numbers in the same revision, because the first moves all of its large
- * records.
+ * When a snapshot is received, a large record in the first release's row layout is moved to a row
+ * of the CHANGES table. That row's key needs the sequence number of the record's put within its
+ * revision, which the old layout does not store. So the record gets a made-up number from this one
+ * upwards, which no real change has.
+ *
+ * The numbers cannot collide with those made up for an earlier snapshot in the same revision,
+ * because that snapshot has moved all large records of the revision.
  */
 const FIRST_INVENTED_SUB: number = 2 ** 31;
 
@@ -36,21 +38,24 @@ type Put = Extract<KeyValueWrite, { readonly op: "put" }>;
 /**
  * Wraps a `StateStage` (the destination of a snapshot's rows), and splits large values off their
  * rows, so that the store writes them to separate value files. Each split-off part (tail) is the
- * value of exactly one record. Once the row of the compaction has arrived, no row of the LATEST
- * table may be written twice.
+ * value of exactly one record. Once the row that stores the compacted revision has arrived, no row
+ * of the LATEST table (the current records) may be written twice.
  *
  * A row of LATEST is never split: counting keys would read its value, and the record cache would
- * copy it before its tail is read. If such a row has a large record, the record moves to a row of
- * CHANGES and leaves a reference, as on a member that applied the log. That is only possible once
- * compaction has removed the put's own change, because watches and that cleanup would otherwise
- * take the new row for a change.
+ * copy the row before its tail is read. If such a row has a large record, the record moves to a new
+ * row of the CHANGES table (the revision history) and leaves a reference behind, as on a member
+ * that applied the log. That is only possible once the cleanup after compaction has removed the
+ * original CHANGES row of the put that wrote the record. Otherwise watches and that cleanup would
+ * mistake the new row for another change.
  */
 export class LargeValueStage implements StateStage {
   readonly #stage: StateStage;
   #revision = FIRST_REVISION;
   /**
    * The first revision of the received snapshot whose changes the cleanup after compaction may not
-   * have removed yet. Only records from before it may be moved to the CHANGES table.
+   * have removed yet. A large current record may be moved to a new row of the CHANGES table only if
+   * it was written before this revision, because watches would otherwise mistake that row for a
+   * change.
    */
   #unsweptRevision = NO_COMPACTION.next.revision;
   #nextSub = FIRST_INVENTED_SUB;

@@ -23,8 +23,9 @@ export interface OverwrittenKey {
 }
 
 /**
- * Finds the keys whose latest record leads to older records. A snapshot reads all latest records
- * before the history, so it notes these keys on the way instead of looking each one up.
+ * Finds the keys whose latest record points back to an older record that it replaced, so that a
+ * snapshot can include those older records. A snapshot reads all latest records before the history,
+ * so it notes these keys on the way instead of looking each one up.
  */
 export class OverwrittenKeys {
   readonly #view: KeyValueView;
@@ -86,9 +87,9 @@ export class OverwrittenKeys {
     const found: OverwrittenKey[] = [];
     for (const { key, record } of rows) {
       const { modRevision: revision, sub, version } = decodeHead(record);
-      // Keep only keys whose current record points to an older one. Version 1 is the put that
-      // created the key and replaced nothing, and a put that the cleanup after compaction has
-      // passed has lost its older record.
+      // Keep only keys whose current record points to an older one. A record with version 1 created
+      // its key and replaced nothing. If the cleanup after compaction has already passed the
+      // record's put, it has removed the older record.
       if (sub !== null && version > 1 && !isAfter(this.#next, { revision, sub })) {
         found.push({ key, position: { revision, sub } });
       }

@@ -34,11 +34,17 @@ interface Replaced {
   readonly key: Uint8Array;
   readonly until: number;
   readonly position: ChangePosition;
-  /** The size of the row that stores this record; the size of a full page if it is not known. */
+  /**
+   * The size of the row that stores this overwritten record. If the size is not known, the byte
+   * limit of a whole page of rows is assumed.
+   */
   readonly bytes: number;
 }
 
-/** A HISTORY row that contains its record, not a reference to it. */
+/**
+ * A row of the HISTORY table (the overwritten records) that contains the record itself, instead of
+ * a reference to where it is stored.
+ */
 interface PlainRow {
   readonly kind: "row";
   readonly row: KeyValue;
@@ -62,9 +68,10 @@ interface Chain {
 }
 
 /**
- * Yields the rows of the HISTORY table in the layout of the first release: one for each replaced
- * record, ordered by key and by the revision at which it was replaced. `next` is the position at
- * which the cleanup after compaction continues.
+ * Yields the rows of the HISTORY table (the overwritten records) as the first release would store
+ * them, whichever row layout this member uses. There is one row for each replaced record, ordered
+ * by key and by the revision at which it was replaced. `next` is the position in the revision
+ * history at which the cleanup after compaction continues.
  */
 export function* plainHistorySteps(
   view: KeyValueView,
@@ -100,9 +107,10 @@ export function* plainHistorySteps(
 }
 
 /**
- * Returns true if `link`, a row of the HISTORY table, sorts before the older records that are
- * reached by following pointers back from a key's latest record. For the same key it does, because
- * the key's HISTORY rows are older than those records.
+ * A snapshot merges two sources of overwritten records: the rows of the HISTORY table, and the
+ * records that are reached by following pointers back from a key's latest record. This returns true
+ * if the HISTORY row `link` comes before the records of the second kind for `key`. For the same key
+ * it does, because the key's HISTORY rows are older than those records.
  */
 function isBefore(link: KeyValue, { key }: OverwrittenKey): boolean {
   return compareBytes(decodeHistoryKey(link.key).key, key) <= 0;
@@ -171,8 +179,8 @@ function followOnce(view: KeyValueView, chains: readonly Chain[], next: ChangePo
 
 /**
  * Returns the position of the record that `change` replaced, as the next step back through a key's
- * versions. Returns null if there is no such record, or if it is in the HISTORY table or was
- * removed by compaction.
+ * versions. Returns null if there is no such record, if it is in the HISTORY table, or if the
+ * cleanup after compaction, which has reached the position `next`, has removed it.
  */
 function replacedBy(change: ChangeHead, next: ChangePosition): Chain["pending"] {
   const { revision: until, replaced: position } = change;
@@ -205,11 +213,11 @@ function* readRecords(view: KeyValueView, part: readonly (PlainRow | Replaced)[]
   yield rows.map(({ key, value }) => ({ key, value: plainRecord(value) }));
 }
 
-/** Goes through pages item by item. */
+/** A cursor that returns the items of a sequence of pages one at a time. */
 class Cursor<Item> {
   readonly #view: KeyValueView;
   readonly #pages: Iterator<readonly Item[], void>;
-  /** The current page; null after the last page. */
+  /** The page of items that this cursor is in; null after the last page. */
   #page: readonly Item[] | null = [];
   #at = 0;
 
@@ -218,7 +226,10 @@ class Cursor<Item> {
     this.#pages = pages;
   }
 
-  /** The current item; null if the page is used up and `read` has to be called. */
+  /**
+   * The item at this cursor's position; null if the current page of items is used up, so that the
+   * method `read` has to fetch the next page.
+   */
   get head(): Item | null {
     return this.#page?.[this.#at] ?? null;
   }
@@ -227,7 +238,10 @@ class Cursor<Item> {
     this.#at += 1;
   }
 
-  /** Reads pages until one has an item, and returns that item; null if there are no more. */
+  /**
+   * Moves this cursor on through its pages until one has an item, and returns that item; null if
+   * there are no more items.
+   */
   *read(): RowSteps<Item | null> {
     while (this.#page !== null && this.head === null) {
       this.#page = yield* nextPage(this.#view, this.#pages);

@@ -40,8 +40,9 @@ export function* plainRowSteps(view: KeyValueView): RowSteps {
  * for comparing small states.
  */
 export function* plainRows(view: KeyValueView): Generator<KeyValue, void, void> {
-  // Wrap the view without its ability to postpone reads. Large values are then read at once, so
-  // there is never a promise to await.
+  // A store view can normally postpone reading large values from their files, in which case the row
+  // iteration yields promises. This wrapper hides that ability, so large values are read at once
+  // and there is never a promise to await.
   const blocking: KeyValueView = {
     get: (key) => view.get(key),
     scan: (range) => view.scan(range),
@@ -73,9 +74,10 @@ function* plainLatest(view: KeyValueView, overwritten: OverwrittenKeys): RowStep
 }
 
 /**
- * Yields the rows of the CHANGES table in the layout of the first release, starting at `next`,
- * where the cleanup after compaction continues. Earlier changes are compacted, and any rows that
- * they still have only hold records.
+ * Yields the rows of the CHANGES table (the revision history) as the first release would store
+ * them, starting at `next`, where the cleanup after compaction continues. Earlier changes are left
+ * out because they are compacted. If they still have rows, those remain only to store the records
+ * that their puts wrote.
  */
 function* plainChanges(view: KeyValueView, next: ChangePosition): RowSteps {
   const end = Uint8Array.of(TABLE_CHANGES + 1);

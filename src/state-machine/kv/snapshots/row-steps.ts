@@ -21,7 +21,10 @@ export function* withTails<Result>(view: KeyValueView, read: () => Result): RowS
   return result;
 }
 
-/** Returns the next page with its large values, or null after the last page. */
+/**
+ * Returns the next page from `pages` once the large values in it have been loaded from their
+ * separate files; null after the last page.
+ */
 export function* nextPage<Page>(
   view: KeyValueView,
   pages: Iterator<Page, void>,
@@ -30,7 +33,11 @@ export function* nextPage<Page>(
   return step.done === true ? null : step.value;
 }
 
-/** The rows of the tables from `start` to before `end`, exactly as this member stores them. */
+/**
+ * Yields rows for a snapshot exactly as this member stores them, without converting their layout.
+ * It covers the tables from `start` to `end` (exclusive), where a table is identified by the first
+ * byte of its row keys.
+ */
 export function* storedRowSteps(
   view: KeyValueView,
   tables: { readonly start: number; readonly end: number | null } = { start: 0, end: null },

@@ -76,7 +76,10 @@ async function writeInGroups(writes: readonly KeyValueWrite[], stage: StateStage
   }
 }
 
-/** Accepts the chunks in order and returns their rows as writes. */
+/**
+ * Accepts the chunks of a received snapshot in order, and returns their rows as writes to the
+ * store.
+ */
 class SnapshotReader {
   #state: "header" | "rows" | "end" = "header";
   #number = 0;

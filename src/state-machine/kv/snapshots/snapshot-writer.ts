@@ -80,7 +80,7 @@ function rowStepsFor(reader: SnapshotOptions["reader"], view: KeyValueView): Row
     : plainRowSteps(view);
 }
 
-/** Writes rows one after another into chunks. */
+/** Encodes the rows of a snapshot one after another, and divides the bytes into snapshot chunks. */
 class RowStream {
   readonly #chunkBytesMax: number;
   #chunk: Buffer;
@@ -117,7 +117,10 @@ class RowStream {
     }
   }
 
-  /** Returns the current chunk, however little it has, and begins the next one. */
+  /**
+   * Returns the snapshot chunk that is being filled, even if it is not full, and begins the next
+   * one.
+   */
   takeChunk(): Uint8Array {
     const chunk = sealRowsChunk(this.#chunk.subarray(0, this.#filled), this.#number);
     this.#number += 1;

@@ -48,8 +48,9 @@ export function applyTo(batch: KvBatch, commands: readonly Command[]): readonly 
 }
 
 /**
- * Returns the ranges whose keys the command may count without limit, so that they can be counted
- * before it is applied.
+ * Returns the key ranges of a transaction whose keys it may count without reading them. No limit
+ * applies to the number of such keys, so the caller counts them in small steps before it applies
+ * the command.
  */
 export function countedBounds(data: Uint8Array): readonly KeyBounds[] {
   if (formatVersionOfCommand(data) < FORMAT_VERSION_COUNTED_KEYS) {
@@ -84,8 +85,9 @@ function decodeNext(
 }
 
 /**
- * Adds the keys whose latest records the command will probably need, besides those of ranges. A
- * transaction usually compares, puts and gets the same key.
+ * Adds to `keys` the single keys whose latest records the command will probably need, so that they
+ * can be prefetched. Key ranges are left out. A transaction usually compares, puts and gets the
+ * same key.
  */
 function addKeysOf(command: KvCommand | KvTxnOperation, keys: Uint8Array[]): void {
   switch (command.type) {

@@ -66,7 +66,10 @@ interface OpenTxn {
   readonly replaced: Map<string, Uint8Array | null>;
   readonly revisionBefore: number;
   readonly changesBefore: number;
-  /** How many records, and how many bytes, the transaction has moved to the history. */
+  /**
+   * How many records, and how many bytes, the transaction has overwritten or deleted, which moves
+   * them to the history.
+   */
   movedKeys: number;
   movedBytes: number;
 }
@@ -129,7 +132,7 @@ export class ChangeWriter {
     return this.#changes;
   }
 
-  /** Approximate memory that the commands need until the batch is written. */
+  /** The approximate memory that this batch of commands holds until it is written to the store. */
   get heldBytes(): number {
     return this.#heldBytes;
   }
@@ -181,9 +184,10 @@ export class ChangeWriter {
   }
 
   /**
-   * Counts a record that a command is about to move to the history. Returns false if a transaction
-   * moves too many. Outside of a transaction, a put moves only one record, and a deletion has
-   * limits of its own.
+   * Counts a record that a command is about to overwrite or delete, which moves it to the history.
+   * Returns false if the open transaction has exceeded its limit on the number or size of such
+   * records. Outside of a transaction it always returns true, since a put moves only one record,
+   * and a deletion has limits of its own.
    */
   countMoved(key: Uint8Array, record: Uint8Array): boolean {
     const txn = this.#txn;
@@ -196,7 +200,8 @@ export class ChangeWriter {
   }
 
   /**
-   * The revision for a change: a new one, or the current one for later changes of a transaction.
+   * Returns the revision for the next put or deletion. It increases the store's revision, unless an
+   * earlier write of the same transaction has already done so.
    */
   openRevision(): number {
     if (this.#txn === null || this.#revision === this.#txn.revisionBefore) {
@@ -280,9 +285,10 @@ export class ChangeWriter {
   }
 
   /**
-   * Writes a put or deletion to the CHANGES table, together with its record. If `isLink` is set,
-   * the HISTORY table also gets a row for the replaced record, even if the change already points to
-   * that record.
+   * Writes a put or deletion to the CHANGES table (the revision history), together with the record
+   * that it wrote. The change normally just points to the earlier change that holds the replaced
+   * record. If `isLink` is set, the HISTORY table (the overwritten records, by key) gets a row for
+   * the replaced record even if there is such a pointer.
    */
   #writeChange(
     change: ChangePosition,
@@ -290,8 +296,9 @@ export class ChangeWriter {
       readonly key: Uint8Array;
       readonly record: Uint8Array | null;
       /**
-       * The value that was put, as a view of the command's bytes; null if not available. It equals
-       * the last bytes of the encoded record, and lets a large value be stored separately.
+       * The value that was put, as a view of the command's bytes; null if not available. The
+       * encoded record ends with the same bytes, so a large value can be split off its row and
+       * stored in a separate file.
        */
       readonly tail: Uint8Array | null;
       readonly replaced: Uint8Array | null;
@@ -339,8 +346,9 @@ export class ChangeWriter {
   }
 
   /**
-   * The record that a key had before the transaction. A transaction may put a key and then delete
-   * it with a range, and watches must not see the record in between.
+   * Returns the record that a key had before the open transaction. A transaction may put a key and
+   * then delete it with a range, and watches must not see the record of that put as the previous
+   * one.
    */
   #replacedByTxn(keyString: string): Uint8Array | null {
     return this.#txn?.replaced.get(keyString) ?? null;

@@ -37,7 +37,9 @@ const DELETED_RANGES_MAX = 16;
 export const TOO_MANY_DELETED: string = `the range to delete holds more than ${DELETE_KEYS_MAX} keys or ${DELETE_BYTES_MAX} bytes: delete it in smaller ranges`;
 export const TXN_MOVES_TOO_MUCH: string = `the transaction deletes and puts over more than ${DELETE_KEYS_MAX} keys or ${DELETE_BYTES_MAX} bytes: split it`;
 /**
- * A temporary refusal: the member that received the request retries it until the client's deadline.
+ * The error for a command that must wait until the rows of large deleted ranges have been removed
+ * in the background. The refusal is temporary: the member that received the request retries it
+ * until the client's deadline.
  */
 export const BEING_REMOVED =
   "very many keys of this range were deleted just now and are still being removed: repeat the request in some seconds";
@@ -45,8 +47,8 @@ export const COUNTED_TOO_LONG_AGO =
   "too much has changed since the keys of the range were counted: repeat the request";
 
 /**
- * Returns the number of keys that the command deletes, or a message that says why it is refused
- * now.
+ * Returns the number of keys that a large range deletion deletes, or a message that says why the
+ * command cannot be applied in the current state.
  */
 export function keysToDelete(
   command: KvDeleteLargeRangeCommand,

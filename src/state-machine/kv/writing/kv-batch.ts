@@ -207,7 +207,10 @@ export class KvBatch {
     return this.#auth;
   }
 
-  /** True if the batch should be written before the next command is applied. */
+  /**
+   * True if this batch of commands should be written before the next command is applied, because it
+   * has reached its memory limit or the next command would not see the last one's effect.
+   */
   get isFull(): boolean {
     return this.#isComplete || this.#writer.heldBytes >= KV_BATCH_BYTES_MAX;
   }
@@ -282,8 +285,9 @@ export class KvBatch {
 
   #mustEndBeforeTxn(command: KvTxnCommand): boolean {
     if (this.#leases.hasEnded && command.paysForReadKeys === true) {
-      // The key counts do not reflect the leases that ended in this batch of commands, so the
-      // transaction would have to read all keys that it counts.
+      // Leases have ended in this batch of commands, and the in-memory key counts do not reflect
+      // that until the batch is written. The transaction would have to read every key that it
+      // counts, so the batch is written first.
       return true;
     }
     return (
@@ -291,7 +295,11 @@ export class KvBatch {
     );
   }
 
-  /** Writes the rows that are written once for each batch. No command may follow. */
+  /**
+   * Writes the rows that are written once for each batch of commands instead of by each command,
+   * such as the revision and the compaction's progress. No command may be applied to the batch
+   * afterwards.
+   */
   finish(): void {
     if (this.#compaction !== this.#compactionBefore) {
       const value = encodeCompaction(this.#compaction);
@@ -333,7 +341,10 @@ export class KvBatch {
       : record;
   }
 
-  /** Releases the view of the store. It must be called whether the batch succeeds or fails. */
+  /**
+   * Releases the store view from which this batch of commands reads. It must be called whether the
+   * batch succeeds or fails.
+   */
   close(): void {
     this.#records.close();
   }
@@ -345,8 +356,8 @@ export class KvBatch {
   }
 
   /**
-   * Moves the written records to the cache, and the leases to their table. Call it only after the
-   * batch is written.
+   * Updates the in-memory record cache and lease table with the records and leases that this batch
+   * of commands has changed. Call it only after the batch is written to the store.
    */
   moveTo({ cache, leases }: { readonly cache: RecordCache; readonly leases: LeaseTable }): void {
     leases.take(this.#leases.changes());

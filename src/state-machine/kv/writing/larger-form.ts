@@ -6,9 +6,13 @@ import type { TxnState } from "./txn-steps.ts";
 type ReadRules = Pick<TxnState, "limits" | "isFree">;
 
 /**
- * For a transaction that was refused for its size, finds a variant with higher limits that may be
- * accepted: with the flag `paysForReadKeys` if it only counts too many keys, and otherwise with the
- * flag `isLarge`. Returns null if its reads alone are too large for any variant.
+ * For a transaction that was refused for exceeding a limit, returns a copy with a flag that raises
+ * its limits, so that it may be accepted:
+ * - `paysForReadKeys`, if it is enough to exempt the keys that its ranges count without reading
+ *   them;
+ * - otherwise `isLarge`, which also allows more operations and a larger result.
+ *
+ * Returns null if the transaction's reads alone are too large for either flag.
  *
  * @param isRefused tells whether the reads of a transaction are refused under the given limits.
  */

@@ -39,13 +39,15 @@ import { latestRows } from "../rows/records-at.ts";
 import { decodeHead, recordSize } from "../rows/stored-record.ts";
 
 /**
- * Removing the keys of an ended lease is limited to a number of bytes per log entry. A key that a
+ * One log entry may remove only a limited number of bytes of an ended lease's keys. A key that a
  * range deletion has already deleted only has to be detached from the lease, and counts as this
- * many bytes.
+ * many bytes against that limit.
  */
 const PASSED_KEY_BYTES = 512;
 
-/** The operations of the apply batch that `LeaseBatch` needs. */
+/**
+ * The reads and writes that `LeaseBatch` needs from the batch of commands that is being applied.
+ */
 export interface LeaseRows {
   /** Returns a view of the stored rows, without the writes of the current batch of commands. */
   view(): KeyValueView;
@@ -137,7 +139,8 @@ export class LeaseBatch {
   }
 
   /**
-   * Returns whether all keys that the lease had before this batch of commands are within `keys`.
+   * Returns whether all keys that the lease had before this batch of commands are within the key
+   * ranges `keys`, such as those that a user may write.
    */
   areKeysAmong(keys: KeyRanges, id: LeaseId): boolean {
     const lease = this.get(id);
@@ -182,8 +185,8 @@ export class LeaseBatch {
   }
 
   /**
-   * Ends as many of the leases, in order, as one entry may. The leader sees which are left, and
-   * proposes them again.
+   * Ends the expired leases in the given order, until the limit on what one log entry may delete is
+   * reached. The leader sees which leases are left, and proposes their expiry again.
    */
   expire({ term, leases }: KvLeaseExpireCommand, entryTerm: Term): ProposalRefusal | null {
     if (term !== entryTerm) {
@@ -314,8 +317,8 @@ export class LeaseBatch {
   }
 
   /**
-   * Records that the keys of a lease are changing, and returns its serial number; null if there is
-   * no such lease.
+   * Records that this batch of commands changes which keys belong to the lease, and returns the
+   * lease's serial number; null if there is no such lease.
    */
   #touch(id: LeaseId): number | null {
     const number = id === 0 ? null : (this.get(id)?.number ?? null);

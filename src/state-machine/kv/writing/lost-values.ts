@@ -10,7 +10,10 @@ import type { ValueVersion } from "../rows/value-copies.ts";
 
 /** A range of keys whose values a command may read. */
 interface ValueRead extends KeyBounds {
-  /** True if the command reads at a given revision, so that any version may be needed. */
+  /**
+   * True if the command reads this key range at an explicit revision instead of the latest one, so
+   * that it may need any version of the keys.
+   */
   readonly isOfPast: boolean;
 }
 

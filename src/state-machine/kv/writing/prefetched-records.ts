@@ -8,9 +8,9 @@ import { latestKey } from "../rows/layout.ts";
 const PREFETCH_BYTES_MAX: number = 1024 * 1024;
 
 /**
- * Prefetches the rows of the current records of `keys` in one read, except those that `known`
- * provides. The result maps each key, as a byte string, to its row or to null. It is empty if the
- * store has no `readRows`.
+ * Prefetches the rows of the current records of `keys` in one read, except those for which `known`
+ * returns a record. The result maps each key, as a byte string, to its row, or to null if it has
+ * none. The result is empty if the store does not support batched reads (`readRows`).
  */
 export function readTogether(
   keys: readonly Uint8Array[],

@@ -39,8 +39,9 @@ export interface TxnState {
   readonly compactedRevision: number;
   readonly limits: TxnLimits;
   /**
-   * Whether a key that is used in this way is exempt from the read limit. The rule must be the same
-   * on all members, so that they refuse the same entries.
+   * Whether a key that a range has used in this way (read, or only counted) is exempt from the
+   * transaction's limit on keys read. The rule must be the same on all members, so that they refuse
+   * the same transactions.
    */
   readonly isFree: (use: KeyUse) => boolean;
   /** Executes the transaction's writes; null for a read-only transaction. */
@@ -53,7 +54,10 @@ export interface TxnState {
 /** The branch that each transaction takes. It is decided before anything is written. */
 interface Decision {
   readonly succeeded: boolean;
-  /** Which branch each transaction that is nested in the chosen branch takes, in order. */
+  /**
+   * The decisions for the transactions that are nested in this transaction's chosen branch, in
+   * order.
+   */
   readonly inner: readonly Decision[];
 }
 
