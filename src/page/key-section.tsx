@@ -9,7 +9,10 @@ export interface KeySearch {
   readonly prefix: string;
   /** The revision to read; null for the latest revision. */
   readonly revision: string | null;
-  /** Counts the searches, so that repeating the same search reads the keys again. */
+  /**
+   * The number of times that the user has submitted the search form. It makes each search distinct,
+   * so that repeating the same search reads the keys again.
+   */
   readonly times: number;
 }
 

@@ -183,8 +183,9 @@ export class AssignedNode {
         logger: dependencies.logger,
         metrics: dependencies.metrics,
         crashPoint: dependencies.crashPoint,
-        // After a failed read, a custom state machine is not trusted: it may have caught the error
-        // and treated the row as missing.
+        // Once a read from the store has failed, the state of a custom (user-written) state machine
+        // may be wrong, because its code may have caught the error and treated the row as missing.
+        // This gives the Raft node that failure as the reason not to trust the state.
         whyUntrusted: () => (kv === null ? readFailure : null),
       },
     );
@@ -268,8 +269,9 @@ function createTransport(
       tickMs: options.tickMs,
       electionTimeoutMs: options.electionTicks * options.tickMs,
       queueMessagesMax: PEER_QUEUE_MESSAGES_MAX,
-      // The queue has extra space for one message of the maximum size, whose largest part is one
-      // client's request.
+      // The send queue for each peer has extra space for one Raft message of the maximum size. Most
+      // of such a message is one client's request, so the extra space is derived from the request
+      // size limit.
       queueBytesMax: PEER_QUEUE_BYTES_MAX + 2 * options.limits.requestBytesMax,
       epochStart: Date.now() * 1000,
     },

@@ -189,8 +189,8 @@ function freshnessOf(facts: {
 }): Pick<PodObservation, "upToDate" | "outdatedBy"> {
   const { cluster, pod, template, statefulSet } = facts;
   // The cluster's image is not known yet, so there is no desired pod template to compare with. The
-  // pod is reported as outdated only by the operator's defaults, not by the spec, since there is no
-  // reason to replace it.
+  // pod is then reported with `operatorDefaults`, the kind of difference that triggers no rolling
+  // update, since there is no reason to replace it.
   if (template === null) {
     return { upToDate: false, outdatedBy: "operatorDefaults" };
   }

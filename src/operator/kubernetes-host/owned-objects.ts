@@ -54,8 +54,8 @@ export class OwnedObjects {
       /** Throws if the object must not be changed. */
       readonly check?: (found: KubeObject | null) => void;
       /**
-       * If true, an existing object that lacks the cluster's owner reference is written without it.
-       * `adopt` adds the reference separately.
+       * If true, the write does not add the RaftCluster's owner reference to an existing object
+       * that lacks it. The method `OwnedObjects.adopt` adds the reference in a separate request.
        */
       readonly keepsOwners?: boolean;
     },
@@ -132,10 +132,11 @@ export class OwnedObjects {
   }
 
   /**
-   * Throws before an owner reference is added if the cluster is being deleted. A deletion with
-   * `--cascade=orphan` removes the reference from every object, and an object that got it back
-   * would be deleted with the cluster. If the reference is removed after this check, the object has
-   * a new version, and the write is refused.
+   * Throws if the object `found` is about to get an owner reference to a RaftCluster that is being
+   * deleted. `kubectl delete --cascade=orphan` removes that reference from every object in order to
+   * keep the objects, and one that got it back would be garbage-collected with the cluster. If
+   * Kubernetes removes the reference only after this check, the object gets a new resourceVersion,
+   * so the operator's write fails with a conflict.
    */
   async #beforeOwning(
     cluster: RaftCluster,

@@ -36,7 +36,8 @@ const FILLED_FIELDS: readonly FilledField[] = [
 ];
 
 /**
- * The fields that every resource has: those with a default, inside objects that have a default too.
+ * Lists the fields of a CRD schema that the API server fills in on every resource. These are the
+ * fields that have a default and whose enclosing objects have a default too.
  */
 function filledFields(
   schema: Extract<Schema, { type: "object" }>,

@@ -108,9 +108,10 @@ export class SharedSecret {
       return false;
     }
     const { resourceVersion, uid } = secret.metadata;
-    // The annotation gives the Secret a new resourceVersion even if the cluster id is already
-    // listed as abandoned. Otherwise another operator process that is removing the id as a mistake
-    // would not notice that the cluster has now really been abandoned.
+    // When a cluster id is added to the Secret's list of abandoned clusters, this annotation gives
+    // the Secret a new resourceVersion even if the id is already listed. Another operator process
+    // may be about to remove the id because it was listed by mistake. The new version makes that
+    // write fail with a conflict, now that the cluster has really been abandoned.
     const mark = change.isOver
       ? {}
       : { annotations: { [ABANDONED_AT_ANNOTATION]: resourceVersion } };

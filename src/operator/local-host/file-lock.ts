@@ -26,7 +26,10 @@ export class FileLock {
   readonly #what: string;
   #held: number | null = null;
 
-  /** `what` describes what the holder does, for error messages. */
+  /**
+   * Creates a lock whose files are kept in `folder`. `what` describes what a process does while it
+   * holds the lock, and is used in error messages.
+   */
   constructor(options: { readonly folder: string; readonly what: string }) {
     this.#folder = options.folder;
     this.#what = options.what;
@@ -78,8 +81,8 @@ export class FileLock {
     try {
       await truncate(this.#path(held));
     } catch (error) {
-      // The lock file may be gone, because the program that ran the cluster before may just have
-      // removed the folder.
+      // A missing lock file is not an error. The program that ran this local cluster before may
+      // just have deleted the cluster's folder, which includes the lock files.
       if (errorCode(error) !== "ENOENT") {
         throw error;
       }
@@ -166,9 +169,10 @@ export class FileLock {
 }
 
 /**
- * Returns the holder that a lock file names, or null if the lock is released. Lock files are only
- * linked once complete, so invalid JSON means that a power failure damaged the file, and its holder
- * is gone too. Earlier versions released a lock by writing a holder of null.
+ * Returns the process that a lock file names as its holder, or null if the lock is released. A lock
+ * file only appears under its final name once it is completely written. Invalid JSON therefore
+ * means that a power failure damaged the file, and that its holder is gone too. Earlier versions of
+ * this program released a lock by writing a holder of null.
  */
 function parseHolder(text: string): ProcessIdentity | null {
   let value: unknown;

@@ -465,9 +465,10 @@ export class LocalHost implements Host {
       ? null
       : {
           size: workload.size,
-          // Local clusters do not move members to other ordinals (pod numbers). A member's client
-          // port follows from its ordinal, so the member that survives a recovery from lost quorum
-          // keeps its port.
+          // On Kubernetes, the operator may move members to higher ordinals (pod numbers) after a
+          // recovery from lost quorum. Null turns that off for local clusters: a member's client
+          // port follows from its ordinal, and the member that survives the recovery should keep
+          // its port.
           firstOrdinal: null,
           image: workload.image,
           upToDate: workload.template.hash === buildTemplate(resource).hash,

@@ -101,7 +101,10 @@ export class LocalPods {
     return this.#processes.get(uid) ?? null;
   }
 
-  /** Uids of the pods that are being stopped now. */
+  /**
+   * Returns the uids of the pods (node processes of a local cluster) that are being stopped on
+   * purpose right now.
+   */
   leaving(): ReadonlySet<string> {
     return new Set(this.#leaving);
   }
@@ -221,8 +224,9 @@ export class LocalPods {
   }
 
   /**
-   * Returns the recorded ports of a pod, after replacing and recording those that another program
-   * now uses.
+   * Returns the ports on which a local cluster's pod (a node process) should listen. They come from
+   * the state file. Any port that another program now uses is replaced by a free one, and that
+   * change is saved.
    */
   async #findPorts(
     ordinal: number,
@@ -257,8 +261,9 @@ export class LocalPods {
   }
 
   /**
-   * Writes a pod's record to the state file in the background. A failure is only logged, because an
-   * unrecorded process can still be found by its data folder.
+   * Writes a pod's record, which includes the pid of its node process, to the state file in the
+   * background. A failure is only logged, because an unrecorded process can still be found by the
+   * data folder on its command line.
    */
   #record(record: PodRecord): void {
     const recording = this.#store.change(

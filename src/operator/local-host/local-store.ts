@@ -17,9 +17,15 @@ import { errorCode } from "../../utils/thrown.ts";
 /** The part of a node's command line that does not depend on where its files are. */
 export interface LocalTemplate {
   readonly args: readonly string[];
-  /** True if the node is given the certificate folder, and absent otherwise. */
+  /**
+   * True if the node uses TLS certificates, so that their folder is passed to it with `--tls-dir`.
+   * It is absent otherwise.
+   */
   readonly hasCertificates?: boolean;
-  /** Hash of the spec's fields that the arguments are built from. */
+  /**
+   * A hash of the RaftCluster's spec fields from which the node's command-line arguments are built.
+   * It tells a change of the spec from a change of the operator's defaults.
+   */
   readonly inputHash: string;
   readonly hash: string;
 }
@@ -51,7 +57,10 @@ export interface PodFailure {
   readonly problem: string;
   /** Null if a signal killed the process, or if the process could not be started. */
   readonly exitCode: number | null;
-  /** Failures in a row, without a long run between them. */
+  /**
+   * How many times in a row the node process has failed. The count starts over once the process has
+   * run for 10 seconds.
+   */
   readonly times: number;
 }
 

@@ -12,10 +12,11 @@ const DISK_LIMIT = "--disk-limit-mb=";
 const DISK_LIMIT_MIB_MIN = 64;
 
 /**
- * Builds a Raft node's command-line arguments from the spec. Fields that only Kubernetes uses
- * (image, CPU, affinity) are not among them, so changing these restarts no node. A new field must
- * stay out of `inputHash`, which detects changes of the spec, while it has its default, or an
- * upgrade restarts every node.
+ * Builds a Raft node's command-line arguments from the spec, for a local cluster. Fields that only
+ * Kubernetes uses (image, CPU, affinity) are not among them, so changing these restarts no node.
+ * The result includes `inputHash`, a hash of spec fields, whose change restarts the nodes. When you
+ * add a field to the spec, leave it out of that hash while it has its default value. Otherwise the
+ * hash of every existing cluster changes, and an upgrade restarts every node.
  */
 export function buildTemplate(cluster: Pick<RaftCluster, "spec" | "status">): LocalTemplate {
   const { spec } = cluster;
@@ -54,9 +55,10 @@ function diskLimit({ storage }: RaftClusterSpec): readonly string[] {
 }
 
 /**
- * Returns the node arguments that follow from the spec but are left out of `inputHash`, the hash
- * that detects changes of the spec, because adding them would restart the nodes of earlier
- * versions. A change of one of them must restart the nodes too, so they are compared separately.
+ * Returns the node's command-line arguments that follow from the spec but are not covered by the
+ * template's `inputHash`, the hash that detects changes of the spec. Adding them to that hash would
+ * change it for existing clusters, so that an upgrade would restart their nodes. A change of one of
+ * these arguments must restart the nodes too, so they are compared separately.
  */
 export function unhashedArguments({ args }: LocalTemplate): string {
   const options = fieldsOf(fieldsOf(fieldsOf(RESOURCE_SCHEMA)["spec"])["options"]);

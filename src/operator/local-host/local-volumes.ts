@@ -79,8 +79,9 @@ export class LocalVolumes {
   }
 
   /**
-   * Deletes the volume only if it still has this uid. It disappears at once, and its files soon
-   * after.
+   * Deletes the volume (a member's data folder) at this ordinal, but only if it still has this uid.
+   * The folder is first renamed, so that the volume disappears in one step, and then its files are
+   * removed.
    */
   async delete(volume: { readonly ordinal: number; readonly uid: string }): Promise<void> {
     if ((await this.uid(volume.ordinal)) !== volume.uid) {
@@ -103,7 +104,7 @@ export class LocalVolumes {
     return path;
   }
 
-  /** Removes the files of interrupted deletions. */
+  /** Removes the folders of volumes whose deletion was interrupted, for example by a crash. */
   async clean(): Promise<void> {
     for (const name of await this.#names()) {
       if (name.startsWith(DOOMED_PREFIX)) {

@@ -29,7 +29,9 @@ export interface PodProcessDependencies {
   readonly command: (start: {
     readonly isFirst: boolean;
   }) => Promise<readonly [string, ...string[]]>;
-  /** Reports to the user what happened to the process. */
+  /**
+   * Reports an event about the node process to the user, such as its start or an unexpected exit.
+   */
   readonly event: (event: ClusterEvent) => void;
   /**
    * Called when a process has started or has exited on its own. The caller must persist this, so
@@ -202,7 +204,10 @@ export class PodProcess {
     this.#dependencies.record({ process, restarts: this.#restarts, failure: this.#failure });
   }
 
-  /** Takes over a process that an earlier program started. */
+  /**
+   * Resumes supervising a node process that an earlier run of this program started and left
+   * running.
+   */
   adopt(process: ProcessIdentity): void {
     const { clock } = this.#dependencies;
     const { podName, logFile } = this.#options;
@@ -243,7 +248,10 @@ export class PodProcess {
     return done;
   }
 
-  /** Stops watching the process and lets it run. */
+  /**
+   * Stops supervising the node process without ending it. The process keeps running, but is no
+   * longer restarted if it dies.
+   */
   abandon(): void {
     if (this.#state.kind === "backoff") {
       this.#state.timer[Symbol.dispose]();

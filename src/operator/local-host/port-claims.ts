@@ -35,7 +35,8 @@ async function portsOf(folder: string): Promise<readonly number[]> {
       resource === null ? [set.peer] : Object.values(set),
     );
   } catch (error) {
-    // Ignore an unreadable state file of another cluster, whose own users are told about it.
+    // If another local cluster's state file is unreadable, that cluster counts as reserving no
+    // ports. The error is reported to whoever runs that cluster, and must not stop this one.
     if (error instanceof HostError) {
       return [];
     }

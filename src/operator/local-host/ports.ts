@@ -14,8 +14,9 @@ export interface PortSet {
   readonly http: number;
   readonly admin: number;
   /**
-   * The original client port if another program has taken it. The next start uses it again if it is
-   * free.
+   * The member's original client port. It is only set if another program has taken that port, so
+   * that the member had to move to another. The member returns to it at the cluster's next start if
+   * it is free again.
    */
   readonly clientBefore?: number;
 }
@@ -23,7 +24,9 @@ export interface PortSet {
 export interface PortRequest {
   /** Ports that are reserved by other members or clusters, in use or not. */
   readonly taken: ReadonlySet<number>;
-  /** The preferred client port. */
+  /**
+   * The port on which the new member should serve clients if it is free, or null for any free port.
+   */
   readonly client: number | null;
 }
 
@@ -53,9 +56,10 @@ export async function choosePorts({ taken, client }: PortRequest): Promise<PortS
 }
 
 /**
- * Returns ports that are free now. If another program uses a member's client, HTTP or admin port,
- * that port changes. The peer port stays, because the other members know it. Returns the same
- * object if nothing changes.
+ * Returns a member's ports after replacing those that are no longer free. If another program uses
+ * the client, HTTP or admin port, a new one is chosen. The peer port never changes, because the
+ * other members know it. With `mayReturn`, a member that had to change its client port earlier gets
+ * the original one back if it is free. Returns the same object if nothing changes.
  *
  * @throws HostError UNAVAILABLE if no free ports are found.
  */

@@ -59,8 +59,8 @@ export function obstacleToReplacing(
 
 interface Risk {
   /**
-   * Describes the risk of deleting the last good copy of some data or, if that risk ends by itself,
-   * says what to wait for.
+   * Explains why deleting a damaged member's volume could destroy the last good copy of some data.
+   * If that risk ends by itself, the text says what to wait for instead.
    */
   readonly why: string;
   readonly endsByItself: boolean;

@@ -62,8 +62,9 @@ export function identify(observation: ClusterObservation): Identity {
 }
 
 /**
- * How many pods must exist so that every volume's contents are known before the operator creates a
- * cluster or takes over one that it finds on the volumes.
+ * Returns how many pods must run before the operator creates a cluster or takes over one that it
+ * finds on existing volumes. The operator can only learn what is on a volume from the node that
+ * runs on it, so every existing volume needs a pod.
  */
 export function discoverySize({ workload, volumes }: ClusterObservation): number {
   const sizes = volumes

@@ -8,7 +8,10 @@ import type { MembershipView, ViewMember } from "./membership-view.ts";
 
 type IncomingOperation = AddMemberOperation | ReplaceMemberOperation;
 
-/** The parts of bringing in a new member that differ between an addition and a replacement. */
+/**
+ * The data and callbacks with which a new member is made a learner. They differ depending on
+ * whether that member enlarges the cluster or replaces a voter that has lost its volume.
+ */
 export interface Incoming {
   readonly operation: IncomingOperation;
   readonly withStore: (storeID: string) => IncomingOperation;

@@ -161,8 +161,9 @@ export class MembershipView {
   }
 
   /**
-   * The number of voters to reach next, which is normally `spec.replicas`. To move a member to
-   * another ordinal, the cluster first grows by one member and then shrinks again. A cluster of the
+   * The number of voters that the operator should scale to next, which is normally `spec.replicas`.
+   * It differs while a member has to be moved to another pod ordinal after a recovery from quorum
+   * loss. For that, the cluster first grows by one member and then shrinks again. A cluster of the
    * maximum size shrinks first.
    */
   get target(): number {
@@ -174,8 +175,9 @@ export class MembershipView {
   }
 
   /**
-   * Whether a member has to be moved to another pod ordinal now. This only happens after a recovery
-   * from quorum loss, and only begins while all voters are healthy.
+   * Whether a member has to be moved to another pod ordinal now. After a recovery from quorum loss,
+   * old volumes that are kept occupy some ordinals, and the members move to a consecutive range
+   * without such volumes. A move only begins while all voters are healthy.
    */
   get #changesOrdinal(): boolean {
     return (
@@ -198,8 +200,8 @@ export class MembershipView {
   }
 
   /**
-   * Whether the pod with this ordinal can be removed. A StatefulSet can only remove pods at the
-   * ends of its range of ordinals.
+   * Whether the pod with this ordinal can be removed without stopping any pod that is still needed.
+   * A StatefulSet can only remove pods at the ends of its range of ordinals.
    */
   canRemovePodAt(ordinal: number): boolean {
     const needed = [...this.members.map((member) => member.ordinal), ...this.#ordinalsToRead];
@@ -333,8 +335,9 @@ export class MembershipView {
     }
     if (found.storeId === member.storeID) {
       // The pod runs on the member's own volume, so nothing is lost, although its node has not
-      // answered with the member's node id. That happens if the node was asked just before another
-      // operator gave it its node id, and the leader was asked afterwards.
+      // reported the member's node id. That is a race with a second operator process: this operator
+      // read the node's status just before the other one assigned the node id, and read the
+      // leader's member list afterwards.
       return false;
     }
     const sitsThere = found.state === "Assigned" ? this.memberOf(String(found.nodeId)) : null;
@@ -357,8 +360,9 @@ function isSelf(node: AssignedNodeStatus, member: MemberStatus): boolean {
 }
 
 /**
- * True if the leader's member list is final. It is not final while the leader is new or has a
- * membership change pending.
+ * True if the member list that the leader reports is certain to be current. It is not while a
+ * membership change is in progress, or while the leader is so new that its log may hold a change
+ * that it has not applied yet.
  */
 export function knowsMembers({
   joint,

@@ -18,14 +18,15 @@ export interface Move {
 }
 
 /**
- * Moves one member off a Kubernetes node whose loss would cost the quorum, which happens after
- * drains. A cluster that was recovered from quorum loss has grown on the few Kubernetes nodes that
- * were left, so its members are also moved if they merely share one. The scheduler chooses the new
+ * Plans to move one member off a Kubernetes node that hosts so many members that its loss would
+ * cost the quorum. Members end up together like that after drains. A cluster that was recovered
+ * from quorum loss has grown on the few Kubernetes nodes that were left, so its members are also
+ * moved if they merely share one. The member's pod is deleted, and the scheduler chooses the new
  * Kubernetes node.
  *
- * A member is only moved while all members are healthy, and if its volume can follow it. A move
- * that did not help stays recorded, and no other one follows until the members are spread by other
- * means.
+ * A member is only moved while all members are healthy, and if its volume can follow it. If a move
+ * did not spread the members, it stays recorded in the resource's status, and no other move follows
+ * until they are spread by other means.
  */
 export function planMove(facts: PlanFacts): Move | null {
   const { observation, assessment } = facts;
@@ -76,10 +77,11 @@ export function planMove(facts: PlanFacts): Move | null {
 }
 
 /**
- * Returns the move of a member to another Kubernetes node that the status should keep recording, or
- * null. A move is forgotten once the quorum depends on no single Kubernetes node. It is also
- * forgotten if no better Kubernetes node was left when the pod came back, because then nothing was
- * really tried.
+ * Returns the value to keep in `status.move`, or null to clear it. That field records that the
+ * operator has deleted a member's pod so that it is scheduled on another Kubernetes node, and it
+ * prevents further attempts. It is cleared once the quorum depends on no single Kubernetes node. It
+ * is also cleared if no better Kubernetes node was left when the pod came back, because then the
+ * attempt had no chance to succeed.
  */
 export function openMove({
   observation,

@@ -42,8 +42,9 @@ export function startReplacement(view: MembershipView, lost: ViewMember): Member
 }
 
 /**
- * Records the replacement of a member again after the resource's status was wiped. A learner at the
- * same pod ordinal as a voter shows that the replacement was in progress.
+ * Writes the replacement of a voter to the resource's status again after the status was wiped.
+ * `learner` has the same pod ordinal as the voter `rival`, which shows that it was replacing that
+ * voter.
  */
 export function resumeReplacement(
   view: MembershipView,
@@ -123,8 +124,9 @@ function undoBeforeLearner(
   { nodeID }: ReplaceMemberOperation,
   lost: ViewMember | null,
 ): MembershipDecision | null {
-  // The new member is not in the Raft configuration. If the leader has nevertheless seen its node
-  // id, it was added as a learner earlier and has been removed since.
+  // The new member is not in the Raft configuration. Node ids are handed out in ascending order, so
+  // if its id is not above the highest that the leader has seen, it was added as a learner earlier
+  // and has been removed since.
   const wasRemoved = Number(nodeID) <= view.leader.highestNodeId;
   if (lost?.isHealthy !== true && !wasRemoved) {
     return null;

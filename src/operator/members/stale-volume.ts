@@ -16,9 +16,10 @@ export function staleVolumeOf(
 }
 
 /**
- * Records that the volume of the new member's pod belongs to a removed member, so that the pod and
- * the volume get deleted. A StatefulSet can only remove a pod at an end of its range, so a stale
- * volume at any other ordinal has to be deleted by hand.
+ * Handles a member that is being added whose pod has started on the volume of a removed member. It
+ * records that stale volume in the resource's status, so that the operator deletes the pod and the
+ * volume. A StatefulSet can only remove a pod at an end of its range, so a stale volume at any
+ * other ordinal has to be deleted by hand.
  */
 export function recordStaleVolume(
   view: MembershipView,

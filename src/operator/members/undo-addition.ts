@@ -81,10 +81,10 @@ function whyUndone(view: MembershipView, operation: AddMemberOperation): WhyUndo
 }
 
 /**
- * Waits until the pod of a member whose addition was undone is gone, and then deletes its volume.
- * The StatefulSet has already shrunk, so the pod ends by itself. Returns null if nothing is left to
- * delete. A StatefulSet can only remove pods at the ends of its range, so a pod in the middle
- * stays.
+ * Cleans up after the addition of a member was undone: waits until the member's pod is gone, and
+ * then deletes its volume. The pod ends by itself, because the StatefulSet has already been scaled
+ * down. Returns null if there is nothing to delete. That includes a pod whose ordinal lies between
+ * those of other members, because a StatefulSet can only remove pods at the ends of its range.
  */
 function deletePodAndVolume(
   view: MembershipView,
@@ -101,8 +101,9 @@ function deletePodAndVolume(
   }
   const volume = view.volumeAt(ordinal);
   // When the addition of a member is undone, its volume is only deleted if it was created for that
-  // member or the node has reported it as empty. Any other volume existed before the addition began
-  // and may hold a user's data.
+  // member (its uid differs from the one recorded when the addition began) or the node has reported
+  // it as empty (only then is a store id recorded). Any other volume existed before the addition
+  // began and may hold a user's data.
   const isOwn = storeID !== undefined || volume?.uid !== volumeUID;
   return volume === null || !isOwn
     ? null
@@ -141,9 +142,10 @@ function isUnwanted(view: MembershipView, operation: AddMemberOperation): boolea
   }
   const wasRemoved = Number(operation.nodeID) <= view.leader.highestNodeId;
   // A member that is being added but is not a learner yet may wait forever, because its pod may fit
-  // on no Kubernetes node. So that it blocks nothing else, the addition is cancelled if a member
-  // with a lost volume needs to be replaced, or if the members should now have other pod ordinals
-  // because an earlier cluster's volume was deleted.
+  // on no Kubernetes node. It would then block all other membership changes, so the addition is
+  // cancelled if a member with a lost volume needs to be replaced. It is also cancelled if its pod
+  // ordinal is no longer wanted, which happens when an old volume from before a recovery from
+  // quorum loss is deleted and frees a better range of ordinals.
   const isMisplaced =
     operation.storeID === undefined && !view.wantedOrdinals.includes(operation.ordinal);
   return wasRemoved || isMisplaced || lostMembers(view).length > 0;

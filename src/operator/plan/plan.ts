@@ -130,8 +130,9 @@ function factsOf(verdicts: Verdicts, context: PlanContext): Facts {
 }
 
 /**
- * Replaces a `wait` step with a write of the status if the status has changed or the operator's
- * heartbeat is due.
+ * When the operator has nothing to do but wait, this replaces the `wait` step with a write of the
+ * resource's status if that status has changed. It also does so if the operator's heartbeat is due,
+ * which is a timestamp in the status that shows other operators that the resource is managed.
  */
 function updateStatus(facts: Facts, step: Wait): Wait | StatusUpdate {
   const { observation, context } = facts;
@@ -212,8 +213,9 @@ function suspensionStep(facts: Facts): Step {
 }
 
 /**
- * Marks all pods as outdated if the cluster is about to get certificates and its StatefulSet has
- * none yet, because these pods no longer match the spec.
+ * Returns the facts with all pods marked as outdated, unless the StatefulSet already mounts TLS
+ * certificates. It is used when the operator decides to give the nodes certificates, because pods
+ * without them no longer match the spec.
  */
 function withOutdatedPods(facts: Facts): Facts {
   const { observation } = facts;
@@ -573,7 +575,8 @@ function adopt(facts: Facts, clusterId: string): Step {
   );
   // The operator is taking over a running cluster whose status was lost. The nodes still know how
   // much key history to keep, so these limits are recorded in the status again. That is skipped if
-  // the spec sets limits, because those must stop applying when the user removes them.
+  // the spec sets limits, because a copy of them in the status would stay in force after the user
+  // removes them from the spec.
   const compaction = isCompactionAsked(cluster.spec)
     ? undefined
     : assigned.map(({ historyBounds }) => historyBounds).find(isBounded);

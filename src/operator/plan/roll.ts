@@ -18,7 +18,10 @@ const STANDINGS = ["idle", "sick", "voting", "leading"] as const;
 type Standing = (typeof STANDINGS)[number];
 
 interface Voters {
-  /** The highest number of voters that the cluster may have, whether or not they respond. */
+  /**
+   * The number of voters in the cluster, including those that do not respond. If the membership is
+   * not known for certain, this is an upper bound.
+   */
   readonly count: number;
   /** Names of the pods whose nodes can vote now. */
   readonly able: ReadonlySet<string>;

@@ -141,7 +141,10 @@ export type Step =
        */
       readonly handOver: Extract<LeaderStep, { kind: "transferLeadership" }> | null;
     }
-  /** Restarts a node in its container, which keeps changes that were made to the pod itself. */
+  /**
+   * Restarts a Raft node inside its existing pod. Unlike deleting the pod, this keeps changes that
+   * were made to the pod itself.
+   */
   | {
       readonly kind: "restartNode";
       readonly node: NodeTarget;

@@ -72,14 +72,14 @@ function ordinalsOf(operation: OperationStatus, view: MembershipView | null): re
 }
 
 /**
- * Returns how many pods must stay available during a drain: all except those that the quorum can
- * spare.
+ * Returns `minAvailable` for the PodDisruptionBudget, which is how many pods must stay available
+ * during a drain: all except those that the quorum can spare.
  *
- * While a member is added or removed, there is one pod more than there are voters. A learner's pod
- * counts as available, so a drain could remove a voter's pod in its place. The number to spare is
- * therefore taken from the smaller of the two configurations until the extra pod is gone. A voter
- * that cannot vote now, but whose pod Kubernetes counts as available, uses up one of the spare
- * pods. If the voters are unknown, no pod can be spared.
+ * While a member is added or removed, there is one pod more than there are voters. Kubernetes
+ * counts a learner's pod as available, so a drain could evict one voter too many. Until the extra
+ * pod is gone, the number of spare pods is therefore computed from the smaller of the voter sets
+ * before and after the change. A voter that cannot vote now, but whose pod Kubernetes counts as
+ * available, uses up one of the spare pods. If the voters are unknown, no pod can be spared.
  */
 export function minAvailable(facts: PlanFacts, size: number): number {
   const { observation, assessment } = facts;
@@ -104,8 +104,9 @@ export function minAvailable(facts: PlanFacts, size: number): number {
 }
 
 /**
- * Whether this voter has lost its volume and is being replaced by another member. If the status was
- * wiped, only a learner at the same ordinal shows that.
+ * Whether this voter has lost its volume and is being replaced by another member. The resource's
+ * status normally records the replacement. If the status was wiped, the only sign of it is a
+ * learner with the same pod ordinal as the voter.
  */
 function isReplaced(voter: MemberStatus, { observation, assessment }: PlanFacts): boolean {
   const { operation } = observation.cluster.status ?? {};

@@ -24,7 +24,10 @@ export interface HostRefusal {
 
 /** Records that the eviction of a pod was refused for now, and why. */
 interface PodHold {
-  /** The eviction is not tried again before this time. */
+  /**
+   * The time before which the operator does not try again to evict a pod whose eviction was
+   * refused.
+   */
   readonly untilMs: number;
   readonly why: string;
 }
@@ -104,8 +107,9 @@ export class ClusterMemory {
       readonly everyMs: number;
       readonly inThisPass: boolean;
       /**
-       * True if somebody may have changed an object that the operator does not read, such as a
-       * Service, so that only writing it again restores it.
+       * True if somebody may have changed one of the cluster's Kubernetes objects that the operator
+       * writes but never reads, such as a Service. The operator cannot check such an object, so it
+       * has to write it again to restore it.
        */
       readonly isDamaged: boolean;
     },

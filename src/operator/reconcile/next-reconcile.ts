@@ -49,9 +49,10 @@ function mayRepair({ cluster: { metadata, spec } }: ClusterObservation): boolean
 }
 
 /**
- * Returns the delay before the next reconcile: the shorter of the planned delay and the delay until
- * an object that somebody has changed is restored. If no reconcile is planned, the result stays
- * null, and only a change leads to another reconcile.
+ * Returns the delay before the next reconcile. It is the shorter of `plannedMs`, which the
+ * operator's plan asks for, and `repairMs`, after which the operator may restore a Kubernetes
+ * object that somebody has changed by hand. If no reconcile is planned, the result stays null, and
+ * only a change leads to another reconcile.
  */
 function earlierOf(plannedMs: number | null, repairMs: number): number | null {
   return plannedMs === null ? null : Math.min(plannedMs, repairMs);

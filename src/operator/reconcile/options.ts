@@ -65,8 +65,8 @@ export interface ClusterReconcilerDependencies {
   /** Polls the leaders of clusters that have no change in progress, until their next reconcile. */
   readonly leaders?: Pick<LeaderWatch, "follow" | "forget">;
   /**
-   * Returns whether the operator with this name is still running. Without this function, another
-   * operator is assumed to be running.
+   * Returns whether another operator, which a RaftCluster's status names as its manager, is still
+   * running. If this function is left out, that operator is assumed to be running.
    */
   readonly isRunning?: (operator: string, signal: AbortSignal) => Promise<boolean>;
 }

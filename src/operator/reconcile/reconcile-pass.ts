@@ -92,8 +92,8 @@ export class ReconcilePass {
    */
   #isFirstRound = true;
   /**
-   * True once this reconcile has written the StatefulSet and the cluster's other objects, or that
-   * was refused.
+   * True once this reconcile has tried to write the StatefulSet and the cluster's other objects,
+   * whether the write succeeded or was refused.
    */
   #ensured = false;
   /**
@@ -203,9 +203,10 @@ export class ReconcilePass {
   }
 
   /**
-   * Reads the cluster's resource, pods and volumes. The first round of a reconcile uses the cached
-   * copy, which costs no request to the API server, unless an action was refused or another
-   * operator manages the resource. All later rounds read them anew.
+   * Reads the cluster's resource, pods and volumes. The first read of a reconcile uses the cached
+   * copy, which costs no request to the API server, unless the API server has been refusing one of
+   * the operator's actions or another operator manages the resource. Later reads in the same
+   * reconcile bypass the cache.
    */
   async #look(): Promise<Look | null> {
     const { looks } = this.#dependencies;

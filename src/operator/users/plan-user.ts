@@ -121,8 +121,9 @@ function report(verdict: UserVerdict): UserStep {
 }
 
 /**
- * Whether a ready user should keep its status while its cluster is unavailable or paused. An
- * election or outage is reported on the cluster, and not on each of its hundreds of users.
+ * Whether a RaftUser that is Ready should keep that status although its cluster is unavailable or
+ * paused. An election or outage is reported on the RaftCluster, and not on each of its hundreds of
+ * RaftUsers.
  */
 function isOnlyUnavailable(facts: UserFacts, { reason }: UserVerdict, nowMs: number): boolean {
   const { metadata, status } = facts.user;

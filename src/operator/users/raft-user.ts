@@ -7,7 +7,9 @@ import type { KubeObject } from "../kube-runtime/kube-object.ts";
 
 export type { RaftUserSpec, RaftUserStatus };
 /**
- * Says which credentials of a user are valid: their generation, and the time from which they count.
+ * Says which credentials of a RaftUser are valid. It has their generation (a counter that is
+ * changed to revoke them), and the time `validFrom`. Client certificates whose validity starts
+ * before that time are refused.
  */
 export type CredentialsRecord = NonNullable<RaftUserStatus["credentials"]>;
 

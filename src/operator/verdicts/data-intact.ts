@@ -13,8 +13,8 @@ import type { Verdict } from "./transients.ts";
 import { type ConditionFacts, conditionOf, no, yes } from "./verdict.ts";
 
 /**
- * These limits on listing damaged keys keep the message of a status condition readable. `raftctl
- * status` shows more keys.
+ * The most damaged keys that the message of a status condition lists. This limit and the length
+ * limits below keep the message readable. `raftctl status` shows more keys.
  */
 const KEYS_MAX = 10;
 const KEY_BYTES_MAX = 100;

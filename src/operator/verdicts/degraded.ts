@@ -29,8 +29,8 @@ export type DegradedReason = (typeof DEGRADED_REASONS)[number];
 interface Finding {
   readonly message: string;
   /**
-   * True if the problem ends neither by itself nor through a change in progress, so that the
-   * cluster is stalled.
+   * True if the problem needs human action, because it ends neither by itself nor through a change
+   * that the operator is making. The status condition Stalled then reports it.
    */
   readonly needsPerson: boolean;
 }
@@ -55,9 +55,9 @@ const FINDERS: Readonly<Record<DegradedReason, (facts: ConditionFacts) => Findin
     const message = divergedSentence(observation);
     return message === "" ? null : { message, needsPerson: true };
   },
-  // A permanently damaged member only counts as needing a person here if too many voters are
-  // damaged for the operator to replace them. If the replacement is blocked for another reason, the
-  // status condition ScaleBlocked decides whether a person has to act.
+  // The operator normally replaces a permanently damaged member by itself, so this problem only
+  // asks for human action if too many voters are damaged for that. If the replacement is blocked
+  // for another reason, the status condition ScaleBlocked decides whether a person has to act.
   MemberDamaged: (facts) => {
     const message = permanentDamageSentence(facts);
     return message === null ? null : { message, needsPerson: hasTooManyDamagedVoters(facts) };

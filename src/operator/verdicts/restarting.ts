@@ -4,8 +4,9 @@ import { overduePodSentence } from "../facts/overdue-pod.ts";
 /** How long a new pod may take to become a healthy member before that is reported as a problem. */
 const START_PATIENCE_MS = 60_000;
 /**
- * How long a member without a pod can count as restarting. The limit is generous, because
- * Kubernetes either creates a missing pod at once or reports why it cannot.
+ * How long a member whose pod does not exist is still reported as restarting and not as unhealthy.
+ * The limit is generous, because Kubernetes either creates a missing pod at once or reports why it
+ * cannot, and such a report ends the wait early.
  */
 const MISSING_PATIENCE_MS = 600_000;
 

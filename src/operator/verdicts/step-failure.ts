@@ -16,13 +16,13 @@ export interface StepFailure {
    */
   readonly blocksScaling: boolean;
   /**
-   * If the operator's action has not failed but only takes long, this is the reason that the status
-   * conditions report meanwhile.
+   * Set if the operator's action has not really failed but only takes long. It is the reason that
+   * the status conditions report meanwhile, such as "Restoring".
    */
   readonly progress?: string;
   /**
-   * True if the operator's failed action would only have written what already exists. The default
-   * is false.
+   * True if the operator's failed action would only have rewritten Kubernetes objects that already
+   * exist as wanted. Such a failure does not make the cluster unready. The default is false.
    */
   readonly changesNothing?: boolean;
 }

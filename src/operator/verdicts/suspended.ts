@@ -4,7 +4,10 @@ import type { ClusterObservation } from "../facts/ask.ts";
 import type { Verdict } from "./transients.ts";
 import { no, yes } from "./verdict.ts";
 
-/** Whether pods still have to stop, or the continuous backup still uploads the last changes. */
+/**
+ * Whether the suspension of a cluster (scaling it to zero) is still in progress: pods still have to
+ * stop, or the continuous backup is still uploading the last changes.
+ */
 export function isSuspending({ cluster, pods }: ClusterObservation, nowMs: number): boolean {
   return pods.length > 0 || awaitedStage(cluster, nowMs) !== null;
 }

@@ -58,9 +58,10 @@ export function planPolicy(observation: ClusterObservation): NextPolicy | null {
 }
 
 /**
- * Returns the observation with only the pods whose nodes respond as members. Once a TLS policy is
- * in force, the other pods must not make it look incomplete: a restarting node has the policy
- * stored on disk, and a new node gets no data before it has been sent the policy.
+ * Returns the observation with only the pods whose nodes respond as cluster members. It is used
+ * once all members enforce the wanted TLS policy, so that the remaining pods do not make the
+ * rollout of that policy look unfinished. Leaving them out is safe: a restarting node has the
+ * policy stored on disk, and a new node gets no data before it has been sent the policy.
  */
 function settledPart(observation: ClusterObservation): ClusterObservation {
   const pods = observation.pods.filter(

@@ -63,9 +63,9 @@ interface Change {
   readonly isGood: boolean;
   readonly sinceMs: number;
   /**
-   * A status condition only reports a new state of the cluster once that state has lasted for a
-   * while. This is the time at which the new state disappeared again, or null while it is still
-   * observed.
+   * The time at which a short-lived state of the cluster, such as a missing leader, disappeared
+   * before it had lasted long enough for a status condition to report it. It is null while the
+   * state is still observed.
    */
   readonly goneMs: number | null;
 }
@@ -104,8 +104,8 @@ export class Transients {
       readonly next: Verdict;
       readonly generation: number;
       /**
-       * True if the cluster has just become Ready again, so that no other status condition may
-       * still report a bad state.
+       * True if the status condition Ready has just become True again. The other status conditions
+       * then report their good state without the usual delay, so that they do not contradict it.
        */
       readonly isReadyAgain: boolean;
       readonly nowMs: number;

@@ -18,11 +18,11 @@ export interface FormatSwitchDependencies {
 }
 
 /**
- * Switches the cluster to a storage format version that no client request would trigger, once all
- * members have supported that version for `delayMs`. Until then, a downgrade to the previous
- * release is possible. The delay is measured from the start of this process at the earliest, so the
- * switch may come late, but never early. Every member measures the delay, because any member may
- * become the leader.
+ * Switches the cluster to a newer storage format version once all members have supported that
+ * version for `delayMs`. This is for a format that is not switched on by a client's first use of
+ * some feature. Until the switch, a downgrade to the previous release is possible. The delay is
+ * measured from the start of this process at the earliest, so the switch may come late, but never
+ * early. Every member measures the delay, because any member may become the leader.
  */
 export class FormatSwitch implements Disposable {
   readonly #version: number;
@@ -30,8 +30,9 @@ export class FormatSwitch implements Disposable {
   readonly #dependencies: FormatSwitchDependencies;
   readonly #chore: LeaderChore;
   /**
-   * When a member that does not support the new storage format was last seen, or else when this
-   * process started.
+   * When this node last saw a member that does not support the new storage format, or when this
+   * process started if it has seen none. The delay before the switch to that format counts from
+   * this time.
    */
   #seenOlderAtMs: number;
 

@@ -10,9 +10,10 @@ const POLL_INTERVAL_MS = 500;
 const RETRY_MS = 5000;
 const PAUSE_MS_MIN = 1;
 /**
- * The pause after a counting step is this many times as long as the step, so that clients keep most
- * of the event loop and of the disk. A step over large values that are not in memory can take many
- * times as long as usual.
+ * Keys are counted in the background in small steps. The pause after each step is this many times
+ * as long as the step took, so that clients keep most of the event loop and of the disk. The pause
+ * is not fixed, because a step over large values that are not in memory can take many times as long
+ * as usual.
  */
 const PAUSES_PER_STEP = 3;
 
@@ -24,7 +25,10 @@ export interface KeyCounterDependencies {
    */
   readonly isStateMissing: () => boolean;
   readonly clock: Clock;
-  /** Called with any error that is not a StorageError. */
+  /**
+   * Called if counting the keys fails with any error other than a StorageError. After a
+   * StorageError, the counting is retried instead.
+   */
   readonly failed: (error: unknown) => void;
 }
 

@@ -49,8 +49,9 @@ export class KvSweeper implements Disposable {
     this.#dependencies = dependencies;
     const { clock, machine } = dependencies;
     this.#timer = clock.every(POLL_INTERVAL_MS, () => this.#poll());
-    // A large range delete is carried out in background batches, and watches wait until all are
-    // written, so that work begins at once.
+    // A large range delete is carried out in background batches, and clients' watches get no events
+    // until all batches are written. So the first batch is started as soon as such a delete is
+    // applied, and not at the next tick of the timer.
     this.#listening = machine.observeDeletions(() => this.#poll());
   }
 
@@ -82,9 +83,10 @@ export class KvSweeper implements Disposable {
   }
 
   /**
-   * Delays the next sweep (the removal of one batch of old rows) until clients have made enough
-   * changes, or the longest pause is over. `changeCount` is the state machine's count from before
-   * the last sweep.
+   * Delays the next sweep (the removal of one batch of compacted rows), so that sweeps leave
+   * throughput to clients. The pause ends once clients have made `PAUSE_CHANGES` changes to keys,
+   * or after `PAUSE_MAX_MS`. `changeCount` is the number of changes that the state machine had
+   * counted before the last sweep.
    */
   #beginPause(changeCount: number): void {
     const { machine, clock } = this.#dependencies;

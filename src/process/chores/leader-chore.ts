@@ -3,19 +3,29 @@ import type { Clock } from "../../utils/clock.ts";
 
 const PROPOSAL_TIMEOUT_MS = 10_000;
 
-/** Makes one proposal with the given deadline, and logs its success. */
+/**
+ * A function that makes one Raft proposal for a periodic task of the leader, such as a compaction.
+ * It uses the given deadline, and logs the proposal's success.
+ */
 export type ChoreProposal = (call: { readonly deadlineMs: number }) => Promise<void>;
 
 export interface LeaderChoreOptions {
   readonly pollIntervalMs: number;
-  /** How long nothing is proposed after a proposal has failed. */
+  /**
+   * How long a periodic task of the leader waits after a failed Raft proposal before it proposes
+   * again.
+   */
   readonly pauseMs: number;
   /**
-   * Returns the proposal that is due, or null. It is called at every interval on every member, so
-   * that a follower has its observations ready when it becomes the leader.
+   * Returns the Raft proposal that a periodic task of the leader should make now, or null if none
+   * is due. It is called at every polling interval on followers too, so that anything that the task
+   * tracks over time is up to date when a follower becomes the leader.
    */
   readonly poll: (atMs: number) => ChoreProposal | null;
-  /** Logs a failed proposal. Nothing more is needed, since a fatal error stops the node anyway. */
+  /**
+   * Logs a failed Raft proposal of a periodic task. No other handling is needed: the task is
+   * retried after a pause, and a fatal error stops the node anyway.
+   */
   readonly logFailure: (err: unknown) => void;
 }
 

@@ -23,9 +23,10 @@ export function guardStateStore(dependencies: {
   readonly storage: Pick<Storage, "stateView" | "readRows" | "isStateMissing">;
   readonly failed: (error: unknown) => void;
   /**
-   * Returns false while the state machine is being created. A member may have deleted its state to
-   * make room for a snapshot. Reading such a store normally throws, but during creation it looks
-   * empty, so that the node can start and receive the snapshot.
+   * Returns false while the state machine is being created, and true afterwards. This matters for a
+   * member that has deleted its state to make room for a snapshot from the leader. Reading its
+   * store normally throws, but while this returns false the store looks empty instead, so that the
+   * node can start and receive the snapshot.
    */
   readonly isServing?: () => boolean;
 }): StateStore {

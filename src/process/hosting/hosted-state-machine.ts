@@ -77,8 +77,9 @@ export async function createHostedStateMachine(
 }
 
 /**
- * Throws a ConfigurationError if the state machine's applied index differs from the store's. That
- * means that it keeps a store of its own without declaring `keepsOwnStore`.
+ * Throws a ConfigurationError if a custom state machine reports a different applied index than the
+ * store that the node gave it. Such a state machine must be keeping its data in a store of its own,
+ * which it has to declare with `keepsOwnStore: true`.
  */
 function checkStoreKept(
   machine: StateMachine,

@@ -40,15 +40,18 @@ interface Notes {
    */
   readonly told: readonly string[];
   /**
-   * The clusters that a member of their successor has reported as replaced in a disaster recovery.
-   * Such a report is final.
+   * The ids of the clusters that were replaced by a new cluster in a disaster recovery, as this
+   * node has heard from a member of that new cluster. Such a report is never taken back.
    */
   readonly heard: readonly string[];
-  /** The clusters that this node has left for a new one in a recovery. */
+  /**
+   * The ids of the clusters that this node has left in order to start a new cluster, in a recovery
+   * from quorum loss.
+   */
   readonly left: readonly string[];
   /**
-   * The ids of new clusters that this node must not begin, because their recovery was given up and
-   * the old cluster has continued.
+   * The ids of the new clusters that cancelled recoveries from quorum loss would have created. This
+   * node must never start a cluster with one of these ids, because the old cluster has continued.
    */
   readonly givenUp: readonly string[];
 }
@@ -152,8 +155,9 @@ export class AbandonedClusters {
   }
 
   /**
-   * Records that this node must never begin the given new cluster, because its recovery was given
-   * up. Rejects if the record cannot be stored.
+   * Records that a recovery from quorum loss was cancelled, so that this node never starts the new
+   * cluster that the recovery would have created with the given id. Rejects if the record cannot be
+   * stored.
    */
   async giveUp(clusterId: string): Promise<void> {
     const others = this.#notes.givenUp.filter((other) => other !== clusterId);
@@ -167,8 +171,9 @@ export class AbandonedClusters {
   }
 
   /**
-   * Puts the given lists of cluster ids into effect at once, and writes them to the volume in the
-   * background. If the write fails, the node has to learn these ids again after its next start.
+   * Updates in memory the lists of cluster ids that this node remembers from disaster recoveries,
+   * and writes them to the volume in the background. If the write fails, the node has to learn
+   * these ids again after its next start.
    */
   #note(notes: Notes): void {
     this.#notes = notes;

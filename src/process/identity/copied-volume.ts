@@ -9,10 +9,11 @@ const POD_HOST = /^(.+)-\d+\.\1-peers\.([^.:]+)\.svc(?:\.|:|$)/;
 /**
  * Returns why this volume must not be started under the advertised address, or null if it may.
  *
- * A copied volume holds the member addresses of the original cluster. Started under another name,
- * it would connect to those members, which could not tell it from the original. So this is checked
- * before any connection is opened. A changed address counts as a copy if it names another cluster,
- * or if `movesAllowed` is false, as it is where every volume keeps its address.
+ * A copied volume holds the member addresses of the original cluster. A node that is started on it
+ * under another address would connect to those members, which could not tell it from the original
+ * node. So this is checked before any connection is opened. A changed address counts as a copy if
+ * its host name belongs to another cluster. If `movesAllowed` is false, which is meant for setups
+ * in which a volume never changes its address, every changed address counts as a copy.
  */
 export function whyCopied(facts: {
   readonly nodeId: number;

@@ -19,7 +19,10 @@ export interface SurvivingVolume {
   readonly nodeId: number;
   readonly address: string;
   readonly lastIndex: number;
-  /** The other members in the volume's last configuration, each as "node ID at ADDRESS". */
+  /**
+   * The other members in the last Raft configuration that is stored on the volume, each as "node ID
+   * at ADDRESS".
+   */
   readonly others: readonly string[];
 }
 

@@ -9,7 +9,10 @@ import { REPLACED_CLUSTER } from "../../transport/other-cluster.ts";
 export const ABANDONED: string = `the cluster of this member ${REPLACED_CLUSTER}, so it serves nobody. If no recovery was made, the operator corrects this by itself, so keep the volume. Otherwise you can read its data with raftctl member read, and delete the volume once status.abandoned.volumes lists it`;
 
 export interface RecoveryFacts {
-  /** True if the member's cluster was replaced by a new one, so it certainly does not continue. */
+  /**
+   * True if this member's cluster is already known to have been replaced in a disaster recovery, so
+   * that it certainly will not regain its quorum and continue.
+   */
   readonly isAbandoned: boolean;
   /** Why the member has stopped serving clients, or null if it has not. */
   readonly withdrawn: string | null;
@@ -52,10 +55,10 @@ export function whyNotRecovered(
 }
 
 /**
- * Checks that a disaster recovery can still be cancelled on this member, which is the case until it
- * has begun the new cluster.
+ * Checks that a disaster recovery can still be cancelled on the member that was chosen to start the
+ * new cluster, which is the case until it has done so.
  *
- * @throws RpcError FAILED_PRECONDITION if this member cannot promise to stay in its cluster.
+ * @throws RpcError FAILED_PRECONDITION if this member cannot promise to stay in its old cluster.
  */
 export function checkGivingUp(
   { clusterId, storeId }: RecoveryRequest,

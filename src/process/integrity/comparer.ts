@@ -24,8 +24,9 @@ import { outcomeOf, outvotedInBoth, type Round } from "./verdict.ts";
  */
 const INDEX_ATTEMPTS_MAX = 12;
 /**
- * If the log does not reach the index chosen for comparing the members' state hashes in this time,
- * the writes have stopped, and the current last index is chosen instead.
+ * To compare their states, all members hash them at a log index that is chosen slightly ahead of
+ * the log. If the log does not reach that index in this time, clients have stopped writing, and the
+ * current last index is chosen instead.
  */
 const INDEX_WAIT_MS = 2000;
 const LEAD_ENTRIES_MIN = 8;

@@ -15,7 +15,10 @@ import { errorCode, errorText } from "../../utils/thrown.ts";
 const FILE_NAME = "integrity.json";
 const FILE_MODE = 0o660;
 
-/** The ids of a volume, for a process that cannot open the database to read them. */
+/**
+ * A copy of a member's ids and of whether it is the only voter. It is stored in a file beside the
+ * database, so that the node knows them even if the database is too damaged to open.
+ */
 export interface NotedMember {
   readonly storeId: string;
   readonly clusterId: string;
@@ -84,10 +87,11 @@ export class IntegrityNotes {
   }
 
   /**
-   * Like `update`, for a verdict that ends this member's service: permanent damage, or a state that
-   * differs from the majority's. It is stored before this returns, so a member that is killed right
-   * after it has reported the verdict still remembers it. This blocks the thread, which is
-   * acceptable because it happens at most once for each verdict.
+   * Stores a finding of an integrity check that takes this member out of service: permanent damage,
+   * or a state that differs from the majority's. Unlike other check results, it is written to disk
+   * before this returns, so a member that is killed right after it has reported the finding still
+   * remembers it. This blocks the thread, which is acceptable because it happens at most once for
+   * each finding.
    */
   recordVerdict(verdict: Pick<Notes, "permanent"> | Pick<Notes, "outvotedAt">): void {
     this.#verdictCount += 1;

@@ -49,7 +49,10 @@ export interface IntegrityDependencies {
   readonly storage: Storage;
   readonly notes: IntegrityNotes;
   readonly peers: () => ReadonlyMap<NodeId, MemberChecks>;
-  /** @throws RpcError unless the node takes part in its cluster. */
+  /**
+   * Returns the running Raft node and its state machine, for the data integrity checks.
+   * @throws RpcError unless the node takes part in its cluster.
+   */
   readonly running: () => CheckedNode;
   /** Called if this member must stop taking part in its cluster, with the reason. */
   readonly withdraw: (sentence: string) => void;
@@ -82,13 +85,17 @@ export class Integrity implements IntegrityPort {
   readonly #scrubber: Scrubber | null = null;
   #schedule: CheckSchedule;
   #started: (CheckedNode & { readonly atMs: number; readonly timer: Disposable }) | null = null;
-  /** True while the values of files that were damaged or missing at the start are repaired. */
+  /**
+   * True while this member repairs the values in files that it found damaged or missing when it
+   * started. The member is not ready during that time.
+   */
   #isRepairingAtStart = false;
   #isStopped = false;
   #handOverCount = 0;
   /**
-   * When this process last met damage that cannot be repaired. The results stored on disk only have
-   * the time at which it was first found.
+   * When this process last met stored data that is damaged beyond repair. Only a full check of the
+   * data that began after this time can show that the damage is gone. The record on disk cannot be
+   * used for this, because it only has the time at which damage was first found.
    */
   #damageSeenAtSeconds = 0;
 
@@ -187,8 +194,9 @@ export class Integrity implements IntegrityPort {
   }
 
   /**
-   * Stores the member's ids, and whether it is the only voter, outside the database. It must be
-   * called again whenever the voters may have changed.
+   * Copies this member's store id, cluster id and node id, and whether it is the only voter, to a
+   * file beside the database, so that they are known even if the database cannot be opened. It must
+   * be called again whenever the voters may have changed.
    */
   noteMember(): void {
     const identity = this.#dependencies.storage.identity();
@@ -329,9 +337,9 @@ export class Integrity implements IntegrityPort {
   }
 
   /**
-   * Drops stored integrity check results that describe another member. The data folder may have
-   * been emptied except for that file, or this member may have begun a new cluster in a disaster
-   * recovery.
+   * Drops the stored results of integrity checks if they were recorded under another store id or
+   * cluster id. That happens if the data folder was emptied except for the file with these results,
+   * or if this member has started a new cluster in a disaster recovery.
    */
   #forgetOtherMember(): void {
     const identity = this.#dependencies.storage.identity();
@@ -373,9 +381,10 @@ export class Integrity implements IntegrityPort {
   }
 
   /**
-   * Returns true if the members' states should be compared now. That is also the case as soon as a
-   * member of a comparison that found a difference is removed, so that the difference is not
-   * reported for another day.
+   * Returns true if the members' state hashes should be compared now. That is normally once in each
+   * check interval. If the last comparison found a difference, it is also due as soon as one of the
+   * compared members is removed. Otherwise, a difference that the removal has resolved would be
+   * reported until the next scheduled comparison, up to a day later.
    */
   #isComparisonDue(last: Comparison | null): boolean {
     const { members } = this.#dependencies.storage.memberBook();

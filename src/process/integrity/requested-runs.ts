@@ -9,9 +9,9 @@ interface Run {
 }
 
 /**
- * Runs one data integrity check at a time. A request restarts the running check, because the caller
- * wants to know about the data as it is now. The new run then also answers the requests of the old
- * one.
+ * Runs one data integrity check at a time. A new request for a check restarts the running one,
+ * because the caller wants to know about the data as it is now. The result of the restarted check
+ * then also counts for the requests that the interrupted one was started for.
  */
 export class RequestedRuns {
   readonly #run: (ids: readonly string[], signal: AbortSignal) => Promise<void>;
@@ -28,19 +28,26 @@ export class RequestedRuns {
     this.#failed = dependencies.failed;
   }
 
-  /** The ids of the requests that the running check answers, or null if none runs. */
+  /**
+   * The ids of the requests that will get the result of the running data integrity check, or null
+   * if no check is running.
+   */
   get ids(): readonly string[] | null {
     return this.#current?.ids ?? null;
   }
 
-  /** Resolves when the running check has ended, or when a request has made it start over. */
+  /**
+   * Resolves when the running data integrity check has ended, or when a new request for a check has
+   * interrupted and restarted it.
+   */
   async whenRunEnds(): Promise<void> {
     await this.#current?.ended;
   }
 
   /**
-   * Starts a run, or restarts the current one, for the request with this id. `id` is null for a
-   * scheduled check, which never interrupts another.
+   * Starts a data integrity check for the request with this id. If a check is already running for
+   * other requests, it is restarted. `id` is null for a scheduled check, which never interrupts a
+   * running one.
    */
   start(id: string | null): void {
     const before = this.#current;
