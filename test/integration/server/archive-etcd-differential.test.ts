@@ -6,10 +6,16 @@ import { etcdserverpb } from "../../../src/gen/proto.js";
 import { isCallError } from "../../../src/grpc/unary-client.ts";
 import { KV_RANGE_DEFAULTS } from "../../../src/state-machine/kv/commands/query.ts";
 import { leaseOf } from "../../../src/state-machine/kv/commands/record.ts";
+import type { Int64 } from "../../../src/utils/bytes.ts";
 import { differentialSeeds, namedSeeds } from "../../support/differential-seeds.ts";
 import { EtcdProcess, findEtcd } from "../../support/etcd-process.ts";
 import { RaftCluster } from "../../support/raft-cluster.ts";
-import { encodeKvRequest, RandomKvRequests } from "../../support/random-kv-requests.ts";
+import {
+  encodeKvRequest,
+  type KvRequest,
+  type LeaseRequest,
+  RandomKvRequests,
+} from "../../support/random-kv-requests.ts";
 import { RunningArchive } from "../../support/running-archive.ts";
 import { stagedDriver } from "../../support/staged-driver.ts";
 import { ALL, hex } from "../../support/kv-driver.ts";
@@ -18,7 +24,10 @@ import { TestClient } from "./grpc-client.ts";
 
 const REQUESTS = 600;
 const SEEDS = namedSeeds(process.env["KV_DIFFERENTIAL_SEEDS"]) ?? differentialSeeds([1]);
-const BYTES = { encode: (bytes: Uint8Array) => ({ finish: () => bytes }), decode: () => null };
+const BYTES = {
+  encode: (bytes: Uint8Array) => ({ finish: () => bytes }),
+  decode: (bytes: Uint8Array) => bytes,
+};
 const RAW = { request: BYTES, response: BYTES };
 const etcd = findEtcd();
 
@@ -52,16 +61,40 @@ it.skipIf(etcd === null).each(SEEDS)(
     const archive = await RunningArchive.start(raftctl, [root, `--endpoint=${endpoint}`]);
     await archive.until({ reason: "Archiving" });
 
+    /** Sends a request to both stores. Returns false if they refuse it, as they do many. */
+    const send = async (request: KvRequest | LeaseRequest): Promise<boolean> => {
+      const path = `/etcdserverpb.${request.method.startsWith("Lease") ? "Lease" : "KV"}/${request.method}`;
+      let isAccepted = true;
+      for (const client of clients) {
+        await client.unary(path, RAW, encodeKvRequest(request)).catch((error: unknown) => {
+          expect(isCallError(error)).toBe(true);
+          isAccepted = false;
+        });
+      }
+      return isAccepted;
+    };
+    // The same lease ids are granted again and again. A restore rightly warns if the archiver had
+    // no time to read a grant, so it gets that time after each grant and before each revocation.
+    const archiveLease = async (lease: Int64): Promise<void> => {
+      const key = Buffer.from(`lease ${lease}`);
+      if (await send({ method: "Put", request: { key, lease } })) {
+        await archive.until({ revision: (await range(clients[0], 0)).header?.revision });
+      }
+    };
+
     const random = new RandomKvRequests(seed);
     for (let number = 0; number < REQUESTS; number += 1) {
       const request = random.nextWithLeases();
-      const path = `/etcdserverpb.${request.method.startsWith("Lease") ? "Lease" : "KV"}/${request.method}`;
+      if (request.method === "LeaseRevoke") {
+        await archiveLease(request.request.ID ?? 0);
+      }
       // The etcd must keep its history, for the comparison.
-      for (const client of request.method === "Compact" ? [] : clients) {
-        await client.unary(path, RAW, encodeKvRequest(request)).catch((error: unknown) => {
-          // Many random requests are refused, by both.
-          expect(isCallError(error)).toBe(true);
-        });
+      if (
+        request.method !== "Compact" &&
+        (await send(request)) &&
+        request.method === "LeaseGrant"
+      ) {
+        await archiveLease(request.request.ID ?? 0);
       }
       if (number === REQUESTS / 2) {
         expect((await raftctl.run("snapshot", "save", root, `--endpoint=${endpoint}`)).code).toBe(
