@@ -43,13 +43,16 @@ export interface RaftCoreDependencies {
 }
 
 /**
- * Drives the Raft algorithm. One output is outstanding at a time:
+ * Drives the Raft algorithm. Its outputs (what to send, persist and apply) are processed one at a
+ * time, by these calls in this order:
  *
- *     stepping --processReady--> outstanding --advanceAppend--> light --finish--> stepping
+ * 1. `processReady` returns the next output.
+ * 2. `advanceAppend` reports that the output is durable, and returns what is committed as a result.
+ * 3. `advanceApply` reports that the committed entries of both steps are applied.
+ * 4. `finish` ends the round.
  *
- * `advanceAppend` is called when the output is durable, `advanceApply` when its committed entries
- * are applied, and nothing else may step the algorithm in between (InvariantError).
- * `applyConfChange`, `status` and `isLeader` may come at any time.
+ * Stepping the algorithm between the first and the last of these calls throws an InvariantError.
+ * `applyConfChange`, `status` and `isLeader` may be called at any time.
  */
 export class RaftCore {
   readonly #rawNode: RawNode;
