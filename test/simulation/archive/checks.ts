@@ -99,7 +99,9 @@ async function compare(
   const ended = new Set<Int64>();
   for (const id of new Set(expected.map(([, { lease }]) => lease).filter((lease) => lease !== 0))) {
     // It has its granted time, unless the restore has said that it does not know it.
-    if (!notes.some((note) => note.includes(id.toString(16).padStart(16, "0")))) {
+    const digits = id.toString(16).replace("-", "");
+    const idText = id < 0 ? `-${digits.padStart(15, "0")}` : digits.padStart(16, "0");
+    if (!notes.some((note) => note.includes(idText))) {
       expect(driver.machine.leases().get(id)?.ttl, `${what}, lease ${id}`).toBe(leases.get(id));
     }
     await driver.done({ type: "leaseRevoke", id });
