@@ -18,6 +18,7 @@
  * | 11 | users and roles |
  * | 12 | large values in files of their own |
  * | 13 | managed users, tenants and their leases, limits of users |
+ * | 14 | compares that are prepared before proposing, and tenants' lease compares with < and > |
  */
 export const FORMAT_VERSION_FIRST = 1;
 export const FORMAT_VERSION_COMPACTION = 2;
@@ -31,9 +32,10 @@ export const FORMAT_VERSION_RANGE_STREAM = 10;
 export const FORMAT_VERSION_USERS = 11;
 export const FORMAT_VERSION_VALUE_FILES = 12;
 export const FORMAT_VERSION_TENANTS = 13;
+export const FORMAT_VERSION_COMPARES = 14;
 
 /** The format versions that this program supports, and reports to its peers and in its status. */
 export const FORMAT_VERSIONS: { readonly min: number; readonly max: number } = {
   min: FORMAT_VERSION_FIRST,
-  max: FORMAT_VERSION_TENANTS,
+  max: FORMAT_VERSION_COMPARES,
 };

@@ -1,16 +1,42 @@
 import { RaftError } from "../../core/errors.ts";
 import { RpcError } from "../../grpc/rpc-error.ts";
+import type { Caller } from "../../model/caller.ts";
 import { whyNotPropose } from "../../state-machine/kv/commands/admission.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
-import { type KvTxnCommand, LARGE_TXN } from "../../state-machine/kv/commands/operations.ts";
+import {
+  type KvCompare,
+  type KvTxnCommand,
+  LARGE_TXN,
+} from "../../state-machine/kv/commands/operations.ts";
+import { hasCompare } from "../../state-machine/kv/commands/txn-contents.ts";
 import { TXN_LIMITS } from "../../state-machine/kv/commands/txn-limits.ts";
+import {
+  PREPARATION_WORK_MAX,
+  type Preparation,
+  PREPARED_TOO_LONG_AGO,
+  UNPREPARED_WORK_MAX,
+} from "../../state-machine/kv/writing/prepared-compares.ts";
+import { mayReadMuch } from "../../state-machine/kv/writing/read-cost.ts";
 import { txnTooLarge } from "../../state-machine/kv/writing/txn-steps.ts";
 import { type ProposalSteps, proposeBehindDeletions } from "./large-deletions.ts";
 import { type ProposedCommand, checkProposable } from "../propose-command.ts";
 import { rejectionError } from "../status.ts";
 
+/** How often a transaction is prepared and proposed before it is proposed without preparation. */
+const PREPARED_PROPOSALS_MAX = 5;
+/**
+ * A preparation is updated before it is proposed if more changes than this were applied while it
+ * was made, because every member would have to read them.
+ */
+const CHANGES_WHILE_PREPARING_MAX = 500;
+const UPDATES_MAX = 3;
+
+const COMPARES_TOO_MUCH = `the compares of the transaction read more than ${PREPARED_PROPOSALS_MAX * PREPARATION_WORK_MAX} keys, where each 4 KiB of a compared value count as a key: compare fewer or smaller ranges`;
+
 export interface TxnSteps extends ProposalSteps {
-  readonly machine: ProposalSteps["machine"] & Pick<KvStateMachine, "largerForm">;
+  readonly machine: ProposalSteps["machine"] &
+    Pick<KvStateMachine, "largerForm" | "prepareCompares" | "changeCount" | "whyNotReadAtOnce">;
+  readonly call: ProposalSteps["call"] & { readonly caller: Caller | null };
 }
 
 /**
@@ -21,6 +47,12 @@ export interface TxnSteps extends ProposalSteps {
  * has changed nothing.
  */
 export async function proposeTxn(command: KvTxnCommand, steps: TxnSteps): Promise<ProposedCommand> {
+  if (steps.call.caller?.kind === "user" && mayReadMuch(command)) {
+    const tooCostly = await steps.machine.whyNotReadAtOnce(command, steps.call);
+    if (tooCostly !== null) {
+      throw rejectionError(tooCostly.code, tooCostly.message);
+    }
+  }
   const refusal = whyNotPropose(command);
   if (refusal !== null) {
     const large = { ...command, ...LARGE_TXN };
@@ -29,7 +61,7 @@ export async function proposeTxn(command: KvTxnCommand, steps: TxnSteps): Promis
     return await proposeLarge(large, { ...steps, refusal: error });
   }
   try {
-    return await proposeBehindDeletions(command, steps);
+    return await proposeVariant(command, steps);
   } catch (error) {
     if (!isForSize(error)) {
       throw error;
@@ -40,7 +72,7 @@ export async function proposeTxn(command: KvTxnCommand, steps: TxnSteps): Promis
     }
     return form.isLarge === true
       ? await proposeLarge(form, { ...steps, refusal: error })
-      : await proposeBehindDeletions(form, steps);
+      : await proposeVariant(form, steps);
   }
 }
 
@@ -51,12 +83,73 @@ export async function proposeTxn(command: KvTxnCommand, steps: TxnSteps): Promis
  */
 async function proposeLarge(
   command: KvTxnCommand,
-  steps: ProposalSteps & { readonly refusal: unknown },
+  steps: TxnSteps & { readonly refusal: unknown },
 ): Promise<ProposedCommand> {
   try {
-    return await proposeBehindDeletions(command, steps);
+    return await proposeVariant(command, steps);
   } catch (error) {
     throw isUnknownToMembers(error) ? steps.refusal : error;
+  }
+}
+
+/** It is not an async function, so that a transaction without range compares costs no more. */
+function proposeVariant(command: KvTxnCommand, steps: TxnSteps): Promise<ProposedCommand> {
+  return hasCompare(command, isOfRange)
+    ? proposePrepared(command, steps)
+    : proposeBehindDeletions(command, steps);
+}
+
+function isOfRange({ rangeEnd }: KvCompare): boolean {
+  return rangeEnd.length > 0;
+}
+
+/**
+ * Proposes a transaction with range compares. Large ranges are read here, with pauses, so that the
+ * members need not read them while they apply the entry. The transaction is proposed unchanged if
+ * its ranges are small, if a member does not support prepared transactions, or if every
+ * preparation was outdated by the time it was applied.
+ */
+async function proposePrepared(command: KvTxnCommand, steps: TxnSteps): Promise<ProposedCommand> {
+  let prepared = await prepare(command, steps);
+  for (let proposals = 1; prepared.txn !== command; proposals += 1) {
+    try {
+      return await proposeBehindDeletions(prepared.txn, steps);
+    } catch (error) {
+      if (isUnknownToMembers(error)) {
+        break;
+      }
+      if (!(error instanceof RpcError && error.message === PREPARED_TOO_LONG_AGO.message)) {
+        throw error;
+      }
+    }
+    if (proposals === PREPARED_PROPOSALS_MAX) {
+      if (prepared.isComplete) {
+        break;
+      }
+      throw rejectionError("RESOURCE_EXHAUSTED", COMPARES_TOO_MUCH);
+    }
+    prepared = await prepare(prepared.txn, steps);
+  }
+  return await proposeBehindDeletions(command, steps);
+}
+
+/** Prepares a transaction or updates its preparation. One with small ranges is left alone. */
+async function prepare(
+  command: KvTxnCommand,
+  { machine, call }: TxnSteps,
+): Promise<Pick<Preparation, "txn" | "isComplete">> {
+  let txn = command;
+  for (let updates = 0; ; updates += 1) {
+    const changesBefore = machine.changeCount();
+    const prepared = await machine.prepareCompares(txn, call);
+    if (txn.preparedAt === undefined && prepared.work <= UNPREPARED_WORK_MAX) {
+      return { txn, isComplete: true };
+    }
+    const changes = machine.changeCount() - changesBefore;
+    if (changes <= CHANGES_WHILE_PREPARING_MAX || updates === UPDATES_MAX) {
+      return prepared;
+    }
+    txn = prepared.txn;
   }
 }
 

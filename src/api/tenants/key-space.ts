@@ -3,6 +3,7 @@ import { fromByteString } from "../../state-machine/bytes.ts";
 import { tenantLeaseId } from "../../state-machine/kv/auth/tenants.ts";
 import { COMPACTED_REVISION } from "../../state-machine/kv/commands/etcd-errors.ts";
 import type {
+  KvCompare,
   KvDeleteRangeCommand,
   KvDeleteRangeResult,
   KvPutCommand,
@@ -109,12 +110,7 @@ export class TenantKeySpace {
   storedTxn(txn: KvTxnCommand): KvTxnCommand {
     return {
       ...txn,
-      compares: txn.compares.map(({ operand, result, ...keys }) => ({
-        ...this.storedKeys(keys),
-        result,
-        operand:
-          operand.target === "lease" ? { ...operand, number: this.lease(operand.number) } : operand,
-      })),
+      compares: txn.compares.map((compare) => this.#storedCompare(compare)),
       success: txn.success.map((operation) => this.#storedOperation(operation)),
       failure: txn.failure.map((operation) => this.#storedOperation(operation)),
     };
@@ -167,6 +163,21 @@ export class TenantKeySpace {
 
   #shownRecords(records: readonly KvRecord[]): readonly KvRecord[] {
     return records.map((record) => this.shownRecord(record));
+  }
+
+  #storedCompare({ operand, result, ...keys }: KvCompare): KvCompare {
+    const compare = { ...this.storedKeys(keys), result, operand };
+    if (operand.target !== "lease") {
+      return compare;
+    }
+    const stored = { ...operand, number: this.lease(operand.number) };
+    // The mapping of lease ids keeps equality and the sign. Only other compares need the secret,
+    // which members of older releases cannot apply.
+    const needsSecret = (result === "less" || result === "greater") && operand.number !== 0;
+    return {
+      ...compare,
+      operand: needsSecret ? { ...stored, secret: this.tenant.secret } : stored,
+    };
   }
 
   #storedOperation(operation: KvTxnOperation): KvTxnOperation {

@@ -64,6 +64,8 @@ import { snapshotChunks } from "./snapshots/snapshot-writer.ts";
 import { KvBatch } from "./writing/kv-batch.ts";
 import { findLargerForm } from "./writing/larger-form.ts";
 import { whyNotWithLostValues } from "./writing/lost-values.ts";
+import { type Preparation, prepareSteps } from "./writing/prepared-compares.ts";
+import { whyNotReadAtOnce } from "./writing/read-cost.ts";
 import { type TxnState, txnSteps } from "./writing/txn-steps.ts";
 
 export interface KvStateMachineDependencies {
@@ -619,6 +621,32 @@ export class KvStateMachine implements StateMachine {
       txn,
       async (reads, rules) =>
         (await this.#readTxn(reads, { signal, ...rules })).type === "rejected",
+    );
+  }
+
+  /**
+   * Reads the ranges of a transaction's compares before it is proposed (see `prepareSteps`). It
+   * yields to the event loop and throws like `rangeInTurns`.
+   */
+  async prepareCompares(
+    txn: KvTxnCommand,
+    { signal }: { readonly signal: AbortSignal },
+  ): Promise<Preparation> {
+    return await this.#views.readInTurns(signal, (view) =>
+      prepareSteps(txn, this.#rangeSource(view)),
+    );
+  }
+
+  /**
+   * Returns why the reads of a writing transaction would hold up the members for too long; null if
+   * they would not. It yields to the event loop and throws like `rangeInTurns`.
+   */
+  async whyNotReadAtOnce(
+    txn: KvTxnCommand,
+    { signal }: { readonly signal: AbortSignal },
+  ): Promise<ProposalRefusal | null> {
+    return await this.#views.readInTurns(signal, (view) =>
+      whyNotReadAtOnce(txn, this.#rangeSource(view)),
     );
   }
 

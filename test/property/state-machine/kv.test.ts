@@ -7,7 +7,7 @@ import {
   encodeKvCommand,
   encodeKvResult,
 } from "../../../src/state-machine/kv/commands/command.ts";
-import { KV_FORMAT_TENANTS } from "../../../src/state-machine/kv/commands/command-format.ts";
+import { KV_FORMAT_COMPARES } from "../../../src/state-machine/kv/commands/command-format.ts";
 import {
   BEING_REMOVED,
   COUNTED_TOO_LONG_AGO,
@@ -711,7 +711,7 @@ describe("codecs", () => {
         }
         expect(["decoded", "UNDECODABLE", "NEWER_FORMAT"]).toContain(code);
         expect(code === "NEWER_FORMAT").toBe(
-          bytes[0] === 0x6b && bytes[1] === 0x76 && (bytes[2] ?? 0) > KV_FORMAT_TENANTS,
+          bytes[0] === 0x6b && bytes[1] === 0x76 && (bytes[2] ?? 0) > KV_FORMAT_COMPARES,
         );
       }),
     );

@@ -5,7 +5,7 @@ import { RaftCluster } from "../../support/raft-cluster.ts";
 import { type RaftNodeProcess, range } from "../../support/raft-node-process.ts";
 import { runRaftctl, startRaftctl } from "../../support/raftctl-child.ts";
 import { restorablePeriods, withRestoredNode } from "../../support/restored-node.ts";
-import { canAlwaysGoBackTo, type Release } from "./released-build.ts";
+import { hasNewestLayout, type Release } from "./released-build.ts";
 import type { Version } from "./rolling-cluster.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
 
@@ -57,7 +57,7 @@ export async function restoreOldBackups(
       const newChanges = await backups.archive("present");
       await backups.expectRestore(oldChanges, "present");
       await backups.expectRestore(newChanges, "present");
-      if (canAlwaysGoBackTo(release)) {
+      if (hasNewestLayout(release)) {
         await backups.expectRestore(newChanges, "released");
         await backups.expectRestore(await backups.save("present"), "released");
       }

@@ -3,7 +3,7 @@ import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { FORMAT_VERSIONS } from "../../../src/model/format-versions.ts";
+import { FORMAT_VERSION_VALUE_FILES } from "../../../src/model/format-versions.ts";
 import { cachedFolder } from "../../support/user-cache.ts";
 
 export interface Release {
@@ -42,9 +42,12 @@ export function testedReleases(): readonly Release[] {
   return RELEASES.slice(-Number(count));
 }
 
-/** Whether the release supports every format of this version, so that a downgrade always works. */
-export function canAlwaysGoBackTo({ formatVersionMax }: Release): boolean {
-  return formatVersionMax >= FORMAT_VERSIONS.max;
+/**
+ * Whether the release supports every format that this version adopts without a client's request, so
+ * that a downgrade works however long ago the upgrade was.
+ */
+export function hasNewestLayout({ formatVersionMax }: Release): boolean {
+  return formatVersionMax >= FORMAT_VERSION_VALUE_FILES;
 }
 
 const REPOSITORY = fileURLToPath(new URL("../../../", import.meta.url));

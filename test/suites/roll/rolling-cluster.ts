@@ -280,6 +280,16 @@ export class RollingCluster {
     });
   }
 
+  /** Writes after comparing so many keys that this version prepares the transaction if it can. */
+  async compareManyKeys(nodeId: number): Promise<GrpcAnswer> {
+    const { CompareResult, CompareTarget } = etcdserverpb.Compare;
+    const compare = { ...MANY, target: CompareTarget.VERSION, result: CompareResult.GREATER };
+    return await this.#withManyKeys({ nodeId, count: 2100 }, async (channel) => {
+      const success = [{ requestPut: { key: MANY.key } }];
+      return await sendTxn(channel, { compare: [compare], success });
+    });
+  }
+
   /** Deletes more keys than the released version does in one request. */
   async deleteManyKeys(nodeId: number): Promise<GrpcAnswer> {
     return await this.#withManyKeys({ nodeId, count: 10_100 }, async (channel) => {

@@ -1,7 +1,10 @@
 import type { GrpcAnswer } from "../../support/grpc-channel.ts";
-import { FORMAT_VERSION_VALUE_FILES } from "../../../src/model/format-versions.ts";
+import {
+  FORMAT_VERSION_COMPARES,
+  FORMAT_VERSION_VALUE_FILES,
+} from "../../../src/model/format-versions.ts";
 import type { Random } from "../../support/random.ts";
-import { canAlwaysGoBackTo, type Release } from "./released-build.ts";
+import { hasNewestLayout, type Release } from "./released-build.ts";
 import type { RollingCluster, Version } from "./rolling-cluster.ts";
 import type { Writers } from "./writers.ts";
 
@@ -23,7 +26,7 @@ const WRITES_PER_STEP = 50;
  * mixture; leaders move, states go from one version to the other, members come and go meanwhile. In
  * the end all formats are used, one of them because all members support it. Until then, the
  * released version can be put back if it knows the others; afterwards it is refused. A release that
- * knows all formats can be put back even then.
+ * knows the newest layout can be put back until a request needs a format that it lacks.
  *
  * With `isShort`, the members are upgraded only once, and none comes or goes.
  *
@@ -45,11 +48,14 @@ export async function rollUnderWrites(parts: RollParts): Promise<void> {
     await cluster.restart(nodeId, "present");
   }
   await useNewerFormats(parts);
-  if (canAlwaysGoBackTo(parts.release)) {
+  if (hasNewestLayout(parts.release)) {
     await goBackAtLast(parts);
-  } else {
-    await refuseRelease(parts);
+    for (const nodeId of cluster.membersOf("released")) {
+      await cluster.restart(nodeId, "present");
+    }
   }
+  await sendNewerRequests(parts, (format) => format >= FORMAT_VERSION_COMPARES);
+  await refuseRelease(parts);
   await untilWritten(parts);
   await writers.stop();
   await compareAll(parts);
@@ -115,6 +121,13 @@ const NEWER_REQUESTS = [
   },
   { name: "UserAdd", format: 11, send: (cluster, nodeId) => cluster.addUser(nodeId) },
   { name: "PutUser", format: 13, send: (cluster, nodeId) => cluster.putTenant(nodeId) },
+  {
+    name: "Txn that compares many keys",
+    format: 14,
+    // Beside a released member, it is proposed in the older form.
+    refusal: /^answered$/,
+    send: (cluster, nodeId) => cluster.compareManyKeys(nodeId),
+  },
 ] as const satisfies readonly {
   readonly name: string;
   readonly format: number;
@@ -163,7 +176,10 @@ async function useNewerFormats(parts: RollParts): Promise<void> {
     await cluster.restart(nodeId, "present");
   }
   await cluster.useNewestLayout();
-  await sendNewerRequests(parts, (format) => format > FORMAT_VERSION_VALUE_FILES);
+  await sendNewerRequests(
+    parts,
+    (format) => format > FORMAT_VERSION_VALUE_FILES && format < FORMAT_VERSION_COMPARES,
+  );
 }
 
 /**

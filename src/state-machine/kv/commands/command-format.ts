@@ -1,5 +1,6 @@
 import {
   FORMAT_VERSION_COMPACTION,
+  FORMAT_VERSION_COMPARES,
   FORMAT_VERSION_COUNTED_KEYS,
   FORMAT_VERSION_FIRST,
   FORMAT_VERSION_LARGE_RANGES,
@@ -40,6 +41,11 @@ export const KV_FORMAT_USERS = 8;
  * tenant, and deleting a tenant.
  */
 export const KV_FORMAT_TENANTS = 9;
+/**
+ * Command format 10 adds transactions whose range compares were prepared before proposing, and
+ * compares that order lease ids as a tenant sees them.
+ */
+export const KV_FORMAT_COMPARES = 10;
 
 /**
  * The newest format of commands and results that this code reads. Every command uses the lowest
@@ -48,13 +54,16 @@ export const KV_FORMAT_TENANTS = 9;
  * (`formatVersionOf`). No released version reads only format 1, so format 2 needs no such
  * agreement.
  */
-const KV_COMMAND_FORMAT: number = KV_FORMAT_TENANTS;
+const KV_COMMAND_FORMAT: number = KV_FORMAT_COMPARES;
 
 /**
  * Maps a command's encoding format to the cluster-wide format version that all members must support
  * before such a command may be appended to the Raft log.
  */
 export function formatVersionOf(format: number): number {
+  if (format >= KV_FORMAT_COMPARES) {
+    return FORMAT_VERSION_COMPARES;
+  }
   if (format >= KV_FORMAT_TENANTS) {
     return FORMAT_VERSION_TENANTS;
   }

@@ -65,7 +65,16 @@ export type KvCompareResult = "equal" | "greater" | "less" | "notEqual";
 /** The field that a compare checks, and the value to compare it with. */
 export type KvCompareOperand =
   | { readonly target: "version" | "create" | "mod"; readonly number: number }
-  | { readonly target: "lease"; readonly number: LeaseId }
+  | {
+      readonly target: "lease";
+      /** The stored id of the lease. */
+      readonly number: LeaseId;
+      /**
+       * The secret number of a tenant. If it is set, lease ids are ordered as that tenant sees
+       * them, which differs from the order of the stored ids.
+       */
+      readonly secret?: number;
+    }
   | { readonly target: "value"; readonly value: Uint8Array };
 
 /**
@@ -78,6 +87,11 @@ export interface KvCompare {
   readonly rangeEnd: Uint8Array;
   readonly result: KvCompareResult;
   readonly operand: KvCompareOperand;
+  /**
+   * A key of the range. At the transaction's `preparedAt` revision, the compare held for all keys
+   * before this one, so only those that were put since then must be read again.
+   */
+  readonly heldBefore?: Uint8Array;
 }
 
 export interface KvTxnRange {
@@ -112,6 +126,11 @@ export interface KvTxnCommand {
    * set on a nested transaction.
    */
   readonly isLarge?: true;
+  /**
+   * The revision at which the proposing member read the ranges of the compares, including nested
+   * ones (see `KvCompare.heldBefore`). It is never set on a nested transaction.
+   */
+  readonly preparedAt?: number;
 }
 
 /**

@@ -3,6 +3,7 @@ import type { ByteReader, ByteWriter } from "../../../utils/bytes.ts";
 import { undecodable } from "../../bytes.ts";
 import { TXN_DEPTH_MAX } from "./command-check.ts";
 import {
+  KV_FORMAT_COMPARES,
   KV_FORMAT_COUNTED_KEYS,
   KV_FORMAT_LARGE_TXNS,
   KV_FORMAT_LEASES,
@@ -33,6 +34,7 @@ import {
   LARGE_TXN,
 } from "./operations.ts";
 import { readRange, readRangeRequest, writeRange, writeRangeRequest } from "./query.ts";
+import { hasCompare } from "./txn-contents.ts";
 
 const COMPARE_RESULTS: readonly KvCompareResult[] = ["equal", "greater", "less", "notEqual"];
 const COMPARE_TARGETS: readonly KvCompareOperand["target"][] = [
@@ -43,8 +45,21 @@ const COMPARE_TARGETS: readonly KvCompareOperand["target"][] = [
   "lease",
 ];
 
+/**
+ * The variants of a transaction's limits. Format 10 stores the index of one, whereas each older
+ * format implies one.
+ */
+const LIMIT_VARIANTS: readonly Pick<KvTxnCommand, "paysForReadKeys" | "isLarge">[] = [
+  {},
+  { paysForReadKeys: true },
+  LARGE_TXN,
+];
+
 /** Returns the lowest version of the command encoding that can express the transaction. */
 export function formatOfTxn(txn: KvTxnCommand): number {
+  if (txn.preparedAt !== undefined || hasCompare(txn, hasSecret)) {
+    return KV_FORMAT_COMPARES;
+  }
   if (txn.isLarge === true) {
     return KV_FORMAT_LARGE_TXNS;
   }
@@ -52,6 +67,10 @@ export function formatOfTxn(txn: KvTxnCommand): number {
     return KV_FORMAT_COUNTED_KEYS;
   }
   return usesLeases(txn) ? KV_FORMAT_LEASES : KV_FORMAT_TXN;
+}
+
+function hasSecret({ operand }: KvCompare): boolean {
+  return operand.target === "lease" && operand.secret !== undefined;
 }
 
 function usesLeases({ compares, success, failure }: KvTxnCommand): boolean {
@@ -66,6 +85,16 @@ function usesLeases({ compares, success, failure }: KvTxnCommand): boolean {
 }
 
 export function writeTxn(writer: ByteWriter, txn: KvTxnCommand, format: number): ByteWriter {
+  if (format >= KV_FORMAT_COMPARES) {
+    // Revisions begin at 1, so 0 stands for a transaction that is not prepared.
+    writer
+      .byte(txn.isLarge === true ? 2 : Number(txn.paysForReadKeys === true))
+      .varint(txn.preparedAt ?? 0);
+  }
+  return writeContents(writer, txn, format);
+}
+
+function writeContents(writer: ByteWriter, txn: KvTxnCommand, format: number): ByteWriter {
   writer.varint(txn.compares.length);
   for (const compare of txn.compares) {
     writeCompare(writer, compare, format);
@@ -80,23 +109,36 @@ export function writeTxn(writer: ByteWriter, txn: KvTxnCommand, format: number):
 }
 
 /** @throws StateMachineError UNDECODABLE. */
-export function readTxn(
+export function readTxn(reader: ByteReader, { format }: { readonly format: number }): KvTxnCommand {
+  if (format >= KV_FORMAT_COMPARES) {
+    const limits = LIMIT_VARIANTS[reader.byte("the transaction's limits")];
+    if (limits === undefined) {
+      throw undecodable("a transaction has unknown limits");
+    }
+    const preparedAt = reader.varint("the revision of the preparation");
+    const txn = { ...readContents(reader, { format, depth: 1 }), ...limits };
+    return preparedAt === 0 ? txn : { ...txn, preparedAt };
+  }
+  const txn = readContents(reader, { format, depth: 1 });
+  if (format < KV_FORMAT_COUNTED_KEYS) {
+    return txn;
+  }
+  return { ...txn, ...(format >= KV_FORMAT_LARGE_TXNS ? LARGE_TXN : { paysForReadKeys: true }) };
+}
+
+function readContents(
   reader: ByteReader,
-  { format, depth = 1 }: { readonly format: number; readonly depth?: number },
+  { format, depth }: { readonly format: number; readonly depth: number },
 ): KvTxnCommand {
   if (depth > TXN_DEPTH_MAX) {
     throw undecodable(`more than ${TXN_DEPTH_MAX} transactions stand within one another`);
   }
-  const txn: KvTxnCommand = {
+  return {
     type: "txn",
     compares: readList(reader, "compares", () => readCompare(reader, format)),
     success: readList(reader, "operations", () => readOperation(reader, { format, depth })),
     failure: readList(reader, "operations", () => readOperation(reader, { format, depth })),
   };
-  if (format < KV_FORMAT_COUNTED_KEYS || depth > 1) {
-    return txn;
-  }
-  return { ...txn, ...(format >= KV_FORMAT_LARGE_TXNS ? LARGE_TXN : { paysForReadKeys: true }) };
 }
 
 export function writeTxnResult(writer: ByteWriter, result: KvTxnResult): ByteWriter {
@@ -123,7 +165,7 @@ export function readTxnResult(reader: ByteReader, depth = 1): KvTxnResult {
 
 function writeCompare(
   writer: ByteWriter,
-  { key, rangeEnd, result, operand }: KvCompare,
+  { key, rangeEnd, result, operand, heldBefore }: KvCompare,
   format: number,
 ): void {
   writer
@@ -138,6 +180,12 @@ function writeCompare(
   } else {
     writer.signedVarint(Number(operand.number));
   }
+  if (format >= KV_FORMAT_COMPARES) {
+    // No key is empty, and a secret of 0 changes no id, so these values stand for absent fields.
+    writer
+      .bytes(heldBefore ?? new Uint8Array(0))
+      .varint(operand.target === "lease" ? (operand.secret ?? 0) : 0);
+  }
 }
 
 function readCompare(reader: ByteReader, format: number): KvCompare {
@@ -148,7 +196,19 @@ function readCompare(reader: ByteReader, format: number): KvCompare {
   }
   const key = reader.bytes("the key");
   const rangeEnd = reader.bytes("the range's end");
-  return { key, rangeEnd, result, operand: readOperand(reader, { target, format }) };
+  const operand = readOperand(reader, { target, format });
+  if (format < KV_FORMAT_COMPARES) {
+    return { key, rangeEnd, result, operand };
+  }
+  const heldBefore = reader.bytes("the key before which the compare held");
+  const secret = reader.varint("the secret");
+  return {
+    key,
+    rangeEnd,
+    result,
+    operand: operand.target === "lease" && secret !== 0 ? { ...operand, secret } : operand,
+    ...(heldBefore.length === 0 ? {} : { heldBefore }),
+  };
 }
 
 function readOperand(
@@ -181,7 +241,7 @@ function writeOperation(writer: ByteWriter, operation: KvTxnOperation, format: n
       writeRangeRequest(writer.byte(TYPE_RANGE), operation.request);
       break;
     case "txn":
-      writeTxn(writer.byte(TYPE_TXN), operation, format);
+      writeContents(writer.byte(TYPE_TXN), operation, format);
       break;
     default:
       assertNever(operation);
@@ -201,7 +261,7 @@ function readOperation(
     case TYPE_RANGE:
       return { type: "range", request: readRangeRequest(reader) };
     case TYPE_TXN:
-      return readTxn(reader, { format, depth: depth + 1 });
+      return readContents(reader, { format, depth: depth + 1 });
     default:
       throw undecodable(`a transaction has no operation of type ${type}`);
   }

@@ -1,4 +1,4 @@
-import type { KvTxnCommand, KvTxnOperation } from "./operations.ts";
+import type { KvCompare, KvTxnCommand, KvTxnOperation } from "./operations.ts";
 import type { KvRangeRequest } from "./query.ts";
 
 /** True if neither branch writes, including nested transactions. */
@@ -46,6 +46,32 @@ export function rangesOf(txn: KvTxnCommand): readonly KvRangeRequest[] {
     }
     return operation.type === "txn" ? rangesOf(operation) : [];
   });
+}
+
+/** True if any compare passes the test, including the compares of nested transactions. */
+export function hasCompare(txn: KvTxnCommand, test: (compare: KvCompare) => boolean): boolean {
+  if (txn.compares.some(test)) {
+    return true;
+  }
+  for (const operation of txn.success) {
+    if (operation.type === "txn" && hasCompare(operation, test)) {
+      return true;
+    }
+  }
+  for (const operation of txn.failure) {
+    if (operation.type === "txn" && hasCompare(operation, test)) {
+      return true;
+    }
+  }
+  return false;
+}
+
+/** Returns the compares of a transaction, including those of nested transactions. */
+export function comparesOf(txn: KvTxnCommand): readonly KvCompare[] {
+  const nested = [...txn.success, ...txn.failure].flatMap((operation) =>
+    operation.type === "txn" ? comparesOf(operation) : [],
+  );
+  return [...txn.compares, ...nested];
 }
 
 function everyOperation(

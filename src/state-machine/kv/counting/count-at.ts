@@ -176,7 +176,7 @@ export function* countSince(
  * The keys that changed after `revision`, each with its last change; null if there are more changes
  * than `changesMax`.
  */
-function* changedKeys(
+export function* changedKeys(
   view: KeyValueView,
   since: { readonly bounds: KeyBounds; readonly revision: number; readonly changesMax: number },
 ): Generator<void, ReadonlyMap<string, "put" | "delete"> | null, void> {

@@ -41,9 +41,15 @@ export class BatchRecords implements LatestRecords {
   #prefetched: ReadonlyMap<string, Uint8Array | null> = new Map();
   /** The view of the store, which is opened by the first read that needs it. */
   #view: KeyValueView | null = null;
+  #rangeKeysRead = 0;
 
   constructor(dependencies: BatchRecordsDependencies) {
     this.#dependencies = dependencies;
+  }
+
+  /** The number of keys that the commands so far have read from ranges. */
+  get rangeKeysRead(): number {
+    return this.#rangeKeysRead;
   }
 
   /** Returns a view of the stored rows, without the writes of this batch of log entries. */
@@ -130,12 +136,15 @@ export class BatchRecords implements LatestRecords {
     return this.#afterBatch(latestRows(this.view(), bounds), bounds);
   }
 
-  #afterBatch(
+  *#afterBatch(
     stored: Iterable<readonly LocatedRecord[]>,
     bounds: KeyBounds,
   ): Iterable<readonly LocatedRecord[]> {
     const { written, leases } = this.#dependencies;
-    return existing(written.merged(stored, bounds), leases.deletions);
+    for (const page of existing(written.merged(stored, bounds), leases.deletions)) {
+      this.#rangeKeysRead += page.length;
+      yield page;
+    }
   }
 
   /**

@@ -77,6 +77,11 @@ import { WrittenRecords } from "./written-records.ts";
  * batches end.
  */
 export const KV_BATCH_BYTES_MAX: number = 8 * 1024 * 1024;
+/**
+ * A batch whose commands have read this many keys from ranges accepts no more commands. While it is
+ * written, the member serves its sockets, and afterwards it answers the commands so far.
+ */
+export const KV_BATCH_RANGE_KEYS_MAX = 4096;
 
 /**
  * Applies one batch of committed commands. Later commands see the writes of earlier ones through
@@ -209,10 +214,14 @@ export class KvBatch {
 
   /**
    * True if this batch of commands should be written before the next command is applied, because it
-   * has reached its memory limit or the next command would not see the last one's effect.
+   * has reached a limit or the next command would not see the last one's effect.
    */
   get isFull(): boolean {
-    return this.#isComplete || this.#writer.heldBytes >= KV_BATCH_BYTES_MAX;
+    return (
+      this.#isComplete ||
+      this.#writer.heldBytes >= KV_BATCH_BYTES_MAX ||
+      this.#records.rangeKeysRead >= KV_BATCH_RANGE_KEYS_MAX
+    );
   }
 
   /**
@@ -291,7 +300,10 @@ export class KvBatch {
       return true;
     }
     return (
-      this.#hasChanges && (this.#leases.isAmongDeleted(command) || readsOlderRevision(command))
+      this.#hasChanges &&
+      (command.preparedAt !== undefined ||
+        this.#leases.isAmongDeleted(command) ||
+        readsOlderRevision(command))
     );
   }
 

@@ -1,4 +1,4 @@
-import { assert, assertNever } from "../../../utils/assert.ts";
+import { assert } from "../../../utils/assert.ts";
 import { compareBytes } from "../../bytes.ts";
 import { FUTURE_REVISION } from "../commands/etcd-errors.ts";
 import type {
@@ -19,8 +19,12 @@ import type { TxnLimits } from "../commands/txn-limits.ts";
 import type { CountedRecords } from "../counting/count-at.ts";
 import type { LatestRecords } from "../reading/latest-records.ts";
 import { type KeyUse, rangeSteps, recordBytes } from "../reading/range.ts";
-import { keyBounds } from "../rows/key-bounds.ts";
-import { decodeHead, decodeRecord, type StoredRecord } from "../rows/stored-record.ts";
+import { PAGE_ROWS_MAX } from "../rows/pages.ts";
+import { ComparedValues, holdsFor, isInOrder, scanCompare, workOfValue } from "./compares.ts";
+import { PREPARED_TOO_LONG_AGO, PreparedCompares } from "./prepared-compares.ts";
+
+/** Starting to read a range takes about as long as reading this many of its keys. */
+const RANGE_WORK = 16;
 
 /** The error for a transaction that reads too many keys or has too large a result. */
 export function txnTooLarge({ keysRead, answerBytes }: TxnLimits): string {
@@ -61,14 +65,6 @@ interface Decision {
   readonly inner: readonly Decision[];
 }
 
-const NO_KEY: StoredRecord = {
-  modRevision: 0,
-  createRevision: 0,
-  version: 0,
-  lease: 0,
-  value: new Uint8Array(0),
-};
-
 /**
  * Executes a transaction that has been validated, and yields after each page of rows that it reads.
  * It may be refused after it has already written; the owner of `state` must then undo the writes.
@@ -77,9 +73,9 @@ export function* txnSteps(
   txn: KvTxnCommand,
   state: TxnState,
 ): Generator<void, KvTxnResult | KvRefusal, void> {
-  const run = new TxnRun(state);
+  const run = new TxnRun(state, txn);
   const decision = yield* run.decide(txn);
-  return decision === null ? run.tooLarge() : yield* run.execute(txn, decision);
+  return "type" in decision ? decision : yield* run.execute(txn, decision);
 }
 
 class TxnRun {
@@ -87,8 +83,16 @@ class TxnRun {
   readonly #revisionBefore: number;
   #keysLeft: number;
   #answerBytesLeft: number;
+  readonly #prepared: PreparedCompares | null;
+  #values: ComparedValues | null = null;
+  /** The work that compares and ranges have done since `#endsStep` last ended a step, in keys. */
+  #workInStep = 0;
 
-  constructor(state: TxnState) {
+  constructor(state: TxnState, { preparedAt }: KvTxnCommand) {
+    this.#prepared =
+      preparedAt === undefined
+        ? null
+        : new PreparedCompares(preparedAt, { ...state, revision: state.revision() });
     this.#state = state;
     this.#revisionBefore = state.revision();
     this.#keysLeft = state.limits.keysRead;
@@ -96,15 +100,18 @@ class TxnRun {
   }
 
   /**
-   * Evaluates the compares, including nested ones, to decide which branches run. Returns null if
-   * the transaction reads too many keys.
+   * Evaluates the compares, including nested ones, to decide which branches run. Returns the
+   * refusal if the transaction reads too much.
    */
-  *decide(txn: KvTxnCommand): Generator<void, Decision | null, void> {
+  *decide(txn: KvTxnCommand): Generator<void, Decision | KvRefusal, void> {
     let succeeded = true;
     for (const compare of txn.compares) {
       const holds = yield* this.#holds(compare);
-      if (holds === null) {
-        return null;
+      if (typeof holds !== "boolean") {
+        return holds;
+      }
+      if (this.#endsStep()) {
+        yield;
       }
       if (!holds) {
         succeeded = false;
@@ -115,8 +122,8 @@ class TxnRun {
     for (const operation of branchOf(txn, succeeded)) {
       if (operation.type === "txn") {
         const decision = yield* this.decide(operation);
-        if (decision === null) {
-          return null;
+        if ("type" in decision) {
+          return decision;
         }
         inner.push(decision);
       }
@@ -136,6 +143,10 @@ class TxnRun {
         result = yield* this.execute(operation, nextOf(decisions));
       } else if (operation.type === "range") {
         result = yield* this.#range(operation.request);
+        this.#workInStep += operation.request.rangeEnd.length === 0 ? 1 : RANGE_WORK;
+        if (this.#endsStep()) {
+          yield;
+        }
       } else {
         result = this.#write(operation);
       }
@@ -207,32 +218,50 @@ class TxnRun {
     return this.#answerBytesLeft < 0 ? this.tooLarge() : result;
   }
 
-  /** Evaluates one compare. Returns null if the transaction reads too many keys. */
-  *#holds(compare: KvCompare): Generator<void, boolean | null, void> {
+  /** Evaluates one compare. Returns the refusal if the transaction reads too much. */
+  *#holds(compare: KvCompare): Generator<void, boolean | KvRefusal, void> {
     const { latest } = this.#state;
     if (compare.rangeEnd.length === 0) {
       this.#keysLeft -= 1;
-      const { key, operand } = compare;
-      const record = operand.target === "value" ? latest.get(key) : latest.head(key);
-      return this.#keysLeft < 0 ? null : holdsFor(compare, record);
+      const holds = this.#holdsForKey(compare);
+      return this.#keysLeft < 0 ? this.tooLarge() : holds;
     }
-    let isEmpty = true;
-    const bounds = keyBounds(compare);
-    const needsValues = compare.operand.target === "value";
-    for (const page of needsValues ? latest.within(bounds) : latest.headsWithin(bounds)) {
-      for (const { record } of page) {
-        isEmpty = false;
-        this.#keysLeft -= 1;
-        if (this.#keysLeft < 0) {
-          return null;
-        }
-        if (!holdsFor(compare, record)) {
-          return false;
-        }
-      }
-      yield;
+    this.#workInStep += RANGE_WORK;
+    if (this.#prepared !== null) {
+      return (yield* this.#prepared.holds(compare)) ?? PREPARED_TOO_LONG_AGO;
     }
-    return isEmpty ? holdsFor(compare, null) : true;
+    const charge = (): boolean => {
+      this.#keysLeft -= 1;
+      this.#workInStep += 1;
+      return this.#keysLeft >= 0;
+    };
+    return (yield* scanCompare(compare, { latest, charge, prefix: null })).holds ?? this.tooLarge();
+  }
+
+  #holdsForKey(compare: KvCompare): boolean {
+    const { latest } = this.#state;
+    const { key, operand } = compare;
+    this.#workInStep += 1;
+    if (operand.target !== "value") {
+      return holdsFor(compare, latest.head(key));
+    }
+    this.#values ??= new ComparedValues((wanted) => {
+      const record = latest.get(wanted);
+      this.#workInStep += record === null ? 0 : workOfValue(record);
+      return record;
+    });
+    const value = this.#values.start(key, operand.value.length + 1);
+    return value !== null && isInOrder(compare, compareBytes(value, operand.value));
+  }
+
+  /**
+   * Returns true if a step should end here. Thousands of compares and ranges that each read less
+   * than a page would otherwise run without a pause.
+   */
+  #endsStep(): boolean {
+    const isFull = this.#workInStep >= PAGE_ROWS_MAX;
+    this.#workInStep = isFull ? 0 : this.#workInStep;
+    return isFull;
   }
 }
 
@@ -244,43 +273,4 @@ function nextOf(decisions: Iterator<Decision>): Decision {
   const next = decisions.next();
   assert(next.done !== true, "each inner transaction of a taken branch has a decision");
   return next.value;
-}
-
-function holdsFor({ operand, result }: KvCompare, record: Uint8Array | null): boolean {
-  if (record === null && operand.target === "value") {
-    // A compare of the value of a missing key is always false. Such a key is not treated as having
-    // an empty value.
-    return false;
-  }
-  const order = orderOf(operand, record);
-  switch (result) {
-    case "equal":
-      return order === 0;
-    case "notEqual":
-      return order !== 0;
-    case "greater":
-      return order > 0;
-    case "less":
-      return order < 0;
-    default:
-      return assertNever(result);
-  }
-}
-
-function orderOf(operand: KvCompare["operand"], record: Uint8Array | null): number {
-  const stored = record === null ? NO_KEY : decodeHead(record);
-  switch (operand.target) {
-    case "value":
-      return compareBytes((record === null ? NO_KEY : decodeRecord(record)).value, operand.value);
-    case "version":
-      return stored.version - operand.number;
-    case "create":
-      return stored.createRevision - operand.number;
-    case "mod":
-      return stored.modRevision - operand.number;
-    case "lease":
-      return Number(stored.lease > operand.number) - Number(stored.lease < operand.number);
-    default:
-      return assertNever(operand);
-  }
 }

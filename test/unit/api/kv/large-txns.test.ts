@@ -47,7 +47,7 @@ describe("a transaction that writes", () => {
     isKnownToAll = true;
     steps = {
       machine: kv.machine,
-      call: { signal: new AbortController().signal },
+      call: { signal: new AbortController().signal, caller: null },
       propose: async (command) => {
         const form = formOf(command);
         proposed.push(form);
