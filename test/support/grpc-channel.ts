@@ -1,4 +1,10 @@
-import { type ClientHttp2Session, connect, constants, type IncomingHttpHeaders } from "node:http2";
+import {
+  type ClientHttp2Session,
+  type ClientHttp2Stream,
+  connect,
+  constants,
+  type IncomingHttpHeaders,
+} from "node:http2";
 
 export type GrpcAnswer =
   | { readonly kind: "answered"; readonly message: Buffer }
@@ -14,18 +20,26 @@ export type GrpcAnswer =
    */
   | { readonly kind: "lost"; readonly mayBeSent: boolean };
 
+export interface GrpcStream {
+  /** Resolves with the reason when the stream has ended. */
+  readonly ended: Promise<string>;
+  cancel(): void;
+}
+
+type Headers = Readonly<Record<string, string>>;
+
 /**
- * Unary gRPC calls with their status, over Node.js's HTTP/2. For clients that make a few hundred
+ * gRPC calls with their status, over Node.js's HTTP/2. For clients that make a few hundred
  * calls a second and must know why one failed.
  */
 export class GrpcChannel {
   readonly #session: ClientHttp2Session;
-  readonly #bearer: string | null;
+  readonly #headers: Headers;
   #isConnected = false;
 
-  private constructor(session: ClientHttp2Session, bearer: string | null) {
+  private constructor(session: ClientHttp2Session, headers: Headers) {
     this.#session = session;
-    this.#bearer = bearer;
+    this.#headers = headers;
     session.once("connect", () => {
       this.#isConnected = true;
     });
@@ -34,8 +48,13 @@ export class GrpcChannel {
   }
 
   /** Connects in the background; calls that come before wait for it. */
-  static open(address: string, options: { readonly bearer?: string } = {}): GrpcChannel {
-    return new GrpcChannel(connect(`http://${address}`), options.bearer ?? null);
+  static open(
+    address: string,
+    { bearer, headers }: { readonly bearer?: string; readonly headers?: Headers } = {},
+  ): GrpcChannel {
+    const session = connect(`http://${address}`, { maxSessionMemory: SESSION_MEGABYTES });
+    const login = bearer === undefined ? {} : { authorization: `Bearer ${bearer}` };
+    return new GrpcChannel(session, { ...headers, ...login });
   }
 
   get isClosed(): boolean {
@@ -51,14 +70,7 @@ export class GrpcChannel {
       return Promise.resolve({ kind: "lost", mayBeSent: false });
     }
     return new Promise((resolve) => {
-      const stream = this.#session.request({
-        [constants.HTTP2_HEADER_METHOD]: "POST",
-        [constants.HTTP2_HEADER_PATH]: path,
-        "content-type": "application/grpc",
-        te: "trailers",
-        "grpc-timeout": `${options.timeoutMs}m`,
-        ...(this.#bearer === null ? {} : { authorization: `Bearer ${this.#bearer}` }),
-      });
+      const stream = this.#request(path, { "grpc-timeout": `${options.timeoutMs}m` });
       const parts: Buffer[] = [];
       let trailers: IncomingHttpHeaders = {};
       let isGivenUp = false;
@@ -81,15 +93,95 @@ export class GrpcChannel {
             (isReset ? EXPIRED : { kind: "lost", mayBeSent: this.#isConnected }),
         );
       });
-      const head = Buffer.alloc(5);
-      head.writeUInt32BE(request.length, 1);
-      stream.end(Buffer.concat([head, request]));
+      stream.end(framed(request));
     });
+  }
+
+  /**
+   * Begins a call without a deadline. If `onMessage` is null, the responses are never read, so that
+   * flow control stops the server.
+   */
+  stream(
+    path: string,
+    request: Uint8Array,
+    options: {
+      readonly isOnlyRequest: boolean;
+      readonly onMessage: ((message: Buffer) => void) | null;
+    },
+  ): GrpcStream {
+    const stream = this.#request(path, {});
+    let trailers: IncomingHttpHeaders = {};
+    const note = (headers: IncomingHttpHeaders): void => {
+      trailers = { ...trailers, ...headers };
+    };
+    const cancel = (): void => stream.close(constants.NGHTTP2_CANCEL);
+    stream.on("response", note).on("trailers", note).on("end", cancel);
+    stream.on("error", () => stream.destroy());
+    if (options.onMessage !== null) {
+      stream.on("data", splitMessages(options.onMessage));
+    }
+    stream.write(framed(request));
+    if (options.isOnlyRequest) {
+      stream.end();
+    }
+    const ended = new Promise<string>((resolve) => {
+      stream.on("close", () => {
+        const answer = toAnswer(Buffer.alloc(0), trailers);
+        resolve(answer?.kind === "failed" ? answer.message : "the stream was closed");
+      });
+    });
+    return { ended, cancel };
   }
 
   close(): void {
     this.#session.destroy();
   }
+
+  #request(path: string, headers: Headers): ClientHttp2Stream {
+    return this.#session.request({
+      [constants.HTTP2_HEADER_METHOD]: "POST",
+      [constants.HTTP2_HEADER_PATH]: path,
+      "content-type": "application/grpc",
+      te: "trailers",
+      ...this.#headers,
+      ...headers,
+    });
+  }
+}
+
+/** With the default of 10, Node.js resets streams when hundreds of them have unread data. */
+const SESSION_MEGABYTES = 1000;
+
+function framed(message: Uint8Array): Buffer {
+  const head = Buffer.alloc(5);
+  head.writeUInt32BE(message.length, 1);
+  return Buffer.concat([head, message]);
+}
+
+/** Returns a listener for the data of a stream, which calls `onMessage` for each whole message. */
+function splitMessages(onMessage: (message: Buffer) => void): (part: Buffer) => void {
+  let parts: Buffer[] = [];
+  let length = 0;
+  let needed = 5;
+  return (part) => {
+    parts.push(part);
+    length += part.length;
+    if (length < needed) {
+      return;
+    }
+    let rest = Buffer.concat(parts);
+    for (;;) {
+      needed = rest.length < 5 ? 5 : 5 + rest.readUInt32BE(1);
+      if (rest.length < needed) {
+        break;
+      }
+      onMessage(rest.subarray(5, needed));
+      rest = rest.subarray(needed);
+    }
+    // An empty view would keep the last message in memory.
+    parts = rest.length === 0 ? [] : [rest];
+    length = rest.length;
+  };
 }
 
 /** How a server reports that a deadline has passed: it resets the stream. */

@@ -30,13 +30,20 @@
  *     --join N             3000 MB of values, after which a new member is added and timed
  *     --tenants N          80 control planes on three members of ours with 1 GiB, by TLS. Without
  *                          --only, those of these six that are given are measured alone
+ *     --neighbours         a quiet tenant beside a careless one, in about ten minutes. It is only
+ *                          measured when asked for. --seconds is the time of each load; 5
+ *     --rows a,b,...       its loads; all of range-compares, unread-streams, unread-watches,
+ *                          sorted-ranges, unread-ranges, deletion, hot-key, connections,
+ *                          old-password, no-login, puts and old-watches
+ *     --variants a,b,...   its clusters; all of limits, no-limits and etcd
  *     --program FILE       another build of raft-node than the one of dist/; of two, the ratio is
  *                          theirs
  *     --node ARG           an option for every raft-node, in the place of the pod's own
  *     --runtime FLAG       one for its Node.js
  *     --no-etcd            ours alone          --json            figures for programs
  *
- * Exit codes: 0, 1 where something failed, 64 for wrong options.
+ * Exit codes: 0, 1 where something failed or one of our rows of --neighbours missed its target, 64
+ * for wrong options.
  */
 import { rm } from "node:fs/promises";
 import { cpus } from "node:os";
@@ -52,6 +59,8 @@ import { buildGoGenerator, type Generator, NODE_GENERATOR } from "./generators.t
 import { formatJoin, type JoinFigures, measureJoin } from "./join.ts";
 import { formatKeys, measureKeys } from "./keys.ts";
 import { formatLeases, measureLeases } from "./leases.ts";
+import { failuresOf, formatNeighbours } from "./neighbours/report.ts";
+import { measureNeighbours } from "./neighbours/run.ts";
 import { formatObjects, measureObjects } from "./objects.ts";
 import { type BenchOptions, readOptions, type ScaleName } from "./options.ts";
 import { OurCluster } from "./ours.ts";
@@ -335,6 +344,25 @@ async function main(options: BenchOptions): Promise<number> {
     }
     for (const { name, count } of options.scales) {
       await attempt(name, () => SCALES[name](bench, count));
+    }
+    const { neighbours, programs, nodeArgs: args, runtimeFlags } = options;
+    if (neighbours !== null) {
+      await attempt("neighbours", async () => {
+        const variants = neighbours.variants.filter((one) => one !== "etcd" || findEtcd() !== null);
+        if (variants.length === 0) {
+          throw new Error("there is no etcd to measure: build it with npm run etcd");
+        }
+        const setting = {
+          program: programs[0] ?? null,
+          args,
+          runtimeFlags,
+          progress: console.error,
+        };
+        const found = await measureNeighbours({ ...neighbours, variants }, setting);
+        bench.say(`\n${formatNeighbours(found)}`);
+        failures.push(...failuresOf(found));
+        return found;
+      });
     }
   } finally {
     await rm(folder, { recursive: true, force: true });

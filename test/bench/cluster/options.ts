@@ -1,6 +1,9 @@
 import { parseArgs } from "node:util";
 import { type Operation, OPERATION_NAMES } from "./calls.ts";
 import { GENERATOR_NAMES, type GeneratorName } from "./generators.ts";
+import { BEHAVIOUR_NAMES } from "./neighbours/behaviours.ts";
+import type { NeighbourOptions } from "./neighbours/run.ts";
+import { VARIANTS } from "./neighbours/verdict.ts";
 import type { Target } from "./rounds.ts";
 
 /** What is measured apart from calls a second, each on fresh members. */
@@ -16,6 +19,8 @@ export interface BenchOptions {
   readonly kills: number;
   /** In the order to measure them. */
   readonly scales: readonly { readonly name: ScaleName; readonly count: number }[];
+  /** Null unless `--neighbours` is given. */
+  readonly neighbours: NeighbourOptions | null;
   readonly rounds: number;
   readonly seconds: number;
   /** Null for those that each operation is usually measured with. */
@@ -55,6 +60,9 @@ const SHORT: typeof FULL = {
   tenants: "2",
 };
 
+/** In five seconds, the quiet tenant makes 200 calls of each kind. */
+const NEIGHBOUR_SECONDS = 5;
+
 const SHORT_CLIENTS = "1,64";
 
 const COUNT_MAX = 100_000_000;
@@ -89,6 +97,9 @@ function read(args: readonly string[]): BenchOptions {
       objects: { type: "string" },
       join: { type: "string" },
       tenants: { type: "string" },
+      neighbours: { type: "boolean", default: false },
+      rows: { type: "string" },
+      variants: { type: "string" },
       program: { type: "string", multiple: true, default: [] },
       node: { type: "string", multiple: true, default: [] },
       runtime: { type: "string", multiple: true, default: [] },
@@ -104,11 +115,30 @@ function read(args: readonly string[]): BenchOptions {
   const counted = SCALE_NAMES.filter((name) => values[name] !== undefined);
   const parts =
     values.only === undefined
-      ? counted.length > 0
+      ? counted.length > 0 || values.neighbours
         ? counted
         : PART_NAMES
       : namesOf("only", values.only, PART_NAMES);
+  if (!values.neighbours && (values.rows ?? values.variants) !== undefined) {
+    throw new Error("--rows and --variants select parts of --neighbours: add that option");
+  }
+  if (values.neighbours && (values.single || values.tls)) {
+    throw new Error("--neighbours runs three members without TLS: leave out --single and --tls");
+  }
+  const neighbours = {
+    behaviours: namesOf("rows", values.rows ?? BEHAVIOUR_NAMES.join(","), BEHAVIOUR_NAMES),
+    variants: namesOf("variants", values.variants ?? VARIANTS.join(","), VARIANTS).filter(
+      (variant) => variant !== "etcd" || !values["no-etcd"],
+    ),
+    seconds: values.seconds === undefined && !values.short ? NEIGHBOUR_SECONDS : count("seconds"),
+  };
+  if (neighbours.variants.length === 0) {
+    throw new Error(
+      "--variants etcd and --no-etcd leave nothing to measure: leave out one of them",
+    );
+  }
   return {
+    neighbours: values.neighbours ? neighbours : null,
     operations: OPERATION_NAMES.filter((name) => parts.includes(name)),
     kills: parts.includes("failover") && !values.single ? count("kills") : 0,
     scales: SCALE_NAMES.filter((name) => parts.includes(name)).map((name) => ({
