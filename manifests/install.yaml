@@ -1266,6 +1266,11 @@ spec:
                       description: The highest limits that a RaftUser in another namespace gets, whatever it asks for. If unset, such a RaftUser can choose any limits.
                       type: object
                       properties: *userLimits
+                    maxRetained:
+                      description: Once this many deleted tenants of another namespace have left their data in the cluster, that namespace gets no new tenant. Existing tenants are not affected, a RaftUser can always take over retained data, and no data is deleted. If unset, the limit is 10.
+                      type: integer
+                      format: int32
+                      minimum: 1
             status:
               description: The state that the operator last observed.
               type: object

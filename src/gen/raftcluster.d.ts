@@ -748,5 +748,7 @@ export interface SpecFields {
       /** Maximum number of calls per second on each member. */
       readonly callsPerSecond?: number;
     };
+    /** Once this many deleted tenants of another namespace have left their data in the cluster, that namespace gets no new tenant. Existing tenants are not affected, a RaftUser can always take over retained data, and no data is deleted. If unset, the limit is 10. */
+    readonly maxRetained?: number;
   };
 }

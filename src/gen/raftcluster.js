@@ -2689,6 +2689,11 @@ export const RESOURCE_SCHEMA = {
          "minimum": 1
         }
        }
+      },
+      "maxRetained": {
+       "type": "integer",
+       "format": "int32",
+       "minimum": 1
       }
      }
     }

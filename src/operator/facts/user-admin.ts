@@ -56,6 +56,8 @@ export interface StoredUser {
  */
 export interface UserAdmin {
   readUser(target: AdminTarget, name: string, options: AdminCallOptions): Promise<StoredUser>;
+  /** Returns the key prefixes of all tenants whose user was deleted and whose data was kept. */
+  listRetained(target: AdminTarget, options: AdminCallOptions): Promise<readonly string[]>;
   /**
    * Creates or updates a managed user. If this changes the password, the previous one stays valid
    * until `previousUntilMs`.
@@ -135,6 +137,13 @@ export class UserAdminClient implements UserAdmin {
       validFromMs: (user?.certificatesNotBeforeSeconds ?? 0) * 1000,
       storedBytes: tenant?.isCounted === true ? (tenant.storedBytes ?? 0) : null,
     };
+  }
+
+  async listRetained(target: AdminTarget, options: AdminCallOptions): Promise<readonly string[]> {
+    const { tenants } = await call(target, LIST_USERS, {}, options);
+    return tenants.flatMap(({ userName, keyPrefix }) =>
+      (userName ?? "") === "" ? [keyPrefix ?? ""] : [],
+    );
   }
 
   async putUser(

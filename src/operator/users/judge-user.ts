@@ -1,4 +1,5 @@
 import { readCertificates } from "../../tls/pem.ts";
+import { someNames } from "../../utils/some-names.ts";
 import type { CertificateFiles } from "../cluster-certificates/inspect.ts";
 import { keyText } from "../crd/names.ts";
 import type { ClusterObservation } from "../facts/ask.ts";
@@ -6,7 +7,7 @@ import { matchesLabels } from "../kubernetes-host/selectors.ts";
 import { assignedPods, leaderOf } from "../members/identity.ts";
 import { PASSWORD_BYTES_MAX, passwordIn } from "./credentials.ts";
 import type { LeaderAnswer, UserFacts } from "./look-at-user.ts";
-import { clusterKeyOf, isGuest, type RaftUser, secretNameOf } from "./raft-user.ts";
+import { clusterKeyOf, isGuest, keyPrefixOf, type RaftUser, secretNameOf } from "./raft-user.ts";
 import type { FoundCluster } from "./shared-clusters.ts";
 import { ownerOf, trustedByClients } from "./user-secret.ts";
 
@@ -23,6 +24,7 @@ export interface UserVerdict {
     | "ClusterNotFound"
     | "ClusterPaused"
     | "NotAllowed"
+    | "TooManyRetained"
     | "NotSupported"
     | "NoCertificates"
     | "NoPassword"
@@ -54,6 +56,9 @@ export interface Blocked {
 export type ReachResult = { readonly kind: "reached"; readonly facts: ReachedFacts } | Blocked;
 
 export type SignerResult = { readonly kind: "found"; readonly ca: CertificateFiles } | Blocked;
+
+/** The default of `spec.auth.maxRetained`. */
+const RETAINED_MAX = 10;
 
 function blocked(reason: UserVerdict["reason"], message: string): Blocked {
   return { kind: "blocked", verdict: { reason, message } };
@@ -121,6 +126,24 @@ export function whyNotAllowed({ user, cluster, namespaceLabels }: UserFacts): Us
     : notAllowed(
         `spec.auth.namespaceSelector of ${clusterText(user)} does not select the namespace ${user.metadata.namespace}`,
       );
+}
+
+/**
+ * Returns why a new tenant is not created while its namespace has left too much data behind, or
+ * null. Without this limit, a namespace could fill the cluster by creating and deleting RaftUsers,
+ * whatever its ResourceQuota. A tenant that takes over retained data always passes.
+ */
+export function whyTooManyRetained({ user, cluster, leader }: ReachedFacts): UserVerdict | null {
+  const { retained } = leader;
+  const max = cluster.observation.cluster.spec.auth?.maxRetained ?? RETAINED_MAX;
+  if (retained === null || retained.length < max || retained.includes(keyPrefixOf(user) ?? "")) {
+    return null;
+  }
+  const names = someNames(retained.map((prefix) => prefix.split("/")[2] ?? prefix));
+  return {
+    reason: "TooManyRetained",
+    message: `${clusterText(user)} still has the data of deleted tenants of this namespace (${names}), and creates no new tenant while their number is ${max} or more (spec.auth.maxRetained): create a RaftUser with one of these names to take its data over, or ask the cluster's owner to run kubectl raft tenant list and kubectl raft tenant delete`,
+  };
 }
 
 export function whyNoPassword({ user, passwordSecret }: UserFacts): UserVerdict | null {

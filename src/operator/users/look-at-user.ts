@@ -10,6 +10,7 @@ import { assignedPods, leaderOf } from "../members/identity.ts";
 import {
   clusterKeyOf,
   isGuest,
+  namespacePrefixOf,
   type RaftUser,
   secretNameOf,
   toRaftUser,
@@ -21,7 +22,16 @@ export const CALL_DEADLINE_MS = 10_000;
 
 /** What the cluster's leader says about a user. */
 export type LeaderAnswer =
-  | { readonly kind: "answered"; readonly target: AdminTarget; readonly stored: StoredUser }
+  | {
+      readonly kind: "answered";
+      readonly target: AdminTarget;
+      readonly stored: StoredUser;
+      /**
+       * The key prefixes under which deleted tenants of the user's namespace have left data. They
+       * are only read for a new tenant from another namespace, and are null for any other user.
+       */
+      readonly retained: readonly string[] | null;
+    }
   | { readonly kind: "unsupported" }
   | { readonly kind: "unavailable"; readonly why: string };
 
@@ -147,7 +157,12 @@ async function askLeader(
   try {
     const options = { deadlineMs: CALL_DEADLINE_MS, signal };
     const stored = await users.readUser(target, userNameOf(user), options);
-    return { kind: "answered", target, stored };
+    // A user with a record of credentials was admitted earlier, even if a restore has lost it.
+    const isNew = !stored.exists && user.status?.credentials === undefined;
+    const all = isNew && isGuest(user) ? await users.listRetained(target, options) : null;
+    const own = namespacePrefixOf(user.metadata);
+    const retained = all?.filter((prefix) => prefix.startsWith(own)) ?? null;
+    return { kind: "answered", target, stored, retained };
   } catch (error) {
     signal.throwIfAborted();
     if (!(error instanceof AdminError)) {

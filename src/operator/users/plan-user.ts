@@ -16,6 +16,7 @@ import {
   whyNotIsolated,
   whyNotTrusted,
   whySecretIsTaken,
+  whyTooManyRetained,
 } from "./judge-user.ts";
 import type { UserFacts } from "./look-at-user.ts";
 import { limitsInForce, managedUserOf } from "./managed-user.ts";
@@ -93,6 +94,10 @@ export function planUser(facts: UserFacts, context: UserPlanContext): UserStep {
   if (reached.kind === "blocked") {
     const { verdict } = reached;
     return isOnlyUnavailable(facts, verdict, context.nowMs) ? { kind: "nothing" } : report(verdict);
+  }
+  const excess = whyTooManyRetained(reached.facts);
+  if (excess !== null) {
+    return report(excess);
   }
   if (user.metadata.finalizers?.includes(FINALIZER) !== true) {
     return { kind: "addFinalizer" };

@@ -82,7 +82,12 @@ export function userNameOf({ metadata }: { readonly metadata: ClusterKey }): str
  * other user.
  */
 export function keyPrefixOf({ metadata, spec }: RaftUser): string | null {
-  return spec.access === "Tenant" ? `tenants/${keyText(metadata)}/` : null;
+  return spec.access === "Tenant" ? `${namespacePrefixOf(metadata)}${metadata.name}/` : null;
+}
+
+/** Returns the prefix that the keys of all tenants of a namespace begin with. */
+export function namespacePrefixOf({ namespace }: Pick<ClusterKey, "namespace">): string {
+  return `tenants/${namespace}/`;
 }
 
 export function secretNameOf({ metadata, spec }: RaftUser): string {

@@ -385,6 +385,39 @@ describe("a RaftUser of another namespace", () => {
     expect(world.get("secrets", "team/greedy")).toBeNull();
   });
 
+  it("is not created while its namespace has too many retained tenants", async () => {
+    const world = await UserWorld.start(node, { namespaceSelector: {}, maxRetained: 2 });
+    await world.create("pile/stays");
+    for (const path of ["pile/one", "pile/two", "default/own-one", "default/own-two"]) {
+      expect(await world.create(path)).toBe("Ready");
+      await world.client(path).put("a");
+      await world.delete(path);
+      world.remove("secrets", path);
+    }
+
+    expect(await world.create("pile/new")).toBe("TooManyRetained");
+    expect(world.status("pile/new").conditions?.[0]?.message).toMatch(/one.*two.*tenant delete/);
+    expect(world.get("secrets", "pile/new")).toBeNull();
+    expect(await world.change("pile/stays", { authentication: { generation: 2 } })).toBe("Ready");
+    expect(await world.create("pile-2/new")).toBe("Ready");
+    expect(await world.create("default/own-new")).toBe("Ready");
+
+    expect(await world.create("pile/one")).toBe("Ready");
+    expect(await world.client("pile/one").keys()).toEqual(["a"]);
+    expect(await world.reconcile("pile/new")).toBe("Ready");
+  });
+
+  it("allows ten retained tenants for each namespace by default", async () => {
+    const world = await UserWorld.start(node, { namespaceSelector: {} });
+    for (let number = 0; number < 10; number += 1) {
+      expect(await world.create(`heap/t${number}`)).toBe("Ready");
+      await world.delete(`heap/t${number}`);
+    }
+
+    expect(await world.create("heap/t10")).toBe("TooManyRetained");
+    expect(await world.delete("heap/t10")).toBe("gone");
+  });
+
   it("gets the default limits, and no more than the highest", async () => {
     const world = await UserWorld.start(node, {
       namespaceSelector: {},

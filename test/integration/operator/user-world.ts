@@ -263,6 +263,7 @@ export class UserWorld {
     const nowMs = (): number => this.nowMs;
     const users: UserAdmin = {
       readUser: (target, name) => real.readUser(this.#target(target), name, PATIENT),
+      listRetained: (target) => real.listRetained(this.#target(target), PATIENT),
       putUser: (target, put) => real.putUser(this.#target(target), put, PATIENT),
       deleteUser: (target, name) => real.deleteUser(this.#target(target), name, PATIENT),
       deleteKeys: (target, prefix) => real.deleteKeys(this.#target(target), prefix, PATIENT),

@@ -254,6 +254,11 @@ export const REFUSED: readonly RefusedCase[] = [
     spec: { auth: { certificates: ["Team A"] } },
     says: "must be a name of at most 64 lower-case letters",
   },
+  {
+    what: "a limit of no retained tenants",
+    spec: { auth: { maxRetained: 0 } },
+    says: "spec.auth.maxRetained",
+  },
   { what: "a misspelt field", spec: { replica: 1 }, says: 'unknown field "spec.replica"' },
 ];
 

@@ -137,6 +137,7 @@ const SPEC: DeepRequired<RaftClusterSpec> = {
     namespaceSelector: SELECTOR,
     defaultLimits: LIMITS,
     maxLimits: LIMITS,
+    maxRetained: 1,
   },
   tls: {
     client: { mode: "Require", certificates: "Require", authoritySecretName: "x" },

@@ -69,6 +69,7 @@ export const LOCAL_USES: ReadonlyMap<string, LocalUse> = new Map([
   ["spec.networkPolicy", NO_SERVICES],
   ["spec.auth.namespaceSelector", NO_RAFT_USERS],
   ["spec.auth.maxLimits", NO_RAFT_USERS],
+  ["spec.auth.maxRetained", NO_RAFT_USERS],
   ["spec.membership.runAbandonedMembers", noted("its abandoned members always run")],
   ["spec.backup", noted("use raftctl snapshot save or raftctl archive for its backups")],
   [
