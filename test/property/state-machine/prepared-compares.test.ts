@@ -1,11 +1,13 @@
 import { Buffer } from "node:buffer";
 import { describe, expect, it } from "vitest";
+import { FORMAT_VERSIONS } from "../../../src/model/format-versions.ts";
 import type {
   KvCommand,
   KvCompare,
   KvCompareOperand,
   KvTxnCommand,
 } from "../../../src/state-machine/kv/commands/operations.ts";
+import { MemoryStateStage } from "../../../src/state-machine/memory-state-store.ts";
 import { KvDriver, put, remove } from "../../support/kv-driver.ts";
 import { Random } from "../../support/random.ts";
 
@@ -54,10 +56,20 @@ function randomCommand(random: Random, revision: number): KvCommand {
     { type: "deleteLargeRange", key: Buffer.from(key), rangeEnd: Buffer.from("f"), counted },
     { type: "leaseGrant", id: 1, ttl: 10 },
     { type: "leaseRevoke", id: 1 },
-    { type: "compact", revision: revision - random.below(3) },
+    { type: "compact", revision: revision + random.below(3) },
     { type: "sweep" },
     randomTxn(random, revision),
   ]);
+}
+
+/** Replaces the rows of a member with those of a snapshot of another one. */
+async function install(kv: KvDriver, from: KvDriver): Promise<void> {
+  const stage = new MemoryStateStage();
+  const reader = { kind: "peer", formatVersion: FORMAT_VERSIONS.max } as const;
+  const chunks = from.machine.createSnapshot({ ...call, chunkBytesMax: 65_536, reader });
+  await kv.machine.applySnapshot(chunks, stage);
+  kv.store.inner.install(stage, kv.index);
+  kv.machine.installed(kv.index);
 }
 
 describe("a prepared transaction", () => {
@@ -76,17 +88,26 @@ describe("a prepared transaction", () => {
         const txn = randomTxn(random, revision);
         let prepared = (await together.machine.prepareCompares(txn, call)).txn;
         const [early, late] = [some(), some()];
+        if (random.below(4) === 0) {
+          // This removes the change that follows the preparation from the history.
+          const overwrite = put(random.pick(KEYS), "y");
+          early.unshift(overwrite, { type: "compact", revision: revision + 1 }, { type: "sweep" });
+        }
         await Promise.all([plain, together, restarted].map((kv) => kv.apply(...early)));
         if (random.below(2) === 0) {
           prepared = (await together.machine.prepareCompares(prepared, call)).txn;
         }
 
-        const expected = await plain.apply(...late, txn);
-
-        expect(await together.apply(...late, prepared)).toEqual(expected);
+        const expected = await plain.apply(...late);
         await restarted.apply(...late);
+        if (random.below(4) === 0) {
+          await install(restarted, plain);
+        }
+        const outcome = await plain.apply(txn);
+
+        expect(await together.apply(...late, prepared)).toEqual([...expected, ...outcome]);
         restarted = new KvDriver(options, { before: restarted });
-        expect(await restarted.apply(prepared)).toEqual(expected.slice(-1));
+        expect(await restarted.apply(prepared)).toEqual(outcome);
       }
       expect(together.shown({})).toEqual(plain.shown({}));
       expect(restarted.shown({})).toEqual(plain.shown({}));

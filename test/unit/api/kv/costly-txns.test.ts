@@ -64,15 +64,22 @@ function valueAbove(key: string, value: string): KvCompare {
 
 class Member {
   pauses = 0;
-  readonly kv = new KvDriver(
-    { cacheBytesMax: 0 },
-    { yieldToIo: async () => void (this.pauses += 1) },
-  );
+  readonly kv = new KvDriver({ cacheBytesMax: 0 }, { yieldToIo: async () => await this.#pause() });
   /** For each proposal, its form and the number of rows that were scanned to apply it. */
   readonly applied: { readonly isPrepared: boolean; readonly rows: number }[] = [];
   caller: Caller | null = null;
   /** Runs between the preparation of a transaction and its entry. */
   meanwhile: (txn: KvTxnCommand) => Promise<unknown> = async () => null;
+
+  /** Runs at the next pause of a read. */
+  atNextPause: (() => Promise<unknown>) | null = null;
+
+  async #pause(): Promise<void> {
+    const run = this.atNextPause;
+    this.atNextPause = null;
+    this.pauses += 1;
+    await run?.();
+  }
 
   static async with(keys: number): Promise<Member> {
     const member = new Member();
@@ -137,6 +144,16 @@ describe("a writing transaction that compares a range", () => {
     member.meanwhile = () => member.compact();
     expect(await member.send(txn([UNCHANGED]))).toMatchObject({ succeeded: true });
     expect(member.forms.slice(2)).toEqual([...times(5, () => "prepared"), "plain"]);
+  });
+
+  it("catches up with the changes during its preparation before it is proposed", async () => {
+    const member = await Member.with(PREPARED_WORK_MAX + 1);
+    const others = times(1000, (at) => put(`other/${at}`));
+    member.atNextPause = () => member.kv.apply(...others, put(keyOf(7)));
+
+    expect(await member.send(txn([UNCHANGED]))).toMatchObject({ succeeded: false });
+    expect(member.forms).toEqual(["prepared"]);
+    expect(member.applied[0]?.rows).toBeLessThan(others.length);
   });
 
   it("is refused before the plain form if five preparations do not reach the end", async () => {
