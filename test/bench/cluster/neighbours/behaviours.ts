@@ -14,6 +14,10 @@ export interface Behaviour {
   readonly memory?: string;
   /** Whether a third tenant must be able to connect, log in and watch during the load. */
   readonly hasNewcomer?: true;
+  /** Makes the load last this many times as long, because it takes time to build up. */
+  readonly timeFactor?: number;
+  /** Sets up what the load needs, before the quiet tenant is measured beside it. */
+  readonly prepare?: (busy: BusyTenant) => Promise<void>;
   /** Causes the load until the tenant is stopped, or until its work is complete. */
   readonly run: (busy: BusyTenant) => Promise<void>;
 }
@@ -123,15 +127,19 @@ export const BEHAVIOURS: Readonly<Record<BehaviourName, Behaviour>> = {
   "hot-key": {
     title: "900 watches on a key that gets 512 KiB a second",
     unit: "events",
-    run: async (busy) => {
-      const [writer, reader] = [busy.connect(), busy.connect()];
-      const key = writer.key("hot");
+    prepare: async (busy) => {
+      const reader = busy.connect();
+      const key = reader.key("hot");
       const watch = (): Promise<unknown> =>
         reader.watchUntil({ key }, ({ created, events }) => {
           busy.count(events.length);
           return created;
         });
       await Promise.all(times(900, () => busy.retry(watch)));
+    },
+    run: async (busy) => {
+      const writer = busy.connect();
+      const key = writer.key("hot");
       await busy.repeat(1, async () => {
         await writer.put({ key, value: Buffer.alloc(512 * KIB) });
         await busy.pause(1000);
@@ -143,6 +151,7 @@ export const BEHAVIOURS: Readonly<Record<BehaviourName, Behaviour>> = {
     unit: "connections",
     // A member with 1Gi accepts more connections than a client can open during a row.
     memory: "256Mi",
+    timeFactor: 2,
     hasNewcomer: true,
     run: async (busy) => {
       const workers = 100;

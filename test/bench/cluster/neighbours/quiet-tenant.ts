@@ -10,7 +10,7 @@ export interface QuietOrder {
   /** Every other get goes to this member, where a stale read would show. */
   readonly follower: string;
   readonly seconds: number;
-  /** A tenant that connects, logs in and opens a watch halfway through, or null. */
+  /** A tenant that connects, logs in and opens a watch near the end, or null. */
   readonly newcomer: Access | null;
 }
 
@@ -20,6 +20,8 @@ const EVERY_MS = 25;
 const DEADLINE = { timeoutMs: 5000 };
 /** Code that is not compiled yet would raise the p99 alone, and with it the target. */
 const WARM_UP_ROUNDS = 40;
+/** The newcomer arrives after this part of the time, when the load has built up. */
+const NEWCOMER_AT = 0.8;
 const FOLDER = "own";
 
 /** Measures a tenant with little to do. `onReady` is called just before the measurement begins. */
@@ -63,7 +65,7 @@ class QuietTenant {
   /** Each call begins at its time, so that a stall counts once for each call that it delays. */
   async measure({ seconds, newcomer }: QuietOrder): Promise<QuietFigures> {
     const startMs = performance.now();
-    const calls = newcomer === null ? [] : [this.#arrive(newcomer, (seconds * 1000) / 2)];
+    const calls = newcomer === null ? [] : [this.#arrive(newcomer, NEWCOMER_AT * seconds * 1000)];
     for (let round = 0; round * EVERY_MS < seconds * 1000; round += 1) {
       await delay(Math.max(0, startMs + round * EVERY_MS - performance.now()));
       calls.push(

@@ -6,6 +6,8 @@ import type { NeighbourRow } from "./report.ts";
 import { type MemberSetting, Store } from "./store.ts";
 import { missesOf, type RowFigures, type Variant } from "./verdict.ts";
 
+const PREPARE_MS_MAX = 30_000;
+
 export interface NeighbourOptions {
   readonly behaviours: readonly BehaviourName[];
   readonly variants: readonly Variant[];
@@ -55,15 +57,19 @@ async function measureRow(
   const busy = new BusyTenant(await store.logIn("busy"));
   const order = { access: await store.logIn("quiet"), follower: store.follower };
   const alone = await quiet.measure({ ...order, seconds: seconds / 2, newcomer: null });
+  await prepare(behaviour, busy);
   const termBefore = await store.term();
   const newcomer = behaviour.hasNewcomer ? store.withoutLogin("newcomer") : null;
   const ready = new EventEmitter();
   const onReady = (): void => void ready.emit("ready");
-  const measuring = quiet.measure({ ...order, seconds, newcomer }, onReady).finally(() => {
-    // The load lasts until the quiet tenant's last call has ended, so that a call that is stuck
-    // behind the load fails instead of being rescued by its end.
-    busy.stop();
-  });
+  const loadSeconds = seconds * (behaviour.timeFactor ?? 1);
+  const measuring = quiet
+    .measure({ ...order, seconds: loadSeconds, newcomer }, onReady)
+    .finally(() => {
+      // The load lasts until the quiet tenant's last call has ended, so that a call that is stuck
+      // behind the load fails instead of being rescued by its end.
+      busy.stop();
+    });
   const loading = Promise.race([once(ready, "ready"), measuring]).then(async () => {
     const startMs = performance.now();
     await behaviour.run(busy);
@@ -79,4 +85,18 @@ async function measureRow(
     busyPerSecond: behaviour.unit === null ? null : busy.done / busySeconds,
     busyFailures: busy.failures,
   };
+}
+
+async function prepare(behaviour: Behaviour, busy: BusyTenant): Promise<void> {
+  const timer = setTimeout(() => busy.stop(), PREPARE_MS_MAX);
+  try {
+    await behaviour.prepare?.(busy);
+  } finally {
+    clearTimeout(timer);
+  }
+  if (busy.isStopped) {
+    throw new Error(
+      `the busy tenant was not ready after ${PREPARE_MS_MAX} ms and ${busy.failures} failed calls`,
+    );
+  }
 }
