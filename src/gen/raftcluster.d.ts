@@ -712,7 +712,7 @@ export interface SpecFields {
   };
   /** Authentication for the etcd API, and the certificates of its users. If unset, clients can turn authentication on with `AuthEnable`, as in etcd. */
   readonly auth?: {
-    /** Whether clients must authenticate. "Off" turns authentication off; quote it, or YAML reads it as false. Allow checks the permissions of authenticated users and lets anonymous clients do everything. Require refuses anonymous clients. A change restarts nothing. While this field is set, `AuthEnable` and `AuthDisable` are refused. */
+    /** Whether clients must authenticate. "Off" turns authentication off; quote it, or YAML reads it as false. Allow checks the permissions of authenticated users and lets anonymous clients do everything that does not reach the data of tenants. Require refuses anonymous clients. A change restarts nothing. While this field is set, `AuthEnable` and `AuthDisable` are refused. */
     readonly mode?: "Off" | "Allow" | "Require";
     /** Users that get a certificate, each in the Secret `NAME-user-USER` with tls.crt, tls.key and ca.crt. The operator renews the certificates. If you remove a user from this list, its Secret stays until you delete the Secret or the cluster. */
     readonly certificates?: readonly string[];

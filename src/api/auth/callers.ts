@@ -1,9 +1,5 @@
-import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { RpcContext } from "../../grpc/rpc.ts";
-import type { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
-import { PERMISSION_DENIED } from "../../state-machine/kv/auth/auth-texts.ts";
-import type { Rights } from "../../state-machine/kv/auth/rights.ts";
-import type { ProposalRefusal } from "../../state-machine/types.ts";
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import {
   ANONYMOUS,
   type Caller,
@@ -12,10 +8,15 @@ import {
   tenantOfCaller,
   UNPROVEN,
 } from "../../model/caller.ts";
+import type { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
+import type { AuthTable } from "../../state-machine/kv/auth/auth-table.ts";
+import { PERMISSION_DENIED } from "../../state-machine/kv/auth/auth-texts.ts";
+import type { Rights } from "../../state-machine/kv/auth/rights.ts";
+import type { ProposalRefusal } from "../../state-machine/types.ts";
 import type { AdminToken } from "../admin-token.ts";
 import type { NodeAccess } from "../node-access.ts";
-import type { AnonymousCalls } from "./auth-status.ts";
 import { rejectionError } from "../status.ts";
+import type { AnonymousCalls } from "./auth-status.ts";
 import type { MethodRule } from "./method-rules.ts";
 import { Tokens } from "./tokens.ts";
 
@@ -145,7 +146,24 @@ export function whyNotCall(rule: MethodRule, caller: Caller, auth: AuthState): R
   // expects to reach only that tenant's data, so it may not call methods that are only for root.
   const isAllowed =
     tenantOfCaller(caller) === null
-      ? rights.isRoot || (rule !== "root" && rule !== "tenant")
-      : rule !== "root";
+      ? rights.isRoot || rule === "user" || rule === "keys"
+      : rule !== "root" && rule !== "unconfined";
   return isAllowed ? null : new RpcError(RPC_CODE.PERMISSION_DENIED, PERMISSION_DENIED.message);
+}
+
+/**
+ * Returns why an anonymous client may not call a method although the mode Allow admits it, or null
+ * if it may. Root's methods return the data of tenants, or can create a user that may read it.
+ */
+export function whyNotAnonymousCall(
+  rule: MethodRule,
+  caller: Caller,
+  auth: Pick<AuthTable, "isKeptFromTenants">,
+): RpcError | null {
+  return rule === "root" && auth.isKeptFromTenants(caller)
+    ? new RpcError(
+        RPC_CODE.PERMISSION_DENIED,
+        `${PERMISSION_DENIED.message}: this cluster holds data of tenants, so a client without a login can only use the other keys. Log in as root for this call`,
+      )
+    : null;
 }

@@ -1,8 +1,8 @@
-import { RpcError } from "../../grpc/rpc-error.ts";
 import type { RpcContext, RpcMethod, RpcService } from "../../grpc/rpc.ts";
-import type { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
+import { RpcError } from "../../grpc/rpc-error.ts";
 import { CLUSTER, tenantOfCaller } from "../../model/caller.ts";
-import { type Callers, whyNotCall, type TokenHolder } from "./callers.ts";
+import type { AuthTable } from "../../state-machine/kv/auth/auth-table.ts";
+import { type Callers, type TokenHolder, whyNotAnonymousCall, whyNotCall } from "./callers.ts";
 import { type MethodRule, ruleOf } from "./method-rules.ts";
 import { asTenant, TENANT_HEADER, withoutTenants } from "./named-tenant.ts";
 
@@ -124,19 +124,20 @@ class MethodGuard {
 
   /** Sets `context.caller`. Returns why that caller may not make the call, or null if it may. */
   #identify(context: RpcContext): RpcError | null {
-    const auth = this.#auth();
+    const table = this.#auth();
     const tenant = context.header(TENANT_HEADER);
-    if (auth === null || auth.mode === "Off") {
+    if (table === null || table.state.mode === "Off") {
       context.caller = null;
       return tenant === null ? null : withoutTenants();
     }
+    const auth = table.state;
     context.caller = this.#dependencies.callers.identify(context, auth);
     const caller = tenant === null ? context.caller : asTenant(context.caller, tenant, auth);
     if (caller instanceof RpcError) {
       return caller;
     }
     context.caller = caller;
-    return whyNotCall(this.#rule, caller, auth);
+    return whyNotCall(this.#rule, caller, auth) ?? whyNotAnonymousCall(this.#rule, caller, table);
   }
 
   #noteAdmitted(context: RpcContext): void {
@@ -154,7 +155,7 @@ class MethodGuard {
   }
 
   /** Returns the users and roles, or null for a custom state machine, which has no users. */
-  #auth(): AuthState | null {
-    return this.#dependencies.access.running().kv?.auth.state ?? null;
+  #auth(): AuthTable | null {
+    return this.#dependencies.access.running().kv?.auth ?? null;
   }
 }

@@ -1,14 +1,14 @@
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import { ANONYMOUS, type Caller } from "../../model/caller.ts";
 import type { AuthTable } from "../../state-machine/kv/auth/auth-table.ts";
 import type { RequestedKeys } from "../../state-machine/kv/auth/command-rights.ts";
 import { whyNotValidKey } from "../../state-machine/kv/commands/command-check.ts";
 import type { KvCommand, LeaseId } from "../../state-machine/kv/commands/operations.ts";
+import type { KvQuery } from "../../state-machine/kv/commands/query.ts";
 import type { ProposalRefusal } from "../../state-machine/types.ts";
-import { ANONYMOUS, type Caller } from "../../model/caller.ts";
-import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { ServedNode } from "../served-node.ts";
 import { rejectionError } from "../status.ts";
-import { checkStorage, type MeasuredMachine } from "../tenants/storage-limit.ts";
-import { whyNotCall } from "./callers.ts";
+import { whyNotAnonymousCall, whyNotCall } from "./callers.ts";
 
 /**
  * The part of a gRPC call's context that identifies the caller. `caller` is null if authentication
@@ -67,26 +67,27 @@ export function checkLeases(
 /** @throws RpcError unless the caller has root permissions. */
 export function checkRoot(
   call: CalledBy,
-  { auth }: { readonly auth: Pick<AuthTable, "state"> },
+  { auth }: { readonly auth: Pick<AuthTable, "state" | "isKeptFromTenants"> },
 ): void {
-  const refusal = whyNotCall("root", knownCaller(call, auth), auth.state);
+  const caller = knownCaller(call, auth);
+  const refusal =
+    whyNotCall("root", caller, auth.state) ?? whyNotAnonymousCall("root", caller, auth);
   if (refusal !== null) {
     throw refusal;
   }
 }
 
 /**
- * Checks permissions and the tenant's storage limit before a write is proposed, so that a refused
- * write never enters the log. If permissions are missing, this member first catches up with a
- * linearizable read and checks again. All members check the permissions again when they apply the
- * command, but they do not check the storage limit.
+ * Checks permissions before a write is proposed, so that a refused write never enters the log. If
+ * permissions are missing, this member first catches up with a linearizable read and checks again.
+ * All members check the permissions of users again when they apply the command.
  *
  * @throws RpcError
  */
 export async function checkWrite(
   command: KvCommand,
   call: CalledBy & { readonly deadlineMs: number },
-  { machine, node }: { readonly machine: MeasuredMachine; readonly node: Pick<ServedNode, "read"> },
+  { machine, node }: { readonly machine: Authorizing; readonly node: Pick<ServedNode, "read"> },
 ): Promise<void> {
   const { auth } = machine;
   const by = knownCaller(call, auth);
@@ -94,7 +95,27 @@ export async function checkWrite(
     await node.read({ deadlineMs: call.deadlineMs });
     throwIf(auth.whyNotCommand(command, by));
   }
-  checkStorage(command, by, machine);
+}
+
+/**
+ * Checks that an anonymous client's raw command or query, which `decode` returns, stays away from
+ * the data of tenants. All other callers of the raw methods are root.
+ *
+ * @throws RpcError
+ */
+export function checkRawAccess(
+  decode: () => KvCommand | KvQuery,
+  { caller }: CalledBy,
+  { auth }: { readonly auth: AuthTable },
+): void {
+  if (auth.isKeptFromTenants(caller ?? ANONYMOUS)) {
+    const asked = decode();
+    throwIf(
+      asked.type === "range"
+        ? auth.whyNotRead(asked.request, ANONYMOUS)
+        : auth.whyNotCommand(asked, ANONYMOUS),
+    );
+  }
 }
 
 function throwIf(refusal: ProposalRefusal | null): void {

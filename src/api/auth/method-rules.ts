@@ -6,9 +6,12 @@
  * - `keys`: every authenticated user, and the method itself checks the permissions for the keys,
  *   leases or roles that the request names.
  * - `tenant`: root, and also tenants, for whom the method behaves differently.
- * - `root`: users with the role root, and the cluster itself.
+ * - `root`: users with the role root, and the cluster itself. The mode Allow also admits anonymous
+ *   clients, unless the store holds data of tenants.
+ * - `unconfined`: like `root`, but the mode Allow always admits anonymous clients, because the
+ *   method touches no keys or itself keeps them away from the data of tenants.
  */
-export type MethodRule = "open" | "watch" | "user" | "keys" | "tenant" | "root";
+export type MethodRule = "open" | "watch" | "user" | "keys" | "tenant" | "unconfined" | "root";
 
 const RULES: Readonly<Record<string, Readonly<Record<string, MethodRule>>>> = {
   "etcdserverpb.KV": {
@@ -29,7 +32,7 @@ const RULES: Readonly<Record<string, Readonly<Record<string, MethodRule>>>> = {
   },
   "etcdserverpb.Cluster": { MemberList: "user" },
   // The Alarm method itself requires root for every action except listing alarms.
-  "etcdserverpb.Maintenance": { Status: "user", Alarm: "user" },
+  "etcdserverpb.Maintenance": { Status: "user", Alarm: "user", Defragment: "unconfined" },
   "etcdserverpb.Auth": {
     Authenticate: "open",
     AuthStatus: "open",
@@ -44,7 +47,12 @@ const RULES: Readonly<Record<string, Readonly<Record<string, MethodRule>>>> = {
     Observe: "keys",
     Resign: "keys",
   },
-  "raft.v1.Client": { Members: "user" },
+  "raft.v1.Client": {
+    Members: "user",
+    Propose: "unconfined",
+    ProposeStream: "unconfined",
+    Query: "unconfined",
+  },
   "grpc.health.v1.Health": { Check: "open", Watch: "open", List: "open" },
   "grpc.reflection.v1.ServerReflection": { ServerReflectionInfo: "user" },
   "grpc.reflection.v1alpha.ServerReflection": { ServerReflectionInfo: "user" },

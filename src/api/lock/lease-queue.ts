@@ -1,6 +1,7 @@
 import { Buffer } from "node:buffer";
 import type { etcdserverpb, mvccpb } from "../../gen/proto.js";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import { type Caller, CLUSTER } from "../../model/caller.ts";
 import { toByteString } from "../../state-machine/bytes.ts";
 import type {
   KvCommand,
@@ -11,22 +12,22 @@ import type {
 } from "../../state-machine/kv/commands/operations.ts";
 import {
   KV_RANGE_DEFAULTS,
-  type KvRangeRequest,
   type KvRange,
+  type KvRangeRequest,
 } from "../../state-machine/kv/commands/query.ts";
 import type { KvRecord } from "../../state-machine/kv/commands/record.ts";
 import { assert } from "../../utils/assert.ts";
-import { type Caller, CLUSTER } from "../../model/caller.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { type CalledBy, checkRead, checkWrite } from "../auth/key-rights.ts";
 import { grantLease } from "../lease/grant-lease.ts";
+import { stepDeadline } from "../limits/step-limit.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
 import { type ProposalCall, type ProposedCommand, proposeCommand } from "../propose-command.ts";
 import { ResponseHeaders } from "../response-header.ts";
 import { checkServedState } from "../served-state.ts";
 import { rejectionError } from "../status.ts";
-import { stepDeadline } from "../limits/step-limit.ts";
 import { keySpaceOf } from "../tenants/key-space.ts";
+import { proposeWithinLimit } from "../tenants/storage-limit.ts";
 import type { InnerWatchesDependencies, Since } from "../watch/inner-watches.ts";
 import { nextEvent } from "../watch/next-event.ts";
 import { untilChanged } from "../watch/until-changed.ts";
@@ -178,7 +179,7 @@ export class LeaseQueue {
         return this.headerAt(own.revision);
       }
       const keys = [ahead.key, entry.key].map((key) => keyOnly(toByteString(key)));
-      await untilChanged(keys, { revision, signal }, this.#watching(entry.key, call));
+      await untilChanged(keys, { revision, signal }, this.#watching({ key: entry.key }, call));
     }
   }
 
@@ -271,7 +272,7 @@ export class LeaseQueue {
     const { key, rangeEnd } = withPrefix(prefixOf(name));
     const range = { start: toByteString(key), end: toByteString(rangeEnd) };
     const wanted = { ...since, withDeletions: false };
-    const event = await nextEvent(range, wanted, this.#watching(key, since));
+    const event = await nextEvent(range, wanted, this.#watching({ key, rangeEnd }, since));
     return event?.kv ?? null;
   }
 
@@ -281,7 +282,7 @@ export class LeaseQueue {
    */
   async nextValue(key: Uint8Array, since: Since & CalledBy): Promise<mvccpb.KeyValue | null> {
     const range = keyOnly(toByteString(key));
-    const event = await nextEvent(range, since, this.#watching(key, since));
+    const event = await nextEvent(range, since, this.#watching({ key }, since));
     return event?.kind === "put" ? event.kv : null;
   }
 
@@ -296,15 +297,18 @@ export class LeaseQueue {
   }
 
   /**
-   * Returns the dependencies for an internal watch on `key`. Their `check` ends the wait if the
-   * caller loses permission to read the key, or if this member can no longer serve.
+   * Returns the dependencies for an internal watch on a key or range. Their `check` ends the wait
+   * if the caller loses permission to read those keys, or if this member can no longer serve.
    */
-  #watching(key: Uint8Array, call: CalledBy): InnerWatchesDependencies {
+  #watching(
+    { key, rangeEnd = EMPTY }: { readonly key: Uint8Array; readonly rangeEnd?: Uint8Array },
+    call: CalledBy,
+  ): InnerWatchesDependencies {
     const { access, clock, hubs } = this.#dependencies;
     const check = (): void => {
       const { node, machine } = runningKv(access);
       checkServedState(node.appliedState());
-      checkRead({ key, rangeEnd: EMPTY }, call, machine);
+      checkRead({ key, rangeEnd }, call, machine);
     };
     return { hub: hubs.of(runningKv(access).machine), clock, check };
   }
@@ -348,8 +352,14 @@ export class LeaseQueue {
     call: QueueCall,
   ): Promise<ProposedCommand> {
     await this.#check(command, call);
-    const { node } = runningKv(this.#dependencies.access);
-    return await proposeCommand(command, this.#limit(call), { node, headers: this.#headers });
+    const running = runningKv(this.#dependencies.access);
+    const { node } = running;
+    const { caller } = call;
+    const propose = (): Promise<ProposedCommand> =>
+      proposeCommand(command, this.#limit(call), { node, headers: this.#headers });
+    return await (caller === null
+      ? propose()
+      : proposeWithinLimit({ command, caller, propose }, running));
   }
 
   async #check(command: KvCommand, call: QueueCall): Promise<void> {

@@ -1,7 +1,16 @@
 import { RaftError } from "../../core/errors.ts";
 import { raft } from "../../gen/proto.js";
+import {
+  checkInteger,
+  type RpcContext,
+  type RpcService,
+  streamMethod,
+  unaryMethod,
+} from "../../grpc/rpc.ts";
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { ProposalResult } from "../../node.ts";
-import { encodeCalled } from "../../state-machine/kv/commands/command.ts";
+import { decodeKvCommand, encodeCalled } from "../../state-machine/kv/commands/command.ts";
+import { decodeKvQuery } from "../../state-machine/kv/commands/query.ts";
 import {
   decodeOpenResult,
   encodeOpenSession,
@@ -10,24 +19,17 @@ import {
 } from "../../state-machine/sessions/session-envelope.ts";
 import type { StateMachine } from "../../state-machine/types.ts";
 import type { Clock } from "../../utils/clock.ts";
+import { checkRawAccess } from "../auth/key-rights.ts";
 import { ClientLimit } from "../limits/client-limit.ts";
-import { locateMembers } from "./member-list.ts";
-import type { NodeAccess } from "../node-access.ts";
-import { ProposalStream } from "./proposal-stream.ts";
 import { type RangeBudget, RangeBudgetError } from "../limits/range-budget.ts";
-import { checkRawCommand } from "./raw-command.ts";
-import {
-  type RpcContext,
-  type RpcService,
-  checkInteger,
-  streamMethod,
-  unaryMethod,
-} from "../../grpc/rpc.ts";
-import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import { stepDeadline } from "../limits/step-limit.ts";
+import type { NodeAccess } from "../node-access.ts";
+import type { ServedNode } from "../served-node.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
 import { LEADER_ADDRESS_TRAILER, refusalError, toRaftStatus } from "../status.ts";
-import { stepDeadline } from "../limits/step-limit.ts";
-import type { ServedNode } from "../served-node.ts";
+import { locateMembers } from "./member-list.ts";
+import { ProposalStream } from "./proposal-stream.ts";
+import { checkRawCommand } from "./raw-command.ts";
 
 export interface ClientServiceOptions {
   readonly requestTimeoutMs: number;
@@ -128,6 +130,9 @@ async function propose(
   const { node, stateMachine, kv, leases } = access.running();
   if (kv !== null && leases !== null) {
     checkRawCommand(request.data, { machine: kv, leases });
+    if (kv.auth.state.mode === "Allow") {
+      checkRawAccess(() => decodeKvCommand(request.data), { caller }, kv);
+    }
   }
   const command = caller === null ? request.data : encodeCalled(caller, request.data);
   const data = toProposal(request, { command, stateMachine });
@@ -255,13 +260,16 @@ async function query(
 ): Promise<raft.v1.QueryResponse.$Shape> {
   const limit = new ClientLimit(context, { clock });
   try {
-    const { node, stateMachine } = access.running();
+    const { node, stateMachine, kv } = access.running();
     const index = request.serializable
       ? stateMachine.appliedIndex()
       : await node.read({ deadlineMs: context.deadlineMs });
     const reservation = await queryBudget?.budget.acquire(queryBudget.readBytesMax, limit);
     if (reservation !== undefined) {
       context.onEnd(() => reservation.release());
+    }
+    if (kv?.auth.state.mode === "Allow") {
+      checkRawAccess(() => decodeKvQuery(request.data), context, kv);
     }
     const result = await stateMachine.query(request.data, limit);
     reservation?.resize(result.byteLength);

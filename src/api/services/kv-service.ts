@@ -1,4 +1,15 @@
 import { etcdserverpb } from "../../gen/proto.js";
+import {
+  type DividedAnswer,
+  longUnaryMethod,
+  nearestInteger,
+  onlyRequest,
+  type RpcContext,
+  type RpcService,
+  streamMethod,
+  unaryMethod,
+} from "../../grpc/rpc.ts";
+import { UntilStopped } from "../../grpc/until-stopped.ts";
 import { whyNotValidReadTxn } from "../../state-machine/kv/commands/command-check.ts";
 import { FUTURE_REVISION, LEASE_NOT_FOUND } from "../../state-machine/kv/commands/etcd-errors.ts";
 import {
@@ -10,6 +21,8 @@ import type { KvRange, KvRangeRequest } from "../../state-machine/kv/commands/qu
 import { isReadOnlyTxn, rangesOf } from "../../state-machine/kv/commands/txn-contents.ts";
 import { assert } from "../../utils/assert.ts";
 import type { Clock } from "../../utils/clock.ts";
+import { checkReadCommand, checkWrite } from "../auth/key-rights.ts";
+import { divideRange } from "../kv/divided-range.ts";
 import {
   isSerializableTxn,
   toDeleteRangeCommand,
@@ -23,19 +36,8 @@ import {
   toTxnResponse,
   txnAnswerBytes,
 } from "../kv/kv-responses.ts";
-import { checkReadCommand, checkWrite } from "../auth/key-rights.ts";
-import { ClientLimit } from "../limits/client-limit.ts";
 import { proposeDeletion } from "../kv/large-deletions.ts";
 import { proposeTxn, type TxnSteps } from "../kv/large-txns.ts";
-import { divideRange } from "../kv/divided-range.ts";
-import { isLeaseKnown } from "../lease/known-lease.ts";
-import { runningKv } from "../node-access.ts";
-import {
-  type ProposalCall,
-  type ProposedCommand,
-  proposeCommand,
-  checkProposable,
-} from "../propose-command.ts";
 import {
   isList,
   type LongRange,
@@ -51,23 +53,22 @@ import {
 } from "../kv/range-response.ts";
 import { checkStreamed, streamRange } from "../kv/range-stream.ts";
 import { RepairWait } from "../kv/repair-wait.ts";
-import { ResponseHeaders } from "../response-header.ts";
-import {
-  type DividedAnswer,
-  longUnaryMethod,
-  nearestInteger,
-  onlyRequest,
-  type RpcContext,
-  type RpcService,
-  streamMethod,
-  unaryMethod,
-} from "../../grpc/rpc.ts";
-import { UntilStopped } from "../../grpc/until-stopped.ts";
-import type { ServiceRegistration } from "../service-environment.ts";
-import { checkServedState } from "../served-state.ts";
-import { rejectionError, toEtcdStatus } from "../status.ts";
+import { isLeaseKnown } from "../lease/known-lease.ts";
+import { ClientLimit } from "../limits/client-limit.ts";
 import { stepDeadline } from "../limits/step-limit.ts";
+import { runningKv } from "../node-access.ts";
+import {
+  checkProposable,
+  type ProposalCall,
+  type ProposedCommand,
+  proposeCommand,
+} from "../propose-command.ts";
+import { ResponseHeaders } from "../response-header.ts";
+import { checkServedState } from "../served-state.ts";
+import type { ServiceRegistration } from "../service-environment.ts";
+import { rejectionError, toEtcdStatus } from "../status.ts";
 import { type KeySpace, keySpaceOf } from "../tenants/key-space.ts";
+import { proposeWithinLimit } from "../tenants/storage-limit.ts";
 
 export interface KvServiceOptions extends RangeReaderOptions {
   /** The timeout for each step of a compaction. The compaction as a whole may take longer. */
@@ -270,7 +271,9 @@ class KvService {
     context: RpcContext,
   ): Promise<etcdserverpb.CompactionResponse.$Shape> {
     const revision = nearestInteger(request.revision);
-    if (keySpaceOf(context).kind === "tenant") {
+    const { auth } = runningKv(this.#dependencies.access).machine;
+    const isBesideTenants = context.caller?.kind === "anonymous" && auth.state.tenants.size > 0;
+    if (keySpaceOf(context).kind === "tenant" || isBesideTenants) {
       return { header: await this.#passCompaction(revision, context) };
     }
     await this.#checkCompaction(revision, context);
@@ -288,7 +291,8 @@ class KvService {
 
   /**
    * Handles a tenant's Compact, which succeeds but does nothing, because all tenants share one
-   * history. The cluster compacts that history itself.
+   * history. The cluster compacts that history itself. An anonymous client's Compact is handled in
+   * the same way while there are tenants.
    */
   async #passCompaction(
     revision: number,
@@ -331,7 +335,7 @@ class KvService {
   }
 
   /**
-   * Validates a write and then checks the caller's permissions and storage limit. As in etcd, an
+   * Validates a write and then checks the caller's permissions. As in etcd, an
    * invalid request is reported before missing permissions.
    */
   async #checkWrite(command: KvCommand, context: RpcContext): Promise<void> {
@@ -427,8 +431,15 @@ class KvService {
    * extra memory for each pending put.
    */
   #propose(command: KvCommand, context: RpcContext): Promise<ProposedCommand> {
-    const { node } = runningKv(this.#dependencies.access);
-    return proposeCommand(command, context, { node, headers: this.#headers });
+    const running = runningKv(this.#dependencies.access);
+    const proposing = { node: running.node, headers: this.#headers };
+    const { caller } = context;
+    return caller === null
+      ? proposeCommand(command, context, proposing)
+      : proposeWithinLimit(
+          { command, caller, propose: () => proposeCommand(command, context, proposing) },
+          running,
+        );
   }
 }
 

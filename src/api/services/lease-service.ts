@@ -1,23 +1,23 @@
 import { etcdserverpb } from "../../gen/proto.js";
-import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { type RpcContext, type RpcService, streamMethod, unaryMethod } from "../../grpc/rpc.ts";
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { LEASE_NOT_FOUND } from "../../state-machine/kv/commands/etcd-errors.ts";
 import type { KvCommand, LeaseId } from "../../state-machine/kv/commands/operations.ts";
 import { type Clock, yieldToIo } from "../../utils/clock.ts";
 import { checkLeases, checkWrite } from "../auth/key-rights.ts";
-import { ClientLimit } from "../limits/client-limit.ts";
 import { grantLease } from "../lease/grant-lease.ts";
 import { isLeaseKnown } from "../lease/known-lease.ts";
-import { type NodeAccess, runningKv } from "../node-access.ts";
-import { ProposalStream } from "./proposal-stream.ts";
-import { proposeCommand } from "../propose-command.ts";
+import { ClientLimit } from "../limits/client-limit.ts";
 import type { RangeBudget } from "../limits/range-budget.ts";
+import { stepDeadline } from "../limits/step-limit.ts";
+import { type NodeAccess, runningKv } from "../node-access.ts";
+import { proposeCommand } from "../propose-command.ts";
 import { ResponseHeaders } from "../response-header.ts";
-import { resumable } from "./resumable-stream.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
 import { rejectionError, toEtcdStatus } from "../status.ts";
-import { stepDeadline } from "../limits/step-limit.ts";
 import { keySpaceOf } from "../tenants/key-space.ts";
+import { ProposalStream } from "./proposal-stream.ts";
+import { resumable } from "./resumable-stream.ts";
 
 /** The memory that one lease takes in a LeaseLeases response, including temporary objects. */
 const LISTED_LEASE_BYTES = 200;
@@ -174,6 +174,9 @@ class LeaseService {
     // Catch up first, because the lease's keys are read locally and may have been put through
     // another member.
     await node.read({ deadlineMs: context.deadlineMs });
+    if (context.caller !== null && machine.auth.isKeptFromTenants(context.caller)) {
+      checkLeases([id], { caller: context.caller, use: "read" }, machine);
+    }
     const lease = machine.leases().get(id);
     const leftMs = lease === null ? null : await leases.times.left(id, context);
     if (leftMs === null || lease === null) {
@@ -208,33 +211,39 @@ class LeaseService {
     await this.#reserve(table.size * LISTED_LEASE_BYTES, context);
     const chunks = [LeaseLeasesResponse.encode({ header: this.#header() }).finish()];
     let listed: { ID: LeaseId }[] = [];
-    const encodeListed = (): void => {
-      chunks.push(LeaseLeasesResponse.encode({ leases: listed }).finish());
+    const encodeListed = async (): Promise<void> => {
+      const leases = await this.#shownLeases(listed, context);
+      chunks.push(LeaseLeasesResponse.encode({ leases }).finish());
       listed = [];
     };
     for (const [id] of table.entries()) {
       listed.push({ ID: id });
       if (listed.length >= LISTED_AT_ONCE) {
-        await this.#checkListed(listed, context);
-        encodeListed();
+        await encodeListed();
       }
     }
-    await this.#checkListed(listed, context);
-    encodeListed();
+    await encodeListed();
     return Buffer.concat(chunks);
   }
 
   /**
-   * Checks that the caller may read the keys of one batch of leases. It then yields to other work,
+   * Checks that the caller may read the keys of one batch of leases, and returns those to list. An
+   * anonymous client gets the list without the leases of tenants. The method yields to other work,
    * because each lease costs a read.
    */
-  async #checkListed(listed: readonly { readonly ID: LeaseId }[], { caller }: RpcContext) {
+  async #shownLeases(listed: { ID: LeaseId }[], { caller }: RpcContext) {
     const { machine } = runningKv(this.#dependencies.access);
-    if (machine.auth.state.mode !== "Off") {
-      const ids = listed.map(({ ID }) => ID);
-      checkLeases(ids, { caller, use: "read" }, machine);
-      await yieldToIo();
+    const { auth } = machine;
+    if (auth.state.mode === "Off") {
+      return listed;
     }
+    await yieldToIo();
+    if (caller !== null && auth.isKeptFromTenants(caller)) {
+      return listed.filter(({ ID }) => auth.whyNotUseLeases([ID], caller, "read") === null);
+    }
+    const ids = listed.map(({ ID }) => ID);
+    checkLeases(ids, { caller, use: "read" }, machine);
+    return listed;
   }
 
   /**

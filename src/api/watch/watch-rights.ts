@@ -2,9 +2,9 @@ import type { RpcContext } from "../../grpc/rpc.ts";
 import type { Rights } from "../../state-machine/kv/auth/rights.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
 import type { ProposalRefusal } from "../../state-machine/types.ts";
+import { type CalledBy, knownCaller } from "../auth/key-rights.ts";
 import type { KeyRange } from "./range-tree.ts";
 import { AFTER_ALL_KEYS } from "./range-tree.ts";
-import { type CalledBy, knownCaller } from "../auth/key-rights.ts";
 
 /** Go's names for the status codes with which a watch can be refused. */
 const GO_CODES: Readonly<Partial<Record<ProposalRefusal["code"], string>>> = {
@@ -57,12 +57,12 @@ export class WatchRights {
 
   #isAsBefore(): boolean {
     const { caller } = this.#call;
-    const { state } = this.#auth;
-    return caller === null ? state.mode === "Off" : state.rightsOf(caller) === this.#last;
+    const auth = this.#auth;
+    return caller === null ? auth.state.mode === "Off" : auth.rightsOf(caller) === this.#last;
   }
 
   #current(): Rights | ProposalRefusal {
-    this.#last = this.#auth.state.rightsOf(knownCaller(this.#call, this.#auth));
+    this.#last = this.#auth.rightsOf(knownCaller(this.#call, this.#auth));
     return this.#last;
   }
 }

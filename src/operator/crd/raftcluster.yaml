@@ -1274,7 +1274,7 @@ spec:
                   type: object
                   properties:
                     mode:
-                      description: Whether clients must authenticate. "Off" turns authentication off; quote it, or YAML reads it as false. Allow checks the permissions of authenticated users and lets anonymous clients do everything. Require refuses anonymous clients. A change restarts nothing. While this field is set, `AuthEnable` and `AuthDisable` are refused.
+                      description: Whether clients must authenticate. "Off" turns authentication off; quote it, or YAML reads it as false. Allow checks the permissions of authenticated users and lets anonymous clients do everything that does not reach the data of tenants. Require refuses anonymous clients. A change restarts nothing. While this field is set, `AuthEnable` and `AuthDisable` are refused.
                       type: string
                       enum: ["Off", Allow, Require]
                     certificates:

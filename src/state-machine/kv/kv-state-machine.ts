@@ -1,7 +1,7 @@
+import { type KeyValueWrite, postponeTails } from "../../model/key-value.ts";
 import type { LogIndex } from "../../raft/types.ts";
 import { assert } from "../../utils/assert.ts";
 import { yieldToIo } from "../../utils/clock.ts";
-import { type KeyValueWrite, postponeTails } from "../../model/key-value.ts";
 import { StateMachineError } from "../errors.ts";
 import { HeldChunks } from "../held-chunks.ts";
 import type {
@@ -14,15 +14,8 @@ import type {
   StateStage,
   StateStore,
 } from "../types.ts";
-import { whyNotPropose } from "./commands/admission.ts";
-import { applyTo, countedBounds, toRefusal } from "./writing/apply-commands.ts";
 import { AuthTable } from "./auth/auth-table.ts";
-import {
-  type ChangeListener,
-  ChangeReader,
-  type CompactedChanges,
-  type KvChange,
-} from "./reading/changes.ts";
+import { whyNotPropose } from "./commands/admission.ts";
 import { decodeKvCommand, formatVersionOfCommand } from "./commands/command.ts";
 import type {
   KvCommand,
@@ -41,6 +34,12 @@ import { compacts, freesSpace } from "./commands/space-use.ts";
 import { BLOCK_KEYS, KeyCounts } from "./counting/key-counts.ts";
 import { StoredBytes } from "./counting/stored-bytes.ts";
 import { type KvStateMachineOptions, withDefaults } from "./kv-options.ts";
+import {
+  type ChangeListener,
+  ChangeReader,
+  type CompactedChanges,
+  type KvChange,
+} from "./reading/changes.ts";
 import { hashSteps, type KvHash } from "./reading/hash.ts";
 import { storedRecords } from "./reading/latest-records.ts";
 import { isOfOneRecord, readOneRecord } from "./reading/one-record.ts";
@@ -55,12 +54,15 @@ import { type Compaction, isSwept, type LastCompaction, whyNotCompact } from "./
 import { ForgottenDeletions } from "./rows/forgotten-deletions.ts";
 import type { KeyBounds } from "./rows/key-bounds.ts";
 import { LargeDeletions } from "./rows/large-deletions.ts";
-import { leaseKeySteps, LeaseTable } from "./rows/leases.ts";
+import { latestKey } from "./rows/layout.ts";
+import { LeaseTable, leaseKeySteps } from "./rows/leases.ts";
 import { runAtOnce } from "./rows/pages.ts";
+import { decodeHead } from "./rows/stored-record.ts";
 import { storedCompaction, storedRevision, storesOnce } from "./rows/stored-state.ts";
 import { findValue, type ValueVersion } from "./rows/value-copies.ts";
 import { stageSnapshot } from "./snapshots/snapshot-reader.ts";
 import { snapshotChunks } from "./snapshots/snapshot-writer.ts";
+import { applyTo, countedBounds, toRefusal } from "./writing/apply-commands.ts";
 import { KvBatch } from "./writing/kv-batch.ts";
 import { findLargerForm } from "./writing/larger-form.ts";
 import { whyNotWithLostValues } from "./writing/lost-values.ts";
@@ -151,7 +153,12 @@ export class KvStateMachine implements StateMachine {
       store: this.#store,
       yieldToIo: dependencies.yieldToIo ?? yieldToIo,
     });
-    this.auth = new AuthTable({ openView: () => this.#views.open(), leases: this.#leases });
+    this.auth = new AuthTable({
+      openView: () => this.#views.open(),
+      leases: this.#leases,
+      revision: () => this.#pending?.revision ?? this.#revision,
+      compaction: () => this.compaction(),
+    });
     const view = this.#views.open();
     try {
       this.#revision = storedRevision(view);
@@ -268,6 +275,19 @@ export class KvStateMachine implements StateMachine {
    */
   storedBytes(prefix: string): number | null {
     return this.#storedBytes.of(prefix, this.#compaction.revision);
+  }
+
+  /** Returns the size of a key's current value, or null if the key does not exist. */
+  valueBytes(key: Uint8Array): number | null {
+    const view = this.#views.open();
+    try {
+      const row = view.get(latestKey(key));
+      return row === null || this.#deletions.deletionOf(key, row) !== null
+        ? null
+        : decodeHead(row).valueBytes;
+    } finally {
+      view.close();
+    }
   }
 
   /** The leases of the applied state. */

@@ -9,8 +9,10 @@ import { PERMISSION_DENIED } from "./auth-texts.ts";
 import { coversKeys, isPermitted, type RequestedKeys } from "./command-rights.ts";
 import type { KeyRanges } from "./key-ranges.ts";
 import { areLeaseKeysAmong } from "./lease-keys.ts";
+import type { Rights } from "./rights.ts";
+import { TenantShield, type TenantShieldDependencies } from "./tenant-shield.ts";
 
-export interface AuthTableDependencies {
+export interface AuthTableDependencies extends TenantShieldDependencies {
   /** Opens a view of the store. The caller must close the view synchronously, before any await. */
   readonly openView: () => KeyValueView;
   readonly leases: Pick<LeaseTable, "get">;
@@ -20,10 +22,12 @@ export interface AuthTableDependencies {
 export class AuthTable {
   readonly #dependencies: AuthTableDependencies;
   readonly #listeners = new Set<() => void>();
+  readonly #shield: TenantShield;
   #state = AuthState.EMPTY;
 
   constructor(dependencies: AuthTableDependencies) {
     this.#dependencies = dependencies;
+    this.#shield = new TenantShield(dependencies);
   }
 
   /**
@@ -56,15 +60,33 @@ export class AuthTable {
   take(state: AuthState): void {
     if (state !== this.#state) {
       this.#state = state;
+      this.#shield.follow(state.tenants);
       for (const listener of this.#listeners) {
         listener();
       }
     }
   }
 
+  /**
+   * Returns the rights that a member checks before it reads or proposes. They are those of
+   * `AuthState.rightsOf`, except that anonymous clients are kept away from the data of tenants.
+   */
+  rightsOf(caller: Caller): Rights | ProposalRefusal {
+    return this.#shieldedRights(caller) ?? this.#state.rightsOf(caller);
+  }
+
+  /** Returns true for an anonymous client that the mode Allow admits while tenants have data. */
+  isKeptFromTenants(caller: Caller): boolean {
+    return this.#shieldedRights(caller) !== null;
+  }
+
+  #shieldedRights({ kind }: Caller): Rights | null {
+    return kind === "anonymous" && this.#state.mode === "Allow" ? this.#shield.rights() : null;
+  }
+
   /** Why the caller may not read these keys; null if it may. */
   whyNotRead(keys: RequestedKeys, caller: Caller): ProposalRefusal | null {
-    const rights = this.#state.rightsOf(caller);
+    const rights = this.rightsOf(caller);
     if ("message" in rights) {
       return rights;
     }
@@ -73,11 +95,12 @@ export class AuthTable {
 
   /** Returns the reason why the caller may not run this command; null if it may. */
   whyNotCommand(command: KvCommand, caller: Caller): ProposalRefusal | null {
-    const rights = this.#state.rightsOf(caller);
+    const rights = this.rightsOf(caller);
     if ("message" in rights) {
       return rights;
     }
-    const ownsLease = (id: LeaseId, keys: KeyRanges): boolean => this.#hasAllKeys(keys, [id]);
+    const ownsLease = (id: LeaseId, keys: KeyRanges): boolean =>
+      this.#mayUseLeases([id], keys, caller);
     return isPermitted(command, rights, { ownsLease }) ? null : PERMISSION_DENIED;
   }
 
@@ -90,19 +113,23 @@ export class AuthTable {
     caller: Caller,
     use: "read" | "write",
   ): ProposalRefusal | null {
-    const rights = this.#state.rightsOf(caller);
+    const rights = this.rightsOf(caller);
     if ("message" in rights) {
       return rights;
     }
-    return rights.isRoot || this.#hasAllKeys(rights[use], ids) ? null : PERMISSION_DENIED;
+    return rights.isRoot || this.#mayUseLeases(ids, rights[use], caller) ? null : PERMISSION_DENIED;
   }
 
-  #hasAllKeys(keys: KeyRanges, ids: Iterable<LeaseId>): boolean {
+  #mayUseLeases(ids: Iterable<LeaseId>, keys: KeyRanges, caller: Caller): boolean {
     const { openView, leases } = this.#dependencies;
     const view = openView();
     try {
       for (const id of ids) {
         const lease = leases.get(id);
+        // A tenant's lease is closed to anonymous clients even while it has no keys.
+        if (lease?.owner !== undefined && caller.kind === "anonymous") {
+          return false;
+        }
         if (lease !== null && !areLeaseKeysAmong(keys, lease, view)) {
           return false;
         }

@@ -28,6 +28,17 @@ export class KeyRanges {
     return new KeyRanges(merged);
   }
 
+  /** Returns the set of all keys that are not in this set. */
+  complement(): KeyRanges {
+    const starts = ["", ...this.#ranges.map(({ end }) => end)];
+    return new KeyRanges(
+      starts.flatMap((start, at) => {
+        const end = this.#ranges[at]?.start ?? null;
+        return start === null || start === end ? [] : [{ start, end }];
+      }),
+    );
+  }
+
   /** The range that contains `key`; null if none does. */
   around(key: string): StringBounds | null {
     const next = firstIndex(this.#ranges, ({ start }) => start > key);

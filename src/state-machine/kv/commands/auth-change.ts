@@ -6,7 +6,8 @@ import { fromByteString, toByteString, undecodable } from "../../bytes.ts";
 /**
  * The authentication mode:
  * - "Off": no permissions are checked.
- * - "Allow": requests of known users are checked, and anonymous callers may do everything.
+ * - "Allow": requests of known users are checked, and anonymous callers may do everything
+ *   that does not reach the data of a tenant.
  * - "Require": every caller must be a user.
  */
 export type AuthMode = "Off" | "Allow" | "Require";
