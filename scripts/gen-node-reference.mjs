@@ -22,7 +22,7 @@ const { IntegrityMetrics } = await import("../src/process/integrity/integrity-me
 const { NodeMetrics } = await import("../src/core/node-metrics.ts");
 const { TransportMetrics } = await import("../src/transport/transport-metrics.ts");
 const { SessionMetrics } = await import("../src/state-machine/sessions/session-metrics.ts");
-const { registerMeters } = await import("../src/api/tenants/user-metrics.ts");
+const { registerMeters, registerRetained } = await import("../src/api/tenants/user-metrics.ts");
 const { RuntimeMetrics } = await import("../src/operator/kube-runtime/runtime-metrics.ts");
 const { registerUserMetrics } = await import("../src/operator/users/user-metrics.ts");
 const { registerClusterMetrics } = await import(
@@ -141,6 +141,7 @@ async function metricsPage() {
   });
   register(IntegrityMetrics, { figures: () => ({ repairedValues: 0, scrubOverdueSeconds: 0 }) });
   registerMeters(registry, { read: () => [] });
+  registerRetained(registry, () => null);
   const node = await metricsList(registry);
   const etcd = await metricsList(createEtcdRegistry(registry, calls), { known: registry });
   const archiveRegistry = new Registry();

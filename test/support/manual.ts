@@ -58,6 +58,7 @@ export const BY_HAND: Readonly<Record<string, string>> = {
   "ssh -L": "needs another machine",
   '"type": "LoadBalancer"': "the tests have no load balancer; a scenario uses the node port",
   "tenant restore": "needs a tenant; a scenario has one, and runs the commands that use files",
+  "tenant delete": "needs a deleted tenant; test/integration/tenants/retained.test.ts has one",
   "user remove": "needs a restored user; the same scenario has one",
   "age-keygen -o backup.key": "needs age beside Kubernetes; a scenario creates such a Secret",
   "age-keygen -o new.key": "the same; that scenario also rotates the key",

@@ -217,7 +217,7 @@ class TenantWrites {
    */
   async #releaseLater(write: Write, bytes: number): Promise<void> {
     this.#unknownBytes += bytes;
-    // The bytes are released even if the read fails, or they would count against the tenant forever.
+    // The bytes are released even if the read fails. Otherwise they would count forever.
     await Promise.allSettled([
       this.#dependencies.node.read({ deadlineMs: Number.POSITIVE_INFINITY }),
     ]);

@@ -1,4 +1,5 @@
 import { Counter, Gauge, type Registry } from "prom-client";
+import { prefixOf } from "../../state-machine/kv/auth/managed-users.ts";
 import { UserMeters, type UserMetersDependencies, type UserReading } from "./user-meters.ts";
 
 /**
@@ -10,7 +11,36 @@ export function reportedMeters(
 ): UserMeters {
   const meters = new UserMeters(dependencies);
   registerMeters(dependencies.registry, meters);
+  registerRetained(dependencies.registry, dependencies.machine);
   return meters;
+}
+
+/** Registers the size of the data that deleted tenants have left behind. */
+export function registerRetained(
+  registry: Registry,
+  running: UserMetersDependencies["machine"],
+): Gauge {
+  return new Gauge({
+    name: "raft_tenant_retained_bytes",
+    help: "Bytes that a deleted tenant has left behind, including history. `raftctl tenant delete` removes them.",
+    labelNames: ["prefix"],
+    registers: [registry],
+    collect() {
+      this.reset();
+      const machine = running();
+      if (machine === null) {
+        return;
+      }
+      const { users, tenants } = machine.auth.state;
+      const live = new Set([...users.values()].map(prefixOf));
+      for (const prefix of tenants.keys()) {
+        const bytes = live.has(prefix) ? null : machine.storedBytes(prefix);
+        if (bytes !== null) {
+          this.set({ prefix }, bytes);
+        }
+      }
+    },
+  });
 }
 
 export function registerMeters(registry: Registry, meters: Pick<UserMeters, "read">): void {

@@ -35,6 +35,17 @@ export interface ManagedUser {
   readonly command: string;
 }
 
+/** A tenant whose data a cluster holds. */
+export interface ListedTenant {
+  readonly keyPrefix: string;
+  /** The tenant's user, or null if the user was deleted and the data was retained. */
+  readonly user: string | null;
+  /** The size of the tenant's data, or null while the member is still counting it. */
+  readonly storedBytes: number | null;
+  /** The limits in force, where 0 means no limit. Retained data has none. */
+  readonly limits: UserLimits | null;
+}
+
 /** What a cluster knows of a user that the operator manages. */
 export interface StoredUser {
   readonly exists: boolean;
@@ -122,6 +133,33 @@ export class UserAdminClient implements UserAdmin {
       keyPrefix: keyPrefix ?? "",
       command: command ?? "",
     }));
+  }
+
+  /** @throws AdminError */
+  async listTenants(
+    target: AdminTarget,
+    options: AdminCallOptions,
+  ): Promise<readonly ListedTenant[]> {
+    const { users, tenants, defaultLimits } = await call(target, LIST_USERS, {}, options);
+    const ownLimits = new Map(users.map(({ name, limits }) => [name, limits]));
+    return tenants.map(({ keyPrefix, userName, storedBytes, isCounted }) => {
+      const user = userName || null;
+      const limit = (name: keyof UserLimits): number =>
+        ownLimits.get(user)?.[name] || defaultLimits?.[name] || 0;
+      return {
+        keyPrefix: keyPrefix ?? "",
+        user,
+        storedBytes: isCounted === true ? (storedBytes ?? 0) : null,
+        limits:
+          user === null
+            ? null
+            : {
+                storageBytes: limit("storageBytes"),
+                watches: limit("watches"),
+                callsPerSecond: limit("callsPerSecond"),
+              },
+      };
+    });
   }
 
   async readUser(

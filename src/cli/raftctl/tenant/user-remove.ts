@@ -1,41 +1,25 @@
 import { keyText } from "../../../operator/crd/names.ts";
-import { AdminError } from "../../../operator/facts/admin-client.ts";
 import { type ManagedUser, UserAdminClient } from "../../../operator/facts/user-admin.ts";
 import { declaringResource } from "../../../operator/users/managed-user.ts";
 import { clusterKeyOf, toRaftUser } from "../../../operator/users/raft-user.ts";
 import { someNames } from "../../../utils/some-names.ts";
 import { EXIT_CODE, type ExitCode } from "../../exit-codes.ts";
 import { CliError } from "../shell/cli-error.ts";
-import { leaderOf } from "../status/cluster-view.ts";
-import { timeoutSeconds } from "../shell/command-line.ts";
 import type { CommandContext } from "../shell/context.ts";
 import { isInKubernetes } from "../shell/in-kubernetes.ts";
-import { type Asked, askedOf, askNodes, describeAll, requirePods } from "../status/node-answers.ts";
+import type { Asked } from "../status/node-answers.ts";
+import { withAdminMember } from "./user-admin-member.ts";
 
 /**
  * Runs `raftctl user remove`, which removes a user that the operator created but whose RaftUser
  * resource no longer exists. If the user is a tenant, its keys and leases are kept.
  */
 export async function userRemove(context: CommandContext): Promise<ExitCode> {
-  const { command, terminal, signal } = context;
+  const { command, terminal } = context;
   const [name = ""] = command.arguments;
-  const asked = requirePods(await askedOf(context));
-  const options = { deadlineMs: timeoutSeconds(command) * 1000, signal };
-  const answers = await askNodes(asked.endpoints, options);
-  const leader = leaderOf(answers);
-  // Choose the leader if it has responded, or else any member that has. Every member accepts the
-  // admin calls that list and delete users, so the leader need not be among the endpoints that the
-  // command was given.
-  const member =
-    answers.find(({ status }) => leader !== null && status === leader) ??
-    answers.find(({ status }) => status !== null);
-  if (member === undefined) {
-    const why = describeAll(answers, asked.advice);
-    throw new CliError(`no member responds: ${why}`, EXIT_CODE.unavailable);
-  }
   const admin = new UserAdminClient();
-  try {
-    const users = await admin.listUsers(member.endpoint, options);
+  return await withAdminMember(context, async ({ asked, endpoint, options }) => {
+    const users = await admin.listUsers(endpoint, options);
     const user = users.find((one) => one.name === name);
     if (user === undefined) {
       const known = users.length === 0 ? "none" : someNames(users.map((one) => one.name));
@@ -45,7 +29,7 @@ export async function userRemove(context: CommandContext): Promise<ExitCode> {
       );
     }
     await requireNoRaftUser(context, asked, user);
-    await admin.deleteUser(member.endpoint, name, options);
+    await admin.deleteUser(endpoint, name, options);
     const kept = user.keyPrefix === "" ? "" : `; its keys below ${user.keyPrefix} are kept`;
     terminal.out(
       command.flags.has("json")
@@ -53,11 +37,7 @@ export async function userRemove(context: CommandContext): Promise<ExitCode> {
         : `${name} is removed and can no longer log in${kept}`,
     );
     return EXIT_CODE.ok;
-  } catch (error) {
-    throw error instanceof AdminError
-      ? new CliError(error.message, EXIT_CODE.unavailable, { cause: error })
-      : error;
-  }
+  });
 }
 
 /**
