@@ -1,3 +1,4 @@
+import type { FairBudgetDependencies } from "../fairness/fair-budget.ts";
 import type { RpcService } from "../grpc/rpc.ts";
 import type { Clock } from "../utils/clock.ts";
 import type { AdminToken } from "./admin-token.ts";
@@ -45,7 +46,9 @@ export interface ServiceEnvironment extends NodeAccess {
   readonly rangeReadBytesMax: number;
   readonly watchHubs: WatchHubs;
   readonly anonymousCalls: AnonymousCalls;
-  readonly meters: Pick<UserMeters, "of">;
+  readonly meters: Pick<UserMeters, "of" | "partyOf">;
+  /** What a service needs to create a `FairBudget` of its own. */
+  readonly fairness: FairBudgetDependencies;
   /** Returns the etcd release whose API all members currently support. */
   etcdRelease(): EtcdRelease;
 }

@@ -3,6 +3,7 @@ import { StateMachineError } from "../state-machine/errors.ts";
 import type { CommandRejection, CommandResult, SessionRefusal } from "../state-machine/types.ts";
 import { StorageError } from "../storage/types.ts";
 import { assertNever } from "../utils/assert.ts";
+import { BudgetError } from "../fairness/fair-budget.ts";
 import { RangeBudgetError } from "./limits/range-budget.ts";
 import { RPC_CODE, type RpcCode, RpcError, toInternalError } from "../grpc/rpc-error.ts";
 
@@ -131,7 +132,7 @@ function convert(error: unknown, dialect: ErrorDialect): RpcError {
   if (error instanceof StateMachineError) {
     return fromStateMachineError(error);
   }
-  if (error instanceof RangeBudgetError) {
+  if (error instanceof RangeBudgetError || error instanceof BudgetError) {
     const message = dialect === "etcd" ? "etcdserver: too many requests" : error.message;
     return new RpcError(RPC_CODE.RESOURCE_EXHAUSTED, message, { cause: error });
   }

@@ -1,3 +1,4 @@
+import { createParty, type Party } from "../fairness/party.ts";
 import type { Buffer } from "node:buffer";
 import type { Identity } from "../tls/policy.ts";
 import type { Caller } from "../model/caller.ts";
@@ -51,6 +52,8 @@ export interface Http2CallDependencies {
   readonly identity: Identity | null;
 }
 
+const ANY_CONNECTION = createParty("connection", "a connection");
+
 /**
  * One gRPC call on an HTTP/2 stream. Its AbortSignal, timers and trailers are created only on
  * demand, as most calls need none of them.
@@ -61,6 +64,7 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
   readonly stopping: AbortSignal;
   readonly identity: Identity | null;
   caller: Caller | null = null;
+  party: Party = ANY_CONNECTION;
   protected readonly stream: ResponseStream;
   protected readonly messageBytesMax: number;
   readonly #headers: RequestHeaders;

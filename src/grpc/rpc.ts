@@ -1,4 +1,5 @@
 import type { Reader } from "protobufjs";
+import type { Party } from "../fairness/party.ts";
 import type { Identity } from "../tls/policy.ts";
 import type { Caller } from "../model/caller.ts";
 import { limitFields } from "./field-limit.ts";
@@ -47,6 +48,11 @@ export interface RpcContext {
    * users, or authentication is off.
    */
   caller: Caller | null;
+  /**
+   * On whose account the call uses shared budgets. This is the call's connection at first, and
+   * becomes its user, the guests or the cluster once the caller is known.
+   */
+  party: Party;
   /** Returns the first value of a text header. `name` must be in lower case. */
   header(name: string): string | null;
   /** Sets a trailer, which is sent with the status, also when the call fails. */
@@ -212,6 +218,7 @@ export function withSignal(context: RpcContext, signal: AbortSignal): RpcContext
     stopping: context.stopping,
     identity: context.identity,
     caller: context.caller,
+    party: context.party,
     header: (name) => context.header(name),
     setTrailer: (name, value) => context.setTrailer(name, value),
     onEnd: (callback) => context.onEnd(callback),

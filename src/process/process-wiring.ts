@@ -22,6 +22,7 @@ import { memberHosts } from "./ports/member-hosts.ts";
 import { type MemoryPlan, shareRangeBytes } from "./memory/memory-plan.ts";
 import type { NodeProcessOptions } from "./options.ts";
 import { Ports } from "./ports/ports.ts";
+import { reportFairness } from "./fairness-metrics.ts";
 import { createRangeBudgets } from "./memory/range-budgets.ts";
 import { ownNames } from "./ports/own-names.ts";
 import type { Readiness } from "./readiness.ts";
@@ -114,6 +115,7 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
     rangeBytes: memory.rangeBytes,
     requestBytesMax: options.limits.requestBytesMax,
   });
+  const fairness = reportFairness({ registry, clock, logger });
   const watchHubs = createWatchHubs({ ...options, ...shares, memory }, { clock });
   const metrics = createProcessMetrics({
     registry,
@@ -139,6 +141,7 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
     requestBytesMax: options.limits.requestBytesMax,
     streamProposalsMax: options.limits.streamProposalsMax,
     ...createRangeBudgets(shares, { clock, metrics }),
+    fairness,
     watchHubs,
     anonymousCalls,
     meters: reportedMeters({ registry, clock, machine: () => assigned()?.kv ?? null }),

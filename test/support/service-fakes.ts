@@ -1,4 +1,6 @@
 import type { ServedNode } from "../../src/api/served-node.ts";
+import type { FairBudgetDependencies } from "../../src/fairness/fair-budget.ts";
+import { createParty, type Party } from "../../src/fairness/party.ts";
 import { toInternalError } from "../../src/grpc/rpc-error.ts";
 import type { RpcContext, RpcService } from "../../src/grpc/rpc.ts";
 import type { NodeStatus, ProposalResult } from "../../src/node.ts";
@@ -53,6 +55,18 @@ export class FakeClock implements Clock {
   }
 }
 
+const CONNECTION = createParty("connection", "the connection of a test");
+
+/** The dependencies of a `FairBudget`. `events` lists what it has reported. */
+export function fakeFairness(clock: Clock): FairBudgetDependencies & { readonly events: string[] } {
+  const events: string[] = [];
+  return {
+    clock,
+    events,
+    report: (_budget, { kind, party }) => void events.push(`${kind} ${party.name}`),
+  };
+}
+
 export interface FakeContext extends RpcContext {
   readonly trailers: Record<string, string>;
   /** True after `destroyConnection`. */
@@ -68,6 +82,7 @@ export function fakeContext(options: {
   readonly stopping?: AbortSignal;
   readonly identity?: Identity;
   readonly caller?: Caller;
+  readonly party?: Party;
 }): FakeContext {
   const trailers: Record<string, string> = {};
   const endCallbacks: (() => void)[] = [];
@@ -77,6 +92,7 @@ export function fakeContext(options: {
     stopping: options.stopping ?? new AbortController().signal,
     identity: options.identity ?? null,
     caller: options.caller ?? null,
+    party: options.party ?? CONNECTION,
     header: (name) => options.headers?.[name] ?? null,
     setTrailer: (name, value) => {
       trailers[name] = value;

@@ -11,14 +11,22 @@ interface MeteredCall {
  * Wraps a service so that it enforces each user's limits on calls and streams. `context.caller`
  * must already be set when the wrapper runs.
  */
-export function meterService(service: RpcService, meters: Pick<UserMeters, "of">): RpcService {
+export function meterService(
+  service: RpcService,
+  meters: Pick<UserMeters, "of" | "partyOf">,
+): RpcService {
+  const meterOf = (context: RpcContext): UserMeter | null => {
+    const meter = meters.of(context.caller);
+    context.party = meter?.party ?? meters.partyOf(context.caller) ?? context.party;
+    return meter;
+  };
   const metered = (method: RpcMethod): RpcMethod =>
     method.kind === "unary"
       ? {
           kind: "unary",
           name: method.name,
           call: (request, context) => {
-            const meter = meters.of(context.caller);
+            const meter = meterOf(context);
             return meter === null
               ? method.call(request, context)
               : callOnce(method, request, { context, meter });
@@ -28,7 +36,7 @@ export function meterService(service: RpcService, meters: Pick<UserMeters, "of">
           ...method,
           kind: "stream",
           call: (requests, context) => {
-            const meter = meters.of(context.caller);
+            const meter = meterOf(context);
             if (meter === null) {
               return method.call(requests, context);
             }

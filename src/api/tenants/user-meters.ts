@@ -1,3 +1,4 @@
+import { CLUSTER_PARTY, createParty, GUESTS, type Party } from "../../fairness/party.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
 import { NO_LIMITS, type UserLimits } from "../../state-machine/kv/commands/managed-change.ts";
@@ -15,13 +16,15 @@ const OTHER_STREAMS_MAX = 500;
 
 /** Tracks one user's calls, watches and streams at this member, together with the user's limits. */
 export class UserMeter {
+  readonly party: Party;
   readonly calls: CallLimit;
   watches = 0;
   readonly refusals: { storage: number; watches: number } = { storage: 0, watches: 0 };
   #limits = NO_LIMITS;
   #streams = 0;
 
-  constructor(dependencies: CallLimitDependencies) {
+  constructor(name: string, dependencies: CallLimitDependencies) {
+    this.party = createParty("user", `user ${JSON.stringify(name)}`);
     this.calls = new CallLimit(dependencies);
   }
 
@@ -114,6 +117,17 @@ export class UserMeters {
   }
 
   /**
+   * Returns on whose account the caller uses shared budgets, or null if each of its connections is
+   * a party of its own because the cluster does not require a login.
+   */
+  partyOf(caller: Caller | null): Party | null {
+    if (caller === null || (caller.kind === "anonymous" && this.#follow()?.mode !== "Require")) {
+      return null;
+    }
+    return caller.kind === "cluster" ? CLUSTER_PARTY : (this.of(caller)?.party ?? GUESTS);
+  }
+
+  /**
    * Returns the current usage of all users that the Kubernetes operator manages, and of other users
    * that have a limit.
    */
@@ -137,7 +151,7 @@ export class UserMeters {
   #meterOf(name: string, state: AuthState): UserMeter {
     let meter = this.#meters.get(name);
     if (meter === undefined) {
-      meter = new UserMeter(this.#dependencies);
+      meter = new UserMeter(name, this.#dependencies);
       meter.setLimits(state.limitsOf(name));
       this.#meters.set(name, meter);
     }

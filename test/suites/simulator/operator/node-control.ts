@@ -1,4 +1,5 @@
 import { WITHOUT_TLS } from "../../../support/service-fakes.ts";
+import { CLUSTER_PARTY } from "../../../../src/fairness/party.ts";
 import { initialClusterState } from "../../../../src/node.ts";
 import { createAdminService } from "../../../../src/api/services/admin-service.ts";
 import { toRaftStatus } from "../../../../src/api/status.ts";
@@ -86,6 +87,7 @@ export class NodeControl implements ProcessControl {
       stopping: NEVER.signal,
       identity: null,
       caller: null,
+      party: CLUSTER_PARTY,
       header: () => null,
       setTrailer: () => undefined,
       onEnd: () => undefined,

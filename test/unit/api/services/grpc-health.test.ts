@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { CLUSTER_PARTY } from "../../../../src/fairness/party.ts";
 import { GrpcHealth } from "../../../../src/api/services/grpc-health.ts";
 import { grpc } from "../../../../src/gen/proto.js";
 import type { RpcContext } from "../../../../src/grpc/rpc.ts";
@@ -15,6 +16,7 @@ function contextOf(signal: AbortSignal = new AbortController().signal): RpcConte
     stopping: new AbortController().signal,
     identity: null,
     caller: null,
+    party: CLUSTER_PARTY,
     header: () => null,
     setTrailer: () => undefined,
     onEnd: () => undefined,

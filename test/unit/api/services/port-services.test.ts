@@ -20,7 +20,7 @@ import {
   callUnary,
   fakeContext,
   fakeNode,
-  fakeRangeMetrics,
+  fakeFairness, fakeRangeMetrics,
 } from "../../../support/service-fakes.ts";
 import { fakeAccess } from "../../../support/fake-access.ts";
 import { KvDriver } from "../../../support/kv-driver.ts";
@@ -79,7 +79,8 @@ function services(facts: { readonly isKv: boolean }): ReturnType<typeof createPo
       { clock, yieldToIo },
     ),
     anonymousCalls: new AnonymousCalls(),
-    meters: { of: () => null },
+    meters: { of: () => null, partyOf: () => null },
+    fairness: fakeFairness(new FakeClock()),
     etcdRelease: () => ETCD_3_7,
     ...facts,
   };

@@ -1,6 +1,7 @@
 import protobuf from "protobufjs";
 import { FileDescriptorProto } from "protobufjs/ext/descriptor.js";
 import { describe, expect, it } from "vitest";
+import { CLUSTER_PARTY } from "../../../../src/fairness/party.ts";
 import { reflectionServices } from "../../../../src/api/services/reflection.ts";
 import { grpc } from "../../../../src/gen/proto.js";
 import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
@@ -16,6 +17,7 @@ const CONTEXT: RpcContext = {
   stopping: new AbortController().signal,
   identity: null,
   caller: null,
+  party: CLUSTER_PARTY,
   header: () => null,
   setTrailer: () => undefined,
   onEnd: () => undefined,
