@@ -15,6 +15,7 @@ import { HealthServer } from "./kube-runtime/http.ts";
 import { INFORMER_DEFAULTS } from "./kube-runtime/informer.ts";
 import { KUBE_CLIENT_DEFAULTS, KubeClient } from "./kube-runtime/kube-client.ts";
 import type { KubeTransport } from "./kube-runtime/kube-transport.ts";
+import { RAFT_CLUSTERS } from "./kube-runtime/kube-kinds.ts";
 import { isLeaseHeld } from "./kube-runtime/lease-holder.ts";
 import { LEASE_DEFAULTS, LeaseElection } from "./kube-runtime/lease-election.ts";
 import { LEADER_WATCH_DEFAULTS, LeaderWatch } from "./reconcile/leader-watch.ts";
@@ -31,7 +32,7 @@ import { SharedClusters } from "./users/shared-clusters.ts";
 import { findUndeclaredUsers } from "./users/undeclared-users.ts";
 import { registerUserMetrics } from "./users/user-metrics.ts";
 import { UserReconciler } from "./users/user-reconciler.ts";
-import { WATCHED_USERS } from "./users/watched-users.ts";
+import { clusterOfWatched, WATCHED_USERS } from "./users/watched-users.ts";
 
 export interface OperatorProcessOptions {
   /** The namespaces to watch. An empty list means all namespaces. */
@@ -69,7 +70,8 @@ export interface OperatorProcessDependencies {
   readonly crashPoint: (name: string) => void;
 }
 
-const CLUSTERS_MAX = 10_000;
+/** The most resources of one kind and namespace that are queued. */
+const KEYS_MAX = 10_000;
 /** How long the operator may take to write its last Kubernetes events when the process stops. */
 const EVENTS_DRAIN_MS = 3_000;
 
@@ -165,12 +167,20 @@ export class OperatorProcess {
       // The backoff after a failed reconcile is at most the interval between two reconciles of a
       // healthy cluster, so that one write that the API server keeps refusing does not delay other
       // repairs.
-      queue: { backoff: { baseMs: 200, maxMs: 30_000 }, keysMax: CLUSTERS_MAX },
+      queue: { backoff: { baseMs: 200, maxMs: 30_000 }, keysMax: KEYS_MAX },
     };
     this.#backups = createBackupLoops(loop, { ...shared, events: this.#events });
     this.#users = new MainLoop(
       { ...loop, controller: "raftuser", workers: options.workers, watched: [WATCHED_USERS] },
-      { ...shared, reconciler: this.#ending.spare(users) },
+      {
+        ...shared,
+        reconciler: this.#ending.spare(users),
+        // A cluster that does not exist cannot keep a worker waiting.
+        clusterOf: (user) => {
+          const cluster = clusterOfWatched(user);
+          return this.#loop.hasSeen({ kind: RAFT_CLUSTERS, ...cluster }) ? cluster : null;
+        },
+      },
     );
     this.#loop = new MainLoop(
       {

@@ -152,6 +152,11 @@ export class Informer {
     return [...this.#objects.values()];
   }
 
+  /** Returns the cached object with this namespace and name, or null if there is none. */
+  get(key: ClusterKey): KubeObject | null {
+    return this.#objects.get(keyText(key)) ?? null;
+  }
+
   /** Whether the informer currently knows an object with this namespace and name. */
   has(key: ClusterKey): boolean {
     return this.#objects.has(keyText(key));

@@ -72,7 +72,7 @@ export interface MainLoopOptions {
   /** How long running reconciles may continue after a stop; then their signal aborts. */
   readonly drainMs: number;
   readonly informer: Omit<InformerOptions, "kind" | "namespace" | "labelSelector">;
-  readonly queue: Omit<WorkQueueOptions, "name">;
+  readonly queue: Omit<WorkQueueOptions, "name" | "workers">;
 }
 
 export interface MainLoopDependencies {
@@ -87,6 +87,11 @@ export interface MainLoopDependencies {
    * leader.
    */
   readonly onChange?: (key: ClusterKey, watched: WatchedKind) => void;
+  /**
+   * Returns the cluster that the reconcile of a cached resource has to ask, or null. The resources
+   * of one cluster get only some of the workers, because that cluster may not respond.
+   */
+  readonly clusterOf?: (object: KubeObject) => ClusterKey | null;
 }
 
 /**
@@ -132,8 +137,16 @@ export class MainLoop {
     this.#logger = dependencies.logger;
     this.#metrics = dependencies.metrics;
     this.#queue = new WorkQueue(
-      { ...options.queue, name: options.controller },
-      { clock: dependencies.clock, metrics: dependencies.metrics },
+      { ...options.queue, name: options.controller, workers: options.workers },
+      {
+        clock: dependencies.clock,
+        metrics: dependencies.metrics,
+        clusterOf: (key) => {
+          const object = this.#cached(key);
+          const cluster = object && dependencies.clusterOf?.(object);
+          return cluster ? keyText(cluster) : null;
+        },
+      },
     );
     this.#metrics.maxConcurrentReconciles.set({ controller: options.controller }, options.workers);
     const namespaces = options.namespaces.length === 0 ? [null] : options.namespaces;
@@ -402,7 +415,7 @@ export class MainLoop {
       });
       return;
     }
-    if (error instanceof HostError && error.code === "FORBIDDEN" && !this.#isKnown(key)) {
+    if (error instanceof HostError && error.code === "FORBIDDEN" && this.#cached(key) === null) {
       // The reconcile was forbidden, and the watches no longer know the resource. This happens when
       // its namespace was deleted, together with the operator's permissions there, so it does not
       // count as an error and is not retried.
@@ -420,8 +433,11 @@ export class MainLoop {
     this.#logger.error("reconcile failed", { cluster: key, error: textOfError(error), delayMs });
   }
 
-  #isKnown(key: string): boolean {
-    return this.resources.some((resource) => keyText(resource) === key);
+  #cached(key: string): KubeObject | null {
+    const found = this.#informers.map(({ primary, informer }) =>
+      primary ? informer.get(keyOf(key)) : null,
+    );
+    return found.find((object) => object !== null) ?? null;
   }
 
   #count(result: string): void {

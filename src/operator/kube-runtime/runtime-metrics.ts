@@ -105,7 +105,7 @@ export class RuntimeMetrics {
     );
     this.queueRefusedTotal = counter(
       "raft_operator_workqueue_refused_total",
-      "Keys refused by the full queue",
+      "Keys refused because their namespace has too many in the queue",
       ["name"],
     );
     this.queueUnfinishedSeconds = this.#runningGauge({

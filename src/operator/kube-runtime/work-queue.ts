@@ -1,6 +1,7 @@
 import type { Clock } from "../../utils/clock.ts";
 import { type BackoffOptions, exponentialMs } from "../../utils/backoff.ts";
 import { onAbort } from "../../utils/on-abort.ts";
+import { ReadyKeys } from "./ready-keys.ts";
 import type { RuntimeMetrics } from "./runtime-metrics.ts";
 
 export interface WorkQueueOptions {
@@ -9,15 +10,18 @@ export interface WorkQueueOptions {
   /** The delay of a key's first retry, and the longest delay. */
   readonly backoff: BackoffOptions;
   /**
-   * The most keys (resources to reconcile) that may be waiting, delayed or in progress. Further
-   * keys are refused, and are added again when all resources are next listed.
+   * The most keys (resources to reconcile) of one namespace that may be waiting, delayed or in
+   * progress. Further keys are refused, and are added again when all resources are next listed.
    */
   readonly keysMax: number;
+  /** How many workers take keys from this queue. */
+  readonly workers: number;
 }
 
 /**
  * Keys to work on, each at most once. Adding a key that is already waiting has no effect; one that
- * is in progress waits until its worker is done.
+ * is in progress waits until its worker is done. A key is `NAMESPACE/NAME`, and namespaces take
+ * turns (see `ReadyKeys`).
  *
  *     absent -- add --> waiting -- take --> taken -- done --> absent
  *     taken -- add --> taken and dirty -- done --> waiting
@@ -27,10 +31,11 @@ export class WorkQueue {
   readonly #options: WorkQueueOptions;
   readonly #clock: Clock;
   readonly #metrics: RuntimeMetrics;
-  /**
-   * The keys that are ready for a worker, in order of arrival, each with the time when it became
-   * ready.
-   */
+  readonly #clusterOf: (key: string) => string | null;
+  readonly #ready: ReadyKeys;
+  /** The keys that are waiting, delayed or in progress, by namespace. */
+  readonly #admitted = new Map<string, Set<string>>();
+  /** The keys that are ready for a worker, each with the time when it became ready. */
   readonly #waiting = new Map<string, number>();
   /**
    * The keys that workers are currently reconciling, each with the time when a worker took it from
@@ -45,10 +50,17 @@ export class WorkQueue {
 
   constructor(
     options: WorkQueueOptions,
-    dependencies: { readonly clock: Clock; readonly metrics: RuntimeMetrics },
+    dependencies: {
+      readonly clock: Clock;
+      readonly metrics: RuntimeMetrics;
+      /** Returns the cluster that the key's reconcile may have to wait for, or null. */
+      readonly clusterOf: (key: string) => string | null;
+    },
   ) {
     this.#options = options;
     this.#clock = dependencies.clock;
+    this.#clusterOf = dependencies.clusterOf;
+    this.#ready = new ReadyKeys(options);
     this.#metrics = dependencies.metrics;
     this.#metrics.followQueue(options.name, () =>
       [...this.#taken.values()].map((takenMs) => (this.#clock.now() - takenMs) / 1000),
@@ -128,15 +140,15 @@ export class WorkQueue {
   }
 
   /**
-   * Returns the oldest ready key, which belongs to the caller until `done`. Null when the signal
-   * aborts or the queue is closed.
+   * Returns the key whose turn it is, which belongs to the caller until `done`. Null when the
+   * signal aborts or the queue is closed.
    */
   take(signal: AbortSignal): Promise<string | null> {
     if (this.#closed || signal.aborted) {
       return Promise.resolve(null);
     }
-    const [first] = this.#waiting.keys();
-    if (first !== undefined) {
+    const first = this.#ready.start();
+    if (first !== null) {
       return Promise.resolve(this.#assign(first));
     }
     return new Promise((resolve) => {
@@ -162,6 +174,7 @@ export class WorkQueue {
       return;
     }
     this.#taken.delete(key);
+    this.#ready.finish(key);
     this.#metrics.queueWorkDurationSeconds.observe(
       { name: this.#options.name },
       (this.#clock.now() - takenMs) / 1000,
@@ -169,6 +182,9 @@ export class WorkQueue {
     if (this.#dirty.delete(key) && !this.#closed) {
       this.#undelay(key);
       this.#offer(key);
+    } else {
+      this.#releaseIfIdle(key);
+      this.#dispatch();
     }
   }
 
@@ -180,8 +196,13 @@ export class WorkQueue {
     for (const { timer } of this.#delayed.values()) {
       timer[Symbol.dispose]();
     }
+    const keys = [...this.#delayed.keys(), ...this.#waiting.keys()];
     this.#delayed.clear();
     this.#waiting.clear();
+    this.#ready.clear();
+    for (const key of keys) {
+      this.#releaseIfIdle(key);
+    }
     this.#dirty.clear();
     this.#failures.clear();
     this.#measureDepth();
@@ -203,24 +224,45 @@ export class WorkQueue {
     if (this.#closed) {
       return false;
     }
-    const known = this.#waiting.has(key) || this.#taken.has(key) || this.#delayed.has(key);
-    const total = this.#waiting.size + this.#taken.size + this.#delayed.size;
-    if (!known && total >= this.#options.keysMax) {
+    const namespace = namespaceOf(key);
+    const keys = this.#admitted.get(namespace) ?? new Set<string>();
+    if (!keys.has(key) && keys.size >= this.#options.keysMax) {
       this.#metrics.queueRefusedTotal.inc({ name: this.#options.name });
       return false;
     }
+    this.#admitted.set(namespace, keys.add(key));
     return true;
+  }
+
+  /** Frees the place of a key that is not waiting, unless it is delayed or in progress. */
+  #releaseIfIdle(key: string): void {
+    if (this.#delayed.has(key) || this.#taken.has(key)) {
+      return;
+    }
+    const keys = this.#admitted.get(namespaceOf(key));
+    keys?.delete(key);
+    if (keys?.size === 0) {
+      this.#admitted.delete(namespaceOf(key));
+    }
   }
 
   #offer(key: string): void {
     this.#metrics.queueAddsTotal.inc({ name: this.#options.name });
     this.#waiting.set(key, this.#clock.now());
-    const taker = this.#takers.shift();
-    if (taker === undefined) {
-      this.#measureDepth();
-    } else {
-      taker(this.#assign(key));
+    this.#ready.add(key, { namespace: namespaceOf(key), cluster: this.#clusterOf(key) });
+    this.#dispatch();
+  }
+
+  /** Gives keys to the workers that are waiting, as long as there are keys that may start. */
+  #dispatch(): void {
+    while (this.#takers.length > 0) {
+      const key = this.#ready.start();
+      if (key === null) {
+        break;
+      }
+      this.#takers.shift()?.(this.#assign(key));
     }
+    this.#measureDepth();
   }
 
   #assign(key: string): string {
@@ -244,4 +286,8 @@ export class WorkQueue {
   #measureDepth(): void {
     this.#metrics.queueDepth.set({ name: this.#options.name }, this.#waiting.size);
   }
+}
+
+function namespaceOf(key: string): string {
+  return key.slice(0, Math.max(0, key.indexOf("/")));
 }

@@ -102,7 +102,11 @@ export function reach(facts: UserFacts): ReachResult {
  * mistyped label must not lock out a Kubernetes control plane that stores its data in the cluster,
  * or stop the renewal of its certificate.
  */
-export function whyNotAllowed({ user, cluster, namespaceLabels }: UserFacts): UserVerdict | null {
+export function whyNotAllowed({
+  user,
+  cluster,
+  namespaceLabels,
+}: Omit<UserFacts, "leader">): UserVerdict | null {
   if (!isGuest(user) || cluster.kind !== "found") {
     return null;
   }

@@ -7,6 +7,7 @@ import type { KubeClient } from "../kube-runtime/kube-client.ts";
 import { NAMESPACES, RAFT_USERS, SECRETS } from "../kube-runtime/kube-kinds.ts";
 import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { assignedPods, leaderOf } from "../members/identity.ts";
+import { whyNotAllowed } from "./judge-user.ts";
 import {
   clusterKeyOf,
   isGuest,
@@ -86,11 +87,16 @@ export async function lookAtUser(
     isGuest(user) ? readLabels(client, key.namespace, signal) : {},
     clusters.read(clusterKeyOf(user), signal),
   ]);
-  const leader: LeaderAnswer =
-    cluster.kind === "found"
-      ? await askLeader(user, cluster.observation, dependencies, signal)
-      : { kind: "unavailable", why: "it was not found" };
-  return { user, secret, passwordSecret, namespaceLabels, cluster, leader };
+  const facts = { user, secret, passwordSecret, namespaceLabels, cluster };
+  if (cluster.kind !== "found") {
+    return { ...facts, leader: { kind: "unavailable", why: "it was not found" } };
+  }
+  // Any namespace can create RaftUsers, so those that were never admitted must not cost the leader
+  // a call. One that was admitted earlier may still have to be deleted from the cluster.
+  if (user.status?.credentials === undefined && whyNotAllowed(facts) !== null) {
+    return { ...facts, leader: { kind: "unavailable", why: "it was not asked" } };
+  }
+  return { ...facts, leader: await askLeader(user, cluster.observation, dependencies, signal) };
 }
 
 async function readLabels(

@@ -1,11 +1,11 @@
-import { textAt } from "../../utils/json.ts";
-import type { ClusterKey } from "../crd/names.ts";
+import { type ClusterKey, keyText } from "../crd/names.ts";
 import { AdminError } from "../facts/admin-client.ts";
 import type { UndeclaredUsersQuestion } from "../facts/ask.ts";
 import type { UserAdminClient } from "../facts/user-admin.ts";
 import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import { usersLeader } from "./look-at-user.ts";
 import { userNameOf } from "./raft-user.ts";
+import { clusterOfWatched } from "./watched-users.ts";
 
 /**
  * The timeout for listing a cluster's users. The result is only used for a status condition, so it
@@ -76,9 +76,7 @@ function undeclared(
   const declared = new Set(
     raftUsers.flatMap((user) => {
       const { namespace = "", name } = user.metadata;
-      const isOwn =
-        textAt(user, "clusterName") === cluster.name &&
-        (textAt(user, "clusterNamespace") ?? namespace) === cluster.namespace;
+      const isOwn = keyText(clusterOfWatched(user)) === keyText(cluster);
       return isOwn ? [userNameOf({ metadata: { namespace, name } })] : [];
     }),
   );

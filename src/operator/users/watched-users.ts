@@ -1,4 +1,7 @@
+import { textAt } from "../../utils/json.ts";
+import type { ClusterKey } from "../crd/names.ts";
 import { RAFT_USERS } from "../kube-runtime/kube-kinds.ts";
+import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import type { WatchedKind } from "../kube-runtime/main-loop.ts";
 import { shownUser } from "./user-metrics.ts";
 
@@ -16,3 +19,11 @@ export const WATCHED_USERS: WatchedKind = {
   keeps: shownUser,
   toKey: ({ metadata }) => ({ namespace: metadata.namespace ?? "", name: metadata.name }),
 };
+
+/** Returns the cluster of a RaftUser that the watch has cached. */
+export function clusterOfWatched(user: KubeObject): ClusterKey {
+  return {
+    namespace: textAt(user, "clusterNamespace") ?? user.metadata.namespace ?? "",
+    name: textAt(user, "clusterName") ?? "",
+  };
+}

@@ -369,6 +369,7 @@ describe("a RaftUser of another namespace", () => {
     world.server.change("raftclusters", "demo", { spec: { auth: { namespaceSelector } } });
     expect(await world.reconcile("team/guest")).toBe("NotAllowed");
     expect(world.get("secrets", "team/guest")).toBeNull();
+    expect(world.userReads).toBe(0);
 
     label("yes");
     expect(await world.reconcile("team/guest")).toBe("Ready");

@@ -92,6 +92,8 @@ export class UserWorld {
   reconciler: UserReconciler;
   /** How often `usersDeclared` has asked the node for its users. */
   userListings = 0;
+  /** How often the reconciler has asked the node about a user. */
+  userReads = 0;
   readonly #memory: UndeclaredUsersQuestion["memory"] = { managedUsers: null };
   readonly #world: World;
   readonly #node: RaftNodeProcess;
@@ -262,7 +264,10 @@ export class UserWorld {
     const real = new UserAdminClient();
     const nowMs = (): number => this.nowMs;
     const users: UserAdmin = {
-      readUser: (target, name) => real.readUser(this.#target(target), name, PATIENT),
+      readUser: (target, name) => {
+        this.userReads += 1;
+        return real.readUser(this.#target(target), name, PATIENT);
+      },
       listRetained: (target) => real.listRetained(this.#target(target), PATIENT),
       putUser: (target, put) => real.putUser(this.#target(target), put, PATIENT),
       deleteUser: (target, name) => real.deleteUser(this.#target(target), name, PATIENT),

@@ -15,8 +15,18 @@ function createQueue(options: { readonly keysMax?: number } = {}): {
   const clock = new ManualClock();
   const registry = new Registry();
   const queue = new WorkQueue(
-    { name: "q", backoff: { baseMs: 200, maxMs: 300_000 }, keysMax: options.keysMax ?? 100 },
-    { clock, metrics: new RuntimeMetrics({ registry }) },
+    {
+      name: "q",
+      backoff: { baseMs: 200, maxMs: 300_000 },
+      keysMax: options.keysMax ?? 100,
+      workers: 4,
+    },
+    {
+      clock,
+      metrics: new RuntimeMetrics({ registry }),
+      // In these tests, the key `a/x@c` belongs to the cluster `c`.
+      clusterOf: (key) => key.split("@")[1] ?? null,
+    },
   );
   const stop = new AbortController();
   return { queue, clock, registry, take: () => queue.take(stop.signal), stop };
@@ -190,5 +200,89 @@ describe("work queue", () => {
     const text = await registry.metrics();
     expect(text).toContain('workqueue_queue_duration_seconds_sum{name="q"} 2');
     expect(text).toContain('workqueue_work_duration_seconds_sum{name="q"} 3');
+  });
+});
+
+describe("a work queue that namespaces and clusters share", () => {
+  /** Returns the keys that four workers get, none of which finishes. It is updated later. */
+  async function occupy(take: () => Promise<string | null>): Promise<(string | null)[]> {
+    const taken: (string | null)[] = [];
+    for (let worker = 0; worker < 4; worker += 1) {
+      void take().then((key) => taken.push(key));
+    }
+    await Promise.resolve();
+    return taken;
+  }
+
+  it("admits and serves another namespace at once when one has filled its share", async () => {
+    const { queue, take } = createQueue({ keysMax: 10_000 });
+    for (let number = 0; number < 10_000; number += 1) {
+      queue.add(`flood/${number}`);
+    }
+
+    expect([queue.add("flood/more"), queue.add("team/revoked")]).toEqual([false, true]);
+    expect([await take(), await take()]).toEqual(["flood/0", "team/revoked"]);
+  });
+
+  it("frees a namespace's places when its keys are done or cleared, but not while delayed", async () => {
+    const { queue, take } = createQueue({ keysMax: 1 });
+    queue.add("a/1");
+    await take();
+    queue.done("a/1");
+    expect(queue.add("a/2")).toBe(true);
+    await take();
+    queue.addAfter("a/2", 10);
+    queue.done("a/2");
+    expect(queue.add("a/3")).toBe(false);
+    queue.clear();
+    expect(queue.add("a/3")).toBe(true);
+  });
+
+  it("keeps a worker free while two clusters do not respond, even within their namespaces", async () => {
+    const { queue, take } = createQueue();
+    for (const cluster of ["down", "stuck"]) {
+      for (let number = 0; number < 20; number += 1) {
+        queue.add(`team-${number}/user@${cluster}`);
+      }
+    }
+    const taken = await occupy(take);
+    expect(taken).toHaveLength(3);
+
+    queue.add("team-9/revoked@healthy");
+    await Promise.resolve();
+
+    expect(taken.slice(3)).toEqual(["team-9/revoked@healthy"]);
+  });
+
+  it("gives one namespace half of the workers, however many clusters it uses", async () => {
+    const { queue, take } = createQueue();
+    for (const cluster of ["a", "b", "c", "d"]) {
+      queue.add(`team/user@${cluster}`);
+    }
+    const taken = await occupy(take);
+    expect(taken).toEqual(["team/user@a", "team/user@b"]);
+
+    queue.done("team/user@a");
+    await Promise.resolve();
+
+    expect(taken.slice(2)).toEqual(["team/user@c"]);
+  });
+
+  it("lets namespaces take turns at the workers of a cluster that they share", async () => {
+    const { queue, take } = createQueue();
+    for (let number = 0; number < 50; number += 1) {
+      queue.add(`flood/${number}@shared`);
+      queue.add(`torrent/${number}@shared`);
+    }
+    const taken = await occupy(take);
+    queue.add("team/revoked@shared");
+
+    for (let turn = 0; turn < 3; turn += 1) {
+      queue.done(taken[turn] ?? "");
+      void take().then((key) => taken.push(key));
+      await Promise.resolve();
+    }
+
+    expect(taken).toContain("team/revoked@shared");
   });
 });
