@@ -1,4 +1,4 @@
-import type { FairBudgetDependencies } from "../fairness/fair-budget.ts";
+import type { FairBudget, FairBudgetDependencies } from "../fairness/fair-budget.ts";
 import type { RpcService } from "../grpc/rpc.ts";
 import type { Clock } from "../utils/clock.ts";
 import type { AdminToken } from "./admin-token.ts";
@@ -7,7 +7,6 @@ import type { EtcdRelease } from "./etcd-version.ts";
 import type { IntegrityPort } from "./integrity/integrity-port.ts";
 import type { NodeAccess } from "./node-access.ts";
 import type { ProcessControl } from "./process-control.ts";
-import type { RangeBudget } from "./limits/range-budget.ts";
 import type { UserMeters } from "./tenants/user-meters.ts";
 import type { WatchHubs } from "./watch/watch-hubs.ts";
 
@@ -33,13 +32,13 @@ export interface ServiceEnvironment extends NodeAccess {
    * The memory budget for single-key reads. It is separate so that they do not wait for range
    * reads.
    */
-  readonly keyBudget: RangeBudget;
-  readonly rangeBudget: RangeBudget;
+  readonly keyBudget: FairBudget;
+  readonly rangeBudget: FairBudget;
   /**
    * The memory budget for large range reads, which are read from the store while they are sent. It
    * is separate so that small range reads do not wait for large ones.
    */
-  readonly longRangeBudget: RangeBudget;
+  readonly longRangeBudget: FairBudget;
   /** The size of the largest response that holds the value of a single key. */
   readonly keyAnswerBytesMax: number;
   /** The memory that one key range may take while it is read. */

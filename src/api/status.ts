@@ -4,7 +4,6 @@ import type { CommandRejection, CommandResult, SessionRefusal } from "../state-m
 import { StorageError } from "../storage/types.ts";
 import { assertNever } from "../utils/assert.ts";
 import { BudgetError } from "../fairness/fair-budget.ts";
-import { RangeBudgetError } from "./limits/range-budget.ts";
 import { RPC_CODE, type RpcCode, RpcError, toInternalError } from "../grpc/rpc-error.ts";
 
 /**
@@ -12,6 +11,12 @@ import { RPC_CODE, type RpcCode, RpcError, toInternalError } from "../grpc/rpc-e
  * so `etcdserverpb` services use etcd's texts; `raft` services use full sentences.
  */
 export type ErrorDialect = "etcd" | "raft";
+
+/**
+ * Trailing metadata that names the shared budget for which a call waited in vain. The status text
+ * cannot name it, because etcd's clients compare that text.
+ */
+export const BUDGET_TRAILER = "raft-budget";
 
 /**
  * Trailing metadata of "not leader" errors: the leader's node id. Left out if the leader is
@@ -132,9 +137,10 @@ function convert(error: unknown, dialect: ErrorDialect): RpcError {
   if (error instanceof StateMachineError) {
     return fromStateMachineError(error);
   }
-  if (error instanceof RangeBudgetError || error instanceof BudgetError) {
+  if (error instanceof BudgetError) {
     const message = dialect === "etcd" ? "etcdserver: too many requests" : error.message;
-    return new RpcError(RPC_CODE.RESOURCE_EXHAUSTED, message, { cause: error });
+    const trailers = { [BUDGET_TRAILER]: error.budget };
+    return new RpcError(RPC_CODE.RESOURCE_EXHAUSTED, message, { trailers, cause: error });
   }
   return toInternalError(error);
 }

@@ -58,10 +58,13 @@ export interface WaitLimit {
 export class BudgetError extends Error {
   override readonly name = "BudgetError";
   readonly code: Refusal;
+  /** The name of the budget. */
+  readonly budget: string;
 
-  constructor(message: string, options: { readonly code: Refusal }) {
+  constructor(message: string, options: { readonly code: Refusal; readonly budget: string }) {
     super(message);
     this.code = options.code;
+    this.budget = options.budget;
   }
 }
 
@@ -331,7 +334,7 @@ export class FairBudget {
       code === "queueFull"
         ? `${waitersMax} calls are already waiting for this member's ${name} (${use}): try again later`
         : `the deadline passed while the call waited for this member's ${name} (${use}): try again later`,
-      { code },
+      { code, budget: name },
     );
   }
 }

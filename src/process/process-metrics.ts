@@ -1,6 +1,6 @@
 import { Counter, Gauge, type Registry, collectDefaultMetrics } from "prom-client";
 import type { StorageSpace } from "../storage/types.ts";
-import type { RangeRefusal } from "../api/limits/range-budget.ts";
+import type { Refusal } from "../fairness/fair-budget.ts";
 
 /** The Prometheus metrics about the process's storage, keys, certificate and Node.js runtime. */
 export class ProcessMetrics {
@@ -147,7 +147,7 @@ export class ProcessMetrics {
     this.#rangeBytes += bytes;
   }
 
-  rangeRefused(reason: RangeRefusal): void {
+  rangeRefused(reason: Refusal): void {
     this.#rangesRefused.inc({ reason });
   }
 }

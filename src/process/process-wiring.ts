@@ -140,11 +140,11 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
     requestTimeoutMs: options.requestTimeoutMs,
     requestBytesMax: options.limits.requestBytesMax,
     streamProposalsMax: options.limits.streamProposalsMax,
-    ...createRangeBudgets(shares, { clock, metrics }),
+    ...createRangeBudgets(shares, { fairness, metrics }),
     fairness,
     watchHubs,
     anonymousCalls,
-    meters: reportedMeters({ registry, clock, machine: () => assigned()?.kv ?? null }),
+    meters: reportedMeters({ registry, fairness, machine: () => assigned()?.kv ?? null }),
     etcdRelease: () => releases.current(),
   };
   // The services that read data out of a member that was taken out of service get that member's

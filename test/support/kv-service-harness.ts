@@ -1,7 +1,8 @@
 import { initialClusterState } from "../../src/core/members/initial-cluster-state.ts";
 import { createKvService } from "../../src/api/services/kv-service.ts";
 import { createLeaseService } from "../../src/api/services/lease-service.ts";
-import { RangeBudget } from "../../src/api/limits/range-budget.ts";
+import { UserMeters } from "../../src/api/tenants/user-meters.ts";
+import { FairBudget } from "../../src/fairness/fair-budget.ts";
 import type { RpcService } from "../../src/grpc/rpc.ts";
 import { guardStateStore } from "../../src/process/hosting/guarded-state-store.ts";
 import { KvStateMachine } from "../../src/state-machine/kv/kv-state-machine.ts";
@@ -12,7 +13,13 @@ import type { Storage } from "../../src/storage/types.ts";
 import { FORMAT_VERSION_VALUE_FILES } from "../../src/model/format-versions.ts";
 import type { KeyValueWrite } from "../../src/model/key-value.ts";
 import { fakeAccess } from "./fake-access.ts";
-import { FakeClock, type FakeNode, fakeNode, fakeRangeMetrics } from "./service-fakes.ts";
+import {
+  FakeClock,
+  fakeFairness,
+  type FakeNode,
+  fakeNode,
+  fakeRangeMetrics,
+} from "./service-fakes.ts";
 
 export interface KvServiceHarness {
   readonly service: RpcService;
@@ -22,9 +29,9 @@ export interface KvServiceHarness {
   readonly machine: KvStateMachine;
   readonly clock: FakeClock;
   readonly metrics: ReturnType<typeof fakeRangeMetrics>;
-  readonly keyBudget: RangeBudget;
-  readonly rangeBudget: RangeBudget;
-  readonly longRangeBudget: RangeBudget;
+  readonly keyBudget: FairBudget;
+  readonly rangeBudget: FairBudget;
+  readonly longRangeBudget: FairBudget;
   /** For each time that space was reclaimed, whether all that is compacted was removed by then. */
   readonly reclaims: readonly boolean[];
   /** What would have stopped the node. */
@@ -114,8 +121,15 @@ export async function createKvServiceHarness(options: {
   });
   const clock = new FakeClock();
   const metrics = fakeRangeMetrics();
-  const budget = (bytesMax: number): RangeBudget =>
-    new RangeBudget({ bytesMax, waitersMax: 2 }, { clock, metrics });
+  const budget = (bytesMax: number): FairBudget =>
+    new FairBudget(
+      { name: "memory for lists", unit: "bytes", capacity: bytesMax, waitersMax: 2 },
+      {
+        clock,
+        used: metrics.rangeBytesReserved,
+        report: (_name, { kind }) => void (kind === "delayed" || metrics.rangeRefused(kind)),
+      },
+    );
   const keyBudget = budget(options.keyBytesMax);
   const rangeBudget = budget(options.rangeBytesMax);
   const longRangeBudget = budget(options.rangeBytesMax);
@@ -133,13 +147,14 @@ export async function createKvServiceHarness(options: {
     kv: machine,
     leases: { times: { renew: timeOf, left: timeOf }, ttlMin: 2, leasesMax: 1000 },
   });
+  const meters = new UserMeters({ fairness: fakeFairness(clock), machine: () => machine });
   const service = createKvService(
     {
       keyAnswerBytesMax: options.keyBytesMax,
       rangeReadBytesMax: options.rangeBytesMax,
       requestTimeoutMs: 1000,
     },
-    { access, clock, keyBudget, rangeBudget, longRangeBudget },
+    { access, clock, meters, keyBudget, rangeBudget, longRangeBudget },
   );
   const leases = createLeaseService(
     { requestTimeoutMs: 1000, streamProposalsMax: 10, rangeReadBytesMax: options.rangeBytesMax },

@@ -178,7 +178,7 @@ async function* onlyRequest(request: Uint8Array): AsyncIterable<Uint8Array> {
   yield request;
 }
 
-/** Notes what a RangeBudget tells its metrics. */
+/** Notes what a FairBudget tells its metrics. */
 export function fakeRangeMetrics(): {
   bytes: number;
   readonly refusals: string[];

@@ -1,3 +1,6 @@
+import type { FairBudget } from "../../fairness/fair-budget.ts";
+import type { Hold } from "../../fairness/holds.ts";
+import { isLimited } from "../../fairness/party.ts";
 import type { RpcContext } from "../../grpc/rpc.ts";
 import type { KvRange, KvRangeRequest } from "../../state-machine/kv/commands/query.ts";
 import { isInKeyOrder, type OpenRange } from "../../state-machine/kv/reading/range.ts";
@@ -7,7 +10,7 @@ import type { ClientLimit } from "../limits/client-limit.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { recordsBytes } from "./kv-responses.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
-import type { RangeBudget, RangeReservation } from "../limits/range-budget.ts";
+import { evictIfUnread, holdUntilRead, reserveResponse } from "../limits/response-memory.ts";
 import { rejectionError } from "../status.ts";
 
 /**
@@ -42,13 +45,13 @@ export interface RangeReaderDependencies {
    * The memory budget for single-key reads. It is separate so that they do not wait for range
    * reads.
    */
-  readonly keyBudget: RangeBudget;
-  readonly rangeBudget: RangeBudget;
+  readonly keyBudget: FairBudget;
+  readonly rangeBudget: FairBudget;
   /**
    * The memory budget for long ranges, which are read while they are sent. It is separate so that
    * short ranges do not wait for long ones.
    */
-  readonly longRangeBudget: RangeBudget;
+  readonly longRangeBudget: FairBudget;
 }
 
 /** A call, with the deadline and abort signal that limit its wait for memory and its read. */
@@ -76,17 +79,21 @@ export class RangeReader {
    * Reads a range. If the range is long and the caller can send it in parts (`canDivide`), returns
    * a `LongRange` whose records have not been read yet.
    *
-   * @throws RpcError, RangeBudgetError, or the signal's abort reason.
+   * @throws RpcError, BudgetError, or the signal's abort reason.
    */
   async read(
     query: KvRangeRequest,
-    call: LimitedCall & { readonly canDivide: boolean },
+    call: LimitedCall & { readonly canDivide: boolean; readonly isLarge?: true },
   ): Promise<KvRange | LongRange> {
     const { machine } = runningKv(this.#dependencies.access);
-    const { limit } = call;
+    const { context, limit } = call;
     const canDivide = call.canDivide && isList(query) && isInKeyOrder(query);
     const { rangeReadBytesMax } = this.#options;
-    const bytesMax = canDivide ? Math.min(WHOLE_BYTES_MAX, rangeReadBytesMax) : rangeReadBytesMax;
+    // A list that cannot be divided may need most of the memory for lists, but few do. A user's
+    // list therefore starts with the usual reservation, and is read again if that is too small.
+    const startsSmall =
+      canDivide || (isLimited(context.party) && isList(query) && call.isLarge !== true);
+    const bytesMax = startsSmall ? Math.min(WHOLE_BYTES_MAX, rangeReadBytesMax) : rangeReadBytesMax;
     // Check first whether the key range is too large to hold in memory, and must instead be read
     // page by page while it is sent. Without this check, many clients that list all keys at once
     // would queue for the memory budget of small ranges, and each would read a page of large values
@@ -107,13 +114,16 @@ export class RangeReader {
           }
         : machine.get(query);
       if (result.kind === "range") {
-        reservation?.resize(recordsBytes(result.kvs));
+        if (reservation !== null) {
+          const { clock } = this.#dependencies;
+          holdUntilRead(reservation, recordsBytes(result.kvs), { context, clock });
+        }
         if (reading !== null) {
           await reading;
         }
         return result;
       }
-      if (result.code !== "RESOURCE_EXHAUSTED" || !canDivide) {
+      if (result.code !== "RESOURCE_EXHAUSTED" || !startsSmall) {
         throw rejectionError(result.code, result.message);
       }
     } catch (error) {
@@ -124,7 +134,9 @@ export class RangeReader {
       throw error;
     }
     reservation?.release();
-    return await this.#open(query, call);
+    return canDivide
+      ? await this.#open(query, call)
+      : await this.read(query, { ...call, isLarge: true });
   }
 
   /**
@@ -134,19 +146,16 @@ export class RangeReader {
   async reserve(
     queries: readonly KvRangeRequest[],
     call: LimitedCall & { readonly bytesMax?: number },
-  ): Promise<RangeReservation | null> {
-    const { context, limit, bytesMax = this.#options.rangeReadBytesMax } = call;
+  ): Promise<Hold | null> {
+    const { bytesMax = this.#options.rangeReadBytesMax } = call;
     const answered = queries.filter(({ countOnly }) => !countOnly);
     if (answered.length === 0) {
       return null;
     }
     const { keyBudget, rangeBudget } = this.#dependencies;
-    const reservation =
-      answered.length === 1 && !answered.some(isList)
-        ? await keyBudget.acquire(this.#options.keyAnswerBytesMax, limit)
-        : await rangeBudget.acquire(bytesMax, limit);
-    context.onEnd(() => reservation.release());
-    return reservation;
+    return answered.length === 1 && !answered.some(isList)
+      ? await reserveResponse(keyBudget, this.#options.keyAnswerBytesMax, call)
+      : await reserveResponse(rangeBudget, bytesMax, call);
   }
 
   /**
@@ -154,11 +163,14 @@ export class RangeReader {
    * reservation before anything else runs, so concurrent reads do not each hold the maximum.
    * Returns null if the query is not such a read, needs no memory, or would have to wait.
    */
-  #reserveForKey(query: KvRangeRequest, { context }: LimitedCall): RangeReservation | null {
+  #reserveForKey(query: KvRangeRequest, { context }: LimitedCall): Hold | null {
     if (isList(query) || query.countOnly) {
       return null;
     }
-    const reservation = this.#dependencies.keyBudget.acquireNow(this.#options.keyAnswerBytesMax);
+    const reservation = this.#dependencies.keyBudget.takeNow(
+      context.party,
+      this.#options.keyAnswerBytesMax,
+    );
     if (reservation !== null) {
       context.onEnd(() => reservation.release());
     }
@@ -167,8 +179,10 @@ export class RangeReader {
 
   async #open(query: KvRangeRequest, { context, limit }: LimitedCall): Promise<LongRange> {
     const { access, longRangeBudget } = this.#dependencies;
-    const reservation = await longRangeBudget.acquire(LONG_RANGE_BYTES, limit);
-    context.onEnd(() => reservation.release());
+    const reservation = await reserveResponse(longRangeBudget, LONG_RANGE_BYTES, {
+      context,
+      limit,
+    });
     const { machine } = runningKv(access);
     checkRead(query, context, machine);
     const range = await machine.openRange(query, { signal: limit.signal });
@@ -189,13 +203,14 @@ export class RangeReader {
    */
   async *#limited(
     pages: AsyncIterable<readonly KvRecord[]>,
-    { reservation, context }: { reservation: RangeReservation; context: RpcContext },
+    { reservation, context }: { reservation: Hold; context: RpcContext },
   ): AsyncGenerator<readonly KvRecord[], void, void> {
     for await (const page of pages) {
       reservation.resize(Math.max(LONG_RANGE_BYTES, 2 * recordsBytes(page)));
       using _timer = this.#dependencies.clock.after(TAKE_TIMEOUT_MS, () =>
         context.destroyConnection(),
       );
+      using _unread = evictIfUnread(reservation, { context, clock: this.#dependencies.clock });
       yield page;
     }
   }

@@ -21,7 +21,8 @@ import type { StateMachine } from "../../state-machine/types.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { checkRawAccess } from "../auth/key-rights.ts";
 import { ClientLimit } from "../limits/client-limit.ts";
-import { type RangeBudget, RangeBudgetError } from "../limits/range-budget.ts";
+import { holdUntilRead, reserveResponse } from "../limits/response-memory.ts";
+import { BudgetError, type FairBudget } from "../../fairness/fair-budget.ts";
 import { stepDeadline } from "../limits/step-limit.ts";
 import type { NodeAccess } from "../node-access.ts";
 import type { ServedNode } from "../served-node.ts";
@@ -43,7 +44,7 @@ export interface ClientServiceDependencies {
    * The memory budget for query responses, or null if their size cannot be bounded for this state
    * machine.
    */
-  readonly queryBudget: { readonly budget: RangeBudget; readonly readBytesMax: number } | null;
+  readonly queryBudget: { readonly budget: FairBudget; readonly readBytesMax: number } | null;
 }
 
 const {
@@ -264,22 +265,22 @@ async function query(
     const index = request.serializable
       ? stateMachine.appliedIndex()
       : await node.read({ deadlineMs: context.deadlineMs });
-    const reservation = await queryBudget?.budget.acquire(queryBudget.readBytesMax, limit);
-    if (reservation !== undefined) {
-      context.onEnd(() => reservation.release());
-    }
+    const reservation =
+      queryBudget === null
+        ? null
+        : await reserveResponse(queryBudget.budget, queryBudget.readBytesMax, { context, limit });
     if (kv?.auth.state.mode === "Allow") {
       checkRawAccess(() => decodeKvQuery(request.data), context, kv);
     }
     const result = await stateMachine.query(request.data, limit);
-    reservation?.resize(result.byteLength);
+    if (reservation !== null) {
+      holdUntilRead(reservation, result.byteLength, { context, clock });
+    }
     return { index, result };
   } catch (error) {
     // If the query was aborted, report the reason for the abort, because a state machine may throw
     // any error when it is interrupted.
-    throw limit.signal.aborted && !(error instanceof RangeBudgetError)
-      ? limit.signal.reason
-      : error;
+    throw limit.signal.aborted && !(error instanceof BudgetError) ? limit.signal.reason : error;
   }
 }
 

@@ -1,4 +1,5 @@
 import { etcdserverpb } from "../../gen/proto.js";
+import type { WaitLimit } from "../../fairness/fair-budget.ts";
 import {
   type DividedAnswer,
   longUnaryMethod,
@@ -15,6 +16,7 @@ import { FUTURE_REVISION, LEASE_NOT_FOUND } from "../../state-machine/kv/command
 import {
   type KvCommand,
   type KvTxnCommand,
+  type KvTxnOperation,
   LARGE_TXN,
 } from "../../state-machine/kv/commands/operations.ts";
 import type { KvRange, KvRangeRequest } from "../../state-machine/kv/commands/query.ts";
@@ -22,6 +24,7 @@ import { isReadOnlyTxn, rangesOf } from "../../state-machine/kv/commands/txn-con
 import { assert } from "../../utils/assert.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { checkReadCommand, checkWrite } from "../auth/key-rights.ts";
+import { expectedRows } from "../kv/expected-rows.ts";
 import { divideRange } from "../kv/divided-range.ts";
 import {
   isSerializableTxn,
@@ -55,6 +58,7 @@ import { checkStreamed, streamRange } from "../kv/range-stream.ts";
 import { RepairWait } from "../kv/repair-wait.ts";
 import { isLeaseKnown } from "../lease/known-lease.ts";
 import { ClientLimit } from "../limits/client-limit.ts";
+import { holdUntilRead } from "../limits/response-memory.ts";
 import { stepDeadline } from "../limits/step-limit.ts";
 import { runningKv } from "../node-access.ts";
 import {
@@ -68,6 +72,7 @@ import { checkServedState } from "../served-state.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
 import { rejectionError, toEtcdStatus } from "../status.ts";
 import { type KeySpace, keySpaceOf } from "../tenants/key-space.ts";
+import type { UserMeters } from "../tenants/user-meters.ts";
 import { proposeWithinLimit } from "../tenants/storage-limit.ts";
 
 export interface KvServiceOptions extends RangeReaderOptions {
@@ -77,6 +82,7 @@ export interface KvServiceOptions extends RangeReaderOptions {
 
 export interface KvServiceDependencies extends RangeReaderDependencies {
   readonly clock: Clock;
+  readonly meters: Pick<UserMeters, "of">;
 }
 
 export const registration: ServiceRegistration = {
@@ -87,6 +93,7 @@ export const registration: ServiceRegistration = {
     createKvService(environment, {
       access: environment,
       clock: environment.clock,
+      meters: environment.meters,
       keyBudget: environment.keyBudget,
       rangeBudget: environment.rangeBudget,
       longRangeBudget: environment.longRangeBudget,
@@ -189,6 +196,8 @@ class KvService {
     if (context.caller !== null) {
       await this.#checkWrite(command, context);
     }
+    const turn = this.#afford(command, context, context);
+    using _turn = turn === null ? null : await turn;
     const { header, result } = await proposeDeletion(command, this.#stepsOf(context));
     assert(result.type === "deleteRange", "a deletion is answered as one");
     return toDeleteRangeResponse(header, space.shownDeletion(result));
@@ -202,22 +211,31 @@ class KvService {
     const query = space.storedRange(toRangeRequest(request));
     await this.#catchUp([query], { isSerializable: request.serializable, context });
     const limit = new ClientLimit(context, this.#dependencies);
+    const turn = isList(query)
+      ? this.#afford({ type: "range", request: query }, context, limit)
+      : null;
     const canDivide = context.takesParts === true;
-    for (let repairs: RepairWait | null = null; ; ) {
-      let range: KvRange | LongRange | null = null;
-      try {
-        range = shown(await this.#ranges.read(query, { context, limit, canDivide }), space);
-        const header = this.#headerOf(range);
-        return range.kind === "long"
-          ? await divideRange(range, { header, limit: query.limit, signal: limit.signal })
-          : { header, kvs: range.kvs, more: range.more, count: range.count };
-      } catch (error) {
-        if (range?.kind === "long") {
-          range.close();
+    const taken = turn === null ? null : await turn;
+    try {
+      for (let repairs: RepairWait | null = null; ; ) {
+        let range: KvRange | LongRange | null = null;
+        try {
+          range = shown(await this.#ranges.read(query, { context, limit, canDivide }), space);
+          const header = this.#headerOf(range);
+          return range.kind === "long"
+            ? await divideRange(range, { header, limit: query.limit, signal: limit.signal })
+            : { header, kvs: range.kvs, more: range.more, count: range.count };
+        } catch (error) {
+          if (range?.kind === "long") {
+            range.close();
+          }
+          repairs ??= new RepairWait(context, this.#dependencies);
+          await repairs.waitOrThrow(error);
         }
-        repairs ??= new RepairWait(context, this.#dependencies);
-        await repairs.waitOrThrow(error);
       }
+    } finally {
+      // A `using` declaration would cost every single-key read an allocation.
+      taken?.[Symbol.dispose]();
     }
   }
 
@@ -235,7 +253,11 @@ class KvService {
     const catchingUp = this.#limitStep(context);
     await this.#catchUp([query], { isSerializable: request.serializable, context: catchingUp });
     const limit = { deadlineMs: context.deadlineMs, signal };
-    const range = shown(await this.#ranges.read(query, { context, limit, canDivide: true }), space);
+    const read = async (): Promise<KvRange | LongRange> => {
+      using _turn = await this.#afford({ type: "range", request: query }, context, limit);
+      return await this.#ranges.read(query, { context, limit, canDivide: true });
+    };
+    const range = shown(await read(), space);
     const header = this.#headerOf(range);
     for await (const part of streamRange(range, { header, limit: query.limit })) {
       signal.throwIfAborted();
@@ -372,6 +394,7 @@ class KvService {
     const { node, machine } = runningKv(this.#dependencies.access);
     await this.#catchUp(rangesOf(command), call);
     const limit = new ClientLimit(context, this.#dependencies);
+    using _turn = await this.#afford(command, context, limit);
     const reservation = await this.#ranges.reserve(rangesOf(command), { context, limit });
     checkReadCommand(command, context, machine);
     const repairs = new RepairWait(context, this.#dependencies);
@@ -384,7 +407,12 @@ class KvService {
     if (result.type === "rejected") {
       throw rejectionError(result.code, result.message);
     }
-    reservation?.resize(txnAnswerBytes(result));
+    if (reservation !== null) {
+      holdUntilRead(reservation, txnAnswerBytes(result), {
+        context,
+        clock: this.#dependencies.clock,
+      });
+    }
     return toTxnResponse(
       this.#headers.create(node, { revision: result.revision, term: null }),
       keySpaceOf(context).shownTxn(result),
@@ -399,19 +427,37 @@ class KvService {
     command: KvTxnCommand,
     context: RpcContext,
   ): Promise<etcdserverpb.TxnResponse.$Properties> {
+    const turn = this.#afford(command, context, context);
+    using _turn = turn === null ? null : await turn;
     const lists = rangesOf(command).filter(isList);
     const reservation =
       lists.length === 0 ? null : await this.#ranges.reserve(lists, { context, limit: context });
     const { header, result } = await proposeTxn(command, this.#stepsOf(context));
     assert(result.type === "txn", "a transaction is answered as one");
     const bytes = txnAnswerBytes(result);
+    const { clock, keyBudget } = this.#dependencies;
     if (reservation !== null) {
-      reservation.resize(bytes);
+      holdUntilRead(reservation, bytes, { context, clock });
     } else if (bytes > 0) {
-      const held = this.#dependencies.keyBudget.hold(bytes);
+      const held = keyBudget.hold(context.party, 0);
+      holdUntilRead(held, bytes, { context, clock });
       context.onEnd(() => held.release());
     }
     return toTxnResponse(header, keySpaceOf(context).shownTxn(result));
+  }
+
+  /**
+   * Charges a user for the rows of an operation. Returns null if the operation may run at once, and
+   * otherwise a promise for its turn, to be disposed of when it has run.
+   */
+  #afford(
+    operation: KvTxnOperation,
+    { caller }: RpcContext,
+    limit: WaitLimit,
+  ): Promise<Disposable> | null {
+    const { meters, access } = this.#dependencies;
+    const work = meters.of(caller)?.work;
+    return work?.afford(expectedRows(operation, runningKv(access).machine), limit) ?? null;
   }
 
   #headerOf({ revision }: Pick<KvRange, "revision">): etcdserverpb.ResponseHeader.$Shape {

@@ -8,7 +8,8 @@ import { checkLeases, checkWrite } from "../auth/key-rights.ts";
 import { grantLease } from "../lease/grant-lease.ts";
 import { isLeaseKnown } from "../lease/known-lease.ts";
 import { ClientLimit } from "../limits/client-limit.ts";
-import type { RangeBudget } from "../limits/range-budget.ts";
+import type { FairBudget } from "../../fairness/fair-budget.ts";
+import { reserveResponse } from "../limits/response-memory.ts";
 import { stepDeadline } from "../limits/step-limit.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
 import { proposeCommand } from "../propose-command.ts";
@@ -33,7 +34,7 @@ export interface LeaseServiceOptions {
 export interface LeaseServiceDependencies {
   readonly access: NodeAccess;
   readonly clock: Pick<Clock, "now" | "every">;
-  readonly rangeBudget: RangeBudget;
+  readonly rangeBudget: FairBudget;
 }
 
 export const registration: ServiceRegistration = {
@@ -280,11 +281,11 @@ class LeaseService {
 
   async #reserve(bytes: number, context: RpcContext): Promise<void> {
     const { rangeReadBytesMax } = this.#options;
-    const reservation = await this.#dependencies.rangeBudget.acquire(
-      Math.min(bytes, rangeReadBytesMax),
-      new ClientLimit(context, this.#dependencies),
-    );
-    context.onEnd(() => reservation.release());
+    const limit = new ClientLimit(context, this.#dependencies);
+    await reserveResponse(this.#dependencies.rangeBudget, Math.min(bytes, rangeReadBytesMax), {
+      context,
+      limit,
+    });
   }
 
   async #propose(command: KvCommand, context: RpcContext): Promise<Header> {

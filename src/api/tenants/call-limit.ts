@@ -113,6 +113,11 @@ export class CallLimit {
     this.leave();
   }
 
+  /** Charges a request that must not wait, so that the user's other calls wait instead. */
+  chargeRequest(bytes: number): void {
+    this.#spend(1 + bytes / BYTES_A_CALL);
+  }
+
   /** Charges the bytes of a response against the user's rate limit. */
   charge(bytes: number): void {
     this.#spend(bytes / BYTES_A_CALL);

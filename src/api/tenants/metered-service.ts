@@ -1,3 +1,4 @@
+import type { Hold } from "../../fairness/holds.ts";
 import type { DividedAnswer, RpcContext, RpcMethod, RpcService } from "../../grpc/rpc.ts";
 import { StorageLimitError } from "./storage-limit.ts";
 import type { UserMeter, UserMeters } from "./user-meters.ts";
@@ -8,8 +9,8 @@ interface MeteredCall {
 }
 
 /**
- * Wraps a service so that it enforces each user's limits on calls and streams. `context.caller`
- * must already be set when the wrapper runs.
+ * Wraps a service so that it sets each call's party, charges users for their work, and enforces
+ * their limits on calls and streams. `context.caller` must already be set when the wrapper runs.
  */
 export function meterService(
   service: RpcService,
@@ -40,7 +41,11 @@ export function meterService(
             if (meter === null) {
               return method.call(requests, context);
             }
-            const paced = pace(requests, { context, meter }, meters);
+            const paced = pace(
+              requests,
+              { context, meter, isRenewal: method.name === "LeaseKeepAlive" },
+              meters,
+            );
             return charge(() => method.call(paced, context), meter);
           },
         };
@@ -56,29 +61,40 @@ async function callOnce(
   if (turn !== null) {
     await turn;
   }
+  let place: Hold | null = null;
   try {
+    const entering = meter.work.enter(request.byteLength, context);
+    place = entering instanceof Promise ? await entering : entering;
     if (context.isClosed === true) {
       context.signal.throwIfAborted();
     }
     const answer = await method.call(request, context);
     meter.calls.charge(answer.byteLength);
+    meter.work.chargeBytes(answer.byteLength);
     return answer;
   } catch (error) {
     throw counted(error, meter);
   } finally {
+    place?.release();
     meter.calls.leave();
   }
 }
 
 async function* pace(
   requests: AsyncIterable<Uint8Array>,
-  { context, meter }: MeteredCall,
+  { context, meter, isRenewal }: MeteredCall & { readonly isRenewal: boolean },
   meters: Pick<UserMeters, "of">,
 ): AsyncIterable<Uint8Array> {
   for await (const request of requests) {
     // The user's rate limiter is looked up for each request, because the limits may change while
     // the stream is open.
-    await (meters.of(context.caller) ?? meter).calls.pass(request.byteLength, context);
+    const { calls, work, renewals } = meters.of(context.caller) ?? meter;
+    work.chargeRequest(request.byteLength);
+    if (isRenewal && renewals.isNeeded(request)) {
+      calls.chargeRequest(request.byteLength);
+    } else {
+      await calls.pass(request.byteLength, context);
+    }
     yield request;
   }
 }
@@ -95,6 +111,7 @@ async function* charge(
   try {
     for await (const answer of call()) {
       meter.calls.charge(answer.byteLength);
+      meter.work.chargeBytes(answer.byteLength);
       yield answer;
     }
   } catch (error) {

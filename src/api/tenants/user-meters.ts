@@ -1,12 +1,14 @@
+import type { FairBudgetDependencies } from "../../fairness/fair-budget.ts";
 import { CLUSTER_PARTY, createParty, GUESTS, type Party } from "../../fairness/party.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
 import { NO_LIMITS, type UserLimits } from "../../state-machine/kv/commands/managed-change.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
 import type { Caller } from "../../model/caller.ts";
-import type { Clock } from "../../utils/clock.ts";
 import { DeadlineTimers } from "../../utils/deadline.ts";
 import { CallLimit, type CallLimitDependencies } from "./call-limit.ts";
+import { RecentRenewals } from "./recent-renewals.ts";
+import { isShared, UserWork, WorkShares } from "./work-share.ts";
 
 /**
  * How many more streams than watches a user may have open. The extra streams are for leases and
@@ -14,18 +16,26 @@ import { CallLimit, type CallLimitDependencies } from "./call-limit.ts";
  */
 const OTHER_STREAMS_MAX = 500;
 
+interface UserMeterDependencies extends CallLimitDependencies {
+  readonly shares: WorkShares;
+}
+
 /** Tracks one user's calls, watches and streams at this member, together with the user's limits. */
 export class UserMeter {
   readonly party: Party;
   readonly calls: CallLimit;
+  readonly work: UserWork;
+  readonly renewals: RecentRenewals;
   watches = 0;
   readonly refusals: { storage: number; watches: number } = { storage: 0, watches: 0 };
   #limits = NO_LIMITS;
   #streams = 0;
 
-  constructor(name: string, dependencies: CallLimitDependencies) {
+  constructor(name: string, dependencies: UserMeterDependencies) {
     this.party = createParty("user", `user ${JSON.stringify(name)}`);
     this.calls = new CallLimit(dependencies);
+    this.work = new UserWork(this.party, dependencies.shares);
+    this.renewals = new RecentRenewals(dependencies);
   }
 
   get limits(): UserLimits {
@@ -75,7 +85,7 @@ export class UserMeter {
 export interface UserMetersDependencies {
   /** Returns the key-value state machine, or null while this node does not run one. */
   readonly machine: () => Pick<KvStateMachine, "auth" | "storedBytes"> | null;
-  readonly clock: Clock;
+  readonly fairness: FairBudgetDependencies;
 }
 
 export interface UserReading {
@@ -92,7 +102,7 @@ export interface UserReading {
  * appears in its metrics.
  */
 export class UserMeters {
-  readonly #dependencies: UserMetersDependencies & CallLimitDependencies;
+  readonly #dependencies: UserMetersDependencies & UserMeterDependencies;
   readonly #meters = new Map<string, UserMeter>();
   /**
    * The users and roles as they were when each user's limits were last copied from them. A
@@ -101,8 +111,11 @@ export class UserMeters {
   #state: AuthState | null = null;
 
   constructor(dependencies: UserMetersDependencies) {
-    const timers = new DeadlineTimers({ stepMs: 20 }, dependencies);
-    this.#dependencies = { ...dependencies, timers };
+    const { fairness } = dependencies;
+    const timers = new DeadlineTimers({ stepMs: 20 }, fairness);
+    const hasSeveralUsers = (): boolean => this.#state !== null && isShared(this.#state);
+    const shares = new WorkShares({ fairness, hasSeveralUsers });
+    this.#dependencies = { ...dependencies, clock: fairness.clock, timers, shares };
   }
 
   /**

@@ -104,6 +104,13 @@ export function registerMeters(registry: Registry, meters: Pick<UserMeters, "rea
   );
   counter(
     {
+      name: "raft_user_work_total",
+      help: "Work that a user has caused. A call, 4 KiB of data and 25 rows each count as one.",
+    },
+    ({ name, meter }, metric) => metric.inc({ user: name }, meter.work.total),
+  );
+  counter(
+    {
       name: "raft_user_delayed_seconds_total",
       help: "Time that the calls of a user have waited because of its limit.",
     },

@@ -52,7 +52,7 @@ import { withTailsLater } from "./reading/tail-steps.ts";
 import { areUnchanged } from "./reading/unchanged-keys.ts";
 import { type Compaction, isSwept, type LastCompaction, whyNotCompact } from "./rows/compaction.ts";
 import { ForgottenDeletions } from "./rows/forgotten-deletions.ts";
-import type { KeyBounds } from "./rows/key-bounds.ts";
+import { type KeyBounds, keyBounds } from "./rows/key-bounds.ts";
 import { LargeDeletions } from "./rows/large-deletions.ts";
 import { latestKey } from "./rows/layout.ts";
 import { LeaseTable, leaseKeySteps } from "./rows/leases.ts";
@@ -584,6 +584,19 @@ export class KvStateMachine implements StateMachine {
         view,
       }),
     );
+  }
+
+  /**
+   * Returns the keys of a range that are known from the counts in memory. This is an estimate from
+   * below, because keys at the ends of the range may not be counted.
+   */
+  countedKeys(range: Pick<KvRangeRequest, "key" | "rangeEnd">): number {
+    const view = this.#views.open();
+    try {
+      return this.#rangeSource(view).past().counts.within(keyBounds(range)).counted;
+    } finally {
+      view.close();
+    }
   }
 
   /**

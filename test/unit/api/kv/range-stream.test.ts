@@ -1,3 +1,4 @@
+import { CLUSTER_PARTY } from "../../../../src/fairness/party.ts";
 import { beforeAll, describe, expect, it } from "vitest";
 import { etcdserverpb as pb } from "../../../../src/gen/proto.js";
 import { RPC_CODE, RpcError } from "../../../../src/grpc/rpc-error.ts";
@@ -194,10 +195,13 @@ describe("RangeStream", () => {
     while (machine.countKeys()) {
       // Counts some more.
     }
-    const held = rangeBudget.hold(1 << 19);
+    const held = rangeBudget.hold(CLUSTER_PARTY, 1 << 19);
     const call = { signal: new AbortController().signal, deadlineMs: Number.POSITIVE_INFINITY };
     // One more would be refused.
-    const waiting = [rangeBudget.acquire(1, call), rangeBudget.acquire(1, call)];
+    const waiting = [
+      rangeBudget.take(CLUSTER_PARTY, 1, call),
+      rangeBudget.take(CLUSTER_PARTY, 1, call),
+    ];
 
     const answers = await answersOf(harness, ALL);
 
@@ -211,13 +215,13 @@ describe("RangeStream", () => {
     const context = fakeContext({ stopping: stopping.signal });
     const stream = streamOf(long, ALL, context);
     await stream.next();
-    expect(long.longRangeBudget.bytes).toBeGreaterThan(0);
+    expect(long.longRangeBudget.used).toBeGreaterThan(0);
 
     stopping.abort();
 
     await expect(stream.next()).rejects.toMatchObject({ code: RPC_CODE.UNAVAILABLE });
     context.end();
-    expect(long.longRangeBudget.bytes).toBe(0);
+    expect(long.longRangeBudget.used).toBe(0);
   });
 
   it("disconnects a client that takes nothing of it", async () => {

@@ -1,3 +1,4 @@
+import { CLUSTER_PARTY } from "../../../../src/fairness/party.ts";
 import { Buffer } from "node:buffer";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { ClientLimit } from "../../../../src/api/limits/client-limit.ts";
@@ -40,7 +41,7 @@ async function readLate(): Promise<{
   readonly stream: ReturnType<GrpcProbe["request"]>;
   readonly free: () => void;
 }> {
-  const other = kv.rangeBudget.hold(MEMORY_BYTES);
+  const other = kv.rangeBudget.hold(CLUSTER_PARTY, MEMORY_BYTES);
   const stream = probe.request("/etcdserverpb.KV/Range");
   stream.end(framed(ALL));
   await eventually(() => expect(kv.rangeBudget.waiting).toBe(1));

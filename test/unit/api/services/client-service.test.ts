@@ -1,8 +1,9 @@
+import { CLUSTER_PARTY } from "../../../../src/fairness/party.ts";
 import { describe, expect, it } from "vitest";
 import { RaftError } from "../../../../src/core/errors.ts";
 import { raft } from "../../../../src/gen/proto.js";
 import { createClientService } from "../../../../src/api/services/client-service.ts";
-import { RangeBudget } from "../../../../src/api/limits/range-budget.ts";
+import { FairBudget } from "../../../../src/fairness/fair-budget.ts";
 import { RPC_CODE, RpcError } from "../../../../src/grpc/rpc-error.ts";
 import { encodeKvCommand } from "../../../../src/state-machine/kv/commands/command.ts";
 import { KvStateMachine } from "../../../../src/state-machine/kv/kv-state-machine.ts";
@@ -21,7 +22,7 @@ import {
   callUnary,
   fakeContext,
   fakeNode,
-  fakeRangeMetrics,
+  fakeFairness,
 } from "../../../support/service-fakes.ts";
 
 const {
@@ -48,7 +49,7 @@ const MACHINE: StateMachine = {
 function setup(
   node: FakeNode = fakeNode({}),
   stateMachine: StateMachine = MACHINE,
-  budget: RangeBudget | null = null,
+  budget: FairBudget | null = null,
 ) {
   const service = createClientService(
     { requestTimeoutMs: 500, streamProposalsMax: 2 },
@@ -366,26 +367,26 @@ describe("client Query within a budget", () => {
   const query = QueryRequest.encode({ data: bytes("four"), serializable: true }).finish();
 
   it("holds what its answer takes until the call is over", async () => {
-    const budget = new RangeBudget(
-      { bytesMax: 150, waitersMax: 0 },
-      { clock: new FakeClock(), metrics: fakeRangeMetrics() },
+    const budget = new FairBudget(
+      { name: "memory for lists", unit: "bytes", capacity: 150, waitersMax: 0 },
+      fakeFairness(new FakeClock()),
     );
     const { service } = setup(fakeNode({}), MACHINE, budget);
     const context = fakeContext({});
 
     await callUnary(service, "Query", query, context);
-    expect(budget.bytes).toBe(4);
+    expect(budget.used).toBe(4);
     context.end();
 
-    expect(budget.bytes).toBe(0);
+    expect(budget.used).toBe(0);
   });
 
   it("is refused with a sentence where other answers leave no room, and asks the machine nothing", async () => {
-    const budget = new RangeBudget(
-      { bytesMax: 150, waitersMax: 0 },
-      { clock: new FakeClock(), metrics: fakeRangeMetrics() },
+    const budget = new FairBudget(
+      { name: "memory for lists", unit: "bytes", capacity: 150, waitersMax: 0 },
+      fakeFairness(new FakeClock()),
     );
-    await budget.acquire(60, fakeContext({}));
+    await budget.take(CLUSTER_PARTY, 60, fakeContext({}));
     let queries = 0;
     const { service } = setup(
       fakeNode({}),
@@ -402,11 +403,11 @@ describe("client Query within a budget", () => {
 
   it("waits for its turn until its client's deadline", async () => {
     const clock = new FakeClock();
-    const budget = new RangeBudget(
-      { bytesMax: 150, waitersMax: 1 },
-      { clock, metrics: fakeRangeMetrics() },
+    const budget = new FairBudget(
+      { name: "memory for lists", unit: "bytes", capacity: 150, waitersMax: 1 },
+      fakeFairness(clock),
     );
-    await budget.acquire(60, fakeContext({}));
+    await budget.take(CLUSTER_PARTY, 60, fakeContext({}));
     const { service } = setup(fakeNode({}), MACHINE, budget);
     const abort = new AbortController();
     clock.after(200, () => abort.abort(new RpcError(RPC_CODE.DEADLINE_EXCEEDED, "late")));

@@ -1,3 +1,4 @@
+import { CLUSTER_PARTY } from "../../../../src/fairness/party.ts";
 import { describe, expect, it } from "vitest";
 import { RaftError } from "../../../../src/core/errors.ts";
 import { etcdserverpb } from "../../../../src/gen/proto.js";
@@ -512,8 +513,8 @@ describe("kv service: Txn", () => {
   it("waits for the memory of lists before it is proposed, and for nothing after", async () => {
     const kv = await setup();
     await kv.put({ key: bytes("a"), value: bytes("123") });
-    const other = await kv.rangeBudget.acquire(1, fakeContext({}));
-    const keys = await kv.keyBudget.acquire(KEY_BYTES_MAX, fakeContext({}));
+    const other = await kv.rangeBudget.take(CLUSTER_PARTY, 1, fakeContext({}));
+    const keys = await kv.keyBudget.take(CLUSTER_PARTY, KEY_BYTES_MAX, fakeContext({}));
     const proposed = kv.node.proposed.length;
     const context = fakeContext({});
     const lists = kv.txn(
@@ -525,14 +526,14 @@ describe("kv service: Txn", () => {
 
     const single = fakeContext({});
     await kv.txn({ success: [requestPut("c"), requestRange("a")] }, single);
-    expect(kv.keyBudget.bytes).toBe(KEY_BYTES_MAX + 1 + 3 + RECORD_OVERHEAD_BYTES);
+    expect(kv.keyBudget.used).toBe(KEY_BYTES_MAX + 1 + 3 + RECORD_OVERHEAD_BYTES);
     other.release();
     expect((await lists).succeeded).toBe(true);
 
     keys.release();
     context.end();
     single.end();
-    expect([kv.rangeBudget.bytes, kv.keyBudget.bytes]).toEqual([0, 0]);
+    expect([kv.rangeBudget.used, kv.keyBudget.used]).toEqual([0, 0]);
   });
 });
 
@@ -543,16 +544,16 @@ describe("ranges within a budget", () => {
     const context = fakeContext({});
 
     await kv.range(ALL, context);
-    expect(kv.rangeBudget.bytes).toBe(1 + 3 + RECORD_OVERHEAD_BYTES);
+    expect(kv.rangeBudget.used).toBe(1 + 3 + RECORD_OVERHEAD_BYTES);
     context.end();
 
-    expect(kv.rangeBudget.bytes).toBe(0);
+    expect(kv.rangeBudget.used).toBe(0);
     expect(kv.metrics.bytes).toBe(0);
   });
 
   it("waits without reading while other answers take the budget, and reads when they have left", async () => {
     const kv = await setup();
-    const other = await kv.rangeBudget.acquire(1, fakeContext({}));
+    const other = await kv.rangeBudget.take(CLUSTER_PARTY, 1, fakeContext({}));
     let isAnswered = false;
     const answer = kv.range(ALL).finally(() => {
       isAnswered = true;
@@ -568,7 +569,7 @@ describe("ranges within a budget", () => {
 
   it("refuses in etcd's words a write that waited until its deadline", async () => {
     const kv = await setup();
-    await kv.rangeBudget.acquire(1, fakeContext({}));
+    await kv.rangeBudget.take(CLUSTER_PARTY, 1, fakeContext({}));
     const success = [{ requestPut: { key: bytes("a") } }, { requestRange: ALL }];
     const answer = kv.txn({ success }, fakeContext({ deadlineMs: 500 }));
     const refused = expect(answer).rejects.toMatchObject({
@@ -586,7 +587,7 @@ describe("ranges within a budget", () => {
 
   it("refuses at once what would wait behind too many", async () => {
     const kv = await setup();
-    const other = await kv.rangeBudget.acquire(1, fakeContext({}));
+    const other = await kv.rangeBudget.take(CLUSTER_PARTY, 1, fakeContext({}));
     const waiting = [ALL, ALL].map(async (request) => {
       const context = fakeContext({});
       await kv.range(request, context);
@@ -605,7 +606,7 @@ describe("ranges within a budget", () => {
 
   it("forgets a range whose client leaves while it waits", async () => {
     const kv = await setup();
-    const other = await kv.rangeBudget.acquire(1, fakeContext({}));
+    const other = await kv.rangeBudget.take(CLUSTER_PARTY, 1, fakeContext({}));
     const abort = new AbortController();
     const answer = kv.range(ALL, fakeContext({ signal: abort.signal }));
     const failed = expect(answer).rejects.toMatchObject({ code: RPC_CODE.INTERNAL });
@@ -615,7 +616,7 @@ describe("ranges within a budget", () => {
     await failed;
     other.release();
 
-    expect(kv.rangeBudget.bytes).toBe(0);
+    expect(kv.rangeBudget.used).toBe(0);
   });
 
   it("gives back what a range took that failed or was rejected, when its call is over", async () => {
@@ -625,16 +626,16 @@ describe("ranges within a budget", () => {
     await expect(kv.range({ ...ALL, revision: 99 }, context)).rejects.toThrow("future revision");
     context.end();
 
-    expect(kv.rangeBudget.bytes).toBe(0);
+    expect(kv.rangeBudget.used).toBe(0);
   });
 
   it("answers one key and a count while ranges take their whole budget", async () => {
     const kv = await setup();
     await kv.put({ key: bytes("a"), value: bytes("1") });
-    await kv.rangeBudget.acquire(RANGE_BYTES_MAX, fakeContext({}));
+    await kv.rangeBudget.take(CLUSTER_PARTY, RANGE_BYTES_MAX, fakeContext({}));
 
     expect((await kv.range({ key: bytes("a") })).count).toBe(1);
-    expect(kv.keyBudget.bytes).toBe(1 + 1 + RECORD_OVERHEAD_BYTES);
+    expect(kv.keyBudget.used).toBe(1 + 1 + RECORD_OVERHEAD_BYTES);
     expect((await kv.range({ ...ALL, countOnly: true })).count).toBe(1);
   });
 });

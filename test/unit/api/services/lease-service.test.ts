@@ -4,7 +4,7 @@ import { createLeaseService } from "../../../../src/api/services/lease-service.t
 import { createLeaseTimesService } from "../../../../src/api/services/lease-times-service.ts";
 import { LeaseTimes } from "../../../../src/api/lease/lease-times.ts";
 import { Lessor } from "../../../../src/api/lease/lessor.ts";
-import { RangeBudget } from "../../../../src/api/limits/range-budget.ts";
+import { FairBudget } from "../../../../src/fairness/fair-budget.ts";
 import { etcdserverpb, raft } from "../../../../src/gen/proto.js";
 import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
 import { fakeAccess } from "../../../support/fake-access.ts";
@@ -12,7 +12,7 @@ import {
   callUnary,
   FAKE_STATUS,
   fakeContext,
-  fakeRangeMetrics,
+  fakeFairness,
 } from "../../../support/service-fakes.ts";
 import type {
   AuthChange,
@@ -42,9 +42,9 @@ function setup({ leasesMax = 100, answerBytesMax = 100_000 } = {}) {
     {
       access,
       clock: cluster.clock,
-      rangeBudget: new RangeBudget(
-        { bytesMax: answerBytesMax, waitersMax: 1 },
-        { clock: cluster.clock, metrics: fakeRangeMetrics() },
+      rangeBudget: new FairBudget(
+        { name: "memory for lists", unit: "bytes", capacity: answerBytesMax, waitersMax: 1 },
+        fakeFairness(cluster.clock),
       ),
     },
   );

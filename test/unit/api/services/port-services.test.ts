@@ -5,7 +5,7 @@ import { guardService } from "../../../../src/api/auth/guarded-service.ts";
 import { ETCD_3_7 } from "../../../../src/api/etcd-version.ts";
 import { GrpcHealth } from "../../../../src/api/services/grpc-health.ts";
 import { createPortServices } from "../../../../src/api/services/port-services.ts";
-import { RangeBudget } from "../../../../src/api/limits/range-budget.ts";
+import { FairBudget } from "../../../../src/fairness/fair-budget.ts";
 import { reflectionServices } from "../../../../src/api/services/reflection.ts";
 import type { ServiceEnvironment } from "../../../../src/api/service-environment.ts";
 import { WatchHubs } from "../../../../src/api/watch/watch-hubs.ts";
@@ -20,7 +20,7 @@ import {
   callUnary,
   fakeContext,
   fakeNode,
-  fakeFairness, fakeRangeMetrics,
+  fakeFairness,
 } from "../../../support/service-fakes.ts";
 import { fakeAccess } from "../../../support/fake-access.ts";
 import { KvDriver } from "../../../support/kv-driver.ts";
@@ -29,9 +29,9 @@ const TOKEN = "Bearer 0123456789abcdef";
 
 function services(facts: { readonly isKv: boolean }): ReturnType<typeof createPortServices> {
   const clock = new FakeClock();
-  const budget = new RangeBudget(
-    { bytesMax: 1000, waitersMax: 1 },
-    { clock, metrics: fakeRangeMetrics() },
+  const budget = new FairBudget(
+    { name: "memory for lists", unit: "bytes", capacity: 1000, waitersMax: 1 },
+    fakeFairness(clock),
   );
   const refuse = (sentence: string) => (): never => {
     throw new RpcError(RPC_CODE.UNAVAILABLE, sentence);

@@ -3,7 +3,7 @@ import { meterService } from "../../../../src/api/tenants/metered-service.ts";
 import { UserMeters } from "../../../../src/api/tenants/user-meters.ts";
 import type { RpcMethod } from "../../../../src/grpc/rpc.ts";
 import { ManualClock } from "../../../support/manual-clock.ts";
-import { fakeContext } from "../../../support/service-fakes.ts";
+import { fakeContext, fakeFairness } from "../../../support/service-fakes.ts";
 import { KvDriver } from "../../../support/kv-driver.ts";
 
 async function* endless(): AsyncIterable<Uint8Array> {
@@ -19,7 +19,10 @@ it("a user of etcd's API has the default limits, also for streams without a watc
     { type: "auth", change: { type: "userAdd", name: "ann", hash: null } },
     { type: "auth", change: { type: "setDefaultLimits", limits } },
   );
-  const meters = new UserMeters({ clock: new ManualClock(), machine: () => driver.machine });
+  const meters = new UserMeters({
+    fairness: fakeFairness(new ManualClock()),
+    machine: () => driver.machine,
+  });
   const inner: RpcMethod = { kind: "stream", name: "Watch", call: endless };
   const [method] = meterService({ name: "test", methods: [inner] }, meters).methods;
   const open = async (): Promise<AsyncIterator<Uint8Array>> => {

@@ -1,0 +1,54 @@
+import type { KvTxnCommand, KvTxnOperation } from "../../state-machine/kv/commands/operations.ts";
+import type { KvRangeRequest } from "../../state-machine/kv/commands/query.ts";
+import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
+import { hasBounds, isInKeyOrder } from "../../state-machine/kv/reading/range.ts";
+import { DEBT_CALLS_MAX, ROWS_A_CALL } from "../tenants/work-share.ts";
+
+/** Writing a key costs about as much as reading this many rows. */
+const ROWS_A_WRITE = 5;
+/** Estimating stops here, because a user cannot be charged for more at once. */
+const ROWS_MAX = DEBT_CALLS_MAX * ROWS_A_CALL;
+
+type Counts = Pick<KvStateMachine, "countedKeys">;
+type Span = Pick<KvRangeRequest, "key" | "rangeEnd">;
+
+/**
+ * Estimates the rows that an operation reads or writes, from the key counts in memory. Both
+ * branches of a transaction count, because it is not known yet which one will run.
+ */
+export function expectedRows(operation: KvTxnOperation, machine: Counts): number {
+  switch (operation.type) {
+    case "put":
+      return ROWS_A_WRITE;
+    case "deleteRange":
+      return ROWS_A_WRITE * keysIn(operation, machine);
+    case "range":
+      return rowsOfRange(operation.request, machine);
+    case "txn":
+      return rowsOfTxn(operation, machine);
+  }
+}
+
+function rowsOfRange(request: KvRangeRequest, machine: Counts): number {
+  if (request.countOnly) {
+    return 1;
+  }
+  // A sorted or filtered range reads every key, whatever its limit is.
+  const stopsAtLimit = request.limit > 0 && isInKeyOrder(request) && !hasBounds(request);
+  return Math.min(keysIn(request, machine), stopsAtLimit ? request.limit : Infinity);
+}
+
+function rowsOfTxn({ compares, success, failure }: KvTxnCommand, machine: Counts): number {
+  let rows = 0;
+  for (const part of [...compares, ...success, ...failure]) {
+    rows += "operand" in part ? keysIn(part, machine) : expectedRows(part, machine);
+    if (rows >= ROWS_MAX) {
+      break;
+    }
+  }
+  return rows;
+}
+
+function keysIn(span: Span, machine: Counts): number {
+  return span.rangeEnd.length === 0 ? 1 : Math.max(1, machine.countedKeys(span));
+}

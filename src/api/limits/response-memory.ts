@@ -1,0 +1,58 @@
+import type { FairBudget, WaitLimit } from "../../fairness/fair-budget.ts";
+import type { Hold } from "../../fairness/holds.ts";
+import { isLimited } from "../../fairness/party.ts";
+import type { RpcContext } from "../../grpc/rpc.ts";
+import type { Clock } from "../../utils/clock.ts";
+
+/** A response counts as unread once it has waited this long for its client. */
+export const UNREAD_AFTER_MS = 1000;
+/** Smaller responses are not worth a timer each, and are left to the timeout of the gRPC server. */
+const EVICTED_BYTES_MIN = 16 * 1024;
+
+/**
+ * Reserves memory for a call's response until the call ends. The reservation is made before the
+ * read, for the largest possible response, and should be resized afterwards.
+ *
+ * @throws BudgetError, or the signal's abort reason.
+ */
+export async function reserveResponse(
+  budget: FairBudget,
+  bytes: number,
+  { context, limit }: { readonly context: RpcContext; readonly limit: WaitLimit },
+): Promise<Hold> {
+  const hold = await budget.take(context.party, bytes, limit);
+  context.onEnd(() => hold.release());
+  return hold;
+}
+
+/**
+ * Sets a reservation to the size of the finished response. If a user then leaves the response
+ * unread while others wait for its memory, the budget may close that user's connection.
+ */
+export function holdUntilRead(
+  hold: Hold,
+  bytes: number,
+  { context, clock }: { readonly context: RpcContext; readonly clock: Pick<Clock, "after"> },
+): void {
+  hold.resize(bytes);
+  if (bytes >= EVICTED_BYTES_MIN && isLimited(hold.party)) {
+    const unread = evictIfUnread(hold, { context, clock });
+    context.onEnd(() => unread[Symbol.dispose]());
+  }
+}
+
+/** Makes a reservation evictable after `UNREAD_AFTER_MS`, until the result is disposed of. */
+export function evictIfUnread(
+  hold: Hold,
+  { context, clock }: { readonly context: RpcContext; readonly clock: Pick<Clock, "after"> },
+): Disposable {
+  const timer = clock.after(UNREAD_AFTER_MS, () =>
+    hold.setEvictable(() => context.destroyConnection()),
+  );
+  return {
+    [Symbol.dispose]: () => {
+      timer[Symbol.dispose]();
+      hold.setEvictable(null);
+    },
+  };
+}

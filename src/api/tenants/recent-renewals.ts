@@ -1,0 +1,36 @@
+import { Buffer } from "node:buffer";
+import type { Clock } from "../../utils/clock.ts";
+
+/** Clients renew a lease after a third of its time to live, which is never as short as this. */
+const PERIOD_MS = 250;
+const REMEMBERED_MAX = 10_000;
+/** A keep-alive request holds only a lease id, which takes at most this many bytes. */
+const REQUEST_BYTES_MAX = 11;
+
+/**
+ * Tells the renewals that keep a user's leases alive from those that a careless client repeats in a
+ * loop. Only the repeated ones may be delayed, because their lease has just been renewed.
+ */
+export class RecentRenewals {
+  readonly #clock: Pick<Clock, "now">;
+  readonly #requests = new Set<string>();
+  #periodEndMs = Number.NEGATIVE_INFINITY;
+
+  constructor(dependencies: { readonly clock: Pick<Clock, "now"> }) {
+    this.#clock = dependencies.clock;
+  }
+
+  /** Returns true if this encoded keep-alive request is the first for its lease in this period. */
+  isNeeded(request: Uint8Array): boolean {
+    const nowMs = this.#clock.now();
+    if (nowMs >= this.#periodEndMs) {
+      this.#requests.clear();
+      this.#periodEndMs = nowMs + PERIOD_MS;
+    }
+    const { size } = this.#requests;
+    if (size < REMEMBERED_MAX && request.byteLength <= REQUEST_BYTES_MAX) {
+      this.#requests.add(Buffer.from(request).toString("latin1"));
+    }
+    return this.#requests.size > size;
+  }
+}

@@ -1,0 +1,192 @@
+import {
+  BudgetError,
+  FairBudget,
+  type FairBudgetDependencies,
+  type WaitLimit,
+} from "../../fairness/fair-budget.ts";
+import type { Hold } from "../../fairness/holds.ts";
+import type { Party } from "../../fairness/party.ts";
+import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import type { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
+import type { Clock } from "../../utils/clock.ts";
+import { BUDGET_TRAILER, NOT_DONE_TRAILER } from "../status.ts";
+import { BYTES_A_CALL } from "./call-limit.ts";
+
+/** Work is measured in small calls. Reading this many rows takes about as long as one of them. */
+export const ROWS_A_CALL = 25;
+/** The work that a user may cause each second, and at once, without exceeding its share. */
+export const SHARE_CALLS = 1000;
+/** The most work that is remembered against a user, which is five seconds of its share. */
+export const DEBT_CALLS_MAX: number = 5 * SHARE_CALLS;
+/** A call is expensive if it is expected to read or write this many rows. */
+export const EXPENSIVE_ROWS = 2000;
+
+/** The total weight of the users' running calls. A small call within its user's share weighs 1. */
+const RUNNING_WEIGHT_MAX = 1024;
+/** A user whose running calls weigh less than this never waits, however busy the others are. */
+const RUNNING_WEIGHT_FLOOR = 8;
+/**
+ * The weight of a small call whose user has exceeded its share. One such user can run 51 calls at
+ * once, which gives most of the throughput but keeps each turn of the run loop short.
+ */
+const BUSY_WEIGHT = 16;
+/** With two turns, a user gets one of them, because a budget never gives a user all it has. */
+const EXPENSIVE_TURNS = 2;
+const REST_MS_MAX = 2000;
+/** A member counts as shared for this long after the calls of two different users. */
+const SHARED_MS = 10_000;
+
+/** Returns true if the cluster has several users besides root. */
+export function isShared({ users }: Pick<AuthState, "users">): boolean {
+  return users.size - (users.has("root") ? 1 : 0) > 1;
+}
+
+export interface WorkSharesDependencies {
+  readonly fairness: FairBudgetDependencies;
+  /** Returns true if the cluster has several users besides root. */
+  readonly hasSeveralUsers: () => boolean;
+}
+
+/** The budgets through which the users of one member share its main thread and its proposals. */
+export class WorkShares {
+  readonly clock: Clock;
+  readonly running: FairBudget;
+  readonly expensive: FairBudget;
+  readonly #hasSeveralUsers: () => boolean;
+  #lastParty: Party | null = null;
+  #sharedUntilMs = Number.NEGATIVE_INFINITY;
+
+  constructor({ fairness, hasSeveralUsers }: WorkSharesDependencies) {
+    this.clock = fairness.clock;
+    this.#hasSeveralUsers = hasSeveralUsers;
+    this.running = new FairBudget(
+      {
+        name: "running calls",
+        unit: "places",
+        capacity: RUNNING_WEIGHT_MAX,
+        floor: RUNNING_WEIGHT_FLOOR,
+      },
+      fairness,
+    );
+    this.expensive = new FairBudget(
+      { name: "turns for expensive calls", unit: "turns", capacity: EXPENSIVE_TURNS },
+      fairness,
+    );
+  }
+
+  /**
+   * Notes a call of `party`, and returns true if it has neighbours. Users that this member never
+   * sees count too, because every member applies each write.
+   */
+  hasNeighbours(party: Party): boolean {
+    if (this.#hasSeveralUsers()) {
+      return true;
+    }
+    const nowMs = this.clock.now();
+    if (this.#lastParty !== null && this.#lastParty !== party) {
+      this.#sharedUntilMs = nowMs + SHARED_MS;
+    }
+    this.#lastParty = party;
+    return nowMs < this.#sharedUntilMs;
+  }
+}
+
+/**
+ * Charges one user for the work that it causes at this member, and makes its calls wait when it has
+ * exceeded its share. A user without neighbours never waits.
+ */
+export class UserWork {
+  /** All work that was charged to the user, in small calls. */
+  total = 0;
+  readonly #party: Party;
+  readonly #shares: WorkShares;
+  #credit = SHARE_CALLS;
+  #creditAtMs: number;
+
+  constructor(party: Party, shares: WorkShares) {
+    this.#party = party;
+    this.#shares = shares;
+    this.#creditAtMs = shares.clock.now();
+  }
+
+  chargeRows(rows: number): void {
+    this.#spend(rows / ROWS_A_CALL);
+  }
+
+  /** Charges the bytes of a response or an event. */
+  chargeBytes(bytes: number): void {
+    this.#spend(bytes / BYTES_A_CALL);
+  }
+
+  /** Charges a request, and returns true if the user was within its share before. */
+  chargeRequest(bytes: number): boolean {
+    return this.#spend(1 + bytes / BYTES_A_CALL) > 0;
+  }
+
+  /**
+   * Charges a call with a request of `bytes`, and admits it. Release the hold when the call ends.
+   * The result is null if the user has no neighbours, and a promise only if the call must wait.
+   */
+  enter(bytes: number, call: WaitLimit): Hold | Promise<Hold> | null {
+    const weight = (this.chargeRequest(bytes) ? 1 : BUSY_WEIGHT) + Math.floor(bytes / BYTES_A_CALL);
+    const { running } = this.#shares;
+    if (!this.#shares.hasNeighbours(this.#party)) {
+      return null;
+    }
+    return running.takeNow(this.#party, weight) ?? this.#wait(running, weight, call);
+  }
+
+  /**
+   * Charges the rows that a call is expected to read or write. If the call is expensive and the
+   * user cannot afford it, this returns a promise for its turn, to be disposed of when the work is
+   * done. The user's next such call then waits for as long as this one took, so that the user gets
+   * at most half of the time.
+   */
+  afford(rows: number, call: WaitLimit): Promise<Disposable> | null {
+    const calls = rows / ROWS_A_CALL;
+    const credit = this.#spend(calls);
+    return rows < EXPENSIVE_ROWS || credit >= calls || !this.#shares.hasNeighbours(this.#party)
+      ? null
+      : this.#takeTurn(call);
+  }
+
+  async #takeTurn(call: WaitLimit): Promise<Disposable> {
+    const { clock, expensive } = this.#shares;
+    const turn = await this.#wait(expensive, 1, call);
+    const startMs = clock.now();
+    return {
+      [Symbol.dispose]: () =>
+        void clock.after(Math.min(clock.now() - startMs, REST_MS_MAX), () => turn.release()),
+    };
+  }
+
+  /**
+   * Waits for at most half of the call's remaining time, because a write that began just before its
+   * deadline would have an unknown outcome.
+   */
+  async #wait(budget: FairBudget, amount: number, call: WaitLimit): Promise<Hold> {
+    const deadlineMs = (this.#shares.clock.now() + call.deadlineMs) / 2;
+    try {
+      return await budget.take(this.#party, amount, { signal: call.signal, deadlineMs });
+    } catch (error) {
+      // etcd's clients recognize this text, so the explanation goes into a trailer.
+      throw error instanceof BudgetError
+        ? new RpcError(RPC_CODE.RESOURCE_EXHAUSTED, "etcdserver: too many requests", {
+            trailers: { [NOT_DONE_TRAILER]: "true", [BUDGET_TRAILER]: error.budget },
+            cause: error,
+          })
+        : error;
+    }
+  }
+
+  /** Returns the credit that the user had before. */
+  #spend(calls: number): number {
+    const nowMs = this.#shares.clock.now();
+    const earned = (SHARE_CALLS * (nowMs - this.#creditAtMs)) / 1000;
+    const credit = Math.min(SHARE_CALLS, this.#credit + earned);
+    this.#credit = Math.max(credit - calls, -DEBT_CALLS_MAX);
+    this.#creditAtMs = nowMs;
+    this.total += calls;
+    return credit;
+  }
+}

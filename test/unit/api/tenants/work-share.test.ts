@@ -1,0 +1,97 @@
+import { describe, expect, it } from "vitest";
+import { RecentRenewals } from "../../../../src/api/tenants/recent-renewals.ts";
+import { UserWork, WorkShares } from "../../../../src/api/tenants/work-share.ts";
+import { createParty } from "../../../../src/fairness/party.ts";
+import { FakeClock, fakeContext, fakeFairness } from "../../../support/service-fakes.ts";
+
+const CALL = fakeContext({ deadlineMs: Infinity });
+
+function setup({ hasSeveralUsers = true } = {}) {
+  const clock = new FakeClock();
+  const shares = new WorkShares({
+    fairness: fakeFairness(clock),
+    hasSeveralUsers: () => hasSeveralUsers,
+  });
+  const userOf = (name: string): UserWork => new UserWork(createParty("user", name), shares);
+  return { clock, shares, busy: userOf("busy"), quiet: userOf("quiet") };
+}
+
+function admittedOf(calls: number, work: UserWork, bytes = 0): number {
+  const entered = Array.from({ length: calls }, () => work.enter(bytes, CALL));
+  return entered.filter((place) => !(place instanceof Promise)).length;
+}
+
+describe("the running calls of users", () => {
+  it("are few for a user above its share, and a neighbour still gets in at once", () => {
+    const { busy, quiet } = setup();
+    busy.chargeRows(100_000);
+
+    expect(admittedOf(1000, busy)).toBe(51);
+    expect(admittedOf(100, quiet)).toBe(100);
+  });
+
+  it("count by their bytes", () => {
+    expect(admittedOf(10, setup().busy, 1024 * 1024)).toBe(3);
+  });
+
+  it("are not limited for the only user, until another user calls", () => {
+    const { busy, quiet, clock } = setup({ hasSeveralUsers: false });
+    expect(admittedOf(5000, busy)).toBe(5000);
+
+    admittedOf(1, quiet);
+    expect(admittedOf(1000, busy)).toBe(51);
+
+    clock.advance(10_000);
+    expect(admittedOf(5000, busy)).toBe(5000);
+  });
+
+  it("are refused as not done when half of their time has passed", async () => {
+    const { busy, clock } = setup();
+    admittedOf(3, busy, 1024 * 1024);
+    const waiting = busy.enter(1024 * 1024, fakeContext({ deadlineMs: 1000 }));
+
+    clock.advance(500);
+
+    await expect(waiting).rejects.toMatchObject({
+      message: "etcdserver: too many requests",
+      trailers: { "raft-budget": "running calls" },
+    });
+  });
+});
+
+describe("expensive calls", () => {
+  it("run at once while their user can afford them, and again after its debt is paid", () => {
+    const { busy, clock } = setup();
+
+    expect([busy.afford(12_000, CALL), busy.afford(12_000, CALL)]).toEqual([null, null]);
+    expect(busy.afford(12_000, CALL)).toBeInstanceOf(Promise);
+    expect(busy.afford(1999, CALL)).toBeNull();
+    clock.advance(1000);
+    expect(busy.afford(12_000, CALL)).toBeNull();
+  });
+
+  it("run one at a time for each user, with a rest as long as the call", async () => {
+    const { busy, quiet, clock, shares } = setup();
+    const first = await busy.afford(90_000, CALL);
+    const second = busy.afford(90_000, CALL);
+    using _neighbours = await quiet.afford(90_000, CALL);
+
+    clock.advance(300);
+    first?.[Symbol.dispose]();
+    clock.advance(299);
+    expect(shares.expensive.waiting).toBe(1);
+    clock.advance(1);
+
+    await expect(second).resolves.not.toBeNull();
+  });
+});
+
+it("tells the renewal that a lease needs from a repeated one", () => {
+  const clock = new FakeClock();
+  const renewals = new RecentRenewals({ clock });
+  const renew = (id: number): boolean => renewals.isNeeded(Uint8Array.of(8, id));
+
+  expect([renew(1), renew(2), renew(1)]).toEqual([true, true, false]);
+  clock.advance(250);
+  expect(renew(1)).toBe(true);
+});
