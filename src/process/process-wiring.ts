@@ -116,7 +116,7 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
     requestBytesMax: options.limits.requestBytesMax,
   });
   const fairness = reportFairness({ registry, clock, logger });
-  const watchHubs = createWatchHubs({ ...options, ...shares, memory }, { clock });
+  const watchHubs = createWatchHubs({ ...options, ...shares, memory }, fairness);
   const metrics = createProcessMetrics({
     registry,
     storage,

@@ -1,9 +1,10 @@
 import type { Registry } from "prom-client";
 import { WatchHubs } from "../api/watch/watch-hubs.ts";
+import type { FairBudgetDependencies } from "../fairness/fair-budget.ts";
 import type { KvStateMachine } from "../state-machine/kv/kv-state-machine.ts";
 import type { Storage } from "../storage/types.ts";
 import type { NodeTls } from "../tls/node-tls.ts";
-import { type Clock, yieldToIo } from "../utils/clock.ts";
+import { yieldToIo } from "../utils/clock.ts";
 import type { MemoryPlan } from "./memory/memory-plan.ts";
 import { ProcessMetrics } from "./process-metrics.ts";
 import { quotaBytesOf, spaceShortageOf } from "./space-status.ts";
@@ -22,7 +23,7 @@ export function createWatchHubs(
     readonly keyAnswerBytesMax: number;
     readonly watchProgressMs: number;
   },
-  { clock }: { readonly clock: Clock },
+  fairness: FairBudgetDependencies,
 ): WatchHubs {
   const watchBytesMax = options.memory.limitBytes * WATCH_MEMORY_SHARE;
   return new WatchHubs(
@@ -33,7 +34,7 @@ export function createWatchHubs(
       fragmentBytesMax: options.keyAnswerBytesMax,
       progressIntervalMs: options.watchProgressMs,
     },
-    { clock, yieldToIo },
+    { fairness, yieldToIo },
   );
 }
 

@@ -1,4 +1,5 @@
 import { Buffer } from "node:buffer";
+import type { Party } from "../../fairness/party.ts";
 import type { etcdserverpb, mvccpb } from "../../gen/proto.js";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { type Caller, CLUSTER } from "../../model/caller.ts";
@@ -18,7 +19,7 @@ import {
 import type { KvRecord } from "../../state-machine/kv/commands/record.ts";
 import { assert } from "../../utils/assert.ts";
 import type { Clock } from "../../utils/clock.ts";
-import { type CalledBy, checkRead, checkWrite } from "../auth/key-rights.ts";
+import { checkRead, checkWrite } from "../auth/key-rights.ts";
 import { grantLease } from "../lease/grant-lease.ts";
 import { stepDeadline } from "../limits/step-limit.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
@@ -57,7 +58,10 @@ export interface QueueCall {
   readonly deadlineMs: number;
   readonly signal: AbortSignal;
   readonly caller: Caller | null;
+  readonly party: Party;
 }
+
+type Watcher = Pick<QueueCall, "caller" | "party">;
 
 /** A client's key in the queue of a lock or election. The key is deleted when its lease ends. */
 export interface QueueEntry {
@@ -200,7 +204,7 @@ export class LeaseQueue {
       // the deletion fails too, the key disappears when its lease ends.
       const { signal } = new AbortController();
       const caller = wait.call.caller === null ? null : CLUSTER;
-      const call = { deadlineMs: Number.POSITIVE_INFINITY, signal, caller };
+      const call = { deadlineMs: Number.POSITIVE_INFINITY, signal, caller, party: wait.call.party };
       await Promise.allSettled([this.leave(entry, call)]);
       throw error;
     }
@@ -268,7 +272,7 @@ export class LeaseQueue {
    * Waits for the first put into an election's queue of candidates after `since.revision` and
    * returns its record. Returns null if that part of the history has been compacted.
    */
-  async untilPut(name: Uint8Array, since: Since & CalledBy): Promise<mvccpb.KeyValue | null> {
+  async untilPut(name: Uint8Array, since: Since & Watcher): Promise<mvccpb.KeyValue | null> {
     const { key, rangeEnd } = withPrefix(prefixOf(name));
     const range = { start: toByteString(key), end: toByteString(rangeEnd) };
     const wanted = { ...since, withDeletions: false };
@@ -280,7 +284,7 @@ export class LeaseQueue {
    * Waits for the next value of a key. Returns null if the key is deleted first, or if that part of
    * the history has been compacted.
    */
-  async nextValue(key: Uint8Array, since: Since & CalledBy): Promise<mvccpb.KeyValue | null> {
+  async nextValue(key: Uint8Array, since: Since & Watcher): Promise<mvccpb.KeyValue | null> {
     const range = keyOnly(toByteString(key));
     const event = await nextEvent(range, since, this.#watching({ key }, since));
     return event?.kind === "put" ? event.kv : null;
@@ -302,7 +306,7 @@ export class LeaseQueue {
    */
   #watching(
     { key, rangeEnd = EMPTY }: { readonly key: Uint8Array; readonly rangeEnd?: Uint8Array },
-    call: CalledBy,
+    call: Watcher,
   ): InnerWatchesDependencies {
     const { access, clock, hubs } = this.#dependencies;
     const check = (): void => {
@@ -310,7 +314,7 @@ export class LeaseQueue {
       checkServedState(node.appliedState());
       checkRead({ key, rangeEnd }, call, machine);
     };
-    return { hub: hubs.of(runningKv(access).machine), clock, check };
+    return { hub: hubs.of(runningKv(access).machine), party: call.party, clock, check };
   }
 
   async #read(request: KvRangeRequest, call: QueueCall): Promise<KvRange> {
@@ -384,7 +388,7 @@ export class LeaseQueue {
  */
 export function storedRequest(
   { name, lease = 0 }: { readonly name: Uint8Array; readonly lease?: LeaseId },
-  call: CalledBy,
+  call: Pick<QueueCall, "caller">,
 ): { readonly name: Uint8Array; readonly lease: LeaseId } {
   const space = keySpaceOf(call);
   return { name: space.storedName(name), lease: space.lease(lease) };

@@ -150,18 +150,18 @@ class ElectionService {
     const { name } = storedRequest(await onlyRequest("Observe", requests), context);
     using untilStopped = new UntilStopped(context);
     const { signal } = untilStopped;
-    const { deadlineMs, caller } = context;
-    const call = { deadlineMs, signal, caller };
+    const { deadlineMs, caller, party } = context;
+    const call = { deadlineMs, signal, caller, party };
     await this.#queue.catchUp(call);
     for (let seen: mvccpb.KeyValue | null = null; ; ) {
       const { record, revision } = await this.#queue.first(name, call);
-      let since = { revision, signal, caller };
+      let since = { revision, signal, caller, party };
       let kv =
         record === null
           ? await this.#queue.untilPut(name, since)
           : new KeyValue(toKeyValue(record));
       for (; kv !== null; kv = await this.#queue.nextValue(kv.key, since)) {
-        since = { revision: Math.max(since.revision, kv.modRevision), signal, caller };
+        since = { revision: Math.max(since.revision, kv.modRevision), signal, caller, party };
         // If a compaction interrupts the watch for the election leader's next value, the leader's
         // key is read afresh, which may return the value that was already sent. Do not send it
         // twice.

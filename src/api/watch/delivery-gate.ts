@@ -1,22 +1,36 @@
-import type { Clock } from "../../utils/clock.ts";
+import {
+  FairBudget,
+  type FairBudgetDependencies,
+  PATIENCE_MS,
+} from "../../fairness/fair-budget.ts";
+import { FairQueue, type Place } from "../../fairness/fair-queue.ts";
+import type { Hold } from "../../fairness/holds.ts";
+import { isLimited, type Party } from "../../fairness/party.ts";
+import { assert } from "../../utils/assert.ts";
 import { NumberMap } from "../../utils/number-map.ts";
 
 /**
- * The most watch messages that are built before yielding to the event loop. Messages built in one
- * such batch for the same connection share a socket write, which costs more than building most
- * messages.
+ * Watch messages are built in batches, between which the event loop runs. A batch ends at any of
+ * these limits. Its messages for the same connection share a socket write, which costs more than
+ * building most messages.
  */
-const TURN_MESSAGES = 512;
-const TURN_MS = 5;
+const BATCH_MESSAGES = 512;
+const BATCH_MS = 5;
+export const BATCH_BYTES: number = 4 * 1024 * 1024;
+/**
+ * A party that has built this many bytes waits for the next batch, so that its large messages leave
+ * time for the small messages of others.
+ */
+export const PARTY_BYTES: number = 512 * 1024;
 /**
  * Once a watch response has this many bytes, the events of further revisions go into the next
  * response.
  */
 const MESSAGE_BYTES = 64 * 1024;
 /**
- * The fraction of the free memory budget for undelivered watch messages that one message may take.
- * Messages shrink as the budget runs out, so clients that stop reading cannot fill it and block the
- * others.
+ * The fraction of a party's remaining memory for undelivered watch messages that one message may
+ * take. Messages shrink as that memory runs out, so that a few clients that stop reading cannot
+ * fill it.
  */
 const MESSAGE_SHARE = 1 / 16;
 /**
@@ -34,51 +48,72 @@ export interface DeliveryGateOptions {
 }
 
 export interface DeliveryGateDependencies {
-  readonly clock: Pick<Clock, "now" | "after">;
+  readonly fairness: FairBudgetDependencies;
   readonly yieldToIo: () => Promise<void>;
 }
 
+/** A stream's wait for its turn to build a message. */
+export interface TurnWait {
+  /** Resolves to true when the turn has begun, or to false if the wait was withdrawn before. */
+  readonly isGranted: Promise<boolean>;
+  withdraw(): void;
+}
+
+interface Waiter {
+  readonly resolve: (isGranted: boolean) => void;
+  place: Place<Waiter> | null;
+}
+
+/** The state of a party that is waiting, or has built a message in the current batch. */
+interface Line {
+  readonly party: Party;
+  batchBytes: number;
+  /** A `queued` line waits for its turn, and a `starved` one for memory. */
+  state: "idle" | "queued" | "starved";
+}
+
 interface Held {
-  readonly bytes: number;
+  readonly party: Party;
   readonly sinceMs: number;
   readonly disconnect: () => void;
 }
 
 /**
- * Lets watch streams build their messages one at a time, in order of arrival. It limits how long
- * they occupy the event loop, and how much memory undelivered messages take. That memory runs out
- * only if the events of a single revision exceed the fraction that one message may take
- * (`MESSAGE_SHARE`). In that case, clients that have stopped reading are disconnected.
+ * Lets watch streams build their messages one at a time. Parties take turns, however many streams
+ * each has. The gate limits how long they occupy the event loop, and how much memory their
+ * undelivered messages take.
  */
 export class DeliveryGate {
-  readonly #options: DeliveryGateOptions;
   readonly #dependencies: DeliveryGateDependencies;
-  readonly #waiters: (() => void)[] = [];
+  readonly #memory: FairBudget;
+  readonly #lines = new NumberMap<Line>();
+  readonly #waiters = new FairQueue<Waiter>();
+  /** The lines that are `queued`. */
+  readonly #turns = new FairQueue<Line>();
   /** The watch messages that clients have not received yet, oldest first. */
   readonly #held = new NumberMap<Held>();
-  #heldBytes = 0;
-  #isEntered = false;
-  #turnsLeft = TURN_MESSAGES;
-  /**
-   * Watch messages are built in batches, between which the event loop runs. This is the time at
-   * which the current batch must end, or null if no batch has begun.
-   */
-  #turnEndMs: number | null = null;
+  /** The party that is building a message, and the memory that will count the message. */
+  #current: { readonly line: Line; readonly hold: Hold } | null = null;
+  /** What is left of the current batch, or null if no batch has begun. */
+  #batch: { messages: number; bytes: number; readonly endMs: number } | null = null;
+  /** True while the memory is used up altogether, so that no party can have a turn. */
+  #isFull = false;
   #isDisconnecting = false;
 
-  constructor(options: DeliveryGateOptions, dependencies: DeliveryGateDependencies) {
-    this.#options = options;
+  constructor({ bytesMax }: DeliveryGateOptions, dependencies: DeliveryGateDependencies) {
     this.#dependencies = dependencies;
+    this.#memory = new FairBudget(
+      { name: "memory for watch events", unit: "bytes", capacity: Math.ceil(bytesMax) },
+      dependencies.fairness,
+    );
   }
 
   /**
-   * The target size of the next watch message, in bytes. Once the message is this large, the events
-   * of further revisions are left for a later message. The size shrinks as undelivered messages use
-   * up their memory budget.
+   * Returns the target size of a party's next watch message, in bytes. Once the message is this
+   * large, the events of further revisions are left for a later message.
    */
-  get messageBytes(): number {
-    const free = this.#options.bytesMax - this.#heldBytes;
-    return Math.min(MESSAGE_BYTES, Math.max(0, free) * MESSAGE_SHARE);
+  messageBytes(party: Party): number {
+    return Math.min(MESSAGE_BYTES, Math.max(1, this.#memory.roomFor(party) * MESSAGE_SHARE));
   }
 
   /**
@@ -88,99 +123,193 @@ export class DeliveryGate {
    * be finished.
    */
   mayWait(bytes: number): boolean {
-    return (this.#heldBytes + bytes) * 2 < this.#options.bytesMax;
+    return (this.#memory.used + bytes) * 2 < this.#memory.options.capacity;
   }
 
   /**
-   * Returns null if the caller may build a watch message at once, and otherwise a promise that
-   * resolves when it may. The caller must then build the message and call `leave` without awaiting
+   * Returns null if the caller may build a watch message at once, and otherwise its wait for a
+   * turn. Once it has the turn, the caller must build the message and call `leave` without awaiting
    * anything.
    */
-  enter(): Promise<void> | null {
-    if (this.#waiters.length === 0 && this.#isOpen) {
-      this.#take();
+  enter(party: Party): TurnWait | null {
+    let line = this.#lines.get(party.id);
+    if (line === undefined) {
+      line = { party, batchBytes: 0, state: "idle" };
+      this.#lines.set(party.id, line);
+    }
+    const isNext = this.#turns.size === 0 && line.state === "idle" && line.batchBytes < PARTY_BYTES;
+    if (isNext && this.#isOpen && this.#begin(line)) {
       return null;
     }
-    const turn = new Promise<void>((resolve) => {
-      this.#waiters.push(resolve);
+    let waiter: Waiter;
+    const isGranted = new Promise<boolean>((resolve) => {
+      waiter = { resolve, place: null };
+      waiter.place = this.#waiters.push(party, waiter);
     });
+    this.#queue(line);
     this.#admit();
-    return turn;
+    return { isGranted, withdraw: () => this.#endWait(waiter, false) };
   }
 
   /**
-   * Watch streams take turns to build their messages. This ends the caller's turn, and counts the
-   * message that it has built against the memory limit for undelivered messages. Dispose of the
-   * result when the client has received the message.
+   * Ends the caller's turn, and counts the message that it has built against the memory limit for
+   * undelivered messages. Dispose of the result when the client has received the message.
+   * `disconnect` is called if the memory is taken back before that.
    */
   leave(message: { readonly bytes: number; readonly disconnect: () => void }): Disposable {
-    const now = this.#dependencies.clock.now();
-    if (this.#turnEndMs !== null && now >= this.#turnEndMs) {
-      this.#turnsLeft = 0;
+    assert(this.#current !== null, "a stream left the gate without having a turn");
+    const { line, hold } = this.#current;
+    const { bytes, disconnect } = message;
+    const now = this.#dependencies.fairness.clock.now();
+    line.batchBytes += bytes;
+    if (this.#batch !== null) {
+      this.#batch.bytes -= bytes;
+      this.#batch.messages = now >= this.#batch.endMs ? 0 : this.#batch.messages - 1;
     }
-    const held: Held = { ...message, sinceMs: now };
-    this.#isEntered = false;
+    hold.resize(bytes);
+    if (bytes > 0) {
+      hold.setEvictable(disconnect);
+    }
     const key = this.#held.nextKey();
-    this.#held.set(key, held);
-    this.#heldBytes += held.bytes;
+    this.#held.set(key, { party: line.party, sinceMs: now, disconnect });
+    this.#current = null;
+    this.#queue(line);
     this.#admit();
     return {
       [Symbol.dispose]: () => {
-        if (this.#held.delete(key)) {
-          this.#heldBytes -= held.bytes;
-          this.#admit();
-        }
+        this.#held.delete(key);
+        hold.release();
       },
     };
   }
 
   get #isOpen(): boolean {
-    return !this.#isEntered && this.#turnsLeft > 0 && this.#heldBytes < this.#options.bytesMax;
+    const batch = this.#batch;
+    const isBatchOver = batch !== null && (batch.messages <= 0 || batch.bytes <= 0);
+    return this.#current === null && !this.#isFull && !isBatchOver;
   }
 
-  /**
-   * True if watch streams are waiting to build a message because undelivered messages have used up
-   * their memory budget.
-   */
-  get #isBlocked(): boolean {
-    return this.#waiters.length > 0 && this.#heldBytes >= this.#options.bytesMax;
+  #endWait(waiter: Waiter, isGranted: boolean): void {
+    if (waiter.place !== null) {
+      this.#waiters.remove(waiter.place);
+    }
+    waiter.resolve(isGranted);
   }
 
-  #take(): void {
-    this.#isEntered = true;
-    this.#turnsLeft -= 1;
-    if (this.#turnEndMs === null) {
-      this.#turnEndMs = this.#dependencies.clock.now() + TURN_MS;
-      void this.#dependencies.yieldToIo().then(() => {
-        this.#turnEndMs = null;
-        this.#turnsLeft = TURN_MESSAGES;
-        this.#admit();
-      });
+  /** Lets a line wait for a turn, if it has a waiting stream and may build more in this batch. */
+  #queue(line: Line): void {
+    const isReady = line.state === "idle" && line.batchBytes < PARTY_BYTES;
+    if (isReady && this.#waiters.sizeOf(line.party) > 0) {
+      line.state = "queued";
+      this.#turns.push(line.party, line);
     }
   }
 
-  #admit(): void {
-    if (this.#waiters.length > 0 && this.#isOpen) {
-      this.#take();
-      this.#waiters.shift()?.();
+  /** Begins a party's turn. Returns false if it has no memory for another message. */
+  #begin(line: Line): boolean {
+    // The size of a message is not known until it is built, so the turn needs only one free byte.
+    const hold = this.#memory.takeNow(line.party, 1);
+    if (hold === null) {
+      return false;
     }
-    if (this.#isBlocked && !this.#isDisconnecting) {
-      this.#isDisconnecting = true;
-      this.#dependencies.clock.after(TAKE_TIMEOUT_MS, () => this.#disconnect());
+    this.#current = { line, hold };
+    this.#beginBatch();
+    return true;
+  }
+
+  #beginBatch(): void {
+    if (this.#batch === null) {
+      const { fairness, yieldToIo } = this.#dependencies;
+      const endMs = fairness.clock.now() + BATCH_MS;
+      this.#batch = { messages: BATCH_MESSAGES, bytes: BATCH_BYTES, endMs };
+      void yieldToIo().then(() => this.#endBatch());
     }
   }
 
-  #disconnect(): void {
-    this.#isDisconnecting = false;
-    if (!this.#isBlocked) {
-      return;
-    }
-    const dueMs = this.#dependencies.clock.now() - TAKE_TIMEOUT_MS;
-    for (const held of this.#held.values()) {
-      if (held.sinceMs <= dueMs) {
-        held.disconnect();
+  #endBatch(): void {
+    this.#batch = null;
+    for (const line of this.#lines.values()) {
+      line.batchBytes = 0;
+      this.#queue(line);
+      if (line.state === "idle" && line !== this.#current?.line) {
+        this.#lines.delete(line.party.id);
       }
     }
     this.#admit();
+  }
+
+  #admit(): void {
+    while (this.#isOpen) {
+      const line = this.#turns.shift();
+      if (line === undefined) {
+        return;
+      }
+      this.#serve(line);
+    }
+  }
+
+  #serve(line: Line): void {
+    line.state = "idle";
+    const waiter = this.#waiters.firstOf(line.party);
+    if (waiter === undefined || line.batchBytes >= PARTY_BYTES) {
+      // The line sits out the rest of this batch, whose end queues it again or forgets it.
+      this.#beginBatch();
+    } else if (this.#begin(line)) {
+      this.#endWait(waiter, true);
+    } else {
+      void this.#waitForMemory(line);
+    }
+  }
+
+  async #waitForMemory(line: Line): Promise<void> {
+    const { party } = line;
+    const { clock } = this.#dependencies.fairness;
+    line.state = "starved";
+    // A party that cannot have exceeded a share was refused because all memory is in use. It then
+    // waits on behalf of everybody, or each released message would wake all parties in vain.
+    const isForAll = !isLimited(party) || this.#memory.heldBy(party) === 0;
+    this.#isFull = isForAll;
+    this.#disconnectLater();
+    // The budget evicts only for a waiter that is within its share, and shares vanish as the memory
+    // fills up. So a party that holds a little must claim memory from those that hold more.
+    using _patience = clock.every(PATIENCE_MS, () => {
+      if (!isForAll && this.#waiters.sizeOf(party) > 0) {
+        this.#memory.seize(party, 1)?.release();
+      }
+    });
+    const limit = { signal: new AbortController().signal, deadlineMs: Number.POSITIVE_INFINITY };
+    (await this.#memory.take(party, 1, limit)).release();
+    this.#isFull &&= !isForAll;
+    // The line has waited longest, so it goes first if possible. At the back of the queue it could
+    // lose every release of memory to the others.
+    if (this.#isOpen) {
+      this.#serve(line);
+    } else {
+      line.state = "queued";
+      this.#turns.push(party, line);
+    }
+    this.#admit();
+  }
+
+  #disconnectLater(): void {
+    if (!this.#isDisconnecting) {
+      this.#isDisconnecting = true;
+      this.#dependencies.fairness.clock.after(TAKE_TIMEOUT_MS, () => this.#disconnect());
+    }
+  }
+
+  /** Disconnects the clients that have stopped reading, if streams are waiting for their memory. */
+  #disconnect(): void {
+    this.#isDisconnecting = false;
+    if (this.#memory.waiting === 0) {
+      return;
+    }
+    const dueMs = this.#dependencies.fairness.clock.now() - TAKE_TIMEOUT_MS;
+    for (const { party, sinceMs, disconnect } of this.#held.values()) {
+      if (sinceMs <= dueMs && (this.#isFull || this.#lines.get(party.id)?.state === "starved")) {
+        disconnect();
+      }
+    }
+    this.#disconnectLater();
   }
 }

@@ -1,9 +1,11 @@
 import { RaftError } from "../../core/errors.ts";
+import type { Party } from "../../fairness/party.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { onAbort } from "../../utils/on-abort.ts";
 import { WakeUp } from "../../utils/wake-up.ts";
 import type { KeyRange } from "./range-tree.ts";
 import type { Watch, WatchHub } from "./watch-hub.ts";
+import type { WatchAccount } from "./watch-memory.ts";
 
 /**
  * How often a call that waits for a key to change wakes up to check whether this member has stopped
@@ -12,7 +14,9 @@ import type { Watch, WatchHub } from "./watch-hub.ts";
 const CHECK_INTERVAL_MS = 10_000;
 
 export interface InnerWatchesDependencies {
-  readonly hub: Pick<WatchHub, "add" | "delete" | "hasMemoryFor" | "read">;
+  readonly hub: Pick<WatchHub, "add" | "delete" | "memory" | "read">;
+  /** On whose account the watches take memory. */
+  readonly party: Party;
   readonly clock: Pick<Clock, "every">;
   /**
    * Throws if the wait for a key change must end, for example because this member has stopped
@@ -41,6 +45,8 @@ export class InnerWatches implements Disposable {
   readonly #woken = new WakeUp();
   readonly #listening: Disposable;
   readonly #timer: Disposable;
+  readonly #account: WatchAccount;
+  #eviction: Error | null = null;
 
   /** @throws RaftError PROPOSAL_DROPPED (queueFull) if watches take too much memory already. */
   constructor(
@@ -48,10 +54,11 @@ export class InnerWatches implements Disposable {
     { revision, signal, withDeletions = true }: Since,
     dependencies: InnerWatchesDependencies,
   ) {
-    const { hub, clock } = dependencies;
+    const { hub, clock, party } = dependencies;
     const wake = (): void => this.#woken.ring();
     this.all = ranges.map((range) => ({
       range,
+      party,
       withPuts: true,
       withDeletions,
       withPrevious: false,
@@ -61,12 +68,17 @@ export class InnerWatches implements Disposable {
       last: 0,
       notify: wake,
     }));
-    if (!this.all.every((watch) => hub.hasMemoryFor(watch))) {
+    const account = hub.memory.openCall(party, ranges, (error) => {
+      this.#eviction = error;
+      wake();
+    });
+    if (account === null) {
       throw new RaftError("there is no memory for another call that waits for a key", {
         code: "PROPOSAL_DROPPED",
         reason: "queueFull",
       });
     }
+    this.#account = account;
     this.#signal = signal;
     this.#dependencies = dependencies;
     this.#listening = onAbort(signal, wake);
@@ -80,10 +92,14 @@ export class InnerWatches implements Disposable {
    * Throws if the wait for a key change must end.
    *
    * @throws the abort reason of the wait's signal; whatever the `check` dependency throws, for
-   * example because this member has stopped serving clients.
+   * example because this member has stopped serving clients; RpcError UNAVAILABLE if another party
+   * needed the memory.
    */
   throwIfOver(): void {
     this.#signal.throwIfAborted();
+    if (this.#eviction !== null) {
+      throw this.#eviction;
+    }
     this.#dependencies.check();
   }
 
@@ -98,6 +114,7 @@ export class InnerWatches implements Disposable {
   [Symbol.dispose](): void {
     this.#listening[Symbol.dispose]();
     this.#timer[Symbol.dispose]();
+    this.#account[Symbol.dispose]();
     for (const watch of this.all) {
       this.#dependencies.hub.delete(watch);
     }

@@ -1,10 +1,10 @@
-import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import { FairQueue } from "../../fairness/fair-queue.ts";
+import type { Party } from "../../fairness/party.ts";
 import type { ChangeListener, KvChange } from "../../state-machine/kv/reading/changes.ts";
 import { fromByteString } from "../../state-machine/bytes.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
 import { StorageError } from "../../storage/types.ts";
-import type { Clock } from "../../utils/clock.ts";
-import { DeliveryGate } from "./delivery-gate.ts";
+import { DeliveryGate, type DeliveryGateDependencies } from "./delivery-gate.ts";
 import type { EventBatch, EventPosition } from "./event-batch.ts";
 import {
   type Arrival,
@@ -15,12 +15,8 @@ import {
 import { AFTER_ALL_KEYS, type KeyRange } from "./range-tree.ts";
 import type { EventForms, WatchEvent } from "./watch-event.ts";
 import { WatchIndex } from "./watch-index.ts";
+import { WatchMemory } from "./watch-memory.ts";
 
-/**
- * The approximate heap memory of one watch, not counting its key range, and of one watch stream.
- */
-const WATCH_OVERHEAD_BYTES = 1024;
-const STREAM_OVERHEAD_BYTES = 10 * 1024;
 /**
  * The size at which a revision's events are split across watch messages for a client that did not
  * ask for fragments. It exceeds the events of any transaction, including its deletions, so only
@@ -47,6 +43,7 @@ export interface WatchRequest {
 }
 
 export interface Watch extends WatchRequest {
+  readonly party: Party;
   /** The position of the next event to read. The client has all of the watch's earlier events. */
   next: EventPosition;
   /**
@@ -91,10 +88,8 @@ export type WatchedMachine = Pick<
   "listen" | "readChanges" | "unchangedThrough" | "revision" | "settledRevision" | "compaction"
 >;
 
-export interface WatchHubDependencies {
+export interface WatchHubDependencies extends DeliveryGateDependencies {
   readonly machine: WatchedMachine;
-  readonly clock: Pick<Clock, "now" | "after">;
-  readonly yieldToIo: () => Promise<void>;
 }
 
 /**
@@ -105,17 +100,18 @@ export interface WatchHubDependencies {
  */
 export class WatchHub implements ChangeListener {
   readonly gate: DeliveryGate;
+  readonly memory: WatchMemory;
   readonly #options: WatchHubOptions;
   readonly #dependencies: WatchHubDependencies;
   readonly #watches = new Set<Watch>();
   readonly #index = new WatchIndex<Watch>();
-  #watchesBytes = 0;
   /** The cache of events that all watches share, or null while there are no watches. */
   #history: EventHistory | null = null;
   /** New events that have not yet been matched to the watches that they affect. */
   #arrived: Arrival[] = [];
   #isSettling = false;
   #lastTurn: Promise<void> = Promise.resolve();
+  readonly #turns = new FairQueue<() => void>();
   /**
    * The revisions whose changes the state machine did not collect while applying them, and which
    * are now being read from the store to find the affected watches. It is null if there are none.
@@ -126,6 +122,7 @@ export class WatchHub implements ChangeListener {
     this.#options = options;
     this.#dependencies = dependencies;
     this.gate = new DeliveryGate({ bytesMax: options.messagesBytesMax }, dependencies);
+    this.memory = new WatchMemory({ bytesMax: options.watchesBytesMax }, dependencies.fairness);
   }
 
   get progressIntervalMs(): number {
@@ -149,11 +146,13 @@ export class WatchHub implements ChangeListener {
    * Yields to the event loop, for one caller at a time. Await this before creating a watch that
    * starts at a compacted revision. Checking whether such a watch has missed any event may take
    * milliseconds, and after a restart very many clients resume their watches at once, so other work
-   * must run in between.
+   * must run in between. Parties take turns.
    */
-  async takeTurn(): Promise<void> {
-    this.#lastTurn = this.#lastTurn.then(this.#dependencies.yieldToIo);
-    await this.#lastTurn;
+  async takeTurn(party: Party): Promise<void> {
+    this.#lastTurn = this.#lastTurn
+      .then(this.#dependencies.yieldToIo)
+      .then(() => this.#turns.shift()?.());
+    await new Promise<void>((resolve) => void this.#turns.push(party, resolve));
   }
 
   /**
@@ -185,31 +184,6 @@ export class WatchHub implements ChangeListener {
     return { all: this.#watches.size, behind };
   }
 
-  /**
-   * Counts a watch stream against the memory limit for watches until the result is disposed of.
-   *
-   * @throws RpcError UNAVAILABLE if there is no memory for the stream. That code makes etcd's
-   * clients try another member.
-   */
-  openStream(): Disposable {
-    if (this.#watchesBytes + STREAM_OVERHEAD_BYTES > this.#options.watchesBytesMax) {
-      const sentence =
-        "etcdserver: too many watches for the memory of this node: use another member";
-      throw new RpcError(RPC_CODE.UNAVAILABLE, sentence);
-    }
-    this.#watchesBytes += STREAM_OVERHEAD_BYTES;
-    return {
-      [Symbol.dispose]: () => {
-        this.#watchesBytes -= STREAM_OVERHEAD_BYTES;
-      },
-    };
-  }
-
-  /** Returns true if one more watch on this range fits the memory limit for watches. */
-  hasMemoryFor({ range }: Pick<Watch, "range">): boolean {
-    return this.#watchesBytes + watchBytes(range) <= this.#options.watchesBytesMax;
-  }
-
   /** Registers a watch. It gets all events from `watch.next` on, including past events. */
   add(watch: Watch): void {
     const { machine } = this.#dependencies;
@@ -222,7 +196,6 @@ export class WatchHub implements ChangeListener {
     }
     this.#watches.add(watch);
     this.#index.add(watch);
-    this.#watchesBytes += watchBytes(watch.range);
     mark(watch, this.#history.revision);
   }
 
@@ -231,7 +204,6 @@ export class WatchHub implements ChangeListener {
       return;
     }
     this.#index.delete(watch);
-    this.#watchesBytes -= watchBytes(watch.range);
     if (this.#watches.size === 0) {
       this.#dependencies.machine.listen(null);
       this.#history = null;
@@ -376,7 +348,7 @@ export class WatchHub implements ChangeListener {
       range: watch.range,
       isWanted: (event) => isInRange(watch, event) && isWanted(watch, event),
       withPrevious: watch.withPrevious,
-      bytesMax: this.gate.messageBytes,
+      bytesMax: this.gate.messageBytes(watch.party),
       fragmentBytesMax: watch.isFragmented
         ? this.#options.fragmentBytesMax
         : watch.isInFragments
@@ -423,8 +395,4 @@ function isInRange({ range }: Watch, { key }: WatchEvent): boolean {
 
 function isWanted({ withPuts, withDeletions }: Watch, { kind }: WatchEvent): boolean {
   return kind === "put" ? withPuts : withDeletions;
-}
-
-function watchBytes({ start, end }: KeyRange): number {
-  return WATCH_OVERHEAD_BYTES + start.length + end.length;
 }

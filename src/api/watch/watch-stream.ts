@@ -9,10 +9,12 @@ import { int64FieldBytes, integerFieldBytes, WireWriter } from "../../utils/wire
 import type { KeySpace } from "../tenants/key-space.ts";
 import type { UserMeter } from "../tenants/user-meters.ts";
 import type { WatchRights } from "./watch-rights.ts";
+import type { TurnWait } from "./delivery-gate.ts";
 import type { EventBatch } from "./event-batch.ts";
 import { bytesOf, RevisionParts } from "./revision-parts.ts";
 import { shownIn } from "./watch-event.ts";
 import { isPending, type Watch, type WatchHub } from "./watch-hub.ts";
+import type { WatchAccount } from "./watch-memory.ts";
 import { storedWatch, toWatchRequest } from "./watch-requests.ts";
 
 const { WatchCancelRequest, WatchCreateRequest, WatchResponse } = etcdserverpb;
@@ -41,14 +43,11 @@ const FRAGMENT = 7;
 const EMPTY_RANGE = "mvcc: watcher range is empty";
 const DUPLICATE_ID = "mvcc: duplicate watch ID provided on the WatchStream";
 
-const TOO_MANY_WATCHES =
-  "etcdserver: too many watches for the memory of this node: cancel some, or use another member";
-
 export interface WatchStreamDependencies {
   readonly hub: WatchHub;
   readonly clock: Pick<Clock, "every">;
   readonly requests: AsyncIterable<etcdserverpb.WatchRequest>;
-  readonly context: Pick<RpcContext, "signal" | "stopping" | "destroyConnection">;
+  readonly context: Pick<RpcContext, "signal" | "stopping" | "destroyConnection" | "party">;
   readonly header: (revision: number) => etcdserverpb.ResponseHeader.$Shape;
   readonly rights: Pick<WatchRights, "observe" | "whyNotWatch">;
   readonly space: KeySpace;
@@ -112,6 +111,9 @@ export class WatchStream {
   } | null = null;
   /** The memory reservation of the message that is currently being sent to the client. */
   #held: Disposable | null = null;
+  /** The memory of the stream and its watches. It is null until the stream runs. */
+  #account: WatchAccount | null = null;
+  #turn: TurnWait | null = null;
   readonly #woken = new WakeUp();
   readonly #answered = new WakeUp();
 
@@ -123,8 +125,9 @@ export class WatchStream {
 
   /** Runs the stream and yields its encoded responses. Call this only once. */
   async *responses(): AsyncIterable<Uint8Array> {
-    using _memory = this.#hub.openStream();
-    const { signal, stopping } = this.#dependencies.context;
+    const { signal, stopping, party } = this.#dependencies.context;
+    using account = this.#hub.memory.openStream(party, (error) => this.#evict(error));
+    this.#account = account;
     const abort = (): void => this.fail(signal.reason);
     const stop = (): void =>
       this.fail(new RpcError(RPC_CODE.UNAVAILABLE, "etcdserver: server stopped"));
@@ -145,9 +148,9 @@ export class WatchStream {
           yield answer;
           this.#answered.ring();
         } else if (this.#pending.size > 0) {
-          const turn = this.#hub.gate.enter();
-          if (turn !== null) {
-            await turn;
+          this.#turn = this.#hub.gate.enter(party);
+          if (this.#turn !== null && !(await this.#turn.isGranted)) {
+            continue;
           }
           const message = this.#build();
           if (message !== null) {
@@ -184,20 +187,32 @@ export class WatchStream {
   /** Ends the stream with an error, before anything else is sent. */
   fail(error: unknown): void {
     this.#failure ??= { error };
+    this.#turn?.withdraw();
     this.#woken.ring();
     this.#answered.ring();
+  }
+
+  /**
+   * Ends the stream because another party needs its memory. The watches are removed at once, since
+   * a client that does not read would never let the stream reach its end.
+   */
+  #evict(error: RpcError): void {
+    this.fail(error);
+    this.#removeAll();
   }
 
   #close(): void {
     this.#failure ??= { error: new RpcError(RPC_CODE.CANCELLED, "the stream has ended") };
     this.#answered.ring();
     this.#release();
+    this.#removeAll();
+  }
+
+  #removeAll(): void {
     this.#progressTimer?.[Symbol.dispose]();
     for (const watch of this.#watches.values()) {
-      this.#hub.delete(watch);
+      this.#remove(watch);
     }
-    this.#count(-this.#watches.size);
-    this.#watches.clear();
   }
 
   #count(watches: number): void {
@@ -211,7 +226,7 @@ export class WatchStream {
     for await (const request of this.#dependencies.requests) {
       const start = request.createRequest?.startRevision ?? 0;
       if (start > 0 && start <= this.#hub.compactedRevision) {
-        await this.#hub.takeTurn();
+        await this.#hub.takeTurn(this.#dependencies.context.party);
       }
       if (this.#failure !== null) {
         return;
@@ -250,7 +265,8 @@ export class WatchStream {
 
   #create(request: etcdserverpb.WatchCreateRequest): void {
     const wanted = toWatchRequest(request);
-    const refusal = this.#whyNotCreate(request, wanted);
+    const refusal =
+      this.#whyNotCreate(request, wanted) ?? this.#account?.reserve(wanted.range) ?? null;
     if (refusal !== null) {
       this.#answer({ watchId: NO_WATCH, created: true, canceled: true, cancelReason: refusal });
       return;
@@ -260,6 +276,7 @@ export class WatchStream {
     const first = this.#hub.firstToRead(wanted.range, start);
     const watch: StreamWatch = {
       ...wanted,
+      party: this.#dependencies.context.party,
       id: request.watchId === 0 ? this.#takeFreeId() : request.watchId,
       next: { revision: first, sub: 0 },
       isInFragments: false,
@@ -275,6 +292,7 @@ export class WatchStream {
     };
     this.#answer({ watchId: watch.id, created: true });
     if (first < compactedRevision) {
+      this.#account?.free(watch.range);
       this.#answer(this.#endCompacted(watch, compactedRevision), 0);
       return;
     }
@@ -311,8 +329,7 @@ export class WatchStream {
     if (watchId !== 0 && this.#isTaken(watchId)) {
       return DUPLICATE_ID;
     }
-    const tooMany = this.#dependencies.meter?.whyNotWatch() ?? null;
-    return tooMany ?? (this.#hub.hasMemoryFor(wanted) ? null : TOO_MANY_WATCHES);
+    return this.#dependencies.meter?.whyNotWatch() ?? null;
   }
 
   #isTaken(watchId: number): boolean {
@@ -344,7 +361,10 @@ export class WatchStream {
 
   #remove(watch: StreamWatch): void {
     this.#hub.delete(watch);
-    this.#count(this.#watches.delete(watch.id) ? -1 : 0);
+    if (this.#watches.delete(watch.id)) {
+      this.#count(-1);
+      this.#account?.free(watch.range);
+    }
     this.#pending.delete(watch);
     this.#waiting.delete(watch);
     if (this.#divided === watch) {

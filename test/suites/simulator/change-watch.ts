@@ -1,5 +1,6 @@
 import { AFTER_ALL_KEYS } from "../../../src/api/watch/range-tree.ts";
 import { isPending, type Watch, WatchHub } from "../../../src/api/watch/watch-hub.ts";
+import { CLUSTER_PARTY } from "../../../src/fairness/party.ts";
 import { etcdserverpb } from "../../../src/gen/proto.js";
 import type { KvStateMachine } from "../../../src/state-machine/kv/kv-state-machine.ts";
 import { isValueDamaged } from "../../../src/storage/values/damage-reports.ts";
@@ -38,13 +39,18 @@ export class ChangeWatch {
         fragmentBytesMax: MESSAGES_BYTES,
       },
       // Nothing is scheduled, so a run is the same with and without watches.
-      { machine, clock: life.clock, yieldToIo: () => Promise.resolve() },
+      {
+        machine,
+        fairness: { clock: life.clock, report: () => undefined },
+        yieldToIo: () => Promise.resolve(),
+      },
     );
     const { place } = life.process;
     const revision = this.#next.get(place) ?? machine.revision() + 1;
     this.#next.set(place, revision);
     const watch: Watch = {
       range: { start: "", end: AFTER_ALL_KEYS },
+      party: CLUSTER_PARTY,
       withPuts: true,
       withDeletions: true,
       withPrevious: false,

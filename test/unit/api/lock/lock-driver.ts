@@ -9,7 +9,13 @@ import type { CommandResult } from "../../../../src/state-machine/types.ts";
 import type { Caller } from "../../../../src/model/caller.ts";
 import { yieldToIo } from "../../../../src/utils/clock.ts";
 import { failingAccess, fakeAccess } from "../../../support/fake-access.ts";
-import { callUnary, fakeContext, FakeClock, fakeNode } from "../../../support/service-fakes.ts";
+import {
+  callUnary,
+  fakeContext,
+  fakeFairness,
+  FakeClock,
+  fakeNode,
+} from "../../../support/service-fakes.ts";
 import { StoredKv } from "../../../support/stored-kv.ts";
 import { MIB } from "../../../../src/utils/byte-units.ts";
 
@@ -56,7 +62,7 @@ export class LockDriver {
       clock,
       hubs: new WatchHubs(
         { historyBytesMax: MIB, messagesBytesMax: MIB, watchesBytesMax, fragmentBytesMax: MIB },
-        { clock, yieldToIo },
+        { fairness: fakeFairness(clock), yieldToIo },
       ),
     };
     this.locks = createLockService({ requestTimeoutMs: 1000 }, dependencies);

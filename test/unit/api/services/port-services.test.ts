@@ -76,7 +76,7 @@ function services(facts: { readonly isKv: boolean }): ReturnType<typeof createPo
     rangeReadBytesMax: 100,
     watchHubs: new WatchHubs(
       { historyBytesMax: 1, messagesBytesMax: 1, watchesBytesMax: 1, fragmentBytesMax: 1 },
-      { clock, yieldToIo },
+      { fairness: fakeFairness(clock), yieldToIo },
     ),
     anonymousCalls: new AnonymousCalls(),
     meters: { of: () => null, partyOf: () => null },

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { untilChanged } from "../../../../src/api/watch/until-changed.ts";
 import { keyOnly } from "../../../../src/api/watch/watch-index.ts";
+import { CLUSTER_PARTY } from "../../../../src/fairness/party.ts";
 import { yieldToIo } from "../../../../src/utils/clock.ts";
 import { put } from "../../../support/kv-driver.ts";
 import { WatchDriver } from "./watch-driver.ts";
@@ -15,7 +16,7 @@ async function setup() {
   const counted = {
     add: hub.add.bind(hub),
     delete: hub.delete.bind(hub),
-    hasMemoryFor: hub.hasMemoryFor.bind(hub),
+    memory: hub.memory,
     read: (...query: Parameters<typeof hub.read>) => {
       counts.reads += 1;
       return hub.read(...query);
@@ -26,7 +27,7 @@ async function setup() {
     await untilChanged(
       [keyOnly("a")],
       { revision, signal },
-      { hub: counted, clock, check: () => undefined },
+      { hub: counted, party: CLUSTER_PARTY, clock, check: () => undefined },
     );
   return { kv, counts, waitSince };
 }

@@ -15,6 +15,7 @@ import {
   FakeClock,
   type FakeContext,
   fakeContext,
+  fakeFairness,
 } from "../../../support/service-fakes.ts";
 import { StoredKv } from "../../../support/stored-kv.ts";
 import { WatchClient } from "../../../support/watch-client.ts";
@@ -44,7 +45,10 @@ export class WatchDriver {
   private constructor(options: Partial<WatchHubOptions>, kv: StoredKv) {
     this.kv = kv;
     const { clock } = this;
-    this.hubs = new WatchHubs({ ...OPTIONS, ...options }, { clock, yieldToIo });
+    this.hubs = new WatchHubs(
+      { ...OPTIONS, ...options },
+      { fairness: fakeFairness(clock), yieldToIo },
+    );
     const status = (): NodeStatus => ({ ...FAKE_STATUS, ...this.status });
     this.service = createWatchService({
       access: failingAccess(

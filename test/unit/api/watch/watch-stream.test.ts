@@ -3,10 +3,11 @@ import { expect, it } from "vitest";
 import { PASS_THROUGH } from "../../../../src/api/tenants/key-space.ts";
 import { DeliveryGate } from "../../../../src/api/watch/delivery-gate.ts";
 import type { WatchHub } from "../../../../src/api/watch/watch-hub.ts";
+import { WatchMemory } from "../../../../src/api/watch/watch-memory.ts";
 import { WatchStream } from "../../../../src/api/watch/watch-stream.ts";
 import { etcdserverpb } from "../../../../src/gen/proto.js";
 import { yieldToIo } from "../../../../src/utils/clock.ts";
-import { FakeClock, fakeContext } from "../../../support/service-fakes.ts";
+import { FakeClock, fakeContext, fakeFairness } from "../../../support/service-fakes.ts";
 
 const { WatchRequest, WatchResponse } = etcdserverpb;
 const REVISION = 5;
@@ -18,12 +19,12 @@ function eventOf(key: string): Uint8Array {
 
 /** Its reads have these answers, one after another. Each watch has events at `REVISION`. */
 function hubWith(answers: ReturnType<WatchHub["read"]>[]): WatchHub {
+  const fairness = fakeFairness(new FakeClock());
   const hub: Partial<WatchHub> = {
-    gate: new DeliveryGate({ bytesMax: 1024 * 1024 }, { clock: new FakeClock(), yieldToIo }),
+    gate: new DeliveryGate({ bytesMax: 1024 * 1024 }, { fairness, yieldToIo }),
     revision: REVISION - 1,
     compactedRevision: 0,
-    openStream: () => ({ [Symbol.dispose]: () => undefined }),
-    hasMemoryFor: () => true,
+    memory: new WatchMemory({ bytesMax: 1024 * 1024 }, fairness),
     firstToRead: (_range, startRevision) => startRevision,
     add: (watch) => {
       watch.last = REVISION;

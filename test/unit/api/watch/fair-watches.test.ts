@@ -1,0 +1,73 @@
+import { expect, it } from "vitest";
+import { CLUSTER_PARTY, createParty, GUESTS, type Party } from "../../../../src/fairness/party.ts";
+import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
+import { fakeContext } from "../../../support/service-fakes.ts";
+import type { WatchClient } from "../../../support/watch-client.ts";
+import { WatchDriver } from "./watch-driver.ts";
+
+const KIB = 1024;
+const BUSY = createParty("user", "busy");
+const QUIET = createParty("user", "quiet");
+
+/** Creates watches on one stream until one is refused. */
+async function fill(
+  watch: WatchDriver,
+  party: Party,
+): Promise<{ readonly client: WatchClient; readonly count: number; readonly refusal: string }> {
+  const client = watch.open(fakeContext({ party }));
+  for (let count = 0; ; count += 1) {
+    client.create({ key: "a" });
+    const refusal = await client.next();
+    if (refusal.includes("canceled")) {
+      return { client, count, refusal };
+    }
+  }
+}
+
+it("gives all clients without a login one small allowance", async () => {
+  const watch = await WatchDriver.create({ watchesBytesMax: 16 * 12 * KIB });
+  expect((await fill(watch, GUESTS)).count).toBe(1);
+
+  await expect(watch.open(fakeContext({ party: GUESTS })).next()).rejects.toMatchObject({
+    code: RPC_CODE.UNAVAILABLE,
+    message: expect.stringMatching(/not logged in .*: log in$/),
+  });
+  expect((await fill(watch, QUIET)).count).toBeGreaterThan(100);
+});
+
+it("takes memory back from the user that holds the most, and says why", async () => {
+  const watch = await WatchDriver.create({ watchesBytesMax: 500 * KIB });
+  const busy = await fill(watch, BUSY);
+  expect(busy.count).toBe(388);
+  expect(busy.refusal).toContain("the share of busy is used up");
+
+  const quiet = await fill(watch, QUIET);
+  expect(quiet.count).toBe(388);
+  // The watches are gone although their client has not read the error yet.
+  expect(watch.hubs.counts?.all).toBe(388);
+  await expect(busy.client.next()).rejects.toMatchObject({
+    code: RPC_CODE.UNAVAILABLE,
+    message: expect.stringContaining("busy held the largest part of this member's memory"),
+  });
+});
+
+it("never takes memory back from the cluster", async () => {
+  const watch = await WatchDriver.create({ watchesBytesMax: 100 * KIB });
+  const { count } = await fill(watch, CLUSTER_PARTY);
+
+  await expect(watch.open(fakeContext({ party: QUIET })).next()).rejects.toThrow("too many");
+  expect(watch.hubs.counts?.all).toBe(count);
+});
+
+it("lets parties take turns to resume compacted watches", async () => {
+  const { hubs, kv } = await WatchDriver.create();
+  const order: string[] = [];
+  await Promise.all(
+    [BUSY, BUSY, BUSY, QUIET].map(async (party) => {
+      await hubs.of(kv.machine).takeTurn(party);
+      order.push(party.name);
+    }),
+  );
+
+  expect(order).toEqual(["busy", "quiet", "busy", "busy"]);
+});
