@@ -1,8 +1,10 @@
+import type { FairBudgetDependencies } from "../fairness/fair-budget.ts";
 import type { Identity } from "../tls/policy.ts";
 import type { Clock } from "../utils/clock.ts";
 import type { DeadlineTimers } from "../utils/deadline.ts";
 import type { Logger } from "../utils/logger.ts";
 import type { CallMetrics, MessageTraffic, MethodCalls } from "./call-metrics.ts";
+import type { CallerConnection } from "./connection-shares.ts";
 import { parseTimeout } from "./grpc-wire.ts";
 import { HeaderBlock } from "./http2/hpack-encoder.ts";
 import type { Http2StreamListener, ResponseStream } from "./http2/http2-stream.ts";
@@ -16,12 +18,8 @@ import type { RpcMethod, RpcService } from "./rpc.ts";
 import { RPC_CODE, RpcError, toInternalError } from "./rpc-error.ts";
 import { StreamCall } from "./stream-call.ts";
 import { UnaryCall, type UnaryListener } from "./unary-call.ts";
+import { PAUSED_MS, UNREAD_MS, type UnreadLimit } from "./unread-limit.ts";
 
-/**
- * How long a client may take to read a response while other requests need the memory that the
- * response holds.
- */
-const ANSWER_TIMEOUT_MS = 30_000;
 /**
  * The most bytes of unread responses that one connection may hold. Beyond this limit, new calls on
  * that connection are refused.
@@ -69,6 +67,9 @@ export interface CallServerDependencies {
   readonly stopping: AbortSignal;
   readonly metrics: CallMetrics;
   readonly logger: Logger;
+  readonly unread: UnreadLimit;
+  /** Lets the port share its memory among users. It is missing on a port without users. */
+  readonly fairness: FairBudgetDependencies | undefined;
   /**
    * Serves requests that are not gRPC and whose path is not that of a gRPC method. Without this
    * callback, such requests fail.
@@ -89,6 +90,8 @@ interface ServedMethod {
   readonly isCounted: boolean;
   readonly toStatus: (error: unknown) => RpcError;
   readonly admit: RpcService["admit"];
+  /** How long a client may read nothing of a response. */
+  readonly unreadMs: number;
 }
 
 /** The method that a request path leads to. */
@@ -98,8 +101,9 @@ type Route = ServedMethod &
     | { readonly kind: "stream"; readonly method: StreamMethod }
   );
 
-/** The resources that earlier requests still occupy on a connection. */
+/** A connection, and the resources that earlier requests still occupy on it. */
 export interface ConnectionLoad {
+  readonly connection: CallerConnection;
   /** Bytes of answers on this connection that the client has not read yet. */
   readonly answersQueuedBytes: number;
   /** Calls on this connection that the client has cancelled but that still run. */
@@ -138,8 +142,11 @@ export class CallServer {
     this.#dependencies = dependencies;
     const { requestsBytesMax, messageBytesMax } = options;
     const bytesMax = Math.max(requestsBytesMax, MESSAGES_MIN * messageBytesMax);
-    this.#requestMemory = new RequestMemory({ bytesMax });
-    this.#streamMemory = new RequestMemory({ bytesMax });
+    const { fairness } = dependencies;
+    const memory = (name: string): RequestMemory =>
+      new RequestMemory({ bytesMax }, fairness === undefined ? undefined : { name, fairness });
+    this.#requestMemory = memory("memory for requests");
+    this.#streamMemory = memory("memory for streams");
     this.#traffic = dependencies.metrics.trafficOf(options.port);
     dependencies.metrics.observeInFlight(options.port, () => this.#callsInFlight);
   }
@@ -163,16 +170,19 @@ export class CallServer {
   add(services: readonly RpcService[], kind: { readonly isCounted: boolean }): void {
     for (const { name, methods, admit, toStatus = toInternalError } of services) {
       for (const method of methods) {
+        const shape = method.kind === "unary" ? "unary" : (method.shape ?? "bidi_stream");
+        const mayPause = shape === "bidi_stream" || (method.kind === "stream" && method.mayPause);
         const served: ServedMethod = {
           path: `/${name}/${method.name}`,
           calls: this.#dependencies.metrics.methodCalls({
             port: this.#options.port,
             service: name,
             method: method.name,
-            shape: method.kind === "unary" ? "unary" : (method.shape ?? "bidi_stream"),
+            shape,
           }),
           toStatus,
           admit,
+          unreadMs: mayPause === true ? PAUSED_MS : UNREAD_MS,
           ...kind,
         };
         this.#routes.set(
@@ -206,6 +216,7 @@ export class CallServer {
       const call = new Http2Call(
         { path: headers.path, deadlineMs: 0, messageBytesMax: 0 },
         {
+          connection: request.connection,
           stream,
           headers,
           timers,
@@ -259,6 +270,7 @@ export class CallServer {
     const clientDeadlineMs = now + timeoutMs;
     const { timers, stopping } = this.#dependencies;
     const shared = {
+      connection: request.connection,
       stream,
       headers,
       timers,
@@ -318,7 +330,7 @@ export class CallServer {
       if (response instanceof Uint8Array) {
         call.answer(response);
       } else {
-        await call.answerInParts(response, { takeTimeoutMs: ANSWER_TIMEOUT_MS });
+        await call.answerInParts(response, () => this.#limitUnread(call, served));
       }
     } finally {
       this.#end(call, served);
@@ -327,7 +339,7 @@ export class CallServer {
 
   #serveStream(call: StreamCall, route: ServedMethod & { readonly method: StreamMethod }): void {
     this.#begin(route);
-    runStream(call, route.method)
+    runStream(call, route.method, () => this.#limitUnread(call, route))
       .then(
         () => {
           route.calls.end(RPC_CODE.OK, null);
@@ -354,12 +366,15 @@ export class CallServer {
     }
   }
 
-  #end(call: Http2Call, { isCounted }: ServedMethod): void {
+  #end(call: Http2Call, served: ServedMethod): void {
     call.close();
     if (call.isAnswerHeld) {
       this.#limitAnswer(call);
+    } else if (call.stream.queuedBytes > 0) {
+      const limit = this.#limitUnread(call, served);
+      call.onEnd(() => limit[Symbol.dispose]());
     }
-    if (isCounted) {
+    if (served.isCounted) {
       this.#callsInFlight -= 1;
       if (this.#callsInFlight === 0) {
         this.#dependencies.onIdle();
@@ -367,18 +382,15 @@ export class CallServer {
     }
   }
 
-  /** Disconnects clients that do not read their responses, which would hold memory for ever. */
+  #limitUnread({ stream }: Http2Call, { path, unreadMs }: ServedMethod): Disposable {
+    return this.#dependencies.unread.watch(stream, path, unreadMs);
+  }
+
+  /** Limits the time for a whole response that holds memory for which other calls may wait. */
   #limitAnswer(call: Http2Call): void {
-    const timer = this.#dependencies.timers.add(
-      this.#dependencies.clock.now() + ANSWER_TIMEOUT_MS,
-      () => {
-        this.#dependencies.logger.warn("connection closed: its client did not read its answers", {
-          path: call.path,
-          peer: call.peer,
-          timeoutMs: ANSWER_TIMEOUT_MS,
-        });
-        call.destroyConnection();
-      },
+    const { timers, unread } = this.#dependencies;
+    const timer = timers.after(UNREAD_MS, () =>
+      unread.disconnect(call.stream, call.path, UNREAD_MS),
     );
     call.onEnd(() => timer[Symbol.dispose]());
   }
@@ -440,10 +452,15 @@ function admit(route: Route, { headers, onAdmitted }: IncomingRequest): void {
   onAdmitted?.();
 }
 
-async function runStream(call: StreamCall, method: StreamMethod): Promise<void> {
+async function runStream(
+  call: StreamCall,
+  method: StreamMethod,
+  limitWait: () => Disposable,
+): Promise<void> {
   for await (const answer of method.call(call.readRequests(), call)) {
     const taken = call.write(answer);
     if (taken !== null) {
+      using _limit = limitWait();
       await taken;
     }
     if (call.isClosed) {

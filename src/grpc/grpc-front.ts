@@ -1,4 +1,5 @@
 import { createServer, type Server as NetServer, type Socket } from "node:net";
+import { assert } from "../utils/assert.ts";
 import type { Clock } from "../utils/clock.ts";
 import { DeadlineTimers } from "../utils/deadline.ts";
 import type { HostPort } from "../utils/host-port.ts";
@@ -6,6 +7,12 @@ import { listen } from "../utils/listen.ts";
 import type { Logger } from "../utils/logger.ts";
 import type { CallMetrics } from "./call-metrics.ts";
 import { CallServer, type ConnectionLoad } from "./call-server.ts";
+import {
+  type CallerConnection,
+  ConnectionShares,
+  type ConnectionSharesDependencies,
+  unsharedConnection,
+} from "./connection-shares.ts";
 import type { ReceiveWindows } from "./http2/frame-receiver.ts";
 import { Http2Connection } from "./http2/http2-connection.ts";
 import { SlabPool } from "./http2/slab-pool.ts";
@@ -19,6 +26,7 @@ import type { Entrance } from "../tls/entrance.ts";
 import type { Identity } from "../tls/policy.ts";
 import type { RpcService } from "./rpc.ts";
 import { UnprovenConnections } from "./unproven-connections.ts";
+import { UNREAD_MS, UnreadLimit } from "./unread-limit.ts";
 
 /**
  * How much larger than the configured request size limit a message may be, so that a request that
@@ -44,7 +52,9 @@ const UNFINISHED_PER_STREAM = 10;
  * The unread response bytes and cancelled calls of an HTTP/1.1 connection. Both are always zero,
  * because it serves one request at a time.
  */
-const UNLOADED: ConnectionLoad = { answersQueuedBytes: 0, unfinishedCount: 0 };
+const UNLOADED = { answersQueuedBytes: 0, unfinishedCount: 0 };
+/** How long the open calls of a connection may continue after it had to give way to others. */
+const DISMISSAL_MS = 1000;
 /** How long the last answers may take to be sent when the process stops. */
 const FLUSH_TIMEOUT_MS = 500;
 export interface GrpcFrontOptions {
@@ -74,6 +84,8 @@ export interface GrpcFrontDependencies {
   readonly http?: HttpService;
   /** Accepts TLS connections, and may refuse plaintext. If missing, only plaintext is accepted. */
   readonly entrance?: Entrance;
+  /** Shares connections and memory among users. It is missing on a port without users. */
+  readonly sharing?: ConnectionSharesDependencies;
   readonly clock: Clock;
   /** Aborted when the process stops. */
   readonly stopping: AbortSignal;
@@ -90,7 +102,15 @@ interface Connection {
   timer: Disposable;
 }
 
+/** An accepted connection, whatever protocol it turns out to use. */
+interface Client {
+  readonly connection: CallerConnection & { secured?(): void };
+  /** Set once the connection is known to use HTTP/2. */
+  http2: Http2Connection | null;
+}
+
 interface Acceptance {
+  readonly client: Client;
   /**
    * Called when the client has authenticated, and so has shown that it may use this listening port.
    */
@@ -123,6 +143,9 @@ export class GrpcFront {
    */
   readonly #unproven: UnprovenConnections | null;
   readonly #http1: Http1Server | null;
+  readonly #http1Connections = new WeakMap<Socket, CallerConnection>();
+  readonly #shares: ConnectionShares | null;
+  readonly #unread: UnreadLimit;
   readonly #timers: DeadlineTimers;
   readonly #slabs = new SlabPool();
   #isDraining = false;
@@ -137,6 +160,14 @@ export class GrpcFront {
     this.#options = options;
     this.#dependencies = dependencies;
     this.#timers = new DeadlineTimers({ stepMs: 20 }, dependencies);
+    this.#unread = new UnreadLimit({ timers: this.#timers, logger: dependencies.logger });
+    const { sharing, entrance } = dependencies;
+    const { connectionsMax } = options;
+    const tlsConnectionsMax = entrance?.connectionsMax ?? connectionsMax;
+    this.#shares =
+      sharing === undefined
+        ? null
+        : new ConnectionShares({ connectionsMax, tlsConnectionsMax }, sharing);
     this.#calls = new CallServer(
       {
         port: options.port,
@@ -148,6 +179,8 @@ export class GrpcFront {
       {
         ...dependencies,
         timers: this.#timers,
+        unread: this.#unread,
+        fairness: sharing?.fairness,
         onIdle: () => this.#settleDrain(),
         ...(dependencies.http === undefined
           ? {}
@@ -173,7 +206,14 @@ export class GrpcFront {
             {
               clock: dependencies.clock,
               memory: this.#calls.requestMemory,
-              serve: (exchange) => void this.#serveHttp(exchange, UNLOADED),
+              serve: (exchange, socket) => {
+                const connection = this.#http1Connections.get(socket);
+                assert(
+                  connection !== undefined,
+                  "an HTTP/1.1 request came on a socket that was not accepted",
+                );
+                void this.#serveHttp(exchange, { ...UNLOADED, connection });
+              },
               onClosed: () => this.#settleDrain(),
             },
           );
@@ -182,7 +222,11 @@ export class GrpcFront {
       ? null
       : new UnprovenConnections({ onClosed: () => this.#countRefused() });
     this.#listener = createServer({ noDelay: true }, (socket) =>
-      this.#accept(socket, { onAdmitted: this.#unproven?.add(socket), identity: null }),
+      this.#accept(socket, {
+        client: this.#clientOf(socket),
+        onAdmitted: this.#unproven?.add(socket),
+        identity: null,
+      }),
     );
     limitConnections(this.#listener, options, dependencies);
     this.#listener.on("drop", () => this.#countRefused());
@@ -238,7 +282,22 @@ export class GrpcFront {
       http2.destroy();
     }
     this.#http1?.close();
+    this.#shares?.[Symbol.dispose]();
     this.#timers.clear();
+  }
+
+  #clientOf(socket: Socket): Client {
+    if (this.#shares === null) {
+      return { connection: unsharedConnection(), http2: null };
+    }
+    const connection = this.#shares.open((sentence) => {
+      this.#countRefused();
+      client.http2?.drain(sentence);
+      this.#timers.after(DISMISSAL_MS, () => socket.destroy());
+    });
+    const client: Client = { connection, http2: null };
+    socket.once("close", () => connection.closed());
+    return client;
   }
 
   #settleDrain(): void {
@@ -256,7 +315,7 @@ export class GrpcFront {
    * has an `identity` (from its client certificate) has already completed its TLS handshake.
    */
   #accept(socket: Socket, acceptance: Acceptance): void {
-    const { onAdmitted, identity } = acceptance;
+    const { client, identity } = acceptance;
     const entrance = identity === null ? this.#dependencies.entrance : undefined;
     const deadlineMs = this.#dependencies.clock.now() + HANDSHAKE_TIMEOUT_MS;
     if (this.#isDraining || (entrance === undefined && this.#http1 === null)) {
@@ -269,7 +328,8 @@ export class GrpcFront {
         wait.onDrain = (): void => void socket.destroy();
         entrance.admitTls(socket, (secured, proved) => {
           wait.end();
-          this.#accept(secured, { onAdmitted, identity: proved });
+          client.connection.secured?.();
+          this.#accept(secured, { ...acceptance, identity: proved });
         });
         return;
       }
@@ -317,6 +377,7 @@ export class GrpcFront {
     acceptance: Acceptance & { readonly deadlineMs: number },
   ): void {
     if (protocol === "http1" && this.#http1 !== null) {
+      this.#http1Connections.set(socket, acceptance.client.connection);
       this.#http1.accept(socket);
     } else {
       this.#serveHttp2(socket, acceptance);
@@ -332,13 +393,14 @@ export class GrpcFront {
         requestMemory: this.#calls.requestMemory,
         messagePacer: this.#calls.messagePacer,
         open: (options) => {
-          const { peerName } = exchange;
-          const destroyConnection = (): void => exchange.destroyConnection();
-          const call = new LocalCall({ ...options, peerName, destroyConnection });
+          const call = new LocalCall({ ...options, reader: exchange });
           this.#calls.receive(call, { headers: call.headers, ...load });
           return call;
         },
       });
+      const [path = ""] = exchange.target.split("?");
+      const limit = this.#unread.watch(exchange, path, UNREAD_MS);
+      exchange.onClosed(() => limit[Symbol.dispose]());
     } catch (error) {
       const { method, peerName } = exchange;
       logger.error("HTTP request failed", { method, peer: peerName, error });
@@ -348,7 +410,7 @@ export class GrpcFront {
 
   #serveHttp2(
     socket: Socket,
-    { deadlineMs, onAdmitted, identity }: Acceptance & { readonly deadlineMs: number },
+    { client, deadlineMs, onAdmitted, identity }: Acceptance & { readonly deadlineMs: number },
   ): void {
     const { clock, logger } = this.#dependencies;
     const http2 = new Http2Connection(
@@ -367,6 +429,7 @@ export class GrpcFront {
         onRequest: (stream, headers) =>
           this.#calls.receive(stream, {
             headers,
+            connection: client.connection,
             ...(identity === null ? {} : { identity }),
             ...(onAdmitted === undefined ? {} : { onAdmitted }),
             answersQueuedBytes: http2.queuedBytes,
@@ -374,6 +437,7 @@ export class GrpcFront {
           }),
       },
     );
+    client.http2 = http2;
     const timer = this.#timers.add(deadlineMs, () => {
       if (http2.isEstablished) {
         this.#awaitSign(connection);

@@ -1,9 +1,11 @@
-import { createParty, type Party } from "../fairness/party.ts";
 import type { Buffer } from "node:buffer";
+import type { Hold } from "../fairness/holds.ts";
+import { isLimited, type Party } from "../fairness/party.ts";
 import type { Identity } from "../tls/policy.ts";
 import type { Caller } from "../model/caller.ts";
 import type { DeadlineTimers } from "../utils/deadline.ts";
 import type { MessageTraffic } from "./call-metrics.ts";
+import type { CallerConnection } from "./connection-shares.ts";
 import {
   ACCEPTED_ENCODINGS,
   decompress,
@@ -38,6 +40,7 @@ export interface Http2CallOptions {
 }
 
 export interface Http2CallDependencies {
+  readonly connection: CallerConnection;
   readonly stream: ResponseStream;
   readonly headers: RequestHeaders;
   readonly timers: DeadlineTimers;
@@ -52,8 +55,6 @@ export interface Http2CallDependencies {
   readonly identity: Identity | null;
 }
 
-const ANY_CONNECTION = createParty("connection", "a connection");
-
 /**
  * One gRPC call on an HTTP/2 stream. Its AbortSignal, timers and trailers are created only on
  * demand, as most calls need none of them.
@@ -64,8 +65,9 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
   readonly stopping: AbortSignal;
   readonly identity: Identity | null;
   caller: Caller | null = null;
-  party: Party = ANY_CONNECTION;
-  protected readonly stream: ResponseStream;
+  party: Party;
+  readonly #connection: CallerConnection;
+  readonly stream: ResponseStream;
   protected readonly messageBytesMax: number;
   readonly #headers: RequestHeaders;
   protected readonly timers: DeadlineTimers;
@@ -77,6 +79,8 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
    */
   #memory: RequestMemory | null;
   #heldBytes = 0;
+  /** The same bytes in the share of the call's user. It is null without a user. */
+  protected share: Hold | null = null;
   older: Arriving | null = null;
   newer: Arriving | null = null;
   #abort: AbortController | null = null;
@@ -98,6 +102,8 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
     this.messageBytesMax = options.messageBytesMax;
     this.stopping = dependencies.stopping;
     this.identity = dependencies.identity;
+    this.#connection = dependencies.connection;
+    this.party = dependencies.connection.party;
     this.stream = dependencies.stream;
     this.#headers = dependencies.headers;
     this.timers = dependencies.timers;
@@ -118,6 +124,13 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
       }
     }
     return this.#abort.signal;
+  }
+
+  chargeParty(): void {
+    this.#connection.assign(this.party);
+    if (isLimited(this.party) && this.share === null && this.#memory !== null) {
+      this.share = this.#memory.share(this.party, this.#heldBytes);
+    }
   }
 
   header(name: string): string | null {
@@ -285,6 +298,9 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
       const bytes = CALL_BYTES + this.#headers.bytes + messageBytes;
       this.#memory.take(bytes - this.#heldBytes, this);
       this.#heldBytes = bytes;
+      if (this.share !== null) {
+        this.#memory.resizeShare(this.share, bytes);
+      }
     }
   }
 
@@ -321,6 +337,7 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
     this.arrived();
     this.#memory?.take(-this.#heldBytes);
     this.#memory = null;
+    this.share?.release();
   }
 
   #begin(): void {

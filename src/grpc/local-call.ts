@@ -5,6 +5,7 @@ import type { HeaderBlock } from "./http2/hpack-encoder.ts";
 import type { Http2StreamListener, ResponseStream } from "./http2/http2-stream.ts";
 import { RequestHeaders } from "./http2/request-headers.ts";
 import { RPC_CODE, RpcError, rpcCodeOf } from "./rpc-error.ts";
+import type { ResponseReader } from "./unread-limit.ts";
 
 /** The most request bytes that the service may leave unread. It matches HTTP/2's stream window. */
 const UNREAD_BYTES_MAX = 512 * 1024;
@@ -14,13 +15,8 @@ export interface LocalCallOptions {
   readonly path: string;
   /** The call's metadata, with names in lower case. `grpc-timeout` sets the call's deadline. */
   readonly metadata: Readonly<Record<string, string>>;
-  /** The client's address, for logs. */
-  readonly peerName: string;
-  /**
-   * Closes the client's connection. It is called when the client does not read a response whose
-   * memory is needed.
-   */
-  readonly destroyConnection: () => void;
+  /** The HTTP client that the responses are passed on to. */
+  readonly reader: ResponseReader;
 }
 
 /**
@@ -35,7 +31,7 @@ export class LocalCall implements ResponseStream {
    * converts each response to one JSON document.
    */
   readonly takesParts = false;
-  readonly #destroyConnection: () => void;
+  readonly #reader: ResponseReader;
   #listener: Http2StreamListener | null = null;
   readonly #answers: Uint8Array[] = [];
   #queuedBytes = 0;
@@ -61,8 +57,8 @@ export class LocalCall implements ResponseStream {
       values: fields.map(([, value]) => value),
       isTooLarge: false,
     });
-    this.peerName = options.peerName;
-    this.#destroyConnection = options.destroyConnection;
+    this.peerName = options.reader.peerName;
+    this.#reader = options.reader;
     this.#released = new Promise((resolve) => {
       this.#release = resolve;
     });
@@ -150,6 +146,10 @@ export class LocalCall implements ResponseStream {
     return this.#queuedBytes;
   }
 
+  get progress(): number {
+    return this.#reader.progress;
+  }
+
   listen(listener: Http2StreamListener): void {
     this.#listener = listener;
   }
@@ -195,7 +195,7 @@ export class LocalCall implements ResponseStream {
   }
 
   destroyConnection(): void {
-    this.#destroyConnection();
+    this.#reader.destroyConnection();
   }
 
   #finish(error: RpcError | null): void {

@@ -1,7 +1,15 @@
+import { FairBudget, type FairBudgetDependencies } from "../fairness/fair-budget.ts";
+import type { Hold } from "../fairness/holds.ts";
+import type { Party } from "../fairness/party.ts";
 import { RPC_CODE, RpcError } from "./rpc-error.ts";
 
 /** Approximate memory of an open call besides its headers and its messages. */
 export const CALL_BYTES = 2048;
+/**
+ * An open stream may always grow to this size, so that a user who has reached its share can still
+ * renew leases and cancel watches.
+ */
+const SMALL_CALL_BYTES = 64 * 1024;
 
 /**
  * A request or frame that has only partly arrived, so that nobody can work on it yet. `older` and
@@ -14,20 +22,41 @@ export interface Arriving {
   giveUp(error: RpcError): void;
 }
 
+interface Shares {
+  readonly budget: FairBudget;
+  readonly fairness: FairBudgetDependencies;
+}
+
 /**
  * The memory budget that all requests on one listening port share. A request counts from its first
  * byte until it is answered. When the budget is used up, the oldest incomplete requests are
  * evicted. Complete requests free their memory by themselves, but a client that never finishes its
- * requests could lock others out indefinitely.
+ * requests could lock others out indefinitely. A call also counts against its user's share, as soon
+ * as the user is known.
  */
 export class RequestMemory {
   readonly #bytesMax: number;
   #bytes = 0;
   #oldest: Arriving | null = null;
   #newest: Arriving | null = null;
+  /** What users and guests hold of the memory, or null on a port without users. */
+  readonly #shares: Shares | null;
 
-  constructor(options: { readonly bytesMax: number }) {
+  constructor(
+    options: { readonly bytesMax: number },
+    sharing?: { readonly name: string; readonly fairness: FairBudgetDependencies },
+  ) {
     this.#bytesMax = options.bytesMax;
+    this.#shares =
+      sharing === undefined
+        ? null
+        : {
+            budget: new FairBudget(
+              { name: sharing.name, unit: "bytes", capacity: options.bytesMax },
+              sharing.fairness,
+            ),
+            fairness: sharing.fairness,
+          };
   }
 
   get bytesMax(): number {
@@ -50,6 +79,46 @@ export class RequestMemory {
       this.#makeSpace(bytes, by);
     }
     this.#bytes += bytes;
+  }
+
+  /**
+   * Counts bytes that are already reserved against a party's share. A user may evict the streams of
+   * one who holds more. Returns null on a port without users.
+   *
+   * @throws RpcError RESOURCE_EXHAUSTED if the party has used up its share.
+   */
+  share(party: Party, bytes: number): Hold | null {
+    if (this.#shares === null) {
+      return null;
+    }
+    const { budget } = this.#shares;
+    const hold =
+      party.kind === "guests" ? budget.takeNow(party, bytes) : budget.seize(party, bytes);
+    if (hold === null) {
+      this.#refuse(party, this.#shares);
+    }
+    return hold;
+  }
+
+  /** @throws RpcError RESOURCE_EXHAUSTED if a large message does not fit into the party's share. */
+  resizeShare(hold: Hold, bytes: number): void {
+    if (this.#shares !== null && bytes > Math.max(hold.amount, SMALL_CALL_BYTES)) {
+      const { budget } = this.#shares;
+      const isOnlyCall = budget.heldBy(hold.party) === hold.amount && hold.party.kind === "user";
+      if (!isOnlyCall && bytes - hold.amount > budget.roomFor(hold.party)) {
+        this.#refuse(hold.party, this.#shares);
+      }
+    }
+    hold.resize(bytes);
+  }
+
+  #refuse(party: Party, { budget, fairness }: Shares): never {
+    const { name, capacity } = budget.options;
+    fairness.report(name, { kind: "queueFull", party });
+    throw new RpcError(
+      RPC_CODE.RESOURCE_EXHAUSTED,
+      `no more of this member's ${name} is left for ${party.name} (${budget.heldBy(party)} of ${capacity} bytes already): make fewer calls at once`,
+    );
   }
 
   #makeSpace(bytes: number, by: Arriving | null): void {

@@ -53,6 +53,13 @@ export interface RpcContext {
    * becomes its user, the guests or the cluster once the caller is known.
    */
   party: Party;
+  /**
+   * Counts the call's connection and the memory of its requests against `party`, once that is set.
+   * It is missing if the call has no connection.
+   *
+   * @throws RpcError RESOURCE_EXHAUSTED if the party has used up its share of either.
+   */
+  chargeParty?(): void;
   /** Returns the first value of a text header. `name` must be in lower case. */
   header(name: string): string | null;
   /** Sets a trailer, which is sent with the status, also when the call fails. */
@@ -104,6 +111,11 @@ export type RpcMethod =
        * `bidi_stream`.
        */
       readonly shape?: RpcShape;
+      /**
+       * True if the client may stop reading for minutes instead of seconds before it is
+       * disconnected. That is always so for the shape `bidi_stream`.
+       */
+      readonly mayPause?: boolean;
       /**
        * Handles a streaming call. The server pulls the next response from the result only when the
        * previous one was sent, and the handler pulls the requests, which gives backpressure in both
@@ -229,7 +241,10 @@ export function withSignal(context: RpcContext, signal: AbortSignal): RpcContext
 
 /** Defines a streaming method, with any number of requests and responses. */
 export function streamMethod<Request, Response>(
-  codecs: MethodCodecs<Request, Response> & { readonly shape?: RpcShape },
+  codecs: MethodCodecs<Request, Response> & {
+    readonly shape?: RpcShape;
+    readonly mayPause?: boolean;
+  },
   call: (requests: AsyncIterable<Request>, context: RpcContext) => AsyncIterable<Response>,
 ): RpcMethod {
   async function* decoded(requests: AsyncIterable<Uint8Array>): AsyncIterable<Request> {
@@ -246,6 +261,7 @@ export function streamMethod<Request, Response>(
     kind: "stream",
     name: codecs.name,
     shape: codecs.shape ?? "bidi_stream",
+    mayPause: codecs.mayPause === true,
     call: (requests, context) => encoded(call(decoded(requests), context)),
   };
 }

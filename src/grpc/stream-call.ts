@@ -107,6 +107,14 @@ export class StreamCall extends Http2Call {
     return this.stream.queuedBytes > 0 ? this.#untilTaken() : null;
   }
 
+  /** A stream may stay open for ever, so it must give way when another user needs its memory. */
+  override chargeParty(): void {
+    super.chargeParty();
+    this.share?.setEvictable((sentence) =>
+      this.giveUp(new RpcError(RPC_CODE.UNAVAILABLE, sentence)),
+    );
+  }
+
   override fail(error: RpcError): void {
     super.fail(error);
     this.#taken.ring();

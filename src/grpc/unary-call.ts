@@ -40,21 +40,18 @@ export class UnaryCall extends Http2Call {
   }
 
   /**
-   * Sends the response part by part, as fast as the client reads it, and then the status. A client
-   * that reads no part within `takeTimeoutMs` is disconnected.
+   * Sends the response part by part, as fast as the client reads it, and then the status.
+   * `limitWait` is called for each part, and its result is disposed when the client has read it.
    *
    * @throws the error from producing a part. The stream is then reset, so the client knows that the
    * response is incomplete.
    */
-  async answerInParts(
-    answer: DividedAnswer,
-    { takeTimeoutMs }: { readonly takeTimeoutMs: number },
-  ): Promise<void> {
+  async answerInParts(answer: DividedAnswer, limitWait: () => Disposable): Promise<void> {
     this.beginMessage(answer);
     try {
       for await (const part of answer.parts) {
         this.stream.write({ head: part, body: NOTHING });
-        using _timer = this.timers.after(takeTimeoutMs, () => this.destroyConnection());
+        using _limit = limitWait();
         while (this.stream.isOpen && this.stream.queuedBytes > 0) {
           await this.#taken.wait();
         }

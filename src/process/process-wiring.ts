@@ -169,6 +169,7 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
     registry,
     etcdRegistry,
     metrics: calls,
+    sharing: { fairness, isLoginRequired: () => assigned()?.kv?.auth.state.mode === "Require" },
     tls,
     clientRequestsBytesMax: Math.min(
       REQUESTS_BYTES_MAX,

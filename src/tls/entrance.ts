@@ -76,7 +76,7 @@ interface SecureServer {
  */
 export class Entrance {
   readonly #port: GuardedPort;
-  readonly #connectionsMax: number;
+  readonly connectionsMax: number;
   readonly #dependencies: EntranceDependencies;
   readonly #refusals: RefusalLog;
   readonly #plaintext: PlaintextLog;
@@ -90,7 +90,7 @@ export class Entrance {
 
   constructor(options: EntranceOptions, dependencies: EntranceDependencies) {
     this.#port = options.port;
-    this.#connectionsMax = options.connectionsMax ?? Number.POSITIVE_INFINITY;
+    this.connectionsMax = options.connectionsMax ?? Number.POSITIVE_INFINITY;
     this.#dependencies = dependencies;
     this.#refusals = new RefusalLog(options, dependencies);
     this.#plaintext = new PlaintextLog(dependencies);
@@ -150,10 +150,10 @@ export class Entrance {
       this.#refuse(socket, "this node has no certificate, and the connection uses TLS");
       return;
     }
-    if (this.#tlsCount >= this.#connectionsMax) {
+    if (this.#tlsCount >= this.connectionsMax) {
       this.#refuse(
         socket,
-        `${this.#connectionsMax} connections with TLS are open, which is all that this node has memory for: raise its memory limit, or set --connections-max (connectionsMax in the spec of a RaftCluster)`,
+        `${this.connectionsMax} connections with TLS are open, which is all that this node has memory for: raise its memory limit, or set --connections-max (connectionsMax in the spec of a RaftCluster)`,
       );
       return;
     }

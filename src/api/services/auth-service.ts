@@ -21,6 +21,7 @@ import { proposeCommand } from "../propose-command.ts";
 import { ResponseHeaders } from "../response-header.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
 import { rejectionError, toEtcdStatus } from "../status.ts";
+import type { UserMeters } from "../tenants/user-meters.ts";
 
 /**
  * The permission that is reported for the role root: reading and writing all keys, regardless of
@@ -36,6 +37,7 @@ export interface AuthServiceDependencies {
   readonly tokens: Pick<Tokens, "issue">;
   readonly callers: Pick<Callers, "identify">;
   readonly passwords: Pick<Passwords, "hash" | "isRight">;
+  readonly meters: Pick<UserMeters, "partyOf">;
 }
 
 export const registration: ServiceRegistration = {
@@ -46,7 +48,8 @@ export const registration: ServiceRegistration = {
       access: environment,
       tokens: tokensOf(environment),
       callers: callersOf(environment),
-      passwords: new Passwords(),
+      passwords: new Passwords(environment.fairness),
+      meters: environment.meters,
     }),
 };
 
@@ -203,7 +206,7 @@ class AuthService {
     { name, password }: etcdserverpb.AuthenticateRequest,
     context: RpcContext,
   ): Promise<etcdserverpb.AuthenticateResponse.$Shape> {
-    const { tokens, passwords } = this.#dependencies;
+    const { tokens, passwords, meters } = this.#dependencies;
     const { header, auth } = await this.read(context);
     if (auth.mode === "Off") {
       throw refusal(AUTH_NOT_ENABLED);
@@ -211,10 +214,10 @@ class AuthService {
     const { hash = null, managed, since = 0 } = auth.users.get(name) ?? {};
     const previous = managed?.previous ?? null;
     const isRight =
-      (await passwords.isRight({ password, hash }, context)) ||
+      (await passwords.isRight({ name, password, hash }, context)) ||
       (previous !== null &&
         Date.now() < previous.untilSeconds * 1000 &&
-        (await passwords.isRight({ password, hash: previous.hash }, context)));
+        (await passwords.isRight({ name, password, hash: previous.hash }, context)));
     if (!isRight) {
       throw refusal(AUTH_FAILED);
     }
@@ -224,6 +227,9 @@ class AuthService {
     // valid instead.
     const { settings } = auth;
     const revision = managed === undefined ? settings.revision : Math.max(since, settings.since);
+    // The connection now belongs to the user, even if the client makes no other call for a while.
+    context.party = meters.partyOf({ kind: "user", name, revision }) ?? context.party;
+    context.chargeParty?.();
     return { header, token: tokens.issue({ name, revision }) };
   }
 

@@ -99,6 +99,7 @@ export function createMaintenanceService(
       streamMethod(
         {
           name: "Snapshot",
+          mayPause: true,
           shape: "server_stream",
           request: pb.SnapshotRequest,
           response: pb.SnapshotResponse,

@@ -35,7 +35,10 @@ export interface ManagedUsersDependencies {
 export const registration: ServiceRegistration = {
   port: "admin",
   create: (environment) =>
-    createManagedUsersService({ access: environment, passwords: new Passwords() }),
+    createManagedUsersService({
+      access: environment,
+      passwords: new Passwords(environment.fairness),
+    }),
 };
 
 /**
@@ -182,7 +185,7 @@ class ManagedUsersService {
     }
     const { passwords } = this.#dependencies;
     const hash = (await this.#read(context)).users.get(name)?.hash ?? null;
-    return hash !== null && (await passwords.isRight({ password, hash }, context))
+    return hash !== null && (await passwords.isRight({ name, password, hash }, context))
       ? hash
       : await passwords.hash(password, context);
   }

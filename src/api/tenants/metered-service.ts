@@ -19,6 +19,7 @@ export function meterService(
   const meterOf = (context: RpcContext): UserMeter | null => {
     const meter = meters.of(context.caller);
     context.party = meter?.party ?? meters.partyOf(context.caller) ?? context.party;
+    context.chargeParty?.();
     return meter;
   };
   const metered = (method: RpcMethod): RpcMethod =>

@@ -2,6 +2,7 @@ import type { LocalCall, LocalCallOptions } from "../local-call.ts";
 import type { MessagePacer } from "../message-pacer.ts";
 import type { RequestMemory } from "../request-memory.ts";
 import type { RpcError } from "../rpc-error.ts";
+import type { ResponseReader } from "../unread-limit.ts";
 
 export interface HttpHead {
   readonly status: number;
@@ -10,12 +11,10 @@ export interface HttpHead {
 }
 
 /** One HTTP request that is not gRPC, and its response. It hides the version of HTTP. */
-export interface HttpExchange {
+export interface HttpExchange extends ResponseReader {
   readonly method: string;
   /** The path and query string, as the client sent them. */
   readonly target: string;
-  /** The client's address, for logs. */
-  readonly peerName: string;
   /** Returns the first value of a request header. `name` must be in lower case. */
   header(name: string): string | null;
   /**
@@ -39,8 +38,6 @@ export interface HttpExchange {
   end(): void;
   /** Calls back once nothing more can be sent: the answer is complete, or the client is gone. */
   onClosed(callback: () => void): void;
-  /** Closes the whole connection. */
-  destroyConnection(): void;
 }
 
 /** Lets an HTTP service call the gRPC services of its port within the process. */
@@ -54,7 +51,7 @@ export interface LocalCalls {
    * Starts a call to a gRPC method from within the process. It has the same limits and metrics as a
    * call that arrives over the network.
    */
-  open(options: Omit<LocalCallOptions, "peerName" | "destroyConnection">): LocalCall;
+  open(options: Omit<LocalCallOptions, "reader">): LocalCall;
 }
 
 /**

@@ -37,6 +37,11 @@ export class Http1Exchange implements HttpExchange {
     this.peerName = `${request.socket.remoteAddress}:${request.socket.remotePort}`;
   }
 
+  get progress(): number {
+    const { socket } = this.#request;
+    return socket.bytesWritten - socket.writableLength;
+  }
+
   header(name: string): string | null {
     const value = this.#request.headers[name];
     return (typeof value === "object" ? value[0] : value) ?? null;

@@ -33,7 +33,7 @@ export interface Http1ServerDependencies {
    */
   readonly memory: RequestMemory;
   /** Serves one request. It must not throw. */
-  readonly serve: (exchange: HttpExchange) => void;
+  readonly serve: (exchange: HttpExchange, socket: Socket) => void;
   /** Called when a connection is closed. */
   readonly onClosed: () => void;
 }
@@ -130,14 +130,14 @@ export class Http1Server {
       waiting.shift();
       const [next] = waiting;
       if (next !== undefined && !socket.destroyed) {
-        this.#dependencies.serve(next);
+        this.#dependencies.serve(next, socket);
       } else if (this.#isDraining) {
         this.#server.closeIdleConnections();
       }
     });
     waiting.push(exchange);
     if (waiting.length === 1) {
-      this.#dependencies.serve(exchange);
+      this.#dependencies.serve(exchange, socket);
     }
   }
 

@@ -48,6 +48,10 @@ export class Http2Exchange implements HttpExchange, Http2StreamListener {
     this.#count();
   }
 
+  get progress(): number {
+    return this.#stream.progress;
+  }
+
   header(name: string): string | null {
     return this.#headers.get(name === "host" ? ":authority" : name) ?? this.#headers.get(name);
   }

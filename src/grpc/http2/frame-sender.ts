@@ -54,6 +54,7 @@ export class FrameSender {
   #initialWindow = DEFAULT_WINDOW_BYTES;
   #frameBytesMax = DEFAULT_FRAME_BYTES_MAX;
   #queuedBytes = 0;
+  #sentBytes = 0;
 
   constructor(dependencies: FrameSenderDependencies) {
     this.#output = dependencies.output;
@@ -72,6 +73,11 @@ export class FrameSender {
    */
   get queuedBytes(): number {
     return this.#queuedBytes;
+  }
+
+  /** The bytes of response data that were put into DATA frames so far. */
+  get sentBytes(): number {
+    return this.#sentBytes;
   }
 
   /**
@@ -222,10 +228,14 @@ export class FrameSender {
     this.#output.appendUint32(bytes);
   }
 
-  goaway(lastStreamId: number, code: Http2ErrorCode): void {
-    this.#output.beginFrame({ type: FRAME.GOAWAY, flags: FLAG.NONE, streamId: 0, length: 8 });
+  /** Sends a GOAWAY frame. Clients show `reason` in their errors or logs. */
+  goaway(lastStreamId: number, code: Http2ErrorCode, reason = ""): void {
+    const debugData = Buffer.from(reason);
+    const length = 8 + debugData.length;
+    this.#output.beginFrame({ type: FRAME.GOAWAY, flags: FLAG.NONE, streamId: 0, length });
     this.#output.appendUint32(lastStreamId);
     this.#output.appendUint32(code);
+    this.#output.append(debugData);
   }
 
   /** Sends as many frames as windows and socket allow, one for each stream in turn. */
@@ -291,6 +301,8 @@ export class FrameSender {
   #beginData(stream: Http2Stream, length: number): void {
     this.#window -= length;
     stream.sendWindow -= length;
+    stream.sentBytes += length;
+    this.#sentBytes += length;
     this.#output.beginFrame({ type: FRAME.DATA, flags: FLAG.NONE, streamId: stream.id, length });
   }
 

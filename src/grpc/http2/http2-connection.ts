@@ -166,11 +166,11 @@ export class Http2Connection implements StreamOwner, Arriving {
    * Accepts no more requests, RFC 9113 section 6.8, and closes when the last answer is sent.
    * Idempotent.
    */
-  drain(): void {
+  drain(reason = ""): void {
     if (!this.#isDraining && !this.#isEnded) {
       this.#isDraining = true;
       this.#receiver.drain();
-      this.#sender.goaway(this.#receiver.lastStreamId, ERROR_CODE.NO_ERROR);
+      this.#sender.goaway(this.#receiver.lastStreamId, ERROR_CODE.NO_ERROR, reason);
       this.#settleDrain();
     }
   }

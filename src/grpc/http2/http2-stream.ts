@@ -1,3 +1,4 @@
+import type { ResponseReader } from "../unread-limit.ts";
 import type { FrameSender } from "./frame-sender.ts";
 import type { HeaderBlock } from "./hpack-encoder.ts";
 import type { Http2ErrorCode } from "./protocol.ts";
@@ -29,9 +30,7 @@ export interface Http2StreamListener {
 /**
  * The server's side of a stream, used to send the response. Writes to a closed stream are dropped.
  */
-export interface ResponseStream {
-  /** The client's address, for logs. */
-  readonly peerName: string;
+export interface ResponseStream extends ResponseReader {
   /**
    * True if one gRPC message of the response may be written to this stream in several parts,
    * instead of in a single write.
@@ -69,8 +68,6 @@ export interface ResponseStream {
    * stream is closed.
    */
   release(): void;
-  /** Closes the whole connection. */
-  destroyConnection(): void;
 }
 
 /** The operations of a connection that its streams use. */
@@ -84,7 +81,7 @@ export interface StreamOwner {
 /** The parts of a connection that all of its streams share. */
 export interface Http2StreamDependencies {
   readonly owner: StreamOwner;
-  readonly sender: Pick<FrameSender, "respond" | "respondAndEnd" | "write" | "end">;
+  readonly sender: Pick<FrameSender, "respond" | "respondAndEnd" | "write" | "end" | "sentBytes">;
   readonly streams: Pick<StreamTable, "countFinished">;
 }
 
@@ -124,6 +121,7 @@ export class Http2Stream implements ResponseStream {
   sendWindow: number;
   readonly queue: Uint8Array[] = [];
   queuedBytes = 0;
+  sentBytes = 0;
   /** Set if the stream is to end, with these trailers, once its queued data has been sent. */
   ending: { readonly trailers: HeaderBlock | null } | null = null;
   /**
@@ -156,6 +154,14 @@ export class Http2Stream implements ResponseStream {
 
   get peerName(): string {
     return this.#owner.peerName;
+  }
+
+  /**
+   * A stream whose own window is open only waits for its turn on the connection, so it makes
+   * progress as long as the connection does.
+   */
+  get progress(): number {
+    return this.sendWindow > 0 ? this.#sender.sentBytes : this.sentBytes;
   }
 
   listen(listener: Http2StreamListener): void {

@@ -8,6 +8,7 @@ import {
   planTlsConnections,
   readOpenFilesMax,
 } from "../../utils/connection-limit.ts";
+import type { ConnectionSharesDependencies } from "../../grpc/connection-shares.ts";
 import { GrpcFront } from "../../grpc/grpc-front.ts";
 import type { HttpService } from "../../grpc/http/http-exchange.ts";
 import type { ReceiveWindows } from "../../grpc/http2/frame-receiver.ts";
@@ -37,6 +38,8 @@ export interface PortsDependencies {
   /** The node's metrics plus those with etcd's names. */
   readonly etcdRegistry: Registry;
   readonly metrics: CallMetrics;
+  /** What the client port needs to share its connections and memory among users. */
+  readonly sharing: ConnectionSharesDependencies;
   readonly tls: Pick<NodeTls, "entranceOf">;
   /**
    * The memory limit for clients' unanswered requests. Clients' streaming calls have a separate
@@ -147,7 +150,9 @@ export class Ports {
         },
         {
           services: dependencies.services[port],
-          ...(port === "client" ? { http: dependencies.clientHttp } : {}),
+          ...(port === "client"
+            ? { http: dependencies.clientHttp, sharing: dependencies.sharing }
+            : {}),
           entrance: entrances[port],
           extensions:
             port === "client"

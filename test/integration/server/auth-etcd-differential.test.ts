@@ -9,6 +9,7 @@ import { Tokens } from "../../../src/api/auth/tokens.ts";
 import { createAuthService } from "../../../src/api/services/auth-service.ts";
 import { etcdserverpb } from "../../../src/gen/proto.js";
 import { RpcError } from "../../../src/grpc/rpc-error.ts";
+import { SystemClock } from "../../../src/utils/clock.ts";
 import { differentialSeeds, namedSeeds } from "../../support/differential-seeds.ts";
 import { EtcdProcess, findEtcd } from "../../support/etcd-process.ts";
 import { fakeAccess } from "../../support/fake-access.ts";
@@ -21,7 +22,7 @@ import {
   type UserRequest,
   USERS,
 } from "../../support/random-auth-requests.ts";
-import { callUnary, fakeContext } from "../../support/service-fakes.ts";
+import { fakeFairness, callUnary, fakeContext } from "../../support/service-fakes.ts";
 
 const REQUESTS = 1000;
 const SEEDS = namedSeeds(process.env["AUTH_DIFFERENTIAL_SEEDS"]) ?? differentialSeeds([1, 2]);
@@ -73,7 +74,13 @@ async function startOurs(): Promise<Server> {
   const access = { ...fakeAccess({ node, kv: machine, leases: {} }), anonymousCalls };
   const tokens = new Tokens({ secret: () => "secret", clusterId: () => "c1" });
   const callers = new Callers({ tokens, clusterToken: { accepts: () => false } });
-  const auth = createAuthService({ access, tokens, callers, passwords: new Passwords() });
+  const auth = createAuthService({
+    access,
+    tokens,
+    callers,
+    meters: { partyOf: () => null },
+    passwords: new Passwords(fakeFairness(new SystemClock())),
+  });
   const services = { KV: harness.service, Lease: harness.leases, Auth: auth };
   return async ({ service, method, request }, token) => {
     const context = fakeContext(token === null ? {} : { headers: { token } });

@@ -19,6 +19,8 @@ import {
   MemoryStateStore,
 } from "../../../src/state-machine/memory-state-store.ts";
 import { toInt64 } from "../../../src/utils/bytes.ts";
+import { SystemClock } from "../../../src/utils/clock.ts";
+import { fakeFairness } from "../../support/service-fakes.ts";
 import { EtcdProcess, findEtcd, findEtcdctl } from "../../support/etcd-process.ts";
 import { GrpcChannel } from "../../support/grpc-channel.ts";
 import { eventually } from "../../support/eventually.ts";
@@ -176,8 +178,11 @@ describe.skipIf(etcd === null)(
         expect(machine.auth.state.mode).toBe("Off");
         const { hash = "", roles } = machine.auth.state.users.get("root") ?? {};
         expect(roles).toEqual(["root"]);
-        const call = { signal: SIGNAL };
-        expect(await new Passwords().isRight({ password: "secret", hash }, call)).toBe(true);
+        const call = { signal: SIGNAL, deadlineMs: Infinity };
+        const passwords = new Passwords(fakeFairness(new SystemClock()));
+        expect(await passwords.isRight({ name: "root", password: "secret", hash }, call)).toBe(
+          true,
+        );
         const leases = [...machine.leases().entries()];
         expect(leases).toEqual([[toInt64(BigInt(`0x${id}`)), { number: 1, ttl: 1000 }]]);
         expect(machine.range({ ...KV_RANGE_DEFAULTS, key: bytes("a") })).toMatchObject({

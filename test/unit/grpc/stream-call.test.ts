@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { unsharedConnection } from "../../../src/grpc/connection-shares.ts";
 import { FLAG, FRAME } from "../../../src/grpc/http2/protocol.ts";
 import { InflateQueue } from "../../../src/grpc/inflate-queue.ts";
 import { MESSAGES_PER_TURN, MessagePacer } from "../../../src/grpc/message-pacer.ts";
@@ -26,6 +27,7 @@ async function openStream(
   return new StreamCall(
     { path: "/s/m", deadlineMs: 1000, messageBytesMax: MESSAGE_BYTES_MAX },
     {
+      connection: unsharedConnection(),
       stream: request!.stream,
       headers: request!.headers,
       timers: new DeadlineTimers({ stepMs: 20 }, { clock: new FakeClock() }),

@@ -1,6 +1,7 @@
 import { gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
+import { unsharedConnection } from "../../../src/grpc/connection-shares.ts";
 import { FLAG, FRAME } from "../../../src/grpc/http2/protocol.ts";
 import { InflateQueue } from "../../../src/grpc/inflate-queue.ts";
 import { CALL_BYTES, RequestMemory } from "../../../src/grpc/request-memory.ts";
@@ -38,6 +39,7 @@ async function openCall(
   const call = new UnaryCall(
     { path: "/s/m", deadlineMs: 1000, messageBytesMax: MESSAGE_BYTES_MAX },
     {
+      connection: unsharedConnection(),
       stream: request!.stream,
       headers: withMetadata(request!.headers, metadata),
       timers: new DeadlineTimers({ stepMs: 20 }, { clock: new FakeClock() }),

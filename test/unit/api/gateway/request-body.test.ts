@@ -14,6 +14,7 @@ function exchangeOf(pieces: readonly string[], length: number | null = null): Ht
     method: "POST",
     target: "/",
     peerName: "test",
+    progress: 0,
     header: (name) => (name === "content-length" && length !== null ? String(length) : null),
     async *readBody() {
       yield* pieces.map((piece) => Buffer.from(piece, "latin1"));

@@ -10,7 +10,13 @@ import type { RpcService } from "../../../../src/grpc/rpc.ts";
 import { type Caller, CLUSTER } from "../../../../src/model/caller.ts";
 import { yieldToIo } from "../../../../src/utils/clock.ts";
 import { fakeAccess } from "../../../support/fake-access.ts";
-import { callUnary, fakeContext, fakeNode } from "../../../support/service-fakes.ts";
+import {
+  FakeClock,
+  fakeFairness,
+  callUnary,
+  fakeContext,
+  fakeNode,
+} from "../../../support/service-fakes.ts";
 import { KvDriver } from "../../../support/kv-driver.ts";
 
 const pb = etcdserverpb;
@@ -82,7 +88,11 @@ beforeEach(() => {
     access: fakeAccess({ node, kv: driver.machine, leases: {} }),
     tokens,
     callers: new Callers({ tokens, clusterToken: { accepts: () => false } }),
-    passwords: new Passwords(async () => await Promise.resolve(bcrypt)),
+    meters: { partyOf: () => null },
+    passwords: new Passwords(
+      fakeFairness(new FakeClock()),
+      async () => await Promise.resolve(bcrypt),
+    ),
   });
 });
 
