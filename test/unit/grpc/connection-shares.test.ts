@@ -17,7 +17,7 @@ function openPort({ isLoginRequired = true, tlsConnectionsMax = 160 } = {}): {
   readonly clock: FakeClock;
   readonly dismissed: readonly string[];
   /** Opens connections that each make a call for `party`, and returns how many were served. */
-  connect(count: number, party: Party | null): number;
+  readonly connect: (count: number, party: Party | null) => number;
 } {
   const clock = new FakeClock();
   const dismissed: string[] = [];
