@@ -21,6 +21,7 @@ import { txnTooLarge } from "../../state-machine/kv/writing/txn-steps.ts";
 import { type ProposalSteps, proposeBehindDeletions } from "./large-deletions.ts";
 import { type ProposedCommand, checkProposable } from "../propose-command.ts";
 import { rejectionError } from "../status.ts";
+import { isShared } from "../tenants/work-share.ts";
 
 /** How often a transaction is prepared and proposed before it is proposed without preparation. */
 const PREPARED_PROPOSALS_MAX = 5;
@@ -35,7 +36,10 @@ const COMPARES_TOO_MUCH = `the compares of the transaction read more than ${PREP
 
 export interface TxnSteps extends ProposalSteps {
   readonly machine: ProposalSteps["machine"] &
-    Pick<KvStateMachine, "largerForm" | "prepareCompares" | "changeCount" | "whyNotReadAtOnce">;
+    Pick<
+      KvStateMachine,
+      "auth" | "largerForm" | "prepareCompares" | "changeCount" | "whyNotReadAtOnce"
+    >;
   readonly call: ProposalSteps["call"] & { readonly caller: Caller | null };
 }
 
@@ -47,7 +51,10 @@ export interface TxnSteps extends ProposalSteps {
  * has changed nothing.
  */
 export async function proposeTxn(command: KvTxnCommand, steps: TxnSteps): Promise<ProposedCommand> {
-  if (steps.call.caller?.kind === "user" && mayReadMuch(command)) {
+  // The stricter limits on reads protect a user's neighbours, so the only user of a cluster keeps
+  // the limits of the command format.
+  const isUser = steps.call.caller?.kind === "user";
+  if (isUser && isShared(steps.machine.auth.state) && mayReadMuch(command)) {
     const tooCostly = await steps.machine.whyNotReadAtOnce(command, steps.call);
     if (tooCostly !== null) {
       throw rejectionError(tooCostly.code, tooCostly.message);

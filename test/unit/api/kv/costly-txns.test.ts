@@ -219,13 +219,21 @@ describe("many compares", () => {
   });
 });
 
+async function callAsOneOfTwoUsers(member: Member): Promise<void> {
+  for (const name of ["ann", "bob"]) {
+    await member.kv.apply({ type: "auth", change: { type: "userAdd", name, hash: null } });
+  }
+  member.caller = USER;
+}
+
 describe("the reads of a user's writing transaction", () => {
-  it("may count many keys but not sort them, which only a cluster without users allows", async () => {
+  it("may count many keys but not sort them, unless the user has no neighbours", async () => {
     const member = await Member.with(READ_KEYS_MAX + 1);
     const newest = txn([], [read({ sortOrder: "descend", sortTarget: "mod", limit: 1 })]);
+    member.caller = USER;
     await member.send(newest);
 
-    member.caller = USER;
+    await callAsOneOfTwoUsers(member);
     await member.send(txn([], [read({ countOnly: true }), read({ limit: 500 })]));
     await expect(member.send(newest)).rejects.toThrow(`at most ${READ_KEYS_MAX} keys`);
     expect(member.applied).toHaveLength(2);
@@ -234,7 +242,7 @@ describe("the reads of a user's writing transaction", () => {
   it("may not search the history of many deleted keys", async () => {
     const member = await Member.with(HISTORY_LOOKUPS_MAX);
     await member.kv.apply(remove("k/", "k0"), put("other"));
-    member.caller = USER;
+    await callAsOneOfTwoUsers(member);
     const revision = member.kv.machine.revision() - 1;
 
     await member.send(txn([], [read({ revision, rangeEnd: Buffer.from(keyOf(1000)) })]));
@@ -244,7 +252,7 @@ describe("the reads of a user's writing transaction", () => {
   it("may not read many large values that it does not return", async () => {
     const member = new Member();
     await member.kv.apply(put("big", "v".repeat(MIB)));
-    member.caller = USER;
+    await callAsOneOfTwoUsers(member);
     const get = read({ key: Buffer.from("big"), rangeEnd: Buffer.alloc(0), keysOnly: true });
 
     await member.send(
