@@ -18,7 +18,6 @@ const EXCEPTIONS: Readonly<Record<string, string>> = {
   "api/maintenance/snapshot-readers.ts": "Only root may read snapshots.",
   "api/tenants/call-limit.ts": "Each user has its own.",
   "api/watch/watch-stream.ts": "Each stream has its own.",
-  "grpc/call-server.ts": "It limits each connection by itself.",
   "grpc/grpc-wire.ts": "It limits the size of one request.",
   "grpc/inflate-queue.ts": "A request is decompressed before its user is known.",
   "tls/entrance.ts": "A TLS handshake comes before its user is known.",
