@@ -80,6 +80,8 @@ export class EventHistory {
   #revision: number;
   #bytes = 0;
   #uses = 0;
+  /** The number of rows that have been read from the store so far. */
+  rowsRead = 0;
 
   constructor(
     options: { readonly bytesMax: number; readonly revision: number },
@@ -268,6 +270,7 @@ export class EventHistory {
         return { kind: "compacted", firstRevision };
       }
       const { changes, next } = reader.read({ from: position, end });
+      this.rowsRead += changes.length;
       const events = changes.map((change) => new WatchEvent(change));
       const page = this.#insert(at, { from: position, next, events });
       this.#grow(
@@ -301,6 +304,7 @@ export class EventHistory {
           break;
         }
         if (event.encoded(query) === null && isWanted(event)) {
+          this.rowsRead += 1;
           this.#measure(page, event, () => event.encode(reader.records(event, forms), forms));
         }
       }

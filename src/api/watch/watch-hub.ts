@@ -137,6 +137,11 @@ export class WatchHub implements ChangeListener {
     return this.#dependencies.machine.revision();
   }
 
+  /** A counter of the rows that watches read from the store. Only its growth has a meaning. */
+  get rowsRead(): number {
+    return this.#history?.rowsRead ?? 0;
+  }
+
   /** The revision up to which history has been compacted. Earlier events cannot be read. */
   get compactedRevision(): number {
     return this.#dependencies.machine.compaction().revision;

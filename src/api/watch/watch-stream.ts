@@ -52,7 +52,7 @@ export interface WatchStreamDependencies {
   readonly rights: Pick<WatchRights, "observe" | "whyNotWatch">;
   readonly space: KeySpace;
   /** Counts and limits the watches of the client's user. It is null if the client is not a user. */
-  readonly meter: Pick<UserMeter, "watches" | "whyNotWatch"> | null;
+  readonly meter: Pick<UserMeter, "watches" | "whyNotWatch" | "work"> | null;
 }
 
 interface StreamWatch extends Watch {
@@ -425,7 +425,11 @@ export class WatchStream {
     }
     const hadFragment = watch.isInFragments;
     const through = this.#lastRevisionFor(watch);
+    const rowsBefore = this.#hub.rowsRead;
     const batch = this.#hub.read(watch, through, this.#parts.bytes);
+    if (this.#hub.rowsRead > rowsBefore) {
+      this.#dependencies.meter?.work.chargeRows(this.#hub.rowsRead - rowsBefore);
+    }
     if (batch.kind === "compacted") {
       this.#remove(watch);
       return this.#encode(this.#endCompacted(watch, batch.firstRevision), 0);
