@@ -132,6 +132,17 @@ export class EventHistory {
     return arrivals;
   }
 
+  /** Drops the cached pages that cover a revision, because they may lack some of its events. */
+  forget(revision: number): void {
+    const start = { revision, sub: 0 };
+    const first = firstIndex(this.#pages, ({ next }) => isAfter(next, start));
+    const end = firstIndex(this.#pages, ({ from }) => from.revision > revision);
+    for (const page of this.#pages.splice(first, end - first)) {
+      this.#bytes -= page.bytes;
+      page.isDropped = true;
+    }
+  }
+
   /**
    * Encodes as protobuf those newly applied watch events that some watch wants. The other new
    * events stay unencoded, and the cache keeps only their key, kind and position in the history.

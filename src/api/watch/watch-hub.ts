@@ -3,6 +3,7 @@ import type { Party } from "../../fairness/party.ts";
 import type { ChangeListener, KvChange } from "../../state-machine/kv/reading/changes.ts";
 import { fromByteString } from "../../state-machine/bytes.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
+import { isAfter } from "../../state-machine/kv/rows/change-rows.ts";
 import { StorageError } from "../../storage/types.ts";
 import { DeliveryGate, type DeliveryGateDependencies } from "./delivery-gate.ts";
 import type { EventBatch, EventPosition } from "./event-batch.ts";
@@ -65,10 +66,19 @@ export function isPending({ next, last }: Watch): boolean {
   return last >= next.revision;
 }
 
+/**
+ * Changes that the state machine did not report while applying them. The watches that overlap
+ * `range` are matched to no event from `from` on, until the gap's reader has passed that event in
+ * the store. Other watches are not delayed.
+ */
 interface Gap {
+  readonly range: KeyRange;
   from: EventPosition;
-  through: number;
+  /** True while the gap begins with a large deletion that cannot be read in full yet. */
+  isUnfinished: boolean;
 }
+
+const ALL_KEYS: KeyRange = { start: "", end: AFTER_ALL_KEYS };
 
 export interface WatchHubOptions {
   /** The memory limit for cached events. */
@@ -85,7 +95,7 @@ export interface WatchHubOptions {
 
 export type WatchedMachine = Pick<
   KvStateMachine,
-  "listen" | "readChanges" | "unchangedThrough" | "revision" | "settledRevision" | "compaction"
+  "listen" | "readChanges" | "unchangedThrough" | "revision" | "unfinishedDeletions" | "compaction"
 >;
 
 export interface WatchHubDependencies extends DeliveryGateDependencies {
@@ -112,11 +122,8 @@ export class WatchHub implements ChangeListener {
   #isSettling = false;
   #lastTurn: Promise<void> = Promise.resolve();
   readonly #turns = new FairQueue<() => void>();
-  /**
-   * The revisions whose changes the state machine did not collect while applying them, and which
-   * are now being read from the store to find the affected watches. It is null if there are none.
-   */
-  #gap: Gap | null = null;
+  #gaps: Gap[] = [];
+  #isClosingGaps = false;
 
   constructor(options: WatchHubOptions, dependencies: WatchHubDependencies) {
     this.#options = options;
@@ -194,14 +201,15 @@ export class WatchHub implements ChangeListener {
     const { machine } = this.#dependencies;
     if (this.#history === null) {
       this.#history = new EventHistory(
-        { bytesMax: this.#options.historyBytesMax, revision: machine.settledRevision() },
+        { bytesMax: this.#options.historyBytesMax, revision: machine.revision() },
         { machine },
       );
       machine.listen(this);
+      this.#followDeletions(this.#history);
     }
     this.#watches.add(watch);
     this.#index.add(watch);
-    mark(watch, this.#history.revision);
+    mark(watch, this.#writtenThrough(watch, this.#history.revision));
   }
 
   delete(watch: Watch): void {
@@ -213,7 +221,7 @@ export class WatchHub implements ChangeListener {
       this.#dependencies.machine.listen(null);
       this.#history = null;
       this.#arrived = [];
-      this.#gap = null;
+      this.#gaps = [];
     }
   }
 
@@ -223,16 +231,11 @@ export class WatchHub implements ChangeListener {
     }
     const before = this.#history.revision;
     const arrivals = this.#history.advance(news);
-    if (this.#gap !== null) {
-      this.#gap.through = news.revision;
-      return;
+    if (news.changes === null && news.revision > before) {
+      const from = { revision: before + 1, sub: 0 };
+      this.#gaps.push({ range: ALL_KEYS, from, isUnfinished: false });
     }
-    if (news.changes === null) {
-      this.settle();
-      this.#gap = { from: { revision: before + 1, sub: 0 }, through: news.revision };
-      void this.#closeGap(this.#gap);
-      return;
-    }
+    this.#followDeletions(this.#history);
     for (const arrival of arrivals) {
       this.#arrived.push(arrival);
     }
@@ -245,11 +248,51 @@ export class WatchHub implements ChangeListener {
         this.settle();
       });
     }
+    if (this.#gaps.length > 0 && !this.#isClosingGaps) {
+      void this.#closeGaps();
+    }
+  }
+
+  /** Opens a gap for each new large deletion, and lets the gaps of finished ones be read. */
+  #followDeletions(history: EventHistory): void {
+    const deletions = this.#dependencies.machine.unfinishedDeletions();
+    if (deletions.length === 0 && this.#gaps.length === 0) {
+      return;
+    }
+    const unseen = new Map(deletions.map((deletion) => [deletion.revision, deletion]));
+    for (const gap of this.#gaps) {
+      if (gap.isUnfinished && !unseen.delete(gap.from.revision)) {
+        gap.isUnfinished = false;
+        history.forget(gap.from.revision);
+      }
+    }
+    for (const { revision, start, end } of unseen.values()) {
+      const range = { start, end: end ?? AFTER_ALL_KEYS };
+      this.#gaps.push({ range, from: { revision, sub: 0 }, isUnfinished: true });
+    }
+  }
+
+  /** Lowers `revision` to the last one up to which all events of the watch are in the store. */
+  #writtenThrough(watch: Watch, revision: number): number {
+    return beforeGaps(
+      this.#gaps.filter((gap) => gap.isUnfinished),
+      watch,
+      revision,
+    );
+  }
+
+  /**
+   * Lowers a result of `settle` to the revision up to which all events have been matched to this
+   * watch. A progress notification must not report a later one.
+   */
+  matchedThrough(watch: Watch, settled: number): number {
+    return beforeGaps(this.#gaps, watch, settled);
   }
 
   /**
    * Matches all new events to the watches that want them, and marks those watches as having
-   * undelivered events. Returns the revision up to which all events have now been matched.
+   * undelivered events. Returns the revision up to which all events have now been matched, except
+   * to the watches that wait for a gap (see `matchedThrough`).
    */
   settle(): number {
     const arrivals = this.#arrived;
@@ -271,19 +314,21 @@ export class WatchHub implements ChangeListener {
         throw error;
       }
     }
-    return this.#gap === null
-      ? (this.#history?.revision ?? this.#dependencies.machine.settledRevision())
-      : this.#gap.from.revision - 1;
+    return this.#history?.revision ?? this.revision;
   }
 
   /**
    * Marks the watches that want this event as having undelivered events. Returns whether they need
    * it encoded with the key's previous value, without it, or both.
    */
-  #markFor(event: WatchEvent): EventForms {
+  #markFor(event: WatchEvent, reading: Gap | null = null): EventForms {
     const forms = { plain: false, withPrevious: false };
     this.#index.visit(event.key, (watch) => {
-      if (event.revision >= watch.next.revision && isWanted(watch, event)) {
+      if (
+        event.revision >= watch.next.revision &&
+        isWanted(watch, event) &&
+        !this.#isHeldBack(watch, event, reading)
+      ) {
         forms[watch.withPrevious ? "withPrevious" : "plain"] = true;
         if (!isPending(watch)) {
           watch.next = { revision: event.revision, sub: 0 };
@@ -294,22 +339,36 @@ export class WatchHub implements ChangeListener {
     return forms;
   }
 
+  /** True if a gap other than `reading` has yet to pass this event, and will then match it. */
+  #isHeldBack(watch: Watch, event: WatchEvent, reading: Gap | null): boolean {
+    return (
+      this.#gaps.length > 0 &&
+      this.#gaps.some((gap) => gap !== reading && overlaps(gap, watch) && !isAfter(gap.from, event))
+    );
+  }
+
   /**
-   * Catches up on a `gap`: revisions whose changes the state machine did not report while applying
-   * them. It reads those changes from the store, page by page, and marks the affected watches as
+   * Reads the changes of the gaps from the store, page by page, and marks the affected watches as
    * having undelivered events. Simply marking all watches would make each of them read all those
    * changes.
    */
-  async #closeGap(gap: Gap): Promise<void> {
-    while (this.#gap === gap && this.#history !== null) {
-      const next = this.#readGap(gap, this.#history);
-      if (next.revision > gap.through) {
-        this.#gap = null;
-      } else {
-        gap.from = next;
-        await this.#dependencies.yieldToIo();
+  async #closeGaps(): Promise<void> {
+    this.#isClosingGaps = true;
+    for (;;) {
+      const gap = this.#gaps.find(({ isUnfinished }) => !isUnfinished);
+      const history = this.#history;
+      if (gap === undefined || history === null) {
+        break;
       }
+      // Earlier events must be matched before those of the gap.
+      this.settle();
+      gap.from = this.#readGap(gap, history);
+      if (gap.from.revision > history.revision) {
+        this.#gaps = this.#gaps.filter((other) => other !== gap);
+      }
+      await this.#dependencies.yieldToIo();
     }
+    this.#isClosingGaps = false;
   }
 
   /**
@@ -317,23 +376,22 @@ export class WatchHub implements ChangeListener {
    * marks the affected watches as having undelivered events. Returns the position after that page.
    */
   #readGap(gap: Readonly<Gap>, history: EventHistory): EventPosition {
-    const after = gap.from.revision - 1;
     try {
       const page = history.eventsFrom(gap.from);
       if ("kind" in page) {
-        this.#markAll({ after, through: page.firstRevision - 1 });
+        this.#markAll(gap, page.firstRevision - 1);
         return { revision: page.firstRevision, sub: 0 };
       }
       for (const event of page.events) {
-        this.#markFor(event);
+        this.#markFor(event, gap);
       }
       return page.next;
     } catch {
       // The changes could not be read from the store, so it is unknown which watches they affect.
       // Mark all watches as having undelivered events. Each watch stream then hits the same error
       // when it reads them, and tells its client.
-      this.#markAll({ after, through: gap.through });
-      return { revision: gap.through + 1, sub: 0 };
+      this.#markAll(gap, history.revision);
+      return { revision: history.revision + 1, sub: 0 };
     }
   }
 
@@ -369,17 +427,32 @@ export class WatchHub implements ChangeListener {
   }
 
   /**
-   * Marks every watch as possibly having undelivered events, for revisions whose changes are not
+   * Marks the watches of a gap as possibly having undelivered events, for revisions whose changes are not
    * known.
    */
-  #markAll({ after, through }: { readonly after: number; readonly through: number }): void {
+  #markAll(gap: Readonly<Gap>, through: number): void {
     for (const watch of this.#watches) {
-      if (!isPending(watch) && watch.next.revision <= after) {
-        watch.next = { revision: after + 1, sub: 0 };
+      if (overlaps(gap, watch)) {
+        const after = this.matchedThrough(watch, through);
+        if (!isPending(watch) && watch.next.revision <= after) {
+          watch.next = { revision: after + 1, sub: 0 };
+        }
+        mark(watch, this.#writtenThrough(watch, through));
       }
-      mark(watch, through);
     }
   }
+}
+
+function overlaps({ range }: Gap, watch: Watch): boolean {
+  return range.start < watch.range.end && watch.range.start < range.end;
+}
+
+/** Lowers `revision` to the last one before the gaps that overlap the watch. */
+function beforeGaps(gaps: readonly Gap[], watch: Watch, revision: number): number {
+  return gaps.reduce(
+    (last, gap) => (overlaps(gap, watch) ? Math.min(last, gap.from.revision - 1) : last),
+    revision,
+  );
 }
 
 /**

@@ -465,7 +465,7 @@ export class WatchStream {
     if (!watch.isCatchingUp || isPending(watch)) {
       return 0;
     }
-    const revision = this.#hub.settle();
+    const revision = this.#hub.matchedThrough(watch, this.#hub.settle());
     watch.isCatchingUp = isPending(watch);
     return watch.isCatchingUp ? 0 : revision;
   }
@@ -553,7 +553,11 @@ export class WatchStream {
     if (this.#progress !== null) {
       this.#isProgressAskedAgain = true;
     } else if (this.#watches.size > 0) {
-      this.#progress = this.#hub.settle();
+      let revision = this.#hub.settle();
+      for (const watch of this.#watches.values()) {
+        revision = this.#hub.matchedThrough(watch, revision);
+      }
+      this.#progress = revision;
       this.#woken.ring();
     }
   }
@@ -565,7 +569,9 @@ export class WatchStream {
    */
   #notifyProgress(revision: number): void {
     const watches = [...this.#watches.values()];
-    const upToDate = watches.filter(({ known }) => known <= revision);
+    const upToDate = watches.filter(
+      (watch) => watch.known <= revision && this.#hub.matchedThrough(watch, revision) === revision,
+    );
     if (upToDate.length === watches.length && upToDate.length > 0) {
       this.#answer({ watchId: NO_WATCH }, revision);
     } else {
@@ -589,9 +595,10 @@ export class WatchStream {
       // the watch client.
       return;
     }
-    const revision = this.#hub.settle();
+    const settled = this.#hub.settle();
     for (const watch of this.#watches.values()) {
       if (watch.notifiesProgress) {
+        const revision = this.#hub.matchedThrough(watch, settled);
         if (watch.isQuiet && !isPending(watch) && watch.known <= revision) {
           watch.known = revision;
           this.#answer({ watchId: watch.id }, revision);

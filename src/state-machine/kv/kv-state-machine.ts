@@ -50,6 +50,11 @@ import { RecordCache } from "./reading/record-cache.ts";
 import { type StoreView, StoreViews } from "./reading/store-views.ts";
 import { withTailsLater } from "./reading/tail-steps.ts";
 import { areUnchanged } from "./reading/unchanged-keys.ts";
+import {
+  type UnfinishedDeletion,
+  withKnownKeys,
+  withUnknownKeys,
+} from "./reading/unfinished-deletions.ts";
 import { type Compaction, isSwept, type LastCompaction, whyNotCompact } from "./rows/compaction.ts";
 import { ForgottenDeletions } from "./rows/forgotten-deletions.ts";
 import { type KeyBounds, keyBounds } from "./rows/key-bounds.ts";
@@ -124,6 +129,7 @@ export class KvStateMachine implements StateMachine {
   #forgotten: ForgottenDeletions;
   #lastCompaction: LastCompaction | null = null;
   #deletions: LargeDeletions;
+  #unfinished: readonly UnfinishedDeletion[];
   /** The users and roles. Only this state machine may change them. */
   readonly auth: AuthTable;
   #counts = KeyCounts.NONE;
@@ -165,6 +171,7 @@ export class KvStateMachine implements StateMachine {
       this.#compaction = storedCompaction(view);
       this.#forgotten = ForgottenDeletions.load(view, this.#compaction);
       this.#deletions = LargeDeletions.load(view);
+      this.#unfinished = this.#deletions.all.map(withUnknownKeys);
       this.#leases.load(view);
       this.auth.load(view);
       this.#storedBytes.follow(this.auth.state.tenants, this.#revision);
@@ -421,10 +428,6 @@ export class KvStateMachine implements StateMachine {
     const pending = this.#pending;
     this.#appliedIndex = index;
     if (pending !== null) {
-      // A deletion of very many keys is written bit by bit by later log entries, under its
-      // original, lower revision. So a batch's changes are in revision order only if no such
-      // deletion was in progress before or after the batch.
-      const isInOrder = this.#deletions.isEmpty && pending.deletions.isEmpty;
       this.#revision = pending.revision;
       this.#changeCount += pending.changeCount;
       this.#compaction = pending.compaction;
@@ -436,7 +439,7 @@ export class KvStateMachine implements StateMachine {
       pending.moveTo({ cache: this.#cache, leases: this.#leases });
       this.#storedBytes.take(pending.changes ?? [], this.#compaction.revision);
       this.#storedBytes.follow(pending.auth.tenants, this.#revision);
-      this.#notifyListener(isInOrder ? pending.changes : null);
+      this.#notifyListener(pending.changes);
     }
     for (const listener of this.#deletions.isEmpty ? [] : this.#deletionListeners) {
       listener();
@@ -458,15 +461,39 @@ export class KvStateMachine implements StateMachine {
    */
   listen(listener: ChangeListener | null): void {
     this.#listener = listener;
-    this.#notifiedRevision = this.settledRevision();
+    this.#notifiedRevision = this.#revision;
   }
 
-  #notifyListener(changes: readonly KvChange[] | null): void {
-    const revision = this.settledRevision();
-    if (this.#listener !== null && revision > this.#notifiedRevision) {
+  /** Returns the large deletions whose changes are not all written yet, oldest first. */
+  unfinishedDeletions(): readonly UnfinishedDeletion[] {
+    return this.#unfinished;
+  }
+
+  #notifyListener(collected: readonly KvChange[] | null): void {
+    const revision = this.#revision;
+    const isDeleting = this.#unfinished.length > 0 || !this.#deletions.isEmpty;
+    const changes = isDeleting ? this.#followDeletions(collected) : collected;
+    if (this.#listener !== null && (isDeleting || revision > this.#notifiedRevision)) {
       this.#notifiedRevision = revision;
       this.#listener.changed({ revision, changes });
     }
+  }
+
+  /**
+   * Updates the unfinished deletions, and returns the changes without theirs. Later log entries
+   * write those under the deletion's original revision, so they would be out of order.
+   */
+  #followDeletions(changes: readonly KvChange[] | null): readonly KvChange[] | null {
+    const known = new Map(this.#unfinished.map((deletion) => [deletion.revision, deletion]));
+    this.#unfinished = this.#deletions.all.map(
+      (deletion) =>
+        known.get(deletion.revision) ??
+        (changes === null
+          ? withUnknownKeys(deletion)
+          : this.#read((view) => withKnownKeys(deletion, { changes, view }))),
+    );
+    const late = new Set([...known.keys(), ...this.#unfinished.map(({ revision }) => revision)]);
+    return changes?.filter(({ revision }) => !late.has(revision)) ?? null;
   }
 
   /**

@@ -61,9 +61,10 @@ export type KvChange = KeyChange & ChangeRecords;
  */
 export interface ChangeListener {
   /**
-   * All changes up to `revision` are written. `changes` are those since the last call, in order;
-   * null if they were not collected: the listener is new, the state was replaced by a snapshot, or
-   * very many keys were deleted at once.
+   * The store has reached `revision`, or a large deletion has made progress. `changes` are those
+   * since the last call, in order, without those of deletions that are or were among the state
+   * machine's `unfinishedDeletions`. They are null if they were not collected, because the listener
+   * is new or the state was replaced by a snapshot.
    */
   changed(update: {
     readonly revision: number;
@@ -105,8 +106,8 @@ export function changesToRemember(
 }
 
 /**
- * Reads past changes from a view of the store, which must stay open. The changes after the state
- * machine's `settledRevision` are incomplete.
+ * Reads past changes from a view of the store, which must stay open. The changes of the state
+ * machine's `unfinishedDeletions` are incomplete.
  */
 export class ChangeReader {
   readonly #view: KeyValueView;

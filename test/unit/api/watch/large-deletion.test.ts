@@ -118,3 +118,33 @@ it("a client that knows no fragments loses nothing where its stream breaks betwe
   expect([...seen].toSorted()).toEqual(ALL_KEYS);
   expect(resumeAt).toBe(deleted + 1);
 });
+
+it.each(["range", "lease"])("deleting a large %s delays only overlapping watches", async (kind) => {
+  const watch = await WatchDriver.create({ messagesBytesMax: 16 * 1024 * 1024 });
+  const { kv } = watch;
+  await kv.apply({ type: "leaseGrant", id: 7, ttl: 60 });
+  await kv.apply(...ALL_KEYS.map((key) => put(key, "1", { lease: kind === "lease" ? 7 : 0 })));
+  const [inside, outside] = [watch.open(), watch.open()];
+  inside.create({ key: name(KEYS - 1), rangeEnd: "zz" });
+  outside.create({ key: "z" });
+  await Promise.all([inside.next(), outside.next()]);
+
+  const deleted = kv.machine.revision() + 1;
+  await (kind === "lease" ? kv.apply({ type: "leaseRevoke", id: 7 }) : deleteAll(watch));
+  await kv.apply(put("z", "new"));
+  const after = deleted + 1;
+  expect(await outside.next()).toBe(`0 r${after} | z=new@${after}`);
+  outside.requestProgress();
+  expect(await outside.next()).toBe(`-1 r${after}`);
+  inside.requestProgress();
+  expect(await inside.next()).toBe(`-1 r${deleted - 1}`);
+
+  await kv.sweep();
+  const events: string[] = [];
+  while (events.length < 2) {
+    events.push(...(await receiveWhole(inside)).events);
+  }
+  expect(events).toEqual([`${deleted}:${name(KEYS - 1)}`, `${after}:z`]);
+  outside.requestProgress();
+  expect(await outside.next()).toBe(`-1 r${after}`);
+});

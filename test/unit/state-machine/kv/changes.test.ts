@@ -146,7 +146,7 @@ describe.each([
     expect(news).toEqual([{ revision: 4, changes: null }]);
   });
 
-  it("of a lease that ends are told together, however many steps the deletions take", async () => {
+  it("of a lease that ends are left out if the deletions take several steps", async () => {
     const listening = new Listening(options);
     const { kv, news } = listening;
     await kv.apply({ type: "leaseGrant", id: 7, ttl: 60 }, put("a", "1", { lease: 7 }));
@@ -158,10 +158,17 @@ describe.each([
     await kv.apply({ type: "leaseRevoke", id: 7 });
     await kv.apply(put("c", "3"));
     await kv.done({ type: "sweep" });
-    expect([news, kv.machine.revision(), kv.machine.settledRevision()]).toEqual([[], 10, 8]);
+    expect([kv.machine.revision(), kv.machine.settledRevision()]).toEqual([10, 8]);
+    expect(kv.machine.unfinishedDeletions()).toEqual([{ revision: 9, start: "a", end: null }]);
 
     await kv.done({ type: "sweep" });
-    expect(news).toEqual([{ revision: 10, changes: null }]);
+    expect(kv.machine.unfinishedDeletions()).toEqual([]);
+    expect(news.map(({ changes }) => changes?.map(({ revision }) => revision))).toEqual([
+      [],
+      [10],
+      [],
+      [],
+    ]);
     expect(listening.stored(9).map((change) => change.slice(0, 14))).toEqual([
       "9.0 delete a -",
       // Written first, because it was put again.
