@@ -126,7 +126,7 @@ export async function createKvServiceHarness(options: {
       { name: "memory for lists", unit: "bytes", capacity: bytesMax, waitersMax: 2 },
       {
         clock,
-        used: metrics.rangeBytesReserved,
+        used: (bytes) => metrics.rangeBytesReserved(bytes),
         report: (_name, { kind }) => void (kind === "delayed" || metrics.rangeRefused(kind)),
       },
     );

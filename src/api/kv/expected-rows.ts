@@ -2,6 +2,7 @@ import type { KvTxnCommand, KvTxnOperation } from "../../state-machine/kv/comman
 import type { KvRangeRequest } from "../../state-machine/kv/commands/query.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
 import { hasBounds, isInKeyOrder } from "../../state-machine/kv/reading/range.ts";
+import { assertNever } from "../../utils/assert.ts";
 import { DEBT_CALLS_MAX, ROWS_A_CALL } from "../tenants/work-share.ts";
 
 /** Writing a key costs about as much as reading this many rows. */
@@ -26,6 +27,8 @@ export function expectedRows(operation: KvTxnOperation, machine: Counts): number
       return rowsOfRange(operation.request, machine);
     case "txn":
       return rowsOfTxn(operation, machine);
+    default:
+      return assertNever(operation);
   }
 }
 

@@ -427,8 +427,8 @@ export class WatchHub implements ChangeListener {
   }
 
   /**
-   * Marks the watches of a gap as possibly having undelivered events, for revisions whose changes are not
-   * known.
+   * Marks the watches of a gap as possibly having undelivered events, for revisions whose changes
+   * are not known.
    */
   #markAll(gap: Readonly<Gap>, through: number): void {
     for (const watch of this.#watches) {

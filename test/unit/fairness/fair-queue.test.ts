@@ -1,11 +1,11 @@
-import fc from "fast-check";
+import { array, assert, constantFrom, nat, property, tuple } from "fast-check";
 import { expect, it } from "vitest";
 import { FairQueue, type Place } from "../../../src/fairness/fair-queue.ts";
 
 it("behaves like a ring of lines, whatever is pushed, shifted and removed", () => {
-  const step = fc.tuple(fc.constantFrom("push", "push", "shift", "remove"), fc.nat(40));
-  fc.assert(
-    fc.property(fc.array(step, { maxLength: 200, size: "max" }), (steps) => {
+  const step = tuple(constantFrom("push", "push", "shift", "remove"), nat(40));
+  assert(
+    property(array(step, { maxLength: 200, size: "max" }), (steps) => {
       const queue = new FairQueue<number>();
       const places: Place<number>[] = [];
       let ring: { readonly id: number; items: number[] }[] = [];

@@ -35,7 +35,7 @@ export function withKnownKeys(
 /** Bounds the remaining keys of a lease by their common prefix, which takes only a few lookups. */
 function boundsOfLease({ number, next }: EndedLease, view: KeyValueView): StringBounds {
   const start = toByteString(next);
-  const ends = [...start].flatMap((byte, at) => (byte === "\xff" ? [] : [at + 1])).toReversed();
+  const ends = [...next].flatMap((byte, at) => (byte === 0xff ? [] : [at + 1])).toReversed();
   const endOf = (length: number): string => prefixBounds(start.slice(0, length)).end;
   const isAboveAll = (length: number): boolean => {
     const above = leaseKeyKey(number, fromByteString(endOf(length)));
