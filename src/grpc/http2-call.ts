@@ -126,8 +126,11 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
     return this.#abort.signal;
   }
 
-  chargeParty(): void {
+  chargeParty(options?: { readonly isExempt: boolean }): void {
     this.#connection.assign(this.party);
+    if (options?.isExempt === true) {
+      return;
+    }
     if (isLimited(this.party) && this.share === null && this.#memory !== null) {
       this.share = this.#memory.share(this.party, this.#heldBytes);
     }

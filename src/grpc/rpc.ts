@@ -55,11 +55,12 @@ export interface RpcContext {
   party: Party;
   /**
    * Counts the call's connection and the memory of its requests against `party`, once that is set.
-   * It is missing if the call has no connection.
+   * It is missing if the call has no connection. The memory of an exempt call is left out, so that
+   * the call is neither refused nor evicted for what the party's other calls hold.
    *
    * @throws RpcError RESOURCE_EXHAUSTED if the party has used up its share of either.
    */
-  chargeParty?(): void;
+  chargeParty?(options?: { readonly isExempt: boolean }): void;
   /** Returns the first value of a text header. `name` must be in lower case. */
   header(name: string): string | null;
   /** Sets a trailer, which is sent with the status, also when the call fails. */

@@ -108,8 +108,8 @@ export class StreamCall extends Http2Call {
   }
 
   /** A stream may stay open for ever, so it must give way when another user needs its memory. */
-  override chargeParty(): void {
-    super.chargeParty();
+  override chargeParty(options?: { readonly isExempt: boolean }): void {
+    super.chargeParty(options);
     this.share?.setEvictable((sentence) =>
       this.giveUp(new RpcError(RPC_CODE.UNAVAILABLE, sentence)),
     );

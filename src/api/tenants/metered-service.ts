@@ -16,10 +16,11 @@ export function meterService(
   service: RpcService,
   meters: Pick<UserMeters, "of" | "partyOf">,
 ): RpcService {
-  const meterOf = (context: RpcContext): UserMeter | null => {
+  const meterOf = (context: RpcContext, isRenewal = false): UserMeter | null => {
     const meter = meters.of(context.caller);
     context.party = meter?.party ?? meters.partyOf(context.caller) ?? context.party;
-    context.chargeParty?.();
+    const isExempt = isRenewal && meter?.renewals.exempts(context) === true;
+    context.chargeParty?.(isExempt ? { isExempt } : undefined);
     return meter;
   };
   const metered = (method: RpcMethod): RpcMethod =>
@@ -38,15 +39,12 @@ export function meterService(
           ...method,
           kind: "stream",
           call: (requests, context) => {
-            const meter = meterOf(context);
+            const isRenewal = method.name === "LeaseKeepAlive";
+            const meter = meterOf(context, isRenewal);
             if (meter === null) {
               return method.call(requests, context);
             }
-            const paced = pace(
-              requests,
-              { context, meter, isRenewal: method.name === "LeaseKeepAlive" },
-              meters,
-            );
+            const paced = pace(requests, { context, meter, isRenewal }, meters);
             return charge(() => method.call(paced, context), meter);
           },
         };

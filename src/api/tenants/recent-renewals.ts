@@ -1,4 +1,5 @@
 import { Buffer } from "node:buffer";
+import type { RpcContext } from "../../grpc/rpc.ts";
 import type { Clock } from "../../utils/clock.ts";
 
 /** Clients renew a lease after a third of its time to live, which is never as short as this. */
@@ -6,6 +7,8 @@ const PERIOD_MS = 250;
 const REMEMBERED_MAX = 10_000;
 /** A keep-alive request holds only a lease id, which takes at most this many bytes. */
 const REQUEST_BYTES_MAX = 11;
+/** The most keep-alive streams of one user that do not count against its share of memory. */
+export const EXEMPT_STREAMS_MAX = 100;
 
 /**
  * Tells the renewals that keep a user's leases alive from those that a careless client repeats in a
@@ -14,10 +17,26 @@ const REQUEST_BYTES_MAX = 11;
 export class RecentRenewals {
   readonly #clock: Pick<Clock, "now">;
   readonly #requests = new Set<string>();
+  #exemptStreams = 0;
   #periodEndMs = Number.NEGATIVE_INFINITY;
 
   constructor(dependencies: { readonly clock: Pick<Clock, "now"> }) {
     this.#clock = dependencies.clock;
+  }
+
+  /**
+   * Returns true if a new keep-alive stream stays outside of the user's share of request memory. A
+   * user whose large writes fill that share would otherwise lose the stream, and then its leases.
+   */
+  exempts(stream: Pick<RpcContext, "onEnd">): boolean {
+    if (this.#exemptStreams >= EXEMPT_STREAMS_MAX) {
+      return false;
+    }
+    this.#exemptStreams += 1;
+    stream.onEnd(() => {
+      this.#exemptStreams -= 1;
+    });
+    return true;
   }
 
   /** Returns true if this encoded keep-alive request is the first for its lease in this period. */

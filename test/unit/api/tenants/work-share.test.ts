@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { RecentRenewals } from "../../../../src/api/tenants/recent-renewals.ts";
+import { EXEMPT_STREAMS_MAX, RecentRenewals } from "../../../../src/api/tenants/recent-renewals.ts";
 import { UserWork, WorkShares } from "../../../../src/api/tenants/work-share.ts";
 import { createParty } from "../../../../src/fairness/party.ts";
 import { FakeClock, fakeContext, fakeFairness } from "../../../support/service-fakes.ts";
@@ -94,4 +94,15 @@ it("tells the renewal that a lease needs from a repeated one", () => {
   expect([renew(1), renew(2), renew(1)]).toEqual([true, true, false]);
   clock.advance(250);
   expect(renew(1)).toBe(true);
+});
+
+it("exempts a limited number of open keep-alive streams from the user's share of memory", () => {
+  const renewals = new RecentRenewals({ clock: new FakeClock() });
+  const ends: (() => void)[] = [];
+  const open = (): boolean => renewals.exempts({ onEnd: (end) => void ends.push(end) });
+
+  expect(Array.from({ length: EXEMPT_STREAMS_MAX }, open)).not.toContain(false);
+  expect(open()).toBe(false);
+  ends[0]?.();
+  expect([open(), open()]).toEqual([true, false]);
 });
