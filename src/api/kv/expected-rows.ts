@@ -3,6 +3,7 @@ import type { KvRangeRequest } from "../../state-machine/kv/commands/query.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
 import { hasBounds, isInKeyOrder } from "../../state-machine/kv/reading/range.ts";
 import { assertNever } from "../../utils/assert.ts";
+import { BYTES_A_CALL } from "../tenants/call-limit.ts";
 import { DEBT_CALLS_MAX, ROWS_A_CALL } from "../tenants/work-share.ts";
 
 /** Writing a key costs about as much as reading this many rows. */
@@ -10,7 +11,7 @@ const ROWS_A_WRITE = 5;
 /** Estimating stops here, because a user cannot be charged for more at once. */
 const ROWS_MAX = DEBT_CALLS_MAX * ROWS_A_CALL;
 
-type Counts = Pick<KvStateMachine, "countedKeys">;
+type Counts = Pick<KvStateMachine, "countedKeys" | "valueBytes">;
 type Span = Pick<KvRangeRequest, "key" | "rangeEnd">;
 
 /**
@@ -20,7 +21,7 @@ type Span = Pick<KvRangeRequest, "key" | "rangeEnd">;
 export function expectedRows(operation: KvTxnOperation, machine: Counts): number {
   switch (operation.type) {
     case "put":
-      return ROWS_A_WRITE;
+      return ROWS_A_WRITE + (operation.ignoreValue ? rowsOfValue(operation.key, machine) : 0);
     case "deleteRange":
       return ROWS_A_WRITE * keysIn(operation, machine);
     case "range":
@@ -30,6 +31,11 @@ export function expectedRows(operation: KvTxnOperation, machine: Counts): number
     default:
       return assertNever(operation);
   }
+}
+
+/** Converts the size of a key's value into the rows that cost as much. */
+function rowsOfValue(key: Uint8Array, machine: Counts): number {
+  return Math.floor(((machine.valueBytes(key) ?? 0) / BYTES_A_CALL) * ROWS_A_CALL);
 }
 
 function rowsOfRange(request: KvRangeRequest, machine: Counts): number {

@@ -154,6 +154,17 @@ interface ReadCall<Context = RpcContext> {
   readonly context: Context;
 }
 
+/** Returns true if the operation writes nothing, and returns the keys of a range. */
+function onlyLists(operation: KvTxnOperation): boolean {
+  const queries =
+    operation.type === "range"
+      ? [operation.request]
+      : operation.type === "txn" && isReadOnlyTxn(operation)
+        ? rangesOf(operation)
+        : [];
+  return queries.some((query) => isList(query) && !query.countOnly);
+}
+
 class KvService {
   readonly #options: KvServiceOptions;
   readonly #dependencies: KvServiceDependencies;
@@ -182,7 +193,10 @@ class KvService {
         throw rejectionError("NOT_FOUND", LEASE_NOT_FOUND);
       }
     }
-    const { header, result } = await this.#propose(command, context);
+    // With `ignore_value` the request is small, but the put writes the key's whole value again.
+    const { header, result } = await (command.ignoreValue
+      ? this.#proposeInTurn(command, context)
+      : this.#propose(command, context));
     assert(result.type === "put", "a put is answered as one");
     return toPutResponse(header, space.shownPut(result));
   }
@@ -457,7 +471,19 @@ class KvService {
   ): Promise<Disposable> | null {
     const { meters, access } = this.#dependencies;
     const work = meters.of(caller)?.work;
-    return work?.afford(expectedRows(operation, runningKv(access).machine), limit) ?? null;
+    if (work === undefined) {
+      return null;
+    }
+    const rows = expectedRows(operation, runningKv(access).machine);
+    return onlyLists(operation) ? work.affordList(rows, limit) : work.afford(rows, limit);
+  }
+
+  async #proposeInTurn(
+    command: Extract<KvTxnOperation, { type: "put" }>,
+    context: RpcContext,
+  ): Promise<ProposedCommand> {
+    using _turn = await this.#afford(command, context, context);
+    return await this.#propose(command, context);
   }
 
   #headerOf({ revision }: Pick<KvRange, "revision">): etcdserverpb.ResponseHeader.$Shape {

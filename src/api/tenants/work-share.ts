@@ -32,6 +32,13 @@ const RUNNING_WEIGHT_FLOOR = 8;
 const BUSY_WEIGHT = 16;
 /** With two turns, a user gets one of them, because a budget never gives a user all it has. */
 const EXPENSIVE_TURNS = 2;
+/**
+ * The lists that one user may read at once. A few rows can hold megabytes, which is not known
+ * before they are read, so even a list that seems cheap needs a turn.
+ */
+const LISTS_AT_ONCE = 3;
+/** A call that was shorter than this is not followed by a rest. */
+const REST_MS_MIN = 2;
 const REST_MS_MAX = 2000;
 /** A member counts as shared for this long after the calls of two different users. */
 const SHARED_MS = 10_000;
@@ -52,6 +59,7 @@ export class WorkShares {
   readonly clock: Clock;
   readonly running: FairBudget;
   readonly expensive: FairBudget;
+  readonly lists: FairBudget;
   readonly #hasSeveralUsers: () => boolean;
   #lastParty: Party | null = null;
   #sharedUntilMs = Number.NEGATIVE_INFINITY;
@@ -70,6 +78,10 @@ export class WorkShares {
     );
     this.expensive = new FairBudget(
       { name: "turns for expensive calls", unit: "turns", capacity: EXPENSIVE_TURNS },
+      fairness,
+    );
+    this.lists = new FairBudget(
+      { name: "turns for lists", unit: "turns", capacity: LISTS_AT_ONCE + 1, floor: LISTS_AT_ONCE },
       fairness,
     );
   }
@@ -147,16 +159,30 @@ export class UserWork {
     const credit = this.#spend(calls);
     return rows < EXPENSIVE_ROWS || credit >= calls || !this.#shares.hasNeighbours(this.#party)
       ? null
-      : this.#takeTurn(call);
+      : this.#takeTurn(this.#shares.expensive, call);
   }
 
-  async #takeTurn(call: WaitLimit): Promise<Disposable> {
-    const { clock, expensive } = this.#shares;
-    const turn = await this.#wait(expensive, 1, call);
+  /** Like `afford`, for a call that only reads, and returns the values of a key range. */
+  affordList(rows: number, call: WaitLimit): Promise<Disposable> | null {
+    return (
+      this.afford(rows, call) ??
+      (this.#shares.hasNeighbours(this.#party) ? this.#takeTurn(this.#shares.lists, call) : null)
+    );
+  }
+
+  async #takeTurn(budget: FairBudget, call: WaitLimit): Promise<Disposable> {
+    const { clock } = this.#shares;
+    const turn = budget.takeNow(this.#party, 1) ?? (await this.#wait(budget, 1, call));
     const startMs = clock.now();
     return {
-      [Symbol.dispose]: () =>
-        void clock.after(Math.min(clock.now() - startMs, REST_MS_MAX), () => turn.release()),
+      [Symbol.dispose]: () => {
+        const restMs = Math.min(clock.now() - startMs, REST_MS_MAX);
+        if (restMs < REST_MS_MIN) {
+          turn.release();
+        } else {
+          clock.after(restMs, () => turn.release());
+        }
+      },
     };
   }
 

@@ -86,6 +86,32 @@ describe("expensive calls", () => {
   });
 });
 
+describe("lists", () => {
+  it("run three at a time for each user, and only a slow one is followed by a rest", async () => {
+    const { busy, quiet, clock, shares } = setup();
+    const [first, second] = await Promise.all(
+      [1, 2, 3].map(async () => await busy.affordList(1, CALL)),
+    );
+    const later = [1, 2].map(async () => await busy.affordList(1, CALL));
+    await Promise.all([1, 2, 3].map(async () => await quiet.affordList(1, CALL)));
+    expect(shares.lists.waiting).toBe(2);
+
+    first?.[Symbol.dispose]();
+    expect(shares.lists.waiting).toBe(1);
+    clock.advance(30);
+    second?.[Symbol.dispose]();
+    clock.advance(29);
+    expect(shares.lists.waiting).toBe(1);
+    clock.advance(1);
+
+    await expect(Promise.all(later)).resolves.not.toContain(null);
+  });
+
+  it("need no turn if their user has no neighbours", () => {
+    expect(setup({ hasSeveralUsers: false }).busy.affordList(1, CALL)).toBeNull();
+  });
+});
+
 it("tells the renewal that a lease needs from a repeated one", () => {
   const clock = new FakeClock();
   const renewals = new RecentRenewals({ clock });
