@@ -18,7 +18,7 @@
  * | 11 | users and roles |
  * | 12 | large values in files of their own |
  * | 13 | managed users, tenants and their leases, limits of users |
- * | 14 | compares that are prepared before proposing, and tenants' lease compares with < and > |
+ * | 14 | prepared compares, tenants' lease compares with < and >, and short sweeps |
  */
 export const FORMAT_VERSION_FIRST = 1;
 export const FORMAT_VERSION_COMPACTION = 2;

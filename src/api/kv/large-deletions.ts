@@ -12,15 +12,21 @@ import type {
   KvCommand,
   KvDeleteLargeRangeCommand,
   KvDeleteRangeCommand,
+  KvSweepCommand,
 } from "../../state-machine/kv/commands/operations.ts";
 import { KV_RANGE_DEFAULTS } from "../../state-machine/kv/commands/query.ts";
+import { LARGE_DELETION_KEYS_MAX } from "../../state-machine/kv/rows/large-deletions.ts";
 import type { ProposedCommand } from "../propose-command.ts";
 import { rejectionError } from "../status.ts";
+import { isShared } from "../tenants/work-share.ts";
 
 const TOO_MANY_TO_RETURN = `the range to delete holds more than ${DELETE_KEYS_MAX} keys or ${DELETE_BYTES_MAX} bytes, too many to be returned: delete it without prev_kv, or in smaller ranges`;
 
 export interface ProposalSteps {
-  readonly machine: Pick<KvStateMachine, "rangeInTurns" | "revision" | "settledRevision">;
+  readonly machine: Pick<
+    KvStateMachine,
+    "auth" | "countedKeys" | "rangeInTurns" | "revision" | "settledRevision"
+  >;
   /** Proposes one command, within the deadline of the call. */
   readonly propose: (command: KvCommand) => Promise<ProposedCommand>;
   /**
@@ -40,6 +46,9 @@ export async function proposeDeletion(
   command: KvDeleteRangeCommand,
   steps: ProposalSteps,
 ): Promise<ProposedCommand> {
+  if (delaysNeighbours(command, steps)) {
+    return await proposeLargeDeletion({ key: command.key, rangeEnd: command.rangeEnd }, steps);
+  }
   try {
     return await steps.propose(command);
   } catch (error) {
@@ -56,6 +65,49 @@ export async function proposeDeletion(
     }
     throw error;
   }
+}
+
+/**
+ * Returns true if a deletion should be spread over several entries although one might hold it. All
+ * members of a cluster that has users support the command for large deletions.
+ */
+function delaysNeighbours(command: KvDeleteRangeCommand, { machine }: ProposalSteps): boolean {
+  return (
+    !command.prevKv &&
+    command.rangeEnd.length > 0 &&
+    isShared(machine.auth.state) &&
+    machine.countedKeys(command) > LARGE_DELETION_KEYS_MAX
+  );
+}
+
+/**
+ * Proposes the next step of a large deletion. The step is short if several users share the cluster
+ * and all members support that.
+ */
+export async function proposeDeletionSweep(
+  machine: Pick<KvStateMachine, "auth">,
+  propose: (command: KvSweepCommand) => Promise<unknown>,
+): Promise<void> {
+  if (isShared(machine.auth.state)) {
+    try {
+      await propose({ type: "sweep", isShort: true });
+      return;
+    } catch (error) {
+      if (!isUnknownToMembers(error)) {
+        throw error;
+      }
+    }
+  }
+  await propose({ type: "sweep" });
+}
+
+/** Returns true if a command was refused because some member does not support its format. */
+export function isUnknownToMembers(error: unknown): boolean {
+  return (
+    error instanceof RaftError &&
+    error.detail.code === "STATE_MACHINE" &&
+    error.detail.rejection === "FAILED_PRECONDITION"
+  );
 }
 
 /**
@@ -127,7 +179,7 @@ async function removeDeleted({
   while (machine.settledRevision() < machine.revision()) {
     call.signal.throwIfAborted();
     try {
-      await propose({ type: "sweep" });
+      await proposeDeletionSweep(machine, propose);
     } catch {
       throw refusal;
     }

@@ -1,4 +1,3 @@
-import { RaftError } from "../../core/errors.ts";
 import { RpcError } from "../../grpc/rpc-error.ts";
 import type { Caller } from "../../model/caller.ts";
 import { whyNotPropose } from "../../state-machine/kv/commands/admission.ts";
@@ -18,7 +17,11 @@ import {
 } from "../../state-machine/kv/writing/prepared-compares.ts";
 import { mayReadMuch } from "../../state-machine/kv/writing/read-cost.ts";
 import { txnTooLarge } from "../../state-machine/kv/writing/txn-steps.ts";
-import { type ProposalSteps, proposeBehindDeletions } from "./large-deletions.ts";
+import {
+  isUnknownToMembers,
+  type ProposalSteps,
+  proposeBehindDeletions,
+} from "./large-deletions.ts";
 import { type ProposedCommand, checkProposable } from "../propose-command.ts";
 import { rejectionError } from "../status.ts";
 import { isShared } from "../tenants/work-share.ts";
@@ -36,10 +39,7 @@ const COMPARES_TOO_MUCH = `the compares of the transaction read more than ${PREP
 
 export interface TxnSteps extends ProposalSteps {
   readonly machine: ProposalSteps["machine"] &
-    Pick<
-      KvStateMachine,
-      "auth" | "largerForm" | "prepareCompares" | "changeCount" | "whyNotReadAtOnce"
-    >;
+    Pick<KvStateMachine, "largerForm" | "prepareCompares" | "changeCount" | "whyNotReadAtOnce">;
   readonly call: ProposalSteps["call"] & { readonly caller: Caller | null };
 }
 
@@ -162,12 +162,4 @@ async function prepare(
 
 function isForSize(error: unknown): boolean {
   return error instanceof RpcError && error.message === txnTooLarge(TXN_LIMITS);
-}
-
-function isUnknownToMembers(error: unknown): boolean {
-  return (
-    error instanceof RaftError &&
-    error.detail.code === "STATE_MACHINE" &&
-    error.detail.rejection === "FAILED_PRECONDITION"
-  );
 }

@@ -1,6 +1,8 @@
+import { proposeDeletionSweep } from "../../api/kv/large-deletions.ts";
 import { RaftError } from "../../core/errors.ts";
 import type { RaftNode } from "../../node.ts";
 import { encodeKvCommand } from "../../state-machine/kv/commands/command.ts";
+import type { KvSweepCommand } from "../../state-machine/kv/commands/operations.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
 import { SWEEP_CHANGES_MAX } from "../../state-machine/kv/writing/sweep.ts";
 import type { Clock } from "../../utils/clock.ts";
@@ -25,7 +27,7 @@ export interface KvSweeperDependencies {
   readonly node: Pick<RaftNode, "isLeader" | "propose">;
   readonly machine: Pick<
     KvStateMachine,
-    "changeCount" | "compaction" | "observeDeletions" | "revision" | "settledRevision"
+    "auth" | "changeCount" | "compaction" | "observeDeletions" | "revision" | "settledRevision"
   >;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -49,9 +51,9 @@ export class KvSweeper implements Disposable {
     this.#dependencies = dependencies;
     const { clock, machine } = dependencies;
     this.#timer = clock.every(POLL_INTERVAL_MS, () => this.#poll());
-    // A large range delete is carried out in background batches, and clients' watches get no events
-    // until all batches are written. So the first batch is started as soon as such a delete is
-    // applied, and not at the next tick of the timer.
+    // A large range delete is carried out in background batches, and watches of that range get no
+    // events until all batches are written. So the first batch is started as soon as such a delete
+    // is applied, and not at the next tick of the timer.
     this.#listening = machine.observeDeletions(() => this.#poll());
   }
 
@@ -103,13 +105,15 @@ export class KvSweeper implements Disposable {
 
   async #sweep(): Promise<void> {
     const { node, machine, clock, logger } = this.#dependencies;
+    const propose = async (command: KvSweepCommand): Promise<unknown> =>
+      await node.propose(encodeKvCommand(command), { deadlineMs: clock.now() + SWEEP_TIMEOUT_MS });
     this.#isSweeping = true;
     try {
       while (this.#isDue) {
         const changeCount = machine.changeCount();
-        await node.propose(encodeKvCommand({ type: "sweep" }), {
-          deadlineMs: clock.now() + SWEEP_TIMEOUT_MS,
-        });
+        await (this.#isUrgent
+          ? proposeDeletionSweep(machine, propose)
+          : propose({ type: "sweep" }));
         if (this.#isDue && !this.#isUrgent && machine.changeCount() > changeCount) {
           this.#beginPause(changeCount);
           return;

@@ -44,7 +44,10 @@ const commands: fc.Arbitrary<KvCommand> = fc.oneof(
       .array(fc.record({ id: leases, number: fc.integer({ min: 1, max: 5 }) }), { maxLength: 3 })
       .map((ended) => ({ type: "leaseExpire" as const, term: 1, leases: ended })),
   },
-  { weight: 2, arbitrary: fc.constant({ type: "sweep" } as const) },
+  {
+    weight: 2,
+    arbitrary: fc.constantFrom<KvCommand>({ type: "sweep" }, { type: "sweep", isShort: true }),
+  },
 );
 
 describe("leases on disk", () => {

@@ -42,8 +42,8 @@ export const KV_FORMAT_USERS = 8;
  */
 export const KV_FORMAT_TENANTS = 9;
 /**
- * Command format 10 adds transactions whose range compares were prepared before proposing, and
- * compares that order lease ids as a tenant sees them.
+ * Command format 10 adds transactions whose range compares were prepared before proposing, compares
+ * that order lease ids as a tenant sees them, and short sweeps.
  */
 export const KV_FORMAT_COMPARES = 10;
 

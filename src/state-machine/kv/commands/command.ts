@@ -15,6 +15,7 @@ import {
   checkFormat,
   formatVersionOf,
   KV_FORMAT_COMPACTION,
+  KV_FORMAT_COMPARES,
   KV_FORMAT_FIRST,
   KV_FORMAT_LARGE_RANGES,
   KV_FORMAT_LEASES,
@@ -41,6 +42,7 @@ import {
   TYPE_MANAGED,
   TYPE_OWNED_LEASE_GRANT,
   TYPE_PUT,
+  TYPE_SHORT_SWEEP,
   TYPE_SWEEP,
   TYPE_TXN,
   writeDeleteRange,
@@ -98,7 +100,9 @@ export function encodeKvCommand(command: KvCommand): Uint8Array {
         .signedVarint(command.revision)
         .finish();
     case "sweep":
-      return commandWriter(KV_FORMAT_COMPACTION).byte(TYPE_SWEEP).finish();
+      return command.isShort === true
+        ? commandWriter(KV_FORMAT_COMPARES).byte(TYPE_SHORT_SWEEP).finish()
+        : commandWriter(KV_FORMAT_COMPACTION).byte(TYPE_SWEEP).finish();
     case "leaseGrant": {
       const writer =
         command.owner === undefined
@@ -228,6 +232,8 @@ function readCommand(reader: ByteReader, { format, type }: Head): KvCommand {
       return { type: "compact", revision: reader.signedVarint("the revision") };
     case TYPE_SWEEP:
       return { type: "sweep" };
+    case TYPE_SHORT_SWEEP:
+      return { type: "sweep", isShort: true };
     case TYPE_LEASE_GRANT:
       return readLeaseGrant(reader);
     case TYPE_OWNED_LEASE_GRANT:
@@ -342,7 +348,8 @@ function readHead(reader: ByteReader, what: "command" | "result"): Head {
     (type < TYPE_LEASE_GRANT || format >= KV_FORMAT_LEASES) &&
     (type !== TYPE_DELETE_LARGE_RANGE || format >= KV_FORMAT_LARGE_RANGES) &&
     (type < TYPE_AUTH || format >= KV_FORMAT_USERS) &&
-    (type < TYPE_MANAGED || format >= KV_FORMAT_TENANTS);
+    (type < TYPE_MANAGED || format >= KV_FORMAT_TENANTS) &&
+    (type < TYPE_SHORT_SWEEP || format >= KV_FORMAT_COMPARES);
   if (!isKnown) {
     // The type is newer than the format version that the bytes claim. Older releases, which do not
     // know the type at all, refuse it with this same message. The message must match, because all

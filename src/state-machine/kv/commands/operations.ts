@@ -158,6 +158,8 @@ export interface KvCompactCommand {
  */
 export interface KvSweepCommand {
   readonly type: "sweep";
+  /** Writes fewer keys of a large deletion, so that other entries wait less behind this one. */
+  readonly isShort?: true;
 }
 
 export interface KvLeaseGrantCommand {

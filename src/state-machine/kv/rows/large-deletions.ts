@@ -19,6 +19,8 @@ import { decodeHead } from "./stored-record.ts";
  */
 export const LARGE_DELETION_KEYS_MAX = 2000;
 export const LARGE_DELETION_BYTES_MAX: number = 1024 * 1024;
+/** A short sweep deletes this fraction of both limits. It is part of the command format too. */
+export const SHORT_SWEEP_FRACTION: number = 1 / 8;
 
 /**
  * The set of large deletions (those spread over several log entries) whose keys still have rows.

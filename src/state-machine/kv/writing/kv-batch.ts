@@ -30,6 +30,7 @@ import type {
   KvPutResult,
   KvRefusal,
   KvResult,
+  KvSweepCommand,
   KvTxnCommand,
 } from "../commands/operations.ts";
 import type { KvRecord } from "../commands/record.ts";
@@ -252,7 +253,7 @@ export class KvBatch {
       case "compact":
         return this.#encodeResult(this.#compact(command));
       case "sweep":
-        return this.#encodeResult(this.#sweep());
+        return this.#encodeResult(this.#sweep(command));
       case "leaseGrant":
         return this.#leaseResult(this.#leases.grant(command));
       case "leaseRevoke":
@@ -434,8 +435,8 @@ export class KvBatch {
    * ranges and ended leases go first, because the cleanup of a compaction relies on all changes
    * having been written.
    */
-  #sweep(): KvCompactionResult {
-    if (this.#leases.sweep()) {
+  #sweep(command: KvSweepCommand): KvCompactionResult {
+    if (this.#leases.sweep(command)) {
       // The cleanup has just removed rows of a large deletion. End this batch of commands, because
       // its view of the store still has those rows, and later commands could take them for existing
       // keys.

@@ -3,7 +3,12 @@ import type { KeyValue, KeyValueView, KeyValueWrite } from "../../../model/key-v
 import { toByteString } from "../../bytes.ts";
 import type { ProposalRefusal } from "../../types.ts";
 import { LEASE_EXISTS, LEASE_NOT_FOUND } from "../commands/etcd-errors.ts";
-import type { KvLeaseExpireCommand, KvLeaseGrantCommand, LeaseId } from "../commands/operations.ts";
+import type {
+  KvLeaseExpireCommand,
+  KvLeaseGrantCommand,
+  KvSweepCommand,
+  LeaseId,
+} from "../commands/operations.ts";
 import type { ChangePosition } from "../rows/change-rows.ts";
 import type { KeyBounds } from "../rows/key-bounds.ts";
 import type { KeyRanges } from "../auth/key-ranges.ts";
@@ -21,6 +26,7 @@ import {
   LARGE_DELETION_BYTES_MAX,
   LARGE_DELETION_KEYS_MAX,
   type LargeDeletions,
+  SHORT_SWEEP_FRACTION,
 } from "../rows/large-deletions.ts";
 import { corruptRow, LEASE_NUMBER_KEY } from "../rows/layout.ts";
 import {
@@ -236,12 +242,13 @@ export class LeaseBatch {
    * Writes the next key deletions of the oldest unfinished large deletion (one that is spread over
    * several log entries). Returns false if there is none.
    */
-  sweep(): boolean {
+  sweep({ isShort }: KvSweepCommand): boolean {
+    const budget = newBudget(isShort === true ? SHORT_SWEEP_FRACTION : 1);
     const [first] = this.#deletions.all;
     if (first?.kind === "lease") {
-      this.#deleteKeys(first, newBudget());
+      this.#deleteKeys(first, budget);
     } else if (first !== undefined) {
-      this.#deleteRows(first, newBudget());
+      this.#deleteRows(first, budget);
     }
     return first !== undefined;
   }
@@ -459,8 +466,8 @@ export class LeaseBatch {
   }
 }
 
-function newBudget(): DeletionBudget {
-  return { keys: LARGE_DELETION_KEYS_MAX, bytes: LARGE_DELETION_BYTES_MAX };
+function newBudget(fraction = 1): DeletionBudget {
+  return { keys: LARGE_DELETION_KEYS_MAX * fraction, bytes: LARGE_DELETION_BYTES_MAX * fraction };
 }
 
 function isLeft({ keys, bytes }: DeletionBudget): boolean {

@@ -4,6 +4,7 @@ import {
   type ProposalSteps,
   proposeBehindDeletions,
   proposeDeletion,
+  proposeDeletionSweep,
 } from "../../../../src/api/kv/large-deletions.ts";
 import { rejectionError } from "../../../../src/api/status.ts";
 import { RaftError } from "../../../../src/core/errors.ts";
@@ -51,6 +52,39 @@ describe("the deletion of very many keys", () => {
     expect(result).toEqual({ type: "deleteRange", revision: KEYS + 3, deleted: KEYS, prevKvs: [] });
     expect(kv.shown({ keysOnly: true })).toHaveLength(1);
     expect(proposed).toEqual(["deleteRange", "deleteLargeRange"]);
+  });
+
+  async function sweepsOfSharedCluster(): Promise<number> {
+    for (const name of ["ann", "bob"]) {
+      await kv.done({ type: "auth", change: { type: "userAdd", name, hash: null } });
+    }
+    while (kv.machine.countKeys()) {
+      // Each call counts some more keys.
+    }
+    await proposeDeletion(remove("k", "l"), steps);
+    expect(proposed).toEqual(["deleteLargeRange"]);
+    let sweeps = 0;
+    for (; kv.machine.settledRevision() < kv.machine.revision(); sweeps += 1) {
+      await proposeDeletionSweep(kv.machine, steps.propose);
+    }
+    expect(kv.shown({ keysOnly: true })).toHaveLength(1);
+    return sweeps;
+  }
+
+  it("takes steps of 250 keys if several users share the cluster", async () => {
+    expect(await sweepsOfSharedCluster()).toBe(Math.ceil(KEYS / 250));
+  });
+
+  it("takes steps of 2,000 keys while a member does not know the short ones", async () => {
+    before = async (command) => {
+      if (command.type === "sweep" && command.isShort === true) {
+        const detail = { code: "STATE_MACHINE", rejection: "FAILED_PRECONDITION" } as const;
+        throw new RaftError("this needs format version 14", detail);
+      }
+      await Promise.resolve();
+    };
+
+    expect(await sweepsOfSharedCluster()).toBe(Math.ceil(KEYS / 2000));
   });
 
   it("is refused with a sentence where they are to be returned", async () => {

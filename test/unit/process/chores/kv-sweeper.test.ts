@@ -3,6 +3,7 @@ import { RaftError } from "../../../../src/core/errors.ts";
 import { KvSweeper } from "../../../../src/process/chores/kv-sweeper.ts";
 import { decodeKvCommand } from "../../../../src/state-machine/kv/commands/command.ts";
 import { SILENT_LOGGER } from "../../../../src/utils/logger.ts";
+import { KvDriver } from "../../../support/kv-driver.ts";
 import { FakeClock } from "../../../support/service-fakes.ts";
 
 /** Longer than the sweeper waits between two looks. */
@@ -58,6 +59,7 @@ describe("the removal of compacted rows", () => {
     };
     let deleteMany = (): void => undefined;
     const machine = {
+      auth: new KvDriver().machine.auth,
       observeDeletions: (listener: () => void) => {
         deleteMany = listener;
         return { [Symbol.dispose]: () => undefined };

@@ -194,6 +194,7 @@ describe("decoding", () => {
     ["another program's bytes", "0a036b6579", /do not begin with its mark/],
     ["format 0", "6b760001", /format version 0/],
     ["an unknown type", "6b760109", /no command of type 9/],
+    ["a short sweep in an older format", "6b760911", /no command of type 17/],
     ["an unknown flag", "6b760101 08 00 0161", /the flags are 8/],
     [
       "a key that is cut off",
