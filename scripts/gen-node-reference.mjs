@@ -18,6 +18,7 @@ const { environmentName } = await import("../src/process/option-reader.ts");
 const { createEtcdRegistry } = await import("../src/api/gateway/etcd-metrics.ts");
 const { CallMetrics } = await import("../src/grpc/call-metrics.ts");
 const { ProcessMetrics } = await import("../src/process/process-metrics.ts");
+const { reportFairness } = await import("../src/process/fairness-metrics.ts");
 const { IntegrityMetrics } = await import("../src/process/integrity/integrity-metrics.ts");
 const { NodeMetrics } = await import("../src/core/node-metrics.ts");
 const { TransportMetrics } = await import("../src/transport/transport-metrics.ts");
@@ -128,6 +129,7 @@ async function metricsPage() {
   register(NodeMetrics);
   register(TransportMetrics);
   register(SessionMetrics);
+  reportFairness({ registry });
   const calls = register(CallMetrics);
   register(ProcessMetrics, {
     storageUsage: nothing,
