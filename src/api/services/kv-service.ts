@@ -154,7 +154,7 @@ interface ReadCall<Context = RpcContext> {
   readonly context: Context;
 }
 
-/** Returns true if the operation writes nothing, and returns the keys of a range. */
+/** Returns true for a read-only operation that lists a key range, rather than just counting it. */
 function onlyLists(operation: KvTxnOperation): boolean {
   const queries =
     operation.type === "range"
