@@ -43,3 +43,28 @@ it("a user of etcd's API has the default limits, also for streams without a watc
 
   expect(meters.read()).toMatchObject([{ name: "ann", meter: { refusals: { watches: 1 } } }]);
 });
+
+it.each([
+  ["LeaseKeepAlive", true],
+  ["Watch", false],
+])("exempts a %s stream from its user's share of memory: %s", async (name, isExempt) => {
+  const driver = new KvDriver();
+  await driver.apply({ type: "auth", change: { type: "userAdd", name: "ann", hash: null } });
+  const meters = new UserMeters({
+    fairness: fakeFairness(new ManualClock()),
+    machine: () => driver.machine,
+  });
+  const inner: RpcMethod = { kind: "stream", name, call: endless };
+  const [method] = meterService({ name: "test", methods: [inner] }, meters).methods;
+  const exemptions: boolean[] = [];
+
+  if (method?.kind === "stream") {
+    method.call(endless(), {
+      ...fakeContext({}),
+      caller: { kind: "user", name: "ann", revision: 9 },
+      chargeParty: (options) => void exemptions.push(options?.isExempt === true),
+    });
+  }
+
+  expect(exemptions).toEqual([isExempt]);
+});
