@@ -113,9 +113,15 @@ export class CallLimit {
     this.leave();
   }
 
-  /** Charges a request that must not wait, so that the user's other calls wait instead. */
-  chargeRequest(bytes: number): void {
+  /**
+   * Charges a request that must not wait, so that the user's other calls wait instead. Returns true
+   * if the user was within its rate before.
+   */
+  chargeRequest(bytes: number): boolean {
+    this.#refill();
+    const isWithinRate = this.#rate === 0 || this.#credit > 0;
     this.#spend(1 + bytes / BYTES_A_CALL);
+    return isWithinRate;
   }
 
   /** Charges the bytes of a response against the user's rate limit. */

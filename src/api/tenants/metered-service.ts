@@ -3,6 +3,8 @@ import type { DividedAnswer, RpcContext, RpcMethod, RpcService } from "../../grp
 import { StorageLimitError } from "./storage-limit.ts";
 import type { UserMeter, UserMeters } from "./user-meters.ts";
 
+type Messages = AsyncIterable<Uint8Array>;
+
 interface MeteredCall {
   readonly context: RpcContext;
   readonly meter: UserMeter;
@@ -44,8 +46,15 @@ export function meterService(
             if (meter === null) {
               return method.call(requests, context);
             }
-            const paced = pace(requests, { context, meter, isRenewal }, meters);
-            return charge(() => method.call(paced, context), meter);
+            // The meter is looked up for each request, because the user's limits may change while
+            // the stream is open.
+            const current = (): UserMeter => meters.of(context.caller) ?? meter;
+            const call = (paced: Messages): Messages => method.call(paced, context);
+            return charge(
+              () =>
+                isRenewal ? renew(requests, call, current) : call(pace(requests, context, current)),
+              { meter, isRenewal },
+            );
           },
         };
   return { ...service, methods: service.methods.map(metered) };
@@ -79,22 +88,38 @@ async function callOnce(
   }
 }
 
-async function* pace(
-  requests: AsyncIterable<Uint8Array>,
-  { context, meter, isRenewal }: MeteredCall & { readonly isRenewal: boolean },
-  meters: Pick<UserMeters, "of">,
-): AsyncIterable<Uint8Array> {
+async function* pace(requests: Messages, context: RpcContext, current: () => UserMeter): Messages {
   for await (const request of requests) {
-    // The user's rate limiter is looked up for each request, because the limits may change while
-    // the stream is open.
-    const { calls, work, renewals } = meters.of(context.caller) ?? meter;
+    const { calls, work } = current();
     work.chargeRequest(request.byteLength);
-    if (isRenewal && renewals.isNeeded(request)) {
-      calls.chargeRequest(request.byteLength);
-    } else {
-      await calls.pass(request.byteLength, context);
-    }
+    await calls.pass(request.byteLength, context);
     yield request;
+  }
+}
+
+/**
+ * Runs a keep-alive stream. Its requests never wait, because one that waited would hold up the
+ * renewals of all other leases on the stream. A client that repeats a renewal beyond its rate limit
+ * gets a late response instead. The responses come in the order of the requests.
+ */
+async function* renew(
+  requests: Messages,
+  call: (requests: Messages) => Messages,
+  current: () => UserMeter,
+): Messages {
+  const delays: (Promise<void> | null)[] = [];
+  async function* charged(): Messages {
+    for await (const request of requests) {
+      const { calls, work, renewals } = current();
+      work.chargeRequest(request.byteLength);
+      const isWithinRate = calls.chargeRequest(request.byteLength);
+      delays.push(renewals.isNeeded(request) || isWithinRate ? null : renewals.nextPeriod());
+      yield request;
+    }
+  }
+  for await (const response of call(charged())) {
+    await delays.shift();
+    yield response;
   }
 }
 
@@ -103,10 +128,10 @@ async function* pace(
  * limit. Responses are never delayed, because they would hold memory that all clients share.
  */
 async function* charge(
-  call: () => AsyncIterable<Uint8Array>,
-  meter: UserMeter,
-): AsyncIterable<Uint8Array> {
-  using _stream = meter.openStream();
+  call: () => Messages,
+  { meter, isRenewal }: { readonly meter: UserMeter; readonly isRenewal: boolean },
+): Messages {
+  using _stream = meter.openStream({ isRenewal });
   try {
     for await (const answer of call()) {
       meter.calls.charge(answer.byteLength);

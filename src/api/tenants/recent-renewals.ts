@@ -12,15 +12,16 @@ export const EXEMPT_STREAMS_MAX = 100;
 
 /**
  * Tells the renewals that keep a user's leases alive from those that a careless client repeats in a
- * loop. Only the repeated ones may be delayed, because their lease has just been renewed.
+ * loop. Only the responses to the repeated ones may be delayed.
  */
 export class RecentRenewals {
-  readonly #clock: Pick<Clock, "now">;
+  readonly #clock: Pick<Clock, "now" | "after">;
   readonly #requests = new Set<string>();
   #exemptStreams = 0;
   #periodEndMs = Number.NEGATIVE_INFINITY;
+  #nextPeriod: Promise<void> | null = null;
 
-  constructor(dependencies: { readonly clock: Pick<Clock, "now"> }) {
+  constructor(dependencies: { readonly clock: Pick<Clock, "now" | "after"> }) {
     this.#clock = dependencies.clock;
   }
 
@@ -37,6 +38,17 @@ export class RecentRenewals {
       this.#exemptStreams -= 1;
     });
     return true;
+  }
+
+  /** Resolves when the current period ends, which is at most 250 ms away. */
+  nextPeriod(): Promise<void> {
+    this.#nextPeriod ??= new Promise((resolve) => {
+      this.#clock.after(this.#periodEndMs - this.#clock.now(), () => {
+        this.#nextPeriod = null;
+        resolve();
+      });
+    });
+    return this.#nextPeriod;
   }
 
   /** Returns true if this encoded keep-alive request is the first for its lease in this period. */

@@ -30,6 +30,7 @@ export class UserMeter {
   readonly refusals: { storage: number; watches: number } = { storage: 0, watches: 0 };
   #limits = NO_LIMITS;
   #streams = 0;
+  #renewalStreams = 0;
 
   constructor(name: string, dependencies: UserMeterDependencies) {
     this.party = createParty("user", `user ${JSON.stringify(name)}`);
@@ -62,21 +63,24 @@ export class UserMeter {
 
   /**
    * Counts an open stream until the result is disposed of. Streams are limited because each takes
-   * memory, even without a watch.
+   * memory, even without a watch. Only other keep-alive streams can keep out a keep-alive stream,
+   * so that a client that leaks watches does not make the user lose its leases.
    *
    * @throws RpcError RESOURCE_EXHAUSTED
    */
-  openStream(): Disposable {
+  openStream({ isRenewal }: { readonly isRenewal: boolean }): Disposable {
     const max = this.#limits.watches + OTHER_STREAMS_MAX;
-    if (this.#limits.watches > 0 && this.#streams >= max) {
+    if (this.#limits.watches > 0 && (isRenewal ? this.#renewalStreams : this.#streams) >= max) {
       this.refusals.watches += 1;
       const sentence = `etcdserver: too many streams: this user may have ${max} at each member`;
       throw new RpcError(RPC_CODE.RESOURCE_EXHAUSTED, sentence);
     }
     this.#streams += 1;
+    this.#renewalStreams += Number(isRenewal);
     return {
       [Symbol.dispose]: () => {
         this.#streams -= 1;
+        this.#renewalStreams -= Number(isRenewal);
       },
     };
   }

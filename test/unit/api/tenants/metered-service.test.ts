@@ -1,6 +1,9 @@
+import { Readable } from "node:stream";
 import { expect, it } from "vitest";
 import { meterService } from "../../../../src/api/tenants/metered-service.ts";
 import { UserMeters } from "../../../../src/api/tenants/user-meters.ts";
+import { ProposalStream } from "../../../../src/api/services/proposal-stream.ts";
+import { yieldToIo } from "../../../../src/utils/clock.ts";
 import type { RpcMethod } from "../../../../src/grpc/rpc.ts";
 import { ManualClock } from "../../../support/manual-clock.ts";
 import { fakeContext, fakeFairness } from "../../../support/service-fakes.ts";
@@ -67,4 +70,66 @@ it.each([
   }
 
   expect(exemptions).toEqual([isExempt]);
+});
+
+const ANN = { kind: "user", name: "ann", revision: 9 } as const;
+
+async function limitedMeters(clock: ManualClock): Promise<UserMeters> {
+  const driver = new KvDriver();
+  const limits = { storageBytes: 0, watches: 1, callsPerSecond: 2 };
+  await driver.apply(
+    { type: "auth", change: { type: "userAdd", name: "ann", hash: null } },
+    { type: "auth", change: { type: "setDefaultLimits", limits } },
+  );
+  return new UserMeters({ fairness: fakeFairness(clock), machine: () => driver.machine });
+}
+
+it("admits keep-alive streams, up to their own limit, while watches fill the stream limit", async () => {
+  const meter = (await limitedMeters(new ManualClock())).of(ANN);
+  for (const isRenewal of [false, true]) {
+    const [first] = Array.from({ length: 501 }, () => meter?.openStream({ isRenewal }));
+    expect(() => meter?.openStream({ isRenewal })).toThrow("too many streams");
+    first?.[Symbol.dispose]();
+    expect(() => meter?.openStream({ isRenewal })).not.toThrow();
+  }
+});
+
+it("renews every lease at once beyond the rate limit, and delays only responses", async () => {
+  const clock = new ManualClock();
+  const renewed: unknown[] = [];
+  const answered: unknown[] = [];
+  const propose = (request: Uint8Array): Promise<Uint8Array> => {
+    renewed.push(request[1]);
+    return Promise.resolve(request);
+  };
+  const inner: RpcMethod = {
+    kind: "stream",
+    name: "LeaseKeepAlive",
+    call: (requests, { stopping }) =>
+      new ProposalStream(
+        { inFlightMax: 100, isInOrder: true },
+        { requests, stopping, propose },
+      ).answers(),
+  };
+  const [method] = meterService(
+    { name: "test", methods: [inner] },
+    await limitedMeters(clock),
+  ).methods;
+  const leases = [1, 1, 2, 1, 1, 1, 3];
+  const read = async (): Promise<void> => {
+    const requests = Readable.from(leases.map((id) => Uint8Array.of(8, id)));
+    const context = { ...fakeContext({}), caller: ANN };
+    for await (const response of method?.kind === "stream" ? method.call(requests, context) : []) {
+      answered.push(response[1]);
+    }
+  };
+
+  const reading = read();
+  await yieldToIo();
+  expect(renewed).toEqual(leases);
+  expect(answered).toEqual([1, 1, 2]);
+
+  clock.advance(250);
+  await reading;
+  expect(answered).toEqual(leases);
 });
