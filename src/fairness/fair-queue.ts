@@ -81,6 +81,15 @@ export class FairQueue<Item> {
     return place?.item;
   }
 
+  /** Removes and returns an owner's oldest item, whoever's turn it is. */
+  shiftOf(owner: LineOwner): Item | undefined {
+    const place = this.#lines.get(owner.id)?.first;
+    if (place !== undefined) {
+      this.remove(place);
+    }
+    return place?.item;
+  }
+
   /** Gives the turn to the next owner without removing anything. */
   skip(): void {
     const line = this.#lines.first();

@@ -1,6 +1,7 @@
 import { FairBudget, type FairBudgetDependencies } from "../fairness/fair-budget.ts";
 import type { Hold } from "../fairness/holds.ts";
 import { createParty, GUESTS, type Party } from "../fairness/party.ts";
+import { CallTurns } from "./call-turns.ts";
 import { RPC_CODE, RpcError } from "./rpc-error.ts";
 
 /**
@@ -38,6 +39,11 @@ export function unsharedConnection(): CallerConnection {
 export interface SharedConnection extends CallerConnection {
   /** Counts the connection against the limit of TLS connections too. */
   secured(): void;
+  /**
+   * Counts a call that arrived in a burst. Returns false if the connection must wait for `resume`
+   * before it begins the next one.
+   */
+  readonly mayContinue: (resume: () => void) => boolean;
   closed(): void;
 }
 
@@ -49,6 +55,8 @@ export interface ConnectionSharesOptions {
 export interface ConnectionSharesDependencies {
   readonly fairness: FairBudgetDependencies;
   readonly isLoginRequired: () => boolean;
+  /** Returns true if the cluster has several users besides root. */
+  readonly hasSeveralUsers: () => boolean;
 }
 
 /** One of the port's limits on connections. */
@@ -81,6 +89,7 @@ export class ConnectionShares implements Disposable {
   /** The connections that belong to no user and are not counted as guests, oldest first. */
   readonly #unknown = new Set<Seat>();
   readonly #checks: Disposable;
+  readonly #turns = new CallTurns();
 
   constructor(options: ConnectionSharesOptions, dependencies: ConnectionSharesDependencies) {
     const { connectionsMax, tlsConnectionsMax } = options;
@@ -120,6 +129,13 @@ export class ConnectionShares implements Disposable {
         if (this.#tls !== null && !seat.isOver) {
           this.#count(seat, this.#tls);
         }
+      },
+      mayContinue: (resume) => {
+        const party = seat.owner ?? GUESTS;
+        const takesTurns =
+          party.kind === "guests" ||
+          (party.kind === "user" && this.#dependencies.hasSeveralUsers());
+        return !takesTurns || this.#turns.mayContinue(party, resume);
       },
       closed: () => this.#end(seat),
     };

@@ -11,6 +11,7 @@ import {
   type CallerConnection,
   ConnectionShares,
   type ConnectionSharesDependencies,
+  type SharedConnection,
   unsharedConnection,
 } from "./connection-shares.ts";
 import type { ReceiveWindows } from "./http2/frame-receiver.ts";
@@ -104,7 +105,7 @@ interface Connection {
 
 /** An accepted connection, whatever protocol it turns out to use. */
 interface Client {
-  readonly connection: CallerConnection & { secured?(): void };
+  readonly connection: CallerConnection & Partial<SharedConnection>;
   /** Set once the connection is known to use HTTP/2. */
   http2: Http2Connection | null;
 }
@@ -426,6 +427,7 @@ export class GrpcFront {
         slabs: this.#slabs,
         memory: this.#calls.requestMemory,
         logger,
+        mayContinue: client.connection.mayContinue,
         onRequest: (stream, headers) =>
           this.#calls.receive(stream, {
             headers,

@@ -1,3 +1,4 @@
+import { isShared } from "../api/tenants/work-share.ts";
 import type { Registry } from "prom-client";
 import type { Storage } from "../storage/types.ts";
 import type { NodeTls } from "../tls/node-tls.ts";
@@ -169,7 +170,14 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
     registry,
     etcdRegistry,
     metrics: calls,
-    sharing: { fairness, isLoginRequired: () => assigned()?.kv?.auth.state.mode === "Require" },
+    sharing: {
+      fairness,
+      isLoginRequired: () => assigned()?.kv?.auth.state.mode === "Require",
+      hasSeveralUsers: () => {
+        const state = assigned()?.kv?.auth.state;
+        return state !== undefined && isShared(state);
+      },
+    },
     tls,
     clientRequestsBytesMax: Math.min(
       REQUESTS_BYTES_MAX,

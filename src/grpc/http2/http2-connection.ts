@@ -62,6 +62,11 @@ export interface Http2ConnectionDependencies {
   readonly logger: Logger;
   /** Called for each new request. Must not throw. */
   readonly onRequest: (stream: ResponseStream, headers: RequestHeaders) => void;
+  /**
+   * Called after each new request of a chunk except the first. If it returns false, the connection
+   * reads nothing more until `resume` is called.
+   */
+  readonly mayContinue?: ((resume: () => void) => boolean) | undefined;
 }
 
 /**
@@ -83,10 +88,14 @@ export class Http2Connection implements StreamOwner, Arriving {
   /** True once the connection is being closed, so that incoming data is no longer processed. */
   #isEnded = false;
   #isPaused = false;
+  /** The size of the latest chunk from the socket, which stays in memory until it is processed. */
+  #chunkBytes = 0;
+  #chunkRequests = 0;
+  #isWaitingForTurn = false;
   #lingerBytes = 0;
   #isWaitingTimed = false;
   /**
-   * The bytes that this connection has reserved for an incomplete frame or header block, in the
+   * The bytes that this connection has reserved for data that it has not processed yet, in the
    * memory budget that all requests on the listening port share.
    */
   #heldBytes = 0;
@@ -115,7 +124,7 @@ export class Http2Connection implements StreamOwner, Arriving {
         sender: this.#sender,
         streams: this.#streams,
         work: new WorkBudget({ unitsPerSecond: WORK_UNITS_PER_SECOND }, dependencies),
-        onRequest: dependencies.onRequest,
+        onRequest: (stream, headers) => this.#begin(stream, headers),
         onReset: (stream, by) => this.#close(stream, by),
       },
     );
@@ -198,19 +207,53 @@ export class Http2Connection implements StreamOwner, Arriving {
       this.#linger(chunk);
       return;
     }
+    this.#chunkBytes = chunk.length;
+    this.#chunkRequests = 0;
+    this.#process(chunk);
+  }
+
+  /** Processes the frames of a new chunk, or the rest of the previous one if `chunk` is null. */
+  #process(chunk: Buffer | null): void {
     this.#guard(() => {
-      this.#receiver.push(chunk);
-      while (this.#receiveNext()) {
-        // Loops until the chunk is used up or the connection has ended.
+      if (chunk !== null) {
+        this.#receiver.push(chunk);
       }
-      this.#hold(this.#isEnded ? 0 : this.#receiver.heldBytes);
+      while (!this.#isWaitingForTurn && this.#receiveNext()) {
+        // Loops until the chunk is used up, the connection has ended, or its turn is over.
+      }
+      const unreadBytes = this.#isWaitingForTurn ? this.#chunkBytes : 0;
+      this.#hold(this.#isEnded ? 0 : this.#receiver.heldBytes + unreadBytes);
     });
     if (this.#output.isWaiting) {
       this.#sendWaitingSoon();
     }
-    if (this.#output.pendingBytes > OUTPUT_PAUSE_BYTES && !this.#isPaused) {
-      this.#isPaused = true;
-      this.#socket.pause();
+    this.#updatePause();
+  }
+
+  #begin(stream: ResponseStream, headers: RequestHeaders): void {
+    const { onRequest, mayContinue } = this.#dependencies;
+    onRequest(stream, headers);
+    this.#chunkRequests += 1;
+    this.#isWaitingForTurn = this.#chunkRequests > 1 && mayContinue?.(this.#resume) === false;
+  }
+
+  readonly #resume = (): void => {
+    this.#isWaitingForTurn = false;
+    if (!this.#isEnded) {
+      this.#process(null);
+    }
+  };
+
+  #updatePause(): void {
+    const mustPause =
+      (this.#isWaitingForTurn && !this.#isEnded) || this.#output.pendingBytes > OUTPUT_PAUSE_BYTES;
+    if (mustPause !== this.#isPaused) {
+      this.#isPaused = mustPause;
+      if (mustPause) {
+        this.#socket.pause();
+      } else {
+        this.#socket.resume();
+      }
     }
   }
 
@@ -345,9 +388,8 @@ export class Http2Connection implements StreamOwner, Arriving {
 
   #written(): void {
     this.#sender.pump();
-    if (this.#isPaused && this.#output.pendingBytes <= OUTPUT_PAUSE_BYTES) {
-      this.#isPaused = false;
-      this.#socket.resume();
+    if (this.#isPaused) {
+      this.#updatePause();
     }
   }
 

@@ -1,4 +1,5 @@
 import { proposeDeletionSweep } from "../../api/kv/large-deletions.ts";
+import { isShared } from "../../api/tenants/work-share.ts";
 import { RaftError } from "../../core/errors.ts";
 import type { RaftNode } from "../../node.ts";
 import { encodeKvCommand } from "../../state-machine/kv/commands/command.ts";
@@ -77,7 +78,7 @@ export class KvSweeper implements Disposable {
 
   /**
    * True while a large range delete is still being carried out in batches. Watches wait for these
-   * batches, so there must be no pause between them.
+   * batches, so they pause only to leave time for other users.
    */
   get #isUrgent(): boolean {
     const { machine } = this.#dependencies;
@@ -103,6 +104,17 @@ export class KvSweeper implements Disposable {
     });
   }
 
+  /**
+   * Waits for as long as the last step of a large deletion took, so that one user's deletion takes
+   * at most half of the members' time.
+   */
+  #rest(stepMs: number): void {
+    this.#pause = this.#dependencies.clock.after(Math.min(stepMs, PAUSE_MAX_MS), () => {
+      this.#pause = null;
+      this.#poll();
+    });
+  }
+
   async #sweep(): Promise<void> {
     const { node, machine, clock, logger } = this.#dependencies;
     const propose = async (command: KvSweepCommand): Promise<unknown> =>
@@ -111,11 +123,16 @@ export class KvSweeper implements Disposable {
     try {
       while (this.#isDue) {
         const changeCount = machine.changeCount();
+        const startMs = clock.now();
         await (this.#isUrgent
           ? proposeDeletionSweep(machine, propose)
           : propose({ type: "sweep" }));
         if (this.#isDue && !this.#isUrgent && machine.changeCount() > changeCount) {
           this.#beginPause(changeCount);
+          return;
+        }
+        if (this.#isDue && this.#isUrgent && isShared(machine.auth.state)) {
+          this.#rest(clock.now() - startMs);
           return;
         }
       }

@@ -23,7 +23,11 @@ function openPort({ isLoginRequired = true, tlsConnectionsMax = 160 } = {}): {
   const dismissed: string[] = [];
   const shares = new ConnectionShares(
     { connectionsMax: 160, tlsConnectionsMax },
-    { fairness: fakeFairness(clock), isLoginRequired: () => isLoginRequired },
+    {
+      fairness: fakeFairness(clock),
+      isLoginRequired: () => isLoginRequired,
+      hasSeveralUsers: () => true,
+    },
   );
   const isServed = (party: Party | null): boolean => {
     const connection = shares.open(() => void dismissed.push(party?.name ?? "nobody"));
@@ -99,4 +103,33 @@ describe("the memory for requests", () => {
     expect(() => memory.resizeShare(holds[0]!, 200_000)).toThrow("left for ann");
     expect(memory.share(BOB, 100_000)?.amount).toBe(100_000);
   });
+});
+
+it.each([
+  { who: "a user with neighbours", party: ANN, isRequired: true, isShared: true, waits: true },
+  { who: "a guest", party: GUESTS, isRequired: true, isShared: false, waits: true },
+  { who: "the only user", party: ANN, isRequired: true, isShared: false, waits: false },
+  { who: "the cluster", party: CLUSTER_PARTY, isRequired: true, isShared: true, waits: false },
+  {
+    who: "a client that needs no login",
+    party: null,
+    isRequired: false,
+    isShared: true,
+    waits: false,
+  },
+])("makes a burst of $who wait: $waits", ({ party, isRequired, isShared, waits }) => {
+  using shares = new ConnectionShares(
+    { connectionsMax: 160, tlsConnectionsMax: 160 },
+    {
+      fairness: fakeFairness(new FakeClock()),
+      isLoginRequired: () => isRequired,
+      hasSeveralUsers: () => isShared,
+    },
+  );
+  const connection = shares.open(() => undefined);
+  connection.assign(party ?? connection.party);
+
+  const verdicts = Array.from({ length: 100 }, () => connection.mayContinue(() => undefined));
+
+  expect(verdicts.includes(false)).toBe(waits);
 });

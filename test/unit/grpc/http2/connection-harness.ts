@@ -148,6 +148,12 @@ export class TestRequest implements Http2StreamListener {
   }
 }
 
+interface TestConnectionOptions {
+  readonly streamsMax?: number;
+  readonly memory?: RequestMemory;
+  readonly mayContinue?: (resume: () => void) => boolean;
+}
+
 /** A connection with a client that is the test. */
 export class TestConnection {
   readonly socket: MemorySocket = new MemorySocket();
@@ -157,7 +163,7 @@ export class TestConnection {
   readonly memory: RequestMemory;
   onRequest: (request: TestRequest) => void = () => undefined;
 
-  constructor(options: { readonly streamsMax?: number; readonly memory?: RequestMemory } = {}) {
+  constructor(options: TestConnectionOptions = {}) {
     this.memory = options.memory ?? new RequestMemory({ bytesMax: 1_000_000 });
     this.connection = new Http2Connection(
       { streamsMax: options.streamsMax ?? 10, peerName: "test" },
@@ -168,6 +174,7 @@ export class TestConnection {
         slabs: new SlabPool(),
         memory: this.memory,
         logger: SILENT_LOGGER,
+        mayContinue: options.mayContinue,
         onRequest: (stream, headers) => {
           const request = new TestRequest(stream, headers);
           stream.listen(request);
@@ -180,9 +187,7 @@ export class TestConnection {
 
   /** Past the preface and both sides' settings. */
   static async open(
-    options: {
-      readonly streamsMax?: number;
-      readonly memory?: RequestMemory;
+    options: TestConnectionOptions & {
       readonly settings?: Readonly<Record<number, number>>;
     } = {},
   ): Promise<TestConnection> {

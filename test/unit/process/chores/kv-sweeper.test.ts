@@ -22,6 +22,7 @@ interface State {
   /** What clients have written, and what they write during each sweep. */
   changes?: { count: number; readonly during: number };
   hasLargeDeletion?: boolean;
+  driver?: KvDriver;
 }
 
 describe("the removal of compacted rows", () => {
@@ -59,7 +60,7 @@ describe("the removal of compacted rows", () => {
     };
     let deleteMany = (): void => undefined;
     const machine = {
-      auth: new KvDriver().machine.auth,
+      auth: (state.driver ?? new KvDriver()).machine.auth,
       observeDeletions: (listener: () => void) => {
         deleteMany = listener;
         return { [Symbol.dispose]: () => undefined };
@@ -123,6 +124,23 @@ describe("the removal of compacted rows", () => {
     await settle();
 
     expect(proposed).toHaveLength(4);
+  });
+
+  it("rests for as long as a step of a large deletion took, if several users share the cluster", async () => {
+    const driver = new KvDriver();
+    for (const name of ["ann", "bob"]) {
+      await driver.apply({ type: "auth", change: { type: "userAdd", name, hash: null } });
+    }
+    const state = { sweepsLeft: 4, isLeader: true, failures: 0, hasLargeDeletion: true, driver };
+    const { clock, deleteMany, proposed } = create(state);
+    deleteMany();
+    clock.advance(20);
+    await settle();
+
+    clock.advance(19);
+    expect(proposed).toHaveLength(1);
+    clock.advance(1);
+    expect(proposed).toHaveLength(2);
   });
 
   it("is left to the leader, and taken up by a new one", async () => {
