@@ -14,7 +14,8 @@ interface Allowance {
 /**
  * Spreads bursts of new calls over iterations of the event loop. One read from a socket can hold a
  * thousand calls, and beginning all of them at once would stall the other users for 100 ms or more.
- * A party's connections share one allowance, and take turns in using it.
+ * A party's connections share one allowance, and take turns in using it. A request on a stream
+ * counts like a call.
  */
 export class CallTurns {
   readonly #yieldToIo: () => Promise<void>;

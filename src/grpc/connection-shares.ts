@@ -29,6 +29,11 @@ export interface CallerConnection {
    * then being closed.
    */
   assign(party: Party): void;
+  /**
+   * Counts a call or a stream's request that arrived in a burst. Returns false if the rest of the
+   * burst must wait for `resume`. It is missing on a port without users.
+   */
+  readonly mayContinue?: (resume: () => void) => boolean;
 }
 
 /** Returns a connection of a port that has no users, and so shares nothing among them. */
@@ -39,11 +44,6 @@ export function unsharedConnection(): CallerConnection {
 export interface SharedConnection extends CallerConnection {
   /** Counts the connection against the limit of TLS connections too. */
   secured(): void;
-  /**
-   * Counts a call that arrived in a burst. Returns false if the connection must wait for `resume`
-   * before it begins the next one.
-   */
-  readonly mayContinue: (resume: () => void) => boolean;
   closed(): void;
 }
 

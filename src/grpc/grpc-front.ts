@@ -11,7 +11,6 @@ import {
   type CallerConnection,
   ConnectionShares,
   type ConnectionSharesDependencies,
-  type SharedConnection,
   unsharedConnection,
 } from "./connection-shares.ts";
 import type { ReceiveWindows } from "./http2/frame-receiver.ts";
@@ -105,7 +104,7 @@ interface Connection {
 
 /** An accepted connection, whatever protocol it turns out to use. */
 interface Client {
-  readonly connection: CallerConnection & Partial<SharedConnection>;
+  readonly connection: CallerConnection & { secured?(): void };
   /** Set once the connection is known to use HTTP/2. */
   http2: Http2Connection | null;
 }

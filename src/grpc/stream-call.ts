@@ -25,6 +25,7 @@ export interface StreamCallDependencies extends Http2CallDependencies {
 /** A call with any number of requests and answers. */
 export class StreamCall extends Http2Call {
   readonly #messagePacer: MessagePacer;
+  readonly #mayContinue: StreamCallDependencies["connection"]["mayContinue"];
   readonly #reader: MessageReader;
   /**
    * The chunks of the request body that were received but not read yet. They are limited by flow
@@ -57,11 +58,13 @@ export class StreamCall extends Http2Call {
   constructor(options: Http2CallOptions, dependencies: StreamCallDependencies) {
     super(options, dependencies);
     this.#messagePacer = dependencies.messagePacer;
+    this.#mayContinue = dependencies.connection.mayContinue;
     this.#reader = new MessageReader(options);
   }
 
   /** Yields the requests one at a time. Flow control holds back those that are not read yet. */
   async *readRequests(): AsyncIterable<Uint8Array> {
+    let isInBurst = false;
     try {
       for (;;) {
         const piece = this.#pieces.shift();
@@ -75,6 +78,11 @@ export class StreamCall extends Http2Call {
             if (this.#messagePacer.take(request.length) !== null) {
               await this.#messagePacer.begin(request.length);
             }
+            // Only streams that count against a share take turns, which spares lease renewals.
+            if (isInBurst && this.share !== null) {
+              await this.#takeTurn();
+            }
+            isInBurst = true;
             this.traffic.receivedBytes += request.byteLength;
             yield request;
             this.#inflatedBytes = 0;
@@ -86,6 +94,7 @@ export class StreamCall extends Http2Call {
         } else if (this.isClosed || this.#isAbandoned) {
           throw new RpcError(RPC_CODE.CANCELLED, "the client ended the stream");
         } else {
+          isInBurst = false;
           await this.#arrived.wait();
         }
       }
@@ -160,6 +169,14 @@ export class StreamCall extends Http2Call {
     this.#abandon();
     this.#arrived.ring();
     this.#taken.ring();
+  }
+
+  #takeTurn(): Promise<void> {
+    return new Promise((resolve) => {
+      if (this.#mayContinue?.(resolve) !== false) {
+        resolve();
+      }
+    });
   }
 
   async #inflate(message: WireMessage): Promise<Uint8Array> {

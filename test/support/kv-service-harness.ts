@@ -158,7 +158,7 @@ export async function createKvServiceHarness(options: {
   );
   const leases = createLeaseService(
     { requestTimeoutMs: 1000, streamProposalsMax: 10, rangeReadBytesMax: options.rangeBytesMax },
-    { access, clock, rangeBudget },
+    { access, clock, meters, rangeBudget },
   );
   return {
     service,

@@ -1,8 +1,10 @@
 import type { Registry } from "prom-client";
+import { isLimited, type Party } from "../../fairness/party.ts";
 import type { HttpExchange, HttpService } from "../../grpc/http/http-exchange.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import { callersOf, whyNotCall, type TokenHolder } from "../auth/callers.ts";
-import type { EtcdRelease } from "../etcd-version.ts";
+import type { ServiceEnvironment } from "../service-environment.ts";
+import { isShared } from "../tenants/work-share.ts";
 import { type HealthAccess, clientChecks } from "./health.ts";
 import { TEXT_FIELDS, findHealthPage, urlOf } from "./health-pages.ts";
 import { answerError } from "./json-errors.ts";
@@ -14,7 +16,9 @@ import { METHOD_PATHS } from "./routes.ts";
 const API_PATH = /^\/v3(?:beta)?\/(.*)$/;
 
 export interface GatewayDependencies {
-  readonly host: HealthAccess & TokenHolder & { etcdRelease(): EtcdRelease };
+  readonly host: HealthAccess &
+    TokenHolder &
+    Pick<ServiceEnvironment, "etcdRelease" | "fairness" | "meters">;
   readonly registry: Registry;
   /** Whether a host name is one of this cluster's. */
   readonly isOwnName: (name: string) => boolean;
@@ -30,7 +34,10 @@ export function createGateway(dependencies: GatewayDependencies): HttpService {
   let jsonCalls: Promise<JsonCalls> | null = null;
   const loadJsonCalls = async (): Promise<JsonCalls> => {
     const module = await import("./json-calls.ts");
-    return new module.JsonCalls(host);
+    return new module.JsonCalls({
+      fairness: host.fairness,
+      partyOf: (metadata) => sharingParty(metadata, host),
+    });
   };
   return async (exchange, calls) => {
     const url = urlOf(exchange.target);
@@ -58,6 +65,20 @@ export function createGateway(dependencies: GatewayDependencies): HttpService {
       answerError(exchange, new RpcError(RPC_CODE.UNIMPLEMENTED, "Method Not Allowed"));
     }
   };
+}
+
+/** Returns the party that sent this metadata, or null if it need not leave time for others. */
+function sharingParty(
+  metadata: Readonly<Record<string, string>>,
+  host: GatewayDependencies["host"],
+): Party | null {
+  const auth = host.running().kv?.auth.state;
+  if (auth === undefined || auth.mode === "Off" || !isShared(auth)) {
+    return null;
+  }
+  const call = { header: (name: string) => metadata[name] ?? null, identity: null };
+  const party = host.meters.partyOf(callersOf(host).identify(call, auth));
+  return party !== null && isLimited(party) ? party : null;
 }
 
 async function answerPage(

@@ -1,3 +1,5 @@
+import type { FairBudgetDependencies } from "../../fairness/fair-budget.ts";
+import type { Party } from "../../fairness/party.ts";
 import type { HttpExchange, LocalCalls } from "../../grpc/http/http-exchange.ts";
 import type { LocalCall } from "../../grpc/local-call.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
@@ -6,6 +8,7 @@ import { JSON_FIELDS, answerError, errorLine, httpStatusOf } from "./json-errors
 import { messageFromJson } from "./json-reader.ts";
 import { PIECE_CHARACTERS, jsonFromMessage } from "./json-writer.ts";
 import { type MessageType, MessageTypes, type MethodType } from "./message-types.ts";
+import { ParsingTurns } from "./parsing-turns.ts";
 import { RequestBody } from "./request-body.ts";
 
 /** How long a request body may take to arrive, for methods that take a single request. */
@@ -26,14 +29,24 @@ interface Requested {
   readonly method: MethodType;
 }
 
+export interface JsonCallsDependencies {
+  readonly fairness: FairBudgetDependencies;
+  /** Returns the party of a call with this gRPC metadata, or null if it has no neighbours. */
+  readonly partyOf: (metadata: Readonly<Record<string, string>>) => Party | null;
+}
+
 /** Calls gRPC methods for requests in JSON, as etcd's gateway does. */
 export class JsonCalls {
   readonly #clock: Clock;
+  readonly #turns: ParsingTurns;
+  readonly #partyOf: JsonCallsDependencies["partyOf"];
   readonly #types = new MessageTypes();
   readonly #methods = new Map<string, MethodType | null>();
 
-  constructor(dependencies: { readonly clock: Clock }) {
-    this.#clock = dependencies.clock;
+  constructor({ fairness, partyOf }: JsonCallsDependencies) {
+    this.#clock = fairness.clock;
+    this.#turns = new ParsingTurns(fairness);
+    this.#partyOf = partyOf;
   }
 
   /**
@@ -53,11 +66,16 @@ export class JsonCalls {
   }
 
   async #serveOne(requested: Requested): Promise<void> {
-    const { exchange, method } = requested;
+    const { exchange, calls, method } = requested;
     let call: LocalCall;
     try {
       using body = new RequestBody(requested);
-      const request = messageFromJson(method.request, await this.#readBody(body));
+      const text = await this.#readBody(body);
+      const party = (): Party | null => this.#partyOf(metadataOf(exchange));
+      const request = await this.#turns.run(
+        { characters: text.length, party, memory: calls.requestMemory },
+        () => messageFromJson(method.request, text),
+      );
       // The HTTP request's JSON body has been parsed, and is now passed to an in-process gRPC call.
       // From here on, that call counts the request against the memory budget that all requests
       // share, and the buffered HTTP body no longer does.
@@ -96,12 +114,16 @@ export class JsonCalls {
   }
 }
 
-function openCall({ exchange, calls, path }: Requested): LocalCall {
+function metadataOf(exchange: HttpExchange): Readonly<Record<string, string>> {
   const metadata = Object.entries(METADATA).flatMap(([field, name]) => {
     const value = exchange.header(field);
     return value === null ? [] : [[name, value] as const];
   });
-  const call = calls.open({ path, metadata: Object.fromEntries(metadata) });
+  return Object.fromEntries(metadata);
+}
+
+function openCall({ exchange, calls, path }: Requested): LocalCall {
+  const call = calls.open({ path, metadata: metadataOf(exchange) });
   exchange.onClosed(() => call.cancel());
   return call;
 }

@@ -1,10 +1,15 @@
-import type { KvTxnCommand, KvTxnOperation } from "../../state-machine/kv/commands/operations.ts";
+import type {
+  KvTxnCommand,
+  KvTxnOperation,
+  LeaseId,
+} from "../../state-machine/kv/commands/operations.ts";
 import type { KvRangeRequest } from "../../state-machine/kv/commands/query.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
 import { hasBounds, isInKeyOrder } from "../../state-machine/kv/reading/range.ts";
+import { LARGE_DELETION_KEYS_MAX } from "../../state-machine/kv/rows/large-deletions.ts";
 import { assertNever } from "../../utils/assert.ts";
 import { BYTES_A_CALL } from "../tenants/call-limit.ts";
-import { DEBT_CALLS_MAX, ROWS_A_CALL } from "../tenants/work-share.ts";
+import { DEBT_CALLS_MAX, EXPENSIVE_ROWS, ROWS_A_CALL } from "../tenants/work-share.ts";
 
 /** Writing a key costs about as much as reading this many rows. */
 const ROWS_A_WRITE = 5;
@@ -31,6 +36,18 @@ export function expectedRows(operation: KvTxnOperation, machine: Counts): number
     default:
       return assertNever(operation);
   }
+}
+
+/**
+ * Estimates the rows that the revocation of a lease writes in its own log entry. Counting costs a
+ * read, so it stops once the call is known to be expensive, and then assumes the most.
+ */
+export function rowsOfRevocation(
+  id: LeaseId,
+  machine: Pick<KvStateMachine, "leaseKeyCount">,
+): number {
+  const rows = ROWS_A_WRITE * machine.leaseKeyCount(id, EXPENSIVE_ROWS / ROWS_A_WRITE);
+  return rows < EXPENSIVE_ROWS ? rows : ROWS_A_WRITE * LARGE_DELETION_KEYS_MAX;
 }
 
 /** Converts the size of a key's value into the rows that cost as much. */

@@ -20,6 +20,7 @@ import type { KvRecord } from "../../state-machine/kv/commands/record.ts";
 import { assert } from "../../utils/assert.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { checkRead, checkWrite } from "../auth/key-rights.ts";
+import { expectedRows } from "../kv/expected-rows.ts";
 import { grantLease } from "../lease/grant-lease.ts";
 import { stepDeadline } from "../limits/step-limit.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
@@ -29,6 +30,7 @@ import { checkServedState } from "../served-state.ts";
 import { rejectionError } from "../status.ts";
 import { keySpaceOf } from "../tenants/key-space.ts";
 import { proposeWithinLimit } from "../tenants/storage-limit.ts";
+import type { UserMeters } from "../tenants/user-meters.ts";
 import type { InnerWatchesDependencies, Since } from "../watch/inner-watches.ts";
 import { nextEvent } from "../watch/next-event.ts";
 import { untilChanged } from "../watch/until-changed.ts";
@@ -51,6 +53,7 @@ export interface QueueDependencies {
   readonly access: NodeAccess;
   readonly clock: Pick<Clock, "now" | "every">;
   readonly hubs: Pick<WatchHubs, "of">;
+  readonly meters: Pick<UserMeters, "of">;
 }
 
 /** The deadline, abort signal and caller of one Lock or Election call. */
@@ -319,6 +322,9 @@ export class LeaseQueue {
 
   async #read(request: KvRangeRequest, call: QueueCall): Promise<KvRange> {
     const { machine } = runningKv(this.#dependencies.access);
+    // Each waiter sorts the whole queue, so a thousand waiters read a million rows together.
+    const work = this.#dependencies.meters.of(call.caller)?.work;
+    using _turn = await work?.affordList(expectedRows({ type: "range", request }, machine), call);
     checkRead(request, call, machine);
     const result = await machine.rangeInTurns({ ...request, limit: 1 }, call);
     if (result.kind === "rejected") {

@@ -5,11 +5,13 @@ import { LEASE_NOT_FOUND } from "../../state-machine/kv/commands/etcd-errors.ts"
 import type { KvCommand, LeaseId } from "../../state-machine/kv/commands/operations.ts";
 import { type Clock, yieldToIo } from "../../utils/clock.ts";
 import { checkLeases, checkWrite } from "../auth/key-rights.ts";
+import { rowsOfRevocation } from "../kv/expected-rows.ts";
 import { grantLease } from "../lease/grant-lease.ts";
 import { isLeaseKnown } from "../lease/known-lease.ts";
 import { ClientLimit } from "../limits/client-limit.ts";
 import type { FairBudget } from "../../fairness/fair-budget.ts";
-import { reserveResponse } from "../limits/response-memory.ts";
+import type { Hold } from "../../fairness/holds.ts";
+import { holdUntilRead, reserveResponse } from "../limits/response-memory.ts";
 import { stepDeadline } from "../limits/step-limit.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
 import { proposeCommand } from "../propose-command.ts";
@@ -17,6 +19,7 @@ import { ResponseHeaders } from "../response-header.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
 import { rejectionError, toEtcdStatus } from "../status.ts";
 import { keySpaceOf } from "../tenants/key-space.ts";
+import type { UserMeters } from "../tenants/user-meters.ts";
 import { ProposalStream } from "./proposal-stream.ts";
 import { resumable } from "./resumable-stream.ts";
 
@@ -33,8 +36,9 @@ export interface LeaseServiceOptions {
 
 export interface LeaseServiceDependencies {
   readonly access: NodeAccess;
-  readonly clock: Pick<Clock, "now" | "every">;
+  readonly clock: Clock;
   readonly rangeBudget: FairBudget;
+  readonly meters: Pick<UserMeters, "of">;
 }
 
 export const registration: ServiceRegistration = {
@@ -45,6 +49,7 @@ export const registration: ServiceRegistration = {
       access: environment,
       clock: environment.clock,
       rangeBudget: environment.rangeBudget,
+      meters: environment.meters,
     }),
 };
 
@@ -125,6 +130,9 @@ class LeaseService {
     if (context.caller !== null) {
       await checkWrite(command, context, runningKv(this.#dependencies.access));
     }
+    const { meters, access } = this.#dependencies;
+    const work = meters.of(context.caller)?.work;
+    using _turn = await work?.afford(rowsOfRevocation(id, runningKv(access).machine), context);
     return { header: await this.#propose(command, context) };
   }
 
@@ -203,6 +211,9 @@ class LeaseService {
     await node.read({ deadlineMs: context.deadlineMs });
     const table = machine.leases();
     const space = keySpaceOf(context);
+    const work = this.#dependencies.meters.of(context.caller)?.work;
+    const rows = space.kind === "tenant" ? table.owned.get(space.tenant.secret)?.size : table.size;
+    using _turn = await work?.affordList(rows ?? 0, context);
     if (space.kind === "tenant") {
       const ids = [...(table.owned.get(space.tenant.secret) ?? [])];
       await this.#reserve(ids.length * LISTED_LEASE_BYTES, context);
@@ -254,7 +265,9 @@ class LeaseService {
   async #encodeKeys(id: LeaseId, context: RpcContext): Promise<readonly Uint8Array[]> {
     const { machine } = runningKv(this.#dependencies.access);
     const { rangeReadBytesMax } = this.#options;
-    await this.#reserve(rangeReadBytesMax, context);
+    const work = this.#dependencies.meters.of(context.caller)?.work;
+    using _turn = await work?.affordList(0, context);
+    const hold = await this.#reserve(rangeReadBytesMax, context);
     checkLeases([id], { caller: context.caller, use: "read" }, machine);
     const space = keySpaceOf(context);
     const chunks: Uint8Array[] = [];
@@ -262,6 +275,7 @@ class LeaseService {
     await machine.readLeaseKeys(id, {
       signal: new ClientLimit(context, this.#dependencies).signal,
       take: (stored) => {
+        work?.chargeRows(stored.length);
         const keys = stored.map((key) => space.shownKey(key));
         const chunk = etcdserverpb.LeaseTimeToLiveResponse.encode({ keys }).finish();
         bytes += chunk.length;
@@ -276,16 +290,21 @@ class LeaseService {
         chunks.push(chunk);
       },
     });
+    holdUntilRead(hold, 2 * bytes, { context, clock: this.#dependencies.clock });
     return chunks;
   }
 
-  async #reserve(bytes: number, context: RpcContext): Promise<void> {
+  async #reserve(bytes: number, context: RpcContext): Promise<Hold> {
     const { rangeReadBytesMax } = this.#options;
     const limit = new ClientLimit(context, this.#dependencies);
-    await reserveResponse(this.#dependencies.rangeBudget, Math.min(bytes, rangeReadBytesMax), {
-      context,
-      limit,
-    });
+    return await reserveResponse(
+      this.#dependencies.rangeBudget,
+      Math.min(bytes, rangeReadBytesMax),
+      {
+        context,
+        limit,
+      },
+    );
   }
 
   async #propose(command: KvCommand, context: RpcContext): Promise<Header> {

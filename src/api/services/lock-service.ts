@@ -22,6 +22,7 @@ export const registration: ServiceRegistration = {
       access: environment,
       clock: environment.clock,
       hubs: environment.watchHubs,
+      meters: environment.meters,
     }),
 };
 

@@ -1,5 +1,7 @@
 import type { Hold } from "../../fairness/holds.ts";
+import { CALLS_A_TURN } from "../../grpc/call-turns.ts";
 import type { DividedAnswer, RpcContext, RpcMethod, RpcService } from "../../grpc/rpc.ts";
+import { yieldToIo } from "../../utils/clock.ts";
 import { StorageLimitError } from "./storage-limit.ts";
 import type { UserMeter, UserMeters } from "./user-meters.ts";
 
@@ -98,7 +100,7 @@ async function* pace(requests: Messages, context: RpcContext, current: () => Use
 }
 
 /**
- * Runs a keep-alive stream. Its requests never wait, because one that waited would hold up the
+ * Runs a keep-alive stream. Its requests wait in no queue, because that would hold up the
  * renewals of all other leases on the stream. A client that repeats a renewal beyond its rate limit
  * gets a late response instead. The responses come in the order of the requests.
  */
@@ -109,11 +111,19 @@ async function* renew(
 ): Messages {
   const delays: (Promise<void> | null)[] = [];
   async function* charged(): Messages {
+    // The repeats beyond the user's share since this stream last let other clients run.
+    let excess = 0;
     for await (const request of requests) {
       const { calls, work, renewals } = current();
-      work.chargeRequest(request.byteLength);
+      const isWithinShare = work.chargeRequest(request.byteLength);
       const isWithinRate = calls.chargeRequest(request.byteLength);
-      delays.push(renewals.isNeeded(request) || isWithinRate ? null : renewals.nextPeriod());
+      const isRepeated = !renewals.isNeeded(request);
+      delays.push(isRepeated && !isWithinRate ? renewals.nextPeriod() : null);
+      excess += isRepeated && !isWithinShare ? 1 : 0;
+      if (excess === CALLS_A_TURN) {
+        excess = 0;
+        await yieldToIo();
+      }
       yield request;
     }
   }

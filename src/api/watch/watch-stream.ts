@@ -30,6 +30,11 @@ const ANSWERS_MAX = 128;
  */
 const COMPACTED_MAX = 1000;
 /**
+ * A progress request visits every watch of its stream. If the stream has more watches than this, a
+ * user's request waits for a turn.
+ */
+const CHEAP_WATCHES_MAX = 100;
+/**
  * The watch id in a response about a watch that was not created, or about the progress of all
  * watches.
  */
@@ -225,7 +230,10 @@ export class WatchStream {
   async #readRequests(): Promise<void> {
     for await (const request of this.#dependencies.requests) {
       const start = request.createRequest?.startRevision ?? 0;
-      if (start > 0 && start <= this.#hub.compactedRevision) {
+      const { meter } = this.#dependencies;
+      const visited = request.progressRequest && meter !== null ? this.#watches.size : 0;
+      meter?.work.chargeRows(visited);
+      if ((start > 0 && start <= this.#hub.compactedRevision) || visited > CHEAP_WATCHES_MAX) {
         await this.#hub.takeTurn(this.#dependencies.context.party);
       }
       if (this.#failure !== null) {

@@ -60,7 +60,7 @@ import { ForgottenDeletions } from "./rows/forgotten-deletions.ts";
 import { type KeyBounds, keyBounds } from "./rows/key-bounds.ts";
 import { LargeDeletions } from "./rows/large-deletions.ts";
 import { latestKey } from "./rows/layout.ts";
-import { LeaseTable, leaseKeySteps } from "./rows/leases.ts";
+import { LeaseTable, countLeaseKeys, leaseKeySteps } from "./rows/leases.ts";
 import { runAtOnce } from "./rows/pages.ts";
 import { decodeHead } from "./rows/stored-record.ts";
 import { storedCompaction, storedRevision, storesOnce } from "./rows/stored-state.ts";
@@ -282,6 +282,12 @@ export class KvStateMachine implements StateMachine {
    */
   storedBytes(prefix: string): number | null {
     return this.#storedBytes.of(prefix, this.#compaction.revision);
+  }
+
+  /** Counts the keys of a lease, up to `max`. An unknown lease has none. */
+  leaseKeyCount(id: LeaseId, max: number): number {
+    const lease = this.#leases.get(id);
+    return this.#read((view) => (lease === null ? 0 : countLeaseKeys(view, lease, max)));
   }
 
   /** Returns the size of a key's current value, or null if the key does not exist. */
@@ -618,12 +624,9 @@ export class KvStateMachine implements StateMachine {
    * below, because keys at the ends of the range may not be counted.
    */
   countedKeys(range: Pick<KvRangeRequest, "key" | "rangeEnd">): number {
-    const view = this.#views.open();
-    try {
-      return this.#rangeSource(view).past().counts.within(keyBounds(range)).counted;
-    } finally {
-      view.close();
-    }
+    return this.#read(
+      (view) => this.#rangeSource(view).past().counts.within(keyBounds(range)).counted,
+    );
   }
 
   /**
@@ -631,12 +634,9 @@ export class KvStateMachine implements StateMachine {
    * records.
    */
   isLongRange(request: KvRangeRequest, { bytesMax }: { readonly bytesMax: number }): boolean {
-    const view = this.#views.open();
-    try {
-      return isProbablyLong(request, { ...this.#rangeSource(view).past(), bytesMax });
-    } finally {
-      view.close();
-    }
+    return this.#read((view) =>
+      isProbablyLong(request, { ...this.#rangeSource(view).past(), bytesMax }),
+    );
   }
 
   /**

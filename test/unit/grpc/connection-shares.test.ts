@@ -129,7 +129,7 @@ it.each([
   const connection = shares.open(() => undefined);
   connection.assign(party ?? connection.party);
 
-  const verdicts = Array.from({ length: 100 }, () => connection.mayContinue(() => undefined));
+  const verdicts = Array.from({ length: 100 }, () => connection.mayContinue?.(() => undefined));
 
   expect(verdicts.includes(false)).toBe(waits);
 });

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { createParty } from "../../../src/fairness/party.ts";
 import { unsharedConnection } from "../../../src/grpc/connection-shares.ts";
 import { FLAG, FRAME } from "../../../src/grpc/http2/protocol.ts";
 import { InflateQueue } from "../../../src/grpc/inflate-queue.ts";
@@ -8,8 +9,8 @@ import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
 import { StreamCall } from "../../../src/grpc/stream-call.ts";
 import { DeadlineTimers } from "../../../src/utils/deadline.ts";
 import { eventually } from "../../support/eventually.ts";
-import { FakeClock } from "../../support/service-fakes.ts";
-import { REQUEST_BLOCK, TestConnection, frameBytes } from "./http2/connection-harness.ts";
+import { FakeClock, fakeFairness } from "../../support/service-fakes.ts";
+import { REQUEST_BLOCK, TestConnection, frameBytes, turn } from "./http2/connection-harness.ts";
 
 const HEADER_BYTES = 28;
 const OPEN_BYTES = CALL_BYTES + HEADER_BYTES;
@@ -18,6 +19,7 @@ const MESSAGE_BYTES_MAX = 100_000;
 async function openStream(
   memory: RequestMemory,
   messagePacer = new MessagePacer(),
+  connection = unsharedConnection(),
 ): Promise<StreamCall> {
   const opened = await TestConnection.open({ streamsMax: 1 });
   await opened.feed(
@@ -27,7 +29,7 @@ async function openStream(
   return new StreamCall(
     { path: "/s/m", deadlineMs: 1000, messageBytesMax: MESSAGE_BYTES_MAX },
     {
-      connection: unsharedConnection(),
+      connection,
       stream: request!.stream,
       headers: request!.headers,
       timers: new DeadlineTimers({ stepMs: 20 }, { clock: new FakeClock() }),
@@ -114,3 +116,35 @@ describe("the requests of a stream", () => {
     await reading;
   });
 });
+
+it.each([
+  { stream: "an ordinary stream", isExempt: false, atOnce: 1 },
+  { stream: "a keep-alive stream", isExempt: true, atOnce: 3 },
+])(
+  "reads $atOnce of 3 requests on $stream while its user must wait",
+  async ({ isExempt, atOnce }) => {
+    const sharing = { name: "memory", fairness: fakeFairness(new FakeClock()) };
+    const waiting: (() => void)[] = [];
+    const call = await openStream(new RequestMemory({ bytesMax: 1_000_000 }, sharing), undefined, {
+      party: createParty("user", "ann"),
+      assign: () => undefined,
+      // Only the first request that asks has to wait.
+      mayContinue: (resume) => waiting.push(resume) > 1,
+    });
+    call.chargeParty({ isExempt });
+    call.receiveData(Buffer.alloc(3 * 5));
+    call.receiveEnd();
+    const requests: Uint8Array[] = [];
+    const reading = (async () => {
+      for await (const request of call.readRequests()) {
+        requests.push(request);
+      }
+    })();
+
+    await turn();
+    expect(requests).toHaveLength(atOnce);
+    waiting[0]?.();
+    await reading;
+    expect(requests).toHaveLength(3);
+  },
+);

@@ -123,6 +123,11 @@ export class LeaseTable {
   }
 }
 
+/** Counts the keys of a lease, up to `max`. */
+export function countLeaseKeys(view: KeyValueView, { number }: Lease, max: number): number {
+  return view.scan({ ...leaseKeyBounds(number), limit: max }).length;
+}
+
 /** Passes the keys of a lease to `take`, page by page. */
 export function* leaseKeySteps(
   { view, deletions }: PastRecords,

@@ -1,6 +1,7 @@
 import { onTestFinished } from "vitest";
 import { createElectionService } from "../../../../src/api/services/election-service.ts";
 import { createLockService } from "../../../../src/api/services/lock-service.ts";
+import { UserMeters } from "../../../../src/api/tenants/user-meters.ts";
 import { WatchHubs } from "../../../../src/api/watch/watch-hubs.ts";
 import { v3electionpb, v3lockpb } from "../../../../src/gen/proto.js";
 import type { RpcService } from "../../../../src/grpc/rpc.ts";
@@ -36,6 +37,7 @@ export interface Waiting<Response> {
 export class LockDriver {
   readonly kv: StoredKv;
   readonly clock: FakeClock = new FakeClock();
+  readonly meters: UserMeters;
   readonly locks: RpcService;
   readonly elections: RpcService;
   /** Throws it in place of the running node, if set. */
@@ -54,7 +56,9 @@ export class LockDriver {
         return { index: 1, term: 1, result: result as CommandResult };
       },
     });
+    this.meters = new UserMeters({ fairness: fakeFairness(clock), machine: () => kv.machine });
     const dependencies = {
+      meters: this.meters,
       access: failingAccess(
         fakeAccess({ node, kv: kv.machine, leases: { ttlMin: 2, leasesMax: 100 } }),
         () => this.failure,

@@ -4,6 +4,7 @@ import { createLeaseService } from "../../../../src/api/services/lease-service.t
 import { createLeaseTimesService } from "../../../../src/api/services/lease-times-service.ts";
 import { LeaseTimes } from "../../../../src/api/lease/lease-times.ts";
 import { Lessor } from "../../../../src/api/lease/lessor.ts";
+import { UserMeters } from "../../../../src/api/tenants/user-meters.ts";
 import { FairBudget } from "../../../../src/fairness/fair-budget.ts";
 import { etcdserverpb, raft } from "../../../../src/gen/proto.js";
 import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
@@ -37,10 +38,15 @@ function setup({ leasesMax = 100, answerBytesMax = 100_000 } = {}) {
   const { node, machine } = dependencies;
   const leases = { times, lessor, ttlMin: 2, leasesMax };
   const access = fakeAccess({ node, kv: cluster.driver.machine, leases });
+  const meters = new UserMeters({
+    fairness: fakeFairness(cluster.clock),
+    machine: () => cluster.driver.machine,
+  });
   const service = createLeaseService(
     { requestTimeoutMs: 1000, streamProposalsMax: 4, rangeReadBytesMax: answerBytesMax },
     {
       access,
+      meters,
       clock: cluster.clock,
       rangeBudget: new FairBudget(
         { name: "memory for lists", unit: "bytes", capacity: answerBytesMax, waitersMax: 1 },
@@ -67,6 +73,7 @@ function setup({ leasesMax = 100, answerBytesMax = 100_000 } = {}) {
   return {
     cluster,
     machine,
+    meters,
     peers: createLeaseTimesService({ access }),
     service,
     grant: call("LeaseGrant", pb.LeaseGrantRequest, pb.LeaseGrantResponse),
@@ -90,6 +97,24 @@ describe("lease service", () => {
     expect(chosen.TTL).toBe(9_000_000_000);
     const { leases: listed } = await leases.list({});
     expect(listed.map(({ ID }) => ID)).toEqual([LARGE, -5, chosen.ID]);
+  });
+
+  it.each([
+    [100, 20],
+    [500, 400],
+  ])("charges a user for listing and revoking a lease with %i keys", async (keys, revocation) => {
+    const leases = setup();
+    const ann = { kind: "user", name: "ann", revision: 9 } as const;
+    await leases.grant({ ID: 1, TTL: 60 });
+    await leases.cluster.driver.apply(
+      { type: "auth", change: { type: "userAdd", name: "ann", hash: null } },
+      ...Array.from({ length: keys }, (_, at) => put(`key-${at}`, "", { lease: 1 })),
+    );
+
+    await leases.timeToLive({ ID: 1, keys: true }, ann);
+    expect(leases.meters.of(ann)?.work.total).toBeCloseTo(keys / 25);
+    await leases.revoke({ ID: 1 }, ann);
+    expect(leases.meters.of(ann)?.work.total).toBeCloseTo(keys / 25 + revocation);
   });
 
   it("refuses what etcd refuses, in its words", async () => {

@@ -1,4 +1,4 @@
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { CLUSTER_PARTY, createParty, GUESTS, type Party } from "../../../../src/fairness/party.ts";
 import { RPC_CODE } from "../../../../src/grpc/rpc-error.ts";
 import { fakeContext } from "../../../support/service-fakes.ts";
@@ -70,4 +70,22 @@ it("lets parties take turns to resume compacted watches", async () => {
   );
 
   expect(order).toEqual(["busy", "quiet", "busy", "busy"]);
+});
+
+it("charges a progress request for the watches that it visits, and makes it take a turn", async () => {
+  const watch = await WatchDriver.create();
+  await watch.kv.done({ type: "auth", change: { type: "userAdd", name: "ann", hash: null } });
+  const caller = { kind: "user", name: "ann", revision: 9 } as const;
+  const client = watch.open(fakeContext({ caller, party: BUSY }));
+  for (let count = 0; count < 125; count += 1) {
+    client.create({ key: "a" });
+    await client.next();
+  }
+  const takeTurn = vi.spyOn(watch.hubs.of(watch.kv.machine), "takeTurn");
+
+  client.requestProgress();
+  await client.next();
+
+  expect(watch.meters.of(caller)?.work.total).toBe(5);
+  expect(takeTurn).toHaveBeenCalledExactlyOnceWith(BUSY);
 });

@@ -1,5 +1,6 @@
 import { onTestFinished } from "vitest";
 import { createWatchService } from "../../../../src/api/services/watch-service.ts";
+import { UserMeters } from "../../../../src/api/tenants/user-meters.ts";
 import type { WatchHubOptions } from "../../../../src/api/watch/watch-hub.ts";
 import { WatchHubs } from "../../../../src/api/watch/watch-hubs.ts";
 import type { RpcService } from "../../../../src/grpc/rpc.ts";
@@ -36,6 +37,7 @@ export function txn(...success: readonly KvTxnOperation[]): KvTxnCommand {
 export class WatchDriver {
   readonly kv: StoredKv;
   readonly clock: FakeClock = new FakeClock();
+  readonly meters: UserMeters;
   readonly hubs: WatchHubs;
   readonly service: RpcService;
   /** Throws it in place of the running node, if set. */
@@ -45,6 +47,7 @@ export class WatchDriver {
   private constructor(options: Partial<WatchHubOptions>, kv: StoredKv) {
     this.kv = kv;
     const { clock } = this;
+    this.meters = new UserMeters({ fairness: fakeFairness(clock), machine: () => kv.machine });
     this.hubs = new WatchHubs(
       { ...OPTIONS, ...options },
       { fairness: fakeFairness(clock), yieldToIo },
@@ -57,7 +60,7 @@ export class WatchDriver {
       ),
       clock,
       hubs: this.hubs,
-      meters: { of: () => null },
+      meters: this.meters,
     });
   }
 

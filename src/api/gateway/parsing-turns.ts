@@ -1,0 +1,54 @@
+import { FairBudget, type FairBudgetDependencies } from "../../fairness/fair-budget.ts";
+import type { Party } from "../../fairness/party.ts";
+import type { RequestMemory } from "../../grpc/request-memory.ts";
+import type { Clock } from "../../utils/clock.ts";
+
+/** A JSON request up to this length is converted at once, because that takes very little time. */
+const SMALL_CHARACTERS = 4096;
+
+export interface ParsedRequest {
+  readonly characters: number;
+  /** Returns who sent the request, or null if the sender need not leave time for anybody. */
+  readonly party: () => Party | null;
+  readonly memory: Pick<RequestMemory, "share">;
+}
+
+/**
+ * Lets users take turns in converting large JSON requests to protobuf. The conversion comes before
+ * the limits of a call, and sixty large requests at once would stall the member for seconds.
+ */
+export class ParsingTurns {
+  readonly #clock: Clock;
+  readonly #turns: FairBudget;
+
+  constructor(fairness: FairBudgetDependencies) {
+    this.#clock = fairness.clock;
+    this.#turns = new FairBudget(
+      { name: "turns for JSON requests", unit: "turns", capacity: 1 },
+      fairness,
+    );
+  }
+
+  /**
+   * Runs `parse` in the sender's turn. The next turn begins after a rest of the same length.
+   *
+   * @throws RpcError RESOURCE_EXHAUSTED if the sender has used up its share of memory.
+   */
+  async run<Message>(request: ParsedRequest, parse: () => Message): Promise<Message> {
+    const party = request.characters > SMALL_CHARACTERS ? request.party() : null;
+    if (party === null) {
+      return parse();
+    }
+    // The buffer of a body can be twice as large as its contents.
+    const share = request.memory.share(party, 2 * request.characters);
+    const limit = { signal: new AbortController().signal, deadlineMs: Number.POSITIVE_INFINITY };
+    const turn = await this.#turns.take(party, 1, limit);
+    const startMs = this.#clock.now();
+    try {
+      return parse();
+    } finally {
+      share?.release();
+      this.#clock.after(this.#clock.now() - startMs, () => turn.release());
+    }
+  }
+}
