@@ -13,10 +13,11 @@ import { DEBT_CALLS_MAX, EXPENSIVE_ROWS, ROWS_A_CALL } from "../tenants/work-sha
 
 /** Writing a key costs about as much as reading this many rows. */
 const ROWS_A_WRITE = 5;
+const EXPENSIVE_KEYS = EXPENSIVE_ROWS / ROWS_A_WRITE;
 /** Estimating stops here, because a user cannot be charged for more at once. */
 const ROWS_MAX = DEBT_CALLS_MAX * ROWS_A_CALL;
 
-type Counts = Pick<KvStateMachine, "countedKeys" | "valueBytes">;
+type Counts = Pick<KvStateMachine, "countedKeys" | "rangeKeyCount" | "valueBytes">;
 type Span = Pick<KvRangeRequest, "key" | "rangeEnd">;
 
 /**
@@ -28,7 +29,7 @@ export function expectedRows(operation: KvTxnOperation, machine: Counts): number
     case "put":
       return ROWS_A_WRITE + (operation.ignoreValue ? rowsOfValue(operation.key, machine) : 0);
     case "deleteRange":
-      return ROWS_A_WRITE * keysIn(operation, machine);
+      return ROWS_A_WRITE * deletedKeys(operation, machine);
     case "range":
       return rowsOfRange(operation.request, machine);
     case "txn":
@@ -46,7 +47,7 @@ export function rowsOfRevocation(
   id: LeaseId,
   machine: Pick<KvStateMachine, "leaseKeyCount">,
 ): number {
-  const rows = ROWS_A_WRITE * machine.leaseKeyCount(id, EXPENSIVE_ROWS / ROWS_A_WRITE);
+  const rows = ROWS_A_WRITE * machine.leaseKeyCount(id, EXPENSIVE_KEYS);
   return rows < EXPENSIVE_ROWS ? rows : ROWS_A_WRITE * LARGE_DELETION_KEYS_MAX;
 }
 
@@ -77,4 +78,12 @@ function rowsOfTxn({ compares, success, failure }: KvTxnCommand, machine: Counts
 
 function keysIn(span: Span, machine: Counts): number {
   return span.rangeEnd.length === 0 ? 1 : Math.max(1, machine.countedKeys(span));
+}
+
+/** The counts in memory miss hundreds of keys at each end of a range, so small ranges are read. */
+function deletedKeys(span: Span, machine: Counts): number {
+  const keys = keysIn(span, machine);
+  return span.rangeEnd.length === 0 || keys >= EXPENSIVE_KEYS
+    ? keys
+    : Math.max(keys, machine.rangeKeyCount(span, EXPENSIVE_KEYS));
 }

@@ -30,8 +30,13 @@ const RUNNING_WEIGHT_FLOOR = 8;
  * once, which gives most of the throughput but keeps each turn of the run loop short.
  */
 const BUSY_WEIGHT = 16;
-/** With two turns, a user gets one of them, because a budget never gives a user all it has. */
-const EXPENSIVE_TURNS = 2;
+/**
+ * The rows that running transactions and deletions may cover together. Their log entries can be
+ * applied in one batch, for which everybody else has to wait.
+ */
+const BATCHED_ROWS_MAX = 5000;
+/** Calls up to this many rows, such as Kubernetes' transactions, are only limited by number. */
+const FEW_ROWS = 50;
 /**
  * The lists that one user may read at once. A few rows can hold megabytes, which is not known
  * before they are read, so even a list that seems cheap needs a turn.
@@ -60,6 +65,7 @@ export class WorkShares {
   readonly running: FairBudget;
   readonly expensive: FairBudget;
   readonly lists: FairBudget;
+  readonly rows: FairBudget;
   readonly #hasSeveralUsers: () => boolean;
   #lastParty: Party | null = null;
   #sharedUntilMs = Number.NEGATIVE_INFINITY;
@@ -76,8 +82,14 @@ export class WorkShares {
       },
       fairness,
     );
+    this.rows = new FairBudget(
+      { name: "rows of running transactions", unit: "rows", capacity: BATCHED_ROWS_MAX },
+      fairness,
+    );
+    // Each user gets one turn, whatever the others hold, because a list keeps its turn while it
+    // waits for the memory of its user's unread responses.
     this.expensive = new FairBudget(
-      { name: "turns for expensive calls", unit: "turns", capacity: EXPENSIVE_TURNS },
+      { name: "turns for expensive calls", unit: "turns", capacity: 1, floor: 1 },
       fairness,
     );
     this.lists = new FairBudget(
@@ -149,12 +161,42 @@ export class UserWork {
   }
 
   /**
-   * Charges the rows that a call is expected to read or write. If the call is expensive and the
-   * user cannot afford it, this returns a promise for its turn, to be disposed of when the work is
-   * done. The user's next such call then waits for as long as this one took, so that the user gets
-   * at most half of the time.
+   * Charges the rows that a call is expected to read or write. Returns null if the call may run at
+   * once, and otherwise a promise for its turn, to be disposed of when the work is done.
    */
   afford(rows: number, call: WaitLimit): Promise<Disposable> | null {
+    const turn = this.#affordExpensive(rows, call);
+    return rows > FEW_ROWS && this.#shares.hasNeighbours(this.#party)
+      ? this.#takeRows(Math.min(rows, EXPENSIVE_ROWS), turn, call)
+      : turn;
+  }
+
+  async #takeRows(
+    rows: number,
+    before: Promise<Disposable> | null,
+    call: WaitLimit,
+  ): Promise<Disposable> {
+    const turn = await before;
+    try {
+      const hold = await this.#wait(this.#shares.rows, rows, call);
+      return {
+        [Symbol.dispose]: () => {
+          hold.release();
+          turn?.[Symbol.dispose]();
+        },
+      };
+    } catch (error) {
+      turn?.[Symbol.dispose]();
+      throw error;
+    }
+  }
+
+  /**
+   * Charges the rows, and returns a promise for a turn if the call is expensive and the user cannot
+   * afford it. The user's next such call then waits for as long as this one took, so that the user
+   * gets at most half of the time.
+   */
+  #affordExpensive(rows: number, call: WaitLimit): Promise<Disposable> | null {
     const calls = rows / ROWS_A_CALL;
     const credit = this.#spend(calls);
     return rows < EXPENSIVE_ROWS || credit >= calls || !this.#shares.hasNeighbours(this.#party)
@@ -165,7 +207,7 @@ export class UserWork {
   /** Like `afford`, for a call that only reads, and returns the values of a key range. */
   affordList(rows: number, call: WaitLimit): Promise<Disposable> | null {
     return (
-      this.afford(rows, call) ??
+      this.#affordExpensive(rows, call) ??
       (this.#shares.hasNeighbours(this.#party) ? this.#takeTurn(this.#shares.lists, call) : null)
     );
   }

@@ -57,11 +57,11 @@ import {
 } from "./reading/unfinished-deletions.ts";
 import { type Compaction, isSwept, type LastCompaction, whyNotCompact } from "./rows/compaction.ts";
 import { ForgottenDeletions } from "./rows/forgotten-deletions.ts";
-import { type KeyBounds, keyBounds } from "./rows/key-bounds.ts";
+import { type KeyBounds, keyBounds, isEmpty } from "./rows/key-bounds.ts";
 import { LargeDeletions } from "./rows/large-deletions.ts";
-import { latestKey } from "./rows/layout.ts";
+import { latestBounds, latestKey } from "./rows/layout.ts";
 import { LeaseTable, countLeaseKeys, leaseKeySteps } from "./rows/leases.ts";
-import { runAtOnce } from "./rows/pages.ts";
+import { PAGE_BYTES_MAX, runAtOnce } from "./rows/pages.ts";
 import { decodeHead } from "./rows/stored-record.ts";
 import { storedCompaction, storedRevision, storesOnce } from "./rows/stored-state.ts";
 import { findValue, type ValueVersion } from "./rows/value-copies.ts";
@@ -282,6 +282,12 @@ export class KvStateMachine implements StateMachine {
    */
   storedBytes(prefix: string): number | null {
     return this.#storedBytes.of(prefix, this.#compaction.revision);
+  }
+
+  /** Counts the keys of a range up to `max`, including those that a large deletion has left. */
+  rangeKeyCount(range: Pick<KvRangeRequest, "key" | "rangeEnd">, max: number): number {
+    const scan = { ...latestBounds(keyBounds(range)), limit: max, bytesMax: PAGE_BYTES_MAX };
+    return isEmpty(keyBounds(range)) ? 0 : this.#read((view) => view.scan(scan).length);
   }
 
   /** Counts the keys of a lease, up to `max`. An unknown lease has none. */

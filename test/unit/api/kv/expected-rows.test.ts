@@ -12,3 +12,15 @@ it("charges a put with ignore_value for the value that it writes again", async (
     5, 255, 5,
   ]);
 });
+
+it("charges a deletion for keys that the counts in memory do not show", async () => {
+  const kv = new KvDriver();
+  await kv.apply(...Array.from({ length: 300 }, (_, at) => put(`a/${at}`, "")));
+  const rowsOf = (key: string, end: string): number =>
+    expectedRows(
+      { type: "deleteRange", key: Buffer.from(key), rangeEnd: Buffer.from(end), prevKv: false },
+      kv.machine,
+    );
+
+  expect([rowsOf("a/", "a0"), rowsOf("b", "a")]).toEqual([1500, 5]);
+});

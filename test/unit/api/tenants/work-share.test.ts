@@ -60,14 +60,19 @@ describe("the running calls of users", () => {
 });
 
 describe("expensive calls", () => {
-  it("run at once while their user can afford them, and again after its debt is paid", () => {
-    const { busy, clock } = setup();
+  it("need no turn while their user can afford them, and again after its debt is paid", async () => {
+    const { busy, clock, shares } = setup();
+    const turnsOf = async (rows: number): Promise<number> => {
+      using _admitted = await busy.afford(rows, CALL);
+      return shares.expensive.used;
+    };
 
-    expect([busy.afford(12_000, CALL), busy.afford(12_000, CALL)]).toEqual([null, null]);
-    expect(busy.afford(12_000, CALL)).toBeInstanceOf(Promise);
-    expect(busy.afford(1999, CALL)).toBeNull();
+    expect([await turnsOf(12_000), await turnsOf(12_000)]).toEqual([0, 0]);
+    expect(await turnsOf(12_000)).toBe(1);
+    expect(await turnsOf(1999)).toBe(0);
+    expect(busy.afford(50, CALL)).toBeNull();
     clock.advance(1000);
-    expect(busy.afford(12_000, CALL)).toBeNull();
+    expect(await turnsOf(12_000)).toBe(0);
   });
 
   it("run one at a time for each user, with a rest as long as the call", async () => {
@@ -131,4 +136,25 @@ it("exempts a limited number of open keep-alive streams from the user's share of
   expect(open()).toBe(false);
   ends[0]?.();
   expect([open(), open()]).toEqual([true, false]);
+});
+
+it("limits the rows of a user's running transactions, and leaves room for its neighbour's", async () => {
+  const { shares, busy, quiet } = setup();
+  const [first] = Array.from({ length: 60 }, () => busy.afford(1950, CALL));
+  await quiet.afford(500, CALL);
+  expect([shares.rows.used, shares.rows.waiting]).toEqual([4400, 58]);
+
+  (await first)?.[Symbol.dispose]();
+  expect(shares.rows.used).toBe(2450);
+});
+
+it("gives a user its turn for an expensive list while other users are stuck in theirs", async () => {
+  const { shares, busy, quiet } = setup();
+  const third = new UserWork(createParty("user", "third"), shares);
+  for (const work of [busy, third, quiet]) {
+    await work.affordList(100_000, CALL);
+  }
+  void busy.affordList(100_000, CALL);
+
+  expect([shares.expensive.used, shares.expensive.waiting]).toEqual([3, 1]);
 });
