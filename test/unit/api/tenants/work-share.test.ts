@@ -70,9 +70,9 @@ describe("expensive calls", () => {
     expect([await turnsOf(12_000), await turnsOf(12_000)]).toEqual([0, 0]);
     expect(await turnsOf(12_000)).toBe(1);
     expect(await turnsOf(1999)).toBe(0);
-    expect(busy.afford(50, CALL)).toBeNull();
     clock.advance(1000);
     expect(await turnsOf(12_000)).toBe(0);
+    expect(busy.afford(50, CALL)).toBeNull();
   });
 
   it("run one at a time for each user, with a rest as long as the call", async () => {
