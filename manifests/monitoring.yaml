@@ -848,6 +848,303 @@ data:
               "legendFormat": "leases"
             }
           ]
+        },
+        {
+          "id": 23,
+          "title": "Top tenants: stored bytes",
+          "type": "timeseries",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 8,
+            "x": 0,
+            "y": 52
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "bytes",
+              "min": 0
+            },
+            "overrides": []
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "topk(10, max by (user) (raft_user_stored_bytes{namespace=\"$namespace\", raftcluster=\"$cluster\"}))",
+              "legendFormat": "{{user}}"
+            }
+          ]
+        },
+        {
+          "id": 24,
+          "title": "Top tenants: part of the storage limit",
+          "type": "timeseries",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 8,
+            "x": 8,
+            "y": 52
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "percentunit",
+              "min": 0
+            },
+            "overrides": []
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "topk(10, max by (user) (raft_user_stored_bytes{namespace=\"$namespace\", raftcluster=\"$cluster\"}) / max by (user) (raft_user_stored_bytes_limit{namespace=\"$namespace\", raftcluster=\"$cluster\"}))",
+              "legendFormat": "{{user}}"
+            }
+          ]
+        },
+        {
+          "id": 25,
+          "title": "Top tenants: keys",
+          "type": "timeseries",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 8,
+            "x": 16,
+            "y": 52
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "short",
+              "min": 0
+            },
+            "overrides": []
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "topk(10, max by (user) (raft_user_keys{namespace=\"$namespace\", raftcluster=\"$cluster\"}))",
+              "legendFormat": "{{user}}"
+            }
+          ]
+        },
+        {
+          "id": 26,
+          "title": "Top tenants: calls, weighted by size",
+          "type": "timeseries",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 8,
+            "x": 0,
+            "y": 60
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "reqps",
+              "min": 0
+            },
+            "overrides": []
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "topk(10, sum by (user) (rate(raft_user_calls_total{namespace=\"$namespace\", raftcluster=\"$cluster\"}[$__rate_interval])))",
+              "legendFormat": "{{user}}"
+            }
+          ]
+        },
+        {
+          "id": 27,
+          "title": "Top tenants: work a second",
+          "type": "timeseries",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 8,
+            "x": 8,
+            "y": 60
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "short",
+              "min": 0
+            },
+            "overrides": []
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "topk(10, sum by (user) (rate(raft_user_work_total{namespace=\"$namespace\", raftcluster=\"$cluster\"}[$__rate_interval])))",
+              "legendFormat": "{{user}}"
+            }
+          ]
+        },
+        {
+          "id": 28,
+          "title": "Top tenants: watches",
+          "type": "timeseries",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 8,
+            "x": 16,
+            "y": 60
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "short",
+              "min": 0
+            },
+            "overrides": []
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "topk(10, sum by (user) (raft_user_watches{namespace=\"$namespace\", raftcluster=\"$cluster\"}))",
+              "legendFormat": "{{user}}"
+            }
+          ]
+        },
+        {
+          "id": 29,
+          "title": "Top tenants: connections",
+          "type": "timeseries",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 8,
+            "x": 0,
+            "y": 68
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "short",
+              "min": 0
+            },
+            "overrides": []
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "topk(10, sum by (user) (raft_user_connections{namespace=\"$namespace\", raftcluster=\"$cluster\"}))",
+              "legendFormat": "{{user}}"
+            }
+          ]
+        },
+        {
+          "id": 30,
+          "title": "Top tenants: delayed calls",
+          "type": "timeseries",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 8,
+            "x": 8,
+            "y": 68
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "reqps",
+              "min": 0
+            },
+            "overrides": []
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "topk(10, sum by (user) (rate(raft_user_held_back_calls_total{namespace=\"$namespace\", raftcluster=\"$cluster\", outcome=\"delayed\"}[$__rate_interval])))",
+              "legendFormat": "{{user}}"
+            }
+          ]
+        },
+        {
+          "id": 31,
+          "title": "Top tenants: refused calls",
+          "type": "timeseries",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "h": 8,
+            "w": 8,
+            "x": 16,
+            "y": 68
+          },
+          "fieldConfig": {
+            "defaults": {
+              "unit": "reqps",
+              "min": 0
+            },
+            "overrides": []
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "datasource": {
+                "type": "prometheus",
+                "uid": "${datasource}"
+              },
+              "expr": "topk(10, sum by (user) (rate(raft_user_held_back_calls_total{namespace=\"$namespace\", raftcluster=\"$cluster\", outcome=\"refused\"}[$__rate_interval])))",
+              "legendFormat": "{{user}}"
+            }
+          ]
         }
       ]
     }

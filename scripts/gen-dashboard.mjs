@@ -14,6 +14,16 @@ const quantile = (metric, by, filter = "") =>
 const since = (metric) =>
   `time() - (${metric}{${CLUSTER}} > 0 or process_start_time_seconds{${CLUSTER}} and ${metric}{${CLUSTER}})`;
 
+/** A panel with the ten users for which an expression is largest. */
+const topUsers = (title, expression, unit) => ({
+  title: `Top tenants: ${title}`,
+  unit,
+  queries: { "{{user}}": `topk(10, ${expression})` },
+});
+const stored = (metric) => `max by (user) (${metric}{${CLUSTER}})`;
+const open = (metric) => `sum by (user) (${metric}{${CLUSTER}})`;
+const rate = (metric, filter = "") => `sum by (user) (rate(${metric}{${CLUSTER}${filter}}${RATE}))`;
+
 /** `queries`: the name of each line, and its expression. */
 const ROWS = [
   {
@@ -181,6 +191,42 @@ const ROWS = [
           leases: `max(raft_kv_leases{${CLUSTER}})`,
         },
       },
+    ],
+  },
+  {
+    height: 8,
+    panels: [
+      topUsers("stored bytes", stored("raft_user_stored_bytes"), "bytes"),
+      topUsers(
+        "part of the storage limit",
+        `${stored("raft_user_stored_bytes")} / ${stored("raft_user_stored_bytes_limit")}`,
+        "percentunit",
+      ),
+      topUsers("keys", stored("raft_user_keys")),
+    ],
+  },
+  {
+    height: 8,
+    panels: [
+      topUsers("calls, weighted by size", rate("raft_user_calls_total"), "reqps"),
+      topUsers("work a second", rate("raft_user_work_total")),
+      topUsers("watches", open("raft_user_watches")),
+    ],
+  },
+  {
+    height: 8,
+    panels: [
+      topUsers("connections", open("raft_user_connections")),
+      topUsers(
+        "delayed calls",
+        rate("raft_user_held_back_calls_total", ', outcome="delayed"'),
+        "reqps",
+      ),
+      topUsers(
+        "refused calls",
+        rate("raft_user_held_back_calls_total", ', outcome="refused"'),
+        "reqps",
+      ),
     ],
   },
 ];

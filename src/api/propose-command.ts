@@ -1,5 +1,6 @@
 import { RaftError } from "../core/errors.ts";
 import type { etcdserverpb } from "../gen/proto.js";
+import { RPC_CODE } from "../grpc/rpc-error.ts";
 import { whyNotPropose } from "../state-machine/kv/commands/admission.ts";
 import {
   decodeKvResult,
@@ -8,15 +9,18 @@ import {
 } from "../state-machine/kv/commands/command.ts";
 import type { KvCommand, KvResult } from "../state-machine/kv/commands/operations.ts";
 import type { ServedNode } from "./served-node.ts";
+import type { AuditedWrite, CallTrace } from "../model/call-trace.ts";
 import { ANONYMOUS, type Caller } from "../model/caller.ts";
 import type { ResponseHeaders } from "./response-header.ts";
-import { rejectionError } from "./status.ts";
+import { rejectionError, toRaftStatus } from "./status.ts";
 
 /**
  * The most attempts to propose one command. Each election can overwrite a proposal at most once, so
  * more failures in a row mean that no leader is stable.
  */
 const ATTEMPTS_MAX = 5;
+/** The status codes of failed proposals that may still be applied. */
+const UNKNOWN_OUTCOMES: ReadonlySet<number> = new Set([RPC_CODE.UNKNOWN, RPC_CODE.INTERNAL]);
 
 /** The result of an applied command, with the header for its response. */
 export interface ProposedCommand {
@@ -29,6 +33,7 @@ export interface ProposalCall {
   /** The caller whose permissions every member checks, or null while authentication is off. */
   readonly caller: Caller | null;
   readonly peer?: string;
+  readonly trace?: CallTrace | undefined;
 }
 
 /**
@@ -42,7 +47,7 @@ export interface ProposalCall {
  */
 export async function proposeCommand(
   command: KvCommand,
-  { deadlineMs, caller, peer }: ProposalCall,
+  { deadlineMs, caller, peer, trace }: ProposalCall,
   dependencies: {
     readonly node: Pick<ServedNode, "propose" | "position">;
     readonly headers: ResponseHeaders;
@@ -50,6 +55,8 @@ export async function proposeCommand(
 ): Promise<ProposedCommand> {
   const { node, headers } = dependencies;
   const data = encodeCalled(caller ?? ANONYMOUS, encodeKvCommand(command));
+  const audited = trace?.proposing(data);
+  trace?.enter("consensus");
   let outcome: Awaited<ReturnType<ServedNode["propose"]>> | null = null;
   for (let attempt = 1; outcome === null; attempt += 1) {
     try {
@@ -58,16 +65,26 @@ export async function proposeCommand(
       outcome = await node.propose(data, { deadlineMs, client: peer });
     } catch (error) {
       if (attempt >= ATTEMPTS_MAX || !hasLostItsPlace(error)) {
+        auditFailure(audited, error);
         throw error;
       }
     }
   }
+  trace?.enter("other");
   if (outcome.result.kind === "rejected") {
     throw rejectionError(outcome.result.code, outcome.result.message);
   }
+  audited?.(outcome.result.result);
   const result = decodeKvResult(outcome.result.result);
   const header = headers.create(node, { revision: result.revision, term: outcome.term });
   return { header, result };
+}
+
+/** Records an audited write whose proposal has failed, unless it certainly had no effect. */
+export function auditFailure(audited: AuditedWrite | null | undefined, error: unknown): void {
+  if (audited && UNKNOWN_OUTCOMES.has(toRaftStatus(error).code)) {
+    audited(null);
+  }
 }
 
 function hasLostItsPlace(error: unknown): boolean {

@@ -8,6 +8,7 @@ import type { IntegrityPort } from "./integrity/integrity-port.ts";
 import type { NodeAccess } from "./node-access.ts";
 import type { ProcessControl } from "./process-control.ts";
 import type { UserMeters } from "./tenants/user-meters.ts";
+import type { Activity } from "./usage/activity.ts";
 import type { WatchHubs } from "./watch/watch-hubs.ts";
 
 /**
@@ -46,6 +47,7 @@ export interface ServiceEnvironment extends NodeAccess {
   readonly watchHubs: WatchHubs;
   readonly anonymousCalls: AnonymousCalls;
   readonly meters: Pick<UserMeters, "of" | "partyOf">;
+  readonly activity: Pick<Activity, "measure">;
   /** What a service needs to create a `FairBudget` of its own. */
   readonly fairness: FairBudgetDependencies;
   /** Returns the etcd release whose API all members currently support. */

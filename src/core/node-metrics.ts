@@ -1,4 +1,5 @@
 import { Counter, Gauge, Histogram, type Registry } from "prom-client";
+import { BusyTime } from "../utils/busy-time.ts";
 import { TalliedCounter } from "../utils/tallied-counter.ts";
 
 /**
@@ -24,6 +25,8 @@ export class NodeMetrics {
   readonly messagesReceivedTotal: TalliedCounter<"type">;
   readonly persistDurationSeconds: Histogram;
   readonly applyDurationSeconds: Histogram;
+  /** The time for which the run loop has waited for writes to the storage. */
+  readonly diskTime: BusyTime = new BusyTime();
   /** Raft messages from peers that were dropped because the run loop's input queue was full. */
   readonly messagesDroppedTotal: Counter;
   /**

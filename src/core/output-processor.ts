@@ -181,8 +181,11 @@ export class OutputProcessor {
     }
     crashPoint("node-before-persist");
     const startMs = clock.now();
+    metrics.diskTime.begin(startMs);
     await storage.writeBatch(operations);
-    metrics.persistDurationSeconds.observe((clock.now() - startMs) / 1000);
+    const endMs = clock.now();
+    metrics.diskTime.end(endMs);
+    metrics.persistDurationSeconds.observe((endMs - startMs) / 1000);
     crashPoint("node-after-persist");
     if (operations.mustSync) {
       this.#durableTerm = operations.hardState?.term ?? this.#durableTerm;
@@ -296,6 +299,7 @@ export class OutputProcessor {
     assert(last !== undefined, "a batch of committed entries holds at least one");
     const configuration = this.#applyConfiguration(slice.entries);
     crashPoint("node-before-apply");
+    metrics.diskTime.begin(clock.now());
     await storage.apply({
       appliedIndex: last.index,
       appliedTerm: last.term,
@@ -303,7 +307,9 @@ export class OutputProcessor {
       confState: configuration?.confState ?? null,
       memberBook: configuration?.memberBook ?? null,
     });
-    metrics.applyDurationSeconds.observe((clock.now() - slice.startMs) / 1000);
+    const endMs = clock.now();
+    metrics.diskTime.end(endMs);
+    metrics.applyDurationSeconds.observe((endMs - slice.startMs) / 1000);
     crashPoint("node-after-apply");
     stateMachine.applied(last.index);
     if (configuration !== null) {

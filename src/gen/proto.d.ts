@@ -20863,6 +20863,704 @@ export namespace raft {
             type $Shape = raft.v1.SendSnapshotResponse.$Properties;
         }
 
+        /** Represents a Usage */
+        class Usage extends $protobuf.rpc.Service {
+
+            /**
+             * Constructs a new Usage service.
+             * @param rpcImpl RPC implementation
+             * @param [requestDelimited=false] Whether requests are length-delimited
+             * @param [responseDelimited=false] Whether responses are length-delimited
+             */
+            constructor(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean);
+
+            /**
+             * Creates new Usage service using the specified rpc implementation.
+             * @param rpcImpl RPC implementation
+             * @param [requestDelimited=false] Whether requests are length-delimited
+             * @param [responseDelimited=false] Whether responses are length-delimited
+             * @returns RPC service. Useful where requests and/or responses are streamed.
+             */
+            static create(rpcImpl: $protobuf.RPCImpl, requestDelimited?: boolean, responseDelimited?: boolean): Usage;
+
+            /** Calls MeasureActivity. */
+            measureActivity: raft.v1.Usage.MeasureActivity;
+
+            /** Calls CountPrefixes. */
+            countPrefixes: raft.v1.Usage.CountPrefixes;
+        }
+
+        namespace Usage {
+
+            /**
+             * Callback as used by {@link raft.v1.Usage#measureActivity}.
+             * @param error Error, if any
+             * @param [response] MeasureActivityResponse
+             */
+            type MeasureActivityCallback = (error: (Error|null), response?: raft.v1.MeasureActivityResponse) => void;
+
+            /** Calls MeasureActivity. */
+            type MeasureActivity = {
+              (request: raft.v1.IMeasureActivityRequest, callback: raft.v1.Usage.MeasureActivityCallback): void;
+              (request: raft.v1.IMeasureActivityRequest): Promise<raft.v1.MeasureActivityResponse>;
+              readonly name: "MeasureActivity";
+              readonly path: "/raft.v1.Usage/MeasureActivity";
+              readonly requestType: "MeasureActivityRequest";
+              readonly responseType: "MeasureActivityResponse";
+              readonly requestStream: undefined;
+              readonly responseStream: undefined;
+            };
+
+            /**
+             * Callback as used by {@link raft.v1.Usage#countPrefixes}.
+             * @param error Error, if any
+             * @param [response] CountPrefixesResponse
+             */
+            type CountPrefixesCallback = (error: (Error|null), response?: raft.v1.CountPrefixesResponse) => void;
+
+            /** Calls CountPrefixes. */
+            type CountPrefixes = {
+              (request: raft.v1.ICountPrefixesRequest, callback: raft.v1.Usage.CountPrefixesCallback): void;
+              (request: raft.v1.ICountPrefixesRequest): Promise<raft.v1.CountPrefixesResponse>;
+              readonly name: "CountPrefixes";
+              readonly path: "/raft.v1.Usage/CountPrefixes";
+              readonly requestType: "CountPrefixesRequest";
+              readonly responseType: "CountPrefixesResponse";
+              readonly requestStream: undefined;
+              readonly responseStream: undefined;
+            };
+        }
+
+        /**
+         * Properties of a MeasureActivityRequest.
+         * @deprecated Use raft.v1.MeasureActivityRequest.$Properties instead.
+         */
+        interface IMeasureActivityRequest extends raft.v1.MeasureActivityRequest.$Properties {
+        }
+
+        /** Represents a MeasureActivityRequest. */
+        class MeasureActivityRequest {
+
+            /**
+             * Constructs a new MeasureActivityRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.MeasureActivityRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** MeasureActivityRequest seconds. */
+            seconds: number;
+
+            /** MeasureActivityRequest tenant. */
+            tenant: string;
+
+            /**
+             * Creates a new MeasureActivityRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns MeasureActivityRequest instance
+             */
+            static create(properties: raft.v1.MeasureActivityRequest.$Shape): raft.v1.MeasureActivityRequest & raft.v1.MeasureActivityRequest.$Shape;
+            static create(properties?: raft.v1.MeasureActivityRequest.$Properties): raft.v1.MeasureActivityRequest;
+
+            /**
+             * Encodes the specified MeasureActivityRequest message. Does not implicitly {@link raft.v1.MeasureActivityRequest.verify|verify} messages.
+             * @param message MeasureActivityRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.MeasureActivityRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a MeasureActivityRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.MeasureActivityRequest & raft.v1.MeasureActivityRequest.$Shape} MeasureActivityRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.MeasureActivityRequest & raft.v1.MeasureActivityRequest.$Shape;
+
+            /**
+             * Gets the type url for MeasureActivityRequest
+             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns The type url
+             */
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace MeasureActivityRequest {
+
+            /** Properties of a MeasureActivityRequest. */
+            interface $Properties {
+
+                /** MeasureActivityRequest seconds */
+                seconds?: (number|null);
+
+                /** MeasureActivityRequest tenant */
+                tenant?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a MeasureActivityRequest. */
+            type $Shape = raft.v1.MeasureActivityRequest.$Properties;
+        }
+
+        /**
+         * Properties of a MeasureActivityResponse.
+         * @deprecated Use raft.v1.MeasureActivityResponse.$Properties instead.
+         */
+        interface IMeasureActivityResponse extends raft.v1.MeasureActivityResponse.$Properties {
+        }
+
+        /** Represents a MeasureActivityResponse. */
+        class MeasureActivityResponse {
+
+            /**
+             * Constructs a new MeasureActivityResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.MeasureActivityResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** MeasureActivityResponse seconds. */
+            seconds: number;
+
+            /** MeasureActivityResponse users. */
+            users: raft.v1.UserUsage.$Properties[];
+
+            /** MeasureActivityResponse prefixes. */
+            prefixes: raft.v1.PrefixUsage.$Properties[];
+
+            /** MeasureActivityResponse members. */
+            members: number;
+
+            /**
+             * Creates a new MeasureActivityResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns MeasureActivityResponse instance
+             */
+            static create(properties: raft.v1.MeasureActivityResponse.$Shape): raft.v1.MeasureActivityResponse & raft.v1.MeasureActivityResponse.$Shape;
+            static create(properties?: raft.v1.MeasureActivityResponse.$Properties): raft.v1.MeasureActivityResponse;
+
+            /**
+             * Encodes the specified MeasureActivityResponse message. Does not implicitly {@link raft.v1.MeasureActivityResponse.verify|verify} messages.
+             * @param message MeasureActivityResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.MeasureActivityResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a MeasureActivityResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.MeasureActivityResponse & raft.v1.MeasureActivityResponse.$Shape} MeasureActivityResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.MeasureActivityResponse & raft.v1.MeasureActivityResponse.$Shape;
+
+            /**
+             * Gets the type url for MeasureActivityResponse
+             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns The type url
+             */
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace MeasureActivityResponse {
+
+            /** Properties of a MeasureActivityResponse. */
+            interface $Properties {
+
+                /** MeasureActivityResponse seconds */
+                seconds?: (number|null);
+
+                /** MeasureActivityResponse users */
+                users?: (raft.v1.UserUsage.$Properties[]|null);
+
+                /** MeasureActivityResponse prefixes */
+                prefixes?: (raft.v1.PrefixUsage.$Properties[]|null);
+
+                /** MeasureActivityResponse members */
+                members?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a MeasureActivityResponse. */
+            type $Shape = raft.v1.MeasureActivityResponse.$Properties;
+        }
+
+        /**
+         * Properties of a CountPrefixesRequest.
+         * @deprecated Use raft.v1.CountPrefixesRequest.$Properties instead.
+         */
+        interface ICountPrefixesRequest extends raft.v1.CountPrefixesRequest.$Properties {
+        }
+
+        /** Represents a CountPrefixesRequest. */
+        class CountPrefixesRequest {
+
+            /**
+             * Constructs a new CountPrefixesRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.CountPrefixesRequest.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CountPrefixesRequest tenant. */
+            tenant: string;
+
+            /**
+             * Creates a new CountPrefixesRequest instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CountPrefixesRequest instance
+             */
+            static create(properties: raft.v1.CountPrefixesRequest.$Shape): raft.v1.CountPrefixesRequest & raft.v1.CountPrefixesRequest.$Shape;
+            static create(properties?: raft.v1.CountPrefixesRequest.$Properties): raft.v1.CountPrefixesRequest;
+
+            /**
+             * Encodes the specified CountPrefixesRequest message. Does not implicitly {@link raft.v1.CountPrefixesRequest.verify|verify} messages.
+             * @param message CountPrefixesRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.CountPrefixesRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CountPrefixesRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.CountPrefixesRequest & raft.v1.CountPrefixesRequest.$Shape} CountPrefixesRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.CountPrefixesRequest & raft.v1.CountPrefixesRequest.$Shape;
+
+            /**
+             * Gets the type url for CountPrefixesRequest
+             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns The type url
+             */
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace CountPrefixesRequest {
+
+            /** Properties of a CountPrefixesRequest. */
+            interface $Properties {
+
+                /** CountPrefixesRequest tenant */
+                tenant?: (string|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CountPrefixesRequest. */
+            type $Shape = raft.v1.CountPrefixesRequest.$Properties;
+        }
+
+        /**
+         * Properties of a CountPrefixesResponse.
+         * @deprecated Use raft.v1.CountPrefixesResponse.$Properties instead.
+         */
+        interface ICountPrefixesResponse extends raft.v1.CountPrefixesResponse.$Properties {
+        }
+
+        /** Represents a CountPrefixesResponse. */
+        class CountPrefixesResponse {
+
+            /**
+             * Constructs a new CountPrefixesResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.CountPrefixesResponse.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** CountPrefixesResponse prefixes. */
+            prefixes: raft.v1.PrefixUsage.$Properties[];
+
+            /** CountPrefixesResponse isCounted. */
+            isCounted: boolean;
+
+            /** CountPrefixesResponse isCounting. */
+            isCounting: boolean;
+
+            /** CountPrefixesResponse rowsRead. */
+            rowsRead: number;
+
+            /**
+             * Creates a new CountPrefixesResponse instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns CountPrefixesResponse instance
+             */
+            static create(properties: raft.v1.CountPrefixesResponse.$Shape): raft.v1.CountPrefixesResponse & raft.v1.CountPrefixesResponse.$Shape;
+            static create(properties?: raft.v1.CountPrefixesResponse.$Properties): raft.v1.CountPrefixesResponse;
+
+            /**
+             * Encodes the specified CountPrefixesResponse message. Does not implicitly {@link raft.v1.CountPrefixesResponse.verify|verify} messages.
+             * @param message CountPrefixesResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.CountPrefixesResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a CountPrefixesResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.CountPrefixesResponse & raft.v1.CountPrefixesResponse.$Shape} CountPrefixesResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.CountPrefixesResponse & raft.v1.CountPrefixesResponse.$Shape;
+
+            /**
+             * Gets the type url for CountPrefixesResponse
+             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns The type url
+             */
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace CountPrefixesResponse {
+
+            /** Properties of a CountPrefixesResponse. */
+            interface $Properties {
+
+                /** CountPrefixesResponse prefixes */
+                prefixes?: (raft.v1.PrefixUsage.$Properties[]|null);
+
+                /** CountPrefixesResponse isCounted */
+                isCounted?: (boolean|null);
+
+                /** CountPrefixesResponse isCounting */
+                isCounting?: (boolean|null);
+
+                /** CountPrefixesResponse rowsRead */
+                rowsRead?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a CountPrefixesResponse. */
+            type $Shape = raft.v1.CountPrefixesResponse.$Properties;
+        }
+
+        /**
+         * Properties of a UsageFigures.
+         * @deprecated Use raft.v1.UsageFigures.$Properties instead.
+         */
+        interface IUsageFigures extends raft.v1.UsageFigures.$Properties {
+        }
+
+        /** Represents a UsageFigures. */
+        class UsageFigures {
+
+            /**
+             * Constructs a new UsageFigures.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.UsageFigures.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** UsageFigures storedBytes. */
+            storedBytes: number;
+
+            /** UsageFigures keys. */
+            keys: number;
+
+            /** UsageFigures calls. */
+            calls: number;
+
+            /** UsageFigures work. */
+            work: number;
+
+            /** UsageFigures delayed. */
+            delayed: number;
+
+            /** UsageFigures refused. */
+            refused: number;
+
+            /** UsageFigures watches. */
+            watches: number;
+
+            /** UsageFigures connections. */
+            connections: number;
+
+            /**
+             * Creates a new UsageFigures instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns UsageFigures instance
+             */
+            static create(properties: raft.v1.UsageFigures.$Shape): raft.v1.UsageFigures & raft.v1.UsageFigures.$Shape;
+            static create(properties?: raft.v1.UsageFigures.$Properties): raft.v1.UsageFigures;
+
+            /**
+             * Encodes the specified UsageFigures message. Does not implicitly {@link raft.v1.UsageFigures.verify|verify} messages.
+             * @param message UsageFigures message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.UsageFigures.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a UsageFigures message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.UsageFigures & raft.v1.UsageFigures.$Shape} UsageFigures
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.UsageFigures & raft.v1.UsageFigures.$Shape;
+
+            /**
+             * Gets the type url for UsageFigures
+             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns The type url
+             */
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace UsageFigures {
+
+            /** Properties of a UsageFigures. */
+            interface $Properties {
+
+                /** UsageFigures storedBytes */
+                storedBytes?: (number|null);
+
+                /** UsageFigures keys */
+                keys?: (number|null);
+
+                /** UsageFigures calls */
+                calls?: (number|null);
+
+                /** UsageFigures work */
+                work?: (number|null);
+
+                /** UsageFigures delayed */
+                delayed?: (number|null);
+
+                /** UsageFigures refused */
+                refused?: (number|null);
+
+                /** UsageFigures watches */
+                watches?: (number|null);
+
+                /** UsageFigures connections */
+                connections?: (number|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a UsageFigures. */
+            type $Shape = raft.v1.UsageFigures.$Properties;
+        }
+
+        /**
+         * Properties of a UserUsage.
+         * @deprecated Use raft.v1.UserUsage.$Properties instead.
+         */
+        interface IUserUsage extends raft.v1.UserUsage.$Properties {
+        }
+
+        /** Represents a UserUsage. */
+        class UserUsage {
+
+            /**
+             * Constructs a new UserUsage.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.UserUsage.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** UserUsage name. */
+            name: string;
+
+            /** UserUsage tenantPrefix. */
+            tenantPrefix: string;
+
+            /** UserUsage figures. */
+            figures?: (raft.v1.UsageFigures.$Properties|null);
+
+            /** UserUsage storageLimitBytes. */
+            storageLimitBytes: number;
+
+            /** UserUsage isCounted. */
+            isCounted: boolean;
+
+            /**
+             * Creates a new UserUsage instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns UserUsage instance
+             */
+            static create(properties: raft.v1.UserUsage.$Shape): raft.v1.UserUsage & raft.v1.UserUsage.$Shape;
+            static create(properties?: raft.v1.UserUsage.$Properties): raft.v1.UserUsage;
+
+            /**
+             * Encodes the specified UserUsage message. Does not implicitly {@link raft.v1.UserUsage.verify|verify} messages.
+             * @param message UserUsage message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.UserUsage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a UserUsage message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.UserUsage & raft.v1.UserUsage.$Shape} UserUsage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.UserUsage & raft.v1.UserUsage.$Shape;
+
+            /**
+             * Gets the type url for UserUsage
+             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns The type url
+             */
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace UserUsage {
+
+            /** Properties of a UserUsage. */
+            interface $Properties {
+
+                /** UserUsage name */
+                name?: (string|null);
+
+                /** UserUsage tenantPrefix */
+                tenantPrefix?: (string|null);
+
+                /** UserUsage figures */
+                figures?: (raft.v1.UsageFigures.$Properties|null);
+
+                /** UserUsage storageLimitBytes */
+                storageLimitBytes?: (number|null);
+
+                /** UserUsage isCounted */
+                isCounted?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a UserUsage. */
+            type $Shape = raft.v1.UserUsage.$Properties;
+        }
+
+        /**
+         * Properties of a PrefixUsage.
+         * @deprecated Use raft.v1.PrefixUsage.$Properties instead.
+         */
+        interface IPrefixUsage extends raft.v1.PrefixUsage.$Properties {
+        }
+
+        /** Represents a PrefixUsage. */
+        class PrefixUsage {
+
+            /**
+             * Constructs a new PrefixUsage.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: raft.v1.PrefixUsage.$Properties);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+
+            /** PrefixUsage tenant. */
+            tenant: string;
+
+            /** PrefixUsage prefix. */
+            prefix: Uint8Array;
+
+            /** PrefixUsage figures. */
+            figures?: (raft.v1.UsageFigures.$Properties|null);
+
+            /** PrefixUsage isRest. */
+            isRest: boolean;
+
+            /**
+             * Creates a new PrefixUsage instance using the specified properties.
+             * @param [properties] Properties to set
+             * @returns PrefixUsage instance
+             */
+            static create(properties: raft.v1.PrefixUsage.$Shape): raft.v1.PrefixUsage & raft.v1.PrefixUsage.$Shape;
+            static create(properties?: raft.v1.PrefixUsage.$Properties): raft.v1.PrefixUsage;
+
+            /**
+             * Encodes the specified PrefixUsage message. Does not implicitly {@link raft.v1.PrefixUsage.verify|verify} messages.
+             * @param message PrefixUsage message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            static encode(message: raft.v1.PrefixUsage.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a PrefixUsage message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns {raft.v1.PrefixUsage & raft.v1.PrefixUsage.$Shape} PrefixUsage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): raft.v1.PrefixUsage & raft.v1.PrefixUsage.$Shape;
+
+            /**
+             * Gets the type url for PrefixUsage
+             * @param [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns The type url
+             */
+            static getTypeUrl(prefix?: string): string;
+        }
+
+        namespace PrefixUsage {
+
+            /** Properties of a PrefixUsage. */
+            interface $Properties {
+
+                /** PrefixUsage tenant */
+                tenant?: (string|null);
+
+                /** PrefixUsage prefix */
+                prefix?: (Uint8Array|null);
+
+                /** PrefixUsage figures */
+                figures?: (raft.v1.UsageFigures.$Properties|null);
+
+                /** PrefixUsage isRest */
+                isRest?: (boolean|null);
+
+                /** Unknown fields preserved while decoding when enabled */
+                $unknowns?: Uint8Array[];
+            }
+
+            /** Shape of a PrefixUsage. */
+            type $Shape = raft.v1.PrefixUsage.$Properties;
+        }
+
         /** Represents a Volumes */
         class Volumes extends $protobuf.rpc.Service {
 

@@ -48353,6 +48353,1702 @@ export const raft = $root.raft = (() => {
             return SendSnapshotResponse;
         })();
 
+        v1.Usage = (function() {
+
+            /**
+             * Constructs a new Usage service.
+             * @memberof raft.v1
+             * @classdesc Represents a Usage
+             * @extends $protobuf.rpc.Service
+             * @constructor
+             * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
+             * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
+             * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
+             */
+            const Usage = function(rpcImpl, requestDelimited, responseDelimited) {
+                $protobuf.rpc.Service.call(this, rpcImpl, requestDelimited, responseDelimited);
+            };
+
+            $Object.defineProperty(Usage.prototype = $Object.create($protobuf.rpc.Service.prototype), "constructor", { value: Usage, writable: true, enumerable: false, configurable: true });
+
+            /**
+             * Creates new Usage service using the specified rpc implementation.
+             * @function create
+             * @memberof raft.v1.Usage
+             * @static
+             * @param {$protobuf.RPCImpl} rpcImpl RPC implementation
+             * @param {boolean} [requestDelimited=false] Whether requests are length-delimited
+             * @param {boolean} [responseDelimited=false] Whether responses are length-delimited
+             * @returns {Usage} RPC service. Useful where requests and/or responses are streamed.
+             */
+            Usage.create = function(rpcImpl, requestDelimited, responseDelimited) {
+                return new this(rpcImpl, requestDelimited, responseDelimited);
+            };
+
+            /**
+             * Callback as used by {@link raft.v1.Usage#measureActivity}.
+             * @memberof raft.v1.Usage
+             * @typedef MeasureActivityCallback
+             * @type {function}
+             * @param {Error|null} error Error, if any
+             * @param {raft.v1.MeasureActivityResponse} [response] MeasureActivityResponse
+             */
+
+            /**
+             * Calls MeasureActivity.
+             * @memberof raft.v1.Usage
+             * @typedef MeasureActivity
+             * @type {{
+             *   (request: raft.v1.IMeasureActivityRequest, callback: raft.v1.Usage.MeasureActivityCallback): void;
+             *   (request: raft.v1.IMeasureActivityRequest): Promise<raft.v1.MeasureActivityResponse>;
+             *   readonly name: "MeasureActivity";
+             *   readonly path: "/raft.v1.Usage/MeasureActivity";
+             *   readonly requestType: "MeasureActivityRequest";
+             *   readonly responseType: "MeasureActivityResponse";
+             *   readonly requestStream: undefined;
+             *   readonly responseStream: undefined;
+             * }}
+             */
+
+            /**
+             * Calls MeasureActivity.
+             * @name raft.v1.Usage#measureActivity
+             * @type {raft.v1.Usage.MeasureActivity}
+             */
+            $Object.defineProperties(Usage.prototype.measureActivity = function(request, callback) {
+                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Usage.prototype.measureActivity, $root.raft.v1.MeasureActivityRequest, $root.raft.v1.MeasureActivityResponse, request, callback);
+            }, {
+                name: { value: "MeasureActivity" },
+                path: { value: "/raft.v1.Usage/MeasureActivity" },
+                requestType: { value: "MeasureActivityRequest" },
+                responseType: { value: "MeasureActivityResponse" },
+                requestStream: { value: $undefined },
+                responseStream: { value: $undefined }
+            });
+
+            /**
+             * Callback as used by {@link raft.v1.Usage#countPrefixes}.
+             * @memberof raft.v1.Usage
+             * @typedef CountPrefixesCallback
+             * @type {function}
+             * @param {Error|null} error Error, if any
+             * @param {raft.v1.CountPrefixesResponse} [response] CountPrefixesResponse
+             */
+
+            /**
+             * Calls CountPrefixes.
+             * @memberof raft.v1.Usage
+             * @typedef CountPrefixes
+             * @type {{
+             *   (request: raft.v1.ICountPrefixesRequest, callback: raft.v1.Usage.CountPrefixesCallback): void;
+             *   (request: raft.v1.ICountPrefixesRequest): Promise<raft.v1.CountPrefixesResponse>;
+             *   readonly name: "CountPrefixes";
+             *   readonly path: "/raft.v1.Usage/CountPrefixes";
+             *   readonly requestType: "CountPrefixesRequest";
+             *   readonly responseType: "CountPrefixesResponse";
+             *   readonly requestStream: undefined;
+             *   readonly responseStream: undefined;
+             * }}
+             */
+
+            /**
+             * Calls CountPrefixes.
+             * @name raft.v1.Usage#countPrefixes
+             * @type {raft.v1.Usage.CountPrefixes}
+             */
+            $Object.defineProperties(Usage.prototype.countPrefixes = function(request, callback) {
+                return $protobuf.rpc.Service.prototype.rpcCall.call(this, Usage.prototype.countPrefixes, $root.raft.v1.CountPrefixesRequest, $root.raft.v1.CountPrefixesResponse, request, callback);
+            }, {
+                name: { value: "CountPrefixes" },
+                path: { value: "/raft.v1.Usage/CountPrefixes" },
+                requestType: { value: "CountPrefixesRequest" },
+                responseType: { value: "CountPrefixesResponse" },
+                requestStream: { value: $undefined },
+                responseStream: { value: $undefined }
+            });
+
+            return Usage;
+        })();
+
+        v1.MeasureActivityRequest = (function() {
+
+            /**
+             * Properties of a MeasureActivityRequest.
+             * @typedef {Object} raft.v1.MeasureActivityRequest.$Properties
+             * @property {number|null} [seconds] MeasureActivityRequest seconds
+             * @property {string|null} [tenant] MeasureActivityRequest tenant
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a MeasureActivityRequest.
+             * @memberof raft.v1
+             * @interface IMeasureActivityRequest
+             * @augments raft.v1.MeasureActivityRequest.$Properties
+             * @deprecated Use raft.v1.MeasureActivityRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a MeasureActivityRequest.
+             * @typedef {raft.v1.MeasureActivityRequest.$Properties} raft.v1.MeasureActivityRequest.$Shape
+             */
+
+            /**
+             * Constructs a new MeasureActivityRequest.
+             * @memberof raft.v1
+             * @classdesc Represents a MeasureActivityRequest.
+             * @constructor
+             * @param {raft.v1.MeasureActivityRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const MeasureActivityRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * MeasureActivityRequest seconds.
+             * @member {number} seconds
+             * @memberof raft.v1.MeasureActivityRequest
+             * @instance
+             */
+            MeasureActivityRequest.prototype.seconds = 0;
+
+            /**
+             * MeasureActivityRequest tenant.
+             * @member {string} tenant
+             * @memberof raft.v1.MeasureActivityRequest
+             * @instance
+             */
+            MeasureActivityRequest.prototype.tenant = "";
+
+            /**
+             * Creates a new MeasureActivityRequest instance using the specified properties.
+             * @function create
+             * @memberof raft.v1.MeasureActivityRequest
+             * @static
+             * @param {raft.v1.MeasureActivityRequest.$Properties=} [properties] Properties to set
+             * @returns {raft.v1.MeasureActivityRequest} MeasureActivityRequest instance
+             * @type {{
+             *   (properties: raft.v1.MeasureActivityRequest.$Shape): raft.v1.MeasureActivityRequest & raft.v1.MeasureActivityRequest.$Shape;
+             *   (properties?: raft.v1.MeasureActivityRequest.$Properties): raft.v1.MeasureActivityRequest;
+             * }}
+             */
+            MeasureActivityRequest.create = function(properties) {
+                return new MeasureActivityRequest(properties);
+            };
+
+            /**
+             * Encodes the specified MeasureActivityRequest message. Does not implicitly {@link raft.v1.MeasureActivityRequest.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.MeasureActivityRequest
+             * @static
+             * @param {raft.v1.MeasureActivityRequest.$Properties} message MeasureActivityRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            MeasureActivityRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.seconds != null && $Object.hasOwnProperty.call(message, "seconds") && message.seconds !== 0)
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.seconds);
+                if (message.tenant != null && $Object.hasOwnProperty.call(message, "tenant") && message.tenant !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.tenant);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a MeasureActivityRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.MeasureActivityRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.MeasureActivityRequest & raft.v1.MeasureActivityRequest.$Shape} MeasureActivityRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            MeasureActivityRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.MeasureActivityRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.seconds = value;
+                            else
+                                delete message.seconds;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.tenant = value;
+                            else
+                                delete message.tenant;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Gets the type url for MeasureActivityRequest
+             * @function getTypeUrl
+             * @memberof raft.v1.MeasureActivityRequest
+             * @static
+             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns {string} The type url
+             */
+            MeasureActivityRequest.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/raft.v1.MeasureActivityRequest";
+            };
+
+            return MeasureActivityRequest;
+        })();
+
+        v1.MeasureActivityResponse = (function() {
+
+            /**
+             * Properties of a MeasureActivityResponse.
+             * @typedef {Object} raft.v1.MeasureActivityResponse.$Properties
+             * @property {number|null} [seconds] MeasureActivityResponse seconds
+             * @property {Array.<raft.v1.UserUsage.$Properties>|null} [users] MeasureActivityResponse users
+             * @property {Array.<raft.v1.PrefixUsage.$Properties>|null} [prefixes] MeasureActivityResponse prefixes
+             * @property {number|null} [members] MeasureActivityResponse members
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a MeasureActivityResponse.
+             * @memberof raft.v1
+             * @interface IMeasureActivityResponse
+             * @augments raft.v1.MeasureActivityResponse.$Properties
+             * @deprecated Use raft.v1.MeasureActivityResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of a MeasureActivityResponse.
+             * @typedef {raft.v1.MeasureActivityResponse.$Properties} raft.v1.MeasureActivityResponse.$Shape
+             */
+
+            /**
+             * Constructs a new MeasureActivityResponse.
+             * @memberof raft.v1
+             * @classdesc Represents a MeasureActivityResponse.
+             * @constructor
+             * @param {raft.v1.MeasureActivityResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const MeasureActivityResponse = function (properties) {
+                this.users = [];
+                this.prefixes = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * MeasureActivityResponse seconds.
+             * @member {number} seconds
+             * @memberof raft.v1.MeasureActivityResponse
+             * @instance
+             */
+            MeasureActivityResponse.prototype.seconds = 0;
+
+            /**
+             * MeasureActivityResponse users.
+             * @member {Array.<raft.v1.UserUsage.$Properties>} users
+             * @memberof raft.v1.MeasureActivityResponse
+             * @instance
+             */
+            MeasureActivityResponse.prototype.users = $util.emptyArray;
+
+            /**
+             * MeasureActivityResponse prefixes.
+             * @member {Array.<raft.v1.PrefixUsage.$Properties>} prefixes
+             * @memberof raft.v1.MeasureActivityResponse
+             * @instance
+             */
+            MeasureActivityResponse.prototype.prefixes = $util.emptyArray;
+
+            /**
+             * MeasureActivityResponse members.
+             * @member {number} members
+             * @memberof raft.v1.MeasureActivityResponse
+             * @instance
+             */
+            MeasureActivityResponse.prototype.members = 0;
+
+            /**
+             * Creates a new MeasureActivityResponse instance using the specified properties.
+             * @function create
+             * @memberof raft.v1.MeasureActivityResponse
+             * @static
+             * @param {raft.v1.MeasureActivityResponse.$Properties=} [properties] Properties to set
+             * @returns {raft.v1.MeasureActivityResponse} MeasureActivityResponse instance
+             * @type {{
+             *   (properties: raft.v1.MeasureActivityResponse.$Shape): raft.v1.MeasureActivityResponse & raft.v1.MeasureActivityResponse.$Shape;
+             *   (properties?: raft.v1.MeasureActivityResponse.$Properties): raft.v1.MeasureActivityResponse;
+             * }}
+             */
+            MeasureActivityResponse.create = function(properties) {
+                return new MeasureActivityResponse(properties);
+            };
+
+            /**
+             * Encodes the specified MeasureActivityResponse message. Does not implicitly {@link raft.v1.MeasureActivityResponse.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.MeasureActivityResponse
+             * @static
+             * @param {raft.v1.MeasureActivityResponse.$Properties} message MeasureActivityResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            MeasureActivityResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.seconds != null && $Object.hasOwnProperty.call(message, "seconds") && !$Object.is(message.seconds, 0))
+                    writer.uint32(/* id 1, wireType 1 =*/9).double(message.seconds);
+                if (message.users != null && message.users.length)
+                    for (let i = 0; i < message.users.length; ++i)
+                        $root.raft.v1.UserUsage.encode(message.users[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.prefixes != null && message.prefixes.length)
+                    for (let i = 0; i < message.prefixes.length; ++i)
+                        $root.raft.v1.PrefixUsage.encode(message.prefixes[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+                if (message.members != null && $Object.hasOwnProperty.call(message, "members") && message.members !== 0)
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.members);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a MeasureActivityResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.MeasureActivityResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.MeasureActivityResponse & raft.v1.MeasureActivityResponse.$Shape} MeasureActivityResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            MeasureActivityResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.MeasureActivityResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.seconds = value;
+                            else
+                                delete message.seconds;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.users && message.users.length))
+                                message.users = [];
+                            message.users.push($root.raft.v1.UserUsage.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.prefixes && message.prefixes.length))
+                                message.prefixes = [];
+                            message.prefixes.push($root.raft.v1.PrefixUsage.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.members = value;
+                            else
+                                delete message.members;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Gets the type url for MeasureActivityResponse
+             * @function getTypeUrl
+             * @memberof raft.v1.MeasureActivityResponse
+             * @static
+             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns {string} The type url
+             */
+            MeasureActivityResponse.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/raft.v1.MeasureActivityResponse";
+            };
+
+            return MeasureActivityResponse;
+        })();
+
+        v1.CountPrefixesRequest = (function() {
+
+            /**
+             * Properties of a CountPrefixesRequest.
+             * @typedef {Object} raft.v1.CountPrefixesRequest.$Properties
+             * @property {string|null} [tenant] CountPrefixesRequest tenant
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a CountPrefixesRequest.
+             * @memberof raft.v1
+             * @interface ICountPrefixesRequest
+             * @augments raft.v1.CountPrefixesRequest.$Properties
+             * @deprecated Use raft.v1.CountPrefixesRequest.$Properties instead.
+             */
+
+            /**
+             * Shape of a CountPrefixesRequest.
+             * @typedef {raft.v1.CountPrefixesRequest.$Properties} raft.v1.CountPrefixesRequest.$Shape
+             */
+
+            /**
+             * Constructs a new CountPrefixesRequest.
+             * @memberof raft.v1
+             * @classdesc Represents a CountPrefixesRequest.
+             * @constructor
+             * @param {raft.v1.CountPrefixesRequest.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const CountPrefixesRequest = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * CountPrefixesRequest tenant.
+             * @member {string} tenant
+             * @memberof raft.v1.CountPrefixesRequest
+             * @instance
+             */
+            CountPrefixesRequest.prototype.tenant = "";
+
+            /**
+             * Creates a new CountPrefixesRequest instance using the specified properties.
+             * @function create
+             * @memberof raft.v1.CountPrefixesRequest
+             * @static
+             * @param {raft.v1.CountPrefixesRequest.$Properties=} [properties] Properties to set
+             * @returns {raft.v1.CountPrefixesRequest} CountPrefixesRequest instance
+             * @type {{
+             *   (properties: raft.v1.CountPrefixesRequest.$Shape): raft.v1.CountPrefixesRequest & raft.v1.CountPrefixesRequest.$Shape;
+             *   (properties?: raft.v1.CountPrefixesRequest.$Properties): raft.v1.CountPrefixesRequest;
+             * }}
+             */
+            CountPrefixesRequest.create = function(properties) {
+                return new CountPrefixesRequest(properties);
+            };
+
+            /**
+             * Encodes the specified CountPrefixesRequest message. Does not implicitly {@link raft.v1.CountPrefixesRequest.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.CountPrefixesRequest
+             * @static
+             * @param {raft.v1.CountPrefixesRequest.$Properties} message CountPrefixesRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            CountPrefixesRequest.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.tenant != null && $Object.hasOwnProperty.call(message, "tenant") && message.tenant !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.tenant);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a CountPrefixesRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.CountPrefixesRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.CountPrefixesRequest & raft.v1.CountPrefixesRequest.$Shape} CountPrefixesRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            CountPrefixesRequest.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.CountPrefixesRequest();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.tenant = value;
+                            else
+                                delete message.tenant;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Gets the type url for CountPrefixesRequest
+             * @function getTypeUrl
+             * @memberof raft.v1.CountPrefixesRequest
+             * @static
+             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns {string} The type url
+             */
+            CountPrefixesRequest.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/raft.v1.CountPrefixesRequest";
+            };
+
+            return CountPrefixesRequest;
+        })();
+
+        v1.CountPrefixesResponse = (function() {
+
+            /**
+             * Properties of a CountPrefixesResponse.
+             * @typedef {Object} raft.v1.CountPrefixesResponse.$Properties
+             * @property {Array.<raft.v1.PrefixUsage.$Properties>|null} [prefixes] CountPrefixesResponse prefixes
+             * @property {boolean|null} [isCounted] CountPrefixesResponse isCounted
+             * @property {boolean|null} [isCounting] CountPrefixesResponse isCounting
+             * @property {number|null} [rowsRead] CountPrefixesResponse rowsRead
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a CountPrefixesResponse.
+             * @memberof raft.v1
+             * @interface ICountPrefixesResponse
+             * @augments raft.v1.CountPrefixesResponse.$Properties
+             * @deprecated Use raft.v1.CountPrefixesResponse.$Properties instead.
+             */
+
+            /**
+             * Shape of a CountPrefixesResponse.
+             * @typedef {raft.v1.CountPrefixesResponse.$Properties} raft.v1.CountPrefixesResponse.$Shape
+             */
+
+            /**
+             * Constructs a new CountPrefixesResponse.
+             * @memberof raft.v1
+             * @classdesc Represents a CountPrefixesResponse.
+             * @constructor
+             * @param {raft.v1.CountPrefixesResponse.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const CountPrefixesResponse = function (properties) {
+                this.prefixes = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * CountPrefixesResponse prefixes.
+             * @member {Array.<raft.v1.PrefixUsage.$Properties>} prefixes
+             * @memberof raft.v1.CountPrefixesResponse
+             * @instance
+             */
+            CountPrefixesResponse.prototype.prefixes = $util.emptyArray;
+
+            /**
+             * CountPrefixesResponse isCounted.
+             * @member {boolean} isCounted
+             * @memberof raft.v1.CountPrefixesResponse
+             * @instance
+             */
+            CountPrefixesResponse.prototype.isCounted = false;
+
+            /**
+             * CountPrefixesResponse isCounting.
+             * @member {boolean} isCounting
+             * @memberof raft.v1.CountPrefixesResponse
+             * @instance
+             */
+            CountPrefixesResponse.prototype.isCounting = false;
+
+            /**
+             * CountPrefixesResponse rowsRead.
+             * @member {number} rowsRead
+             * @memberof raft.v1.CountPrefixesResponse
+             * @instance
+             */
+            CountPrefixesResponse.prototype.rowsRead = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Creates a new CountPrefixesResponse instance using the specified properties.
+             * @function create
+             * @memberof raft.v1.CountPrefixesResponse
+             * @static
+             * @param {raft.v1.CountPrefixesResponse.$Properties=} [properties] Properties to set
+             * @returns {raft.v1.CountPrefixesResponse} CountPrefixesResponse instance
+             * @type {{
+             *   (properties: raft.v1.CountPrefixesResponse.$Shape): raft.v1.CountPrefixesResponse & raft.v1.CountPrefixesResponse.$Shape;
+             *   (properties?: raft.v1.CountPrefixesResponse.$Properties): raft.v1.CountPrefixesResponse;
+             * }}
+             */
+            CountPrefixesResponse.create = function(properties) {
+                return new CountPrefixesResponse(properties);
+            };
+
+            /**
+             * Encodes the specified CountPrefixesResponse message. Does not implicitly {@link raft.v1.CountPrefixesResponse.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.CountPrefixesResponse
+             * @static
+             * @param {raft.v1.CountPrefixesResponse.$Properties} message CountPrefixesResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            CountPrefixesResponse.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.prefixes != null && message.prefixes.length)
+                    for (let i = 0; i < message.prefixes.length; ++i)
+                        $root.raft.v1.PrefixUsage.encode(message.prefixes[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
+                if (message.isCounted != null && $Object.hasOwnProperty.call(message, "isCounted") && message.isCounted !== false)
+                    writer.uint32(/* id 2, wireType 0 =*/16).bool(message.isCounted);
+                if (message.isCounting != null && $Object.hasOwnProperty.call(message, "isCounting") && message.isCounting !== false)
+                    writer.uint32(/* id 3, wireType 0 =*/24).bool(message.isCounting);
+                if (message.rowsRead != null && $Object.hasOwnProperty.call(message, "rowsRead") && (typeof message.rowsRead === "object" ? message.rowsRead.low || message.rowsRead.high : message.rowsRead !== 0))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.rowsRead);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a CountPrefixesResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.CountPrefixesResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.CountPrefixesResponse & raft.v1.CountPrefixesResponse.$Shape} CountPrefixesResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            CountPrefixesResponse.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.CountPrefixesResponse();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.prefixes && message.prefixes.length))
+                                message.prefixes = [];
+                            message.prefixes.push($root.raft.v1.PrefixUsage.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isCounted = value;
+                            else
+                                delete message.isCounted;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isCounting = value;
+                            else
+                                delete message.isCounting;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.rowsRead = value;
+                            else
+                                delete message.rowsRead;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Gets the type url for CountPrefixesResponse
+             * @function getTypeUrl
+             * @memberof raft.v1.CountPrefixesResponse
+             * @static
+             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns {string} The type url
+             */
+            CountPrefixesResponse.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/raft.v1.CountPrefixesResponse";
+            };
+
+            return CountPrefixesResponse;
+        })();
+
+        v1.UsageFigures = (function() {
+
+            /**
+             * Properties of a UsageFigures.
+             * @typedef {Object} raft.v1.UsageFigures.$Properties
+             * @property {number|null} [storedBytes] UsageFigures storedBytes
+             * @property {number|null} [keys] UsageFigures keys
+             * @property {number|null} [calls] UsageFigures calls
+             * @property {number|null} [work] UsageFigures work
+             * @property {number|null} [delayed] UsageFigures delayed
+             * @property {number|null} [refused] UsageFigures refused
+             * @property {number|null} [watches] UsageFigures watches
+             * @property {number|null} [connections] UsageFigures connections
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a UsageFigures.
+             * @memberof raft.v1
+             * @interface IUsageFigures
+             * @augments raft.v1.UsageFigures.$Properties
+             * @deprecated Use raft.v1.UsageFigures.$Properties instead.
+             */
+
+            /**
+             * Shape of a UsageFigures.
+             * @typedef {raft.v1.UsageFigures.$Properties} raft.v1.UsageFigures.$Shape
+             */
+
+            /**
+             * Constructs a new UsageFigures.
+             * @memberof raft.v1
+             * @classdesc Represents a UsageFigures.
+             * @constructor
+             * @param {raft.v1.UsageFigures.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const UsageFigures = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * UsageFigures storedBytes.
+             * @member {number} storedBytes
+             * @memberof raft.v1.UsageFigures
+             * @instance
+             */
+            UsageFigures.prototype.storedBytes = 0;
+
+            /**
+             * UsageFigures keys.
+             * @member {number} keys
+             * @memberof raft.v1.UsageFigures
+             * @instance
+             */
+            UsageFigures.prototype.keys = 0;
+
+            /**
+             * UsageFigures calls.
+             * @member {number} calls
+             * @memberof raft.v1.UsageFigures
+             * @instance
+             */
+            UsageFigures.prototype.calls = 0;
+
+            /**
+             * UsageFigures work.
+             * @member {number} work
+             * @memberof raft.v1.UsageFigures
+             * @instance
+             */
+            UsageFigures.prototype.work = 0;
+
+            /**
+             * UsageFigures delayed.
+             * @member {number} delayed
+             * @memberof raft.v1.UsageFigures
+             * @instance
+             */
+            UsageFigures.prototype.delayed = 0;
+
+            /**
+             * UsageFigures refused.
+             * @member {number} refused
+             * @memberof raft.v1.UsageFigures
+             * @instance
+             */
+            UsageFigures.prototype.refused = 0;
+
+            /**
+             * UsageFigures watches.
+             * @member {number} watches
+             * @memberof raft.v1.UsageFigures
+             * @instance
+             */
+            UsageFigures.prototype.watches = 0;
+
+            /**
+             * UsageFigures connections.
+             * @member {number} connections
+             * @memberof raft.v1.UsageFigures
+             * @instance
+             */
+            UsageFigures.prototype.connections = 0;
+
+            /**
+             * Creates a new UsageFigures instance using the specified properties.
+             * @function create
+             * @memberof raft.v1.UsageFigures
+             * @static
+             * @param {raft.v1.UsageFigures.$Properties=} [properties] Properties to set
+             * @returns {raft.v1.UsageFigures} UsageFigures instance
+             * @type {{
+             *   (properties: raft.v1.UsageFigures.$Shape): raft.v1.UsageFigures & raft.v1.UsageFigures.$Shape;
+             *   (properties?: raft.v1.UsageFigures.$Properties): raft.v1.UsageFigures;
+             * }}
+             */
+            UsageFigures.create = function(properties) {
+                return new UsageFigures(properties);
+            };
+
+            /**
+             * Encodes the specified UsageFigures message. Does not implicitly {@link raft.v1.UsageFigures.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.UsageFigures
+             * @static
+             * @param {raft.v1.UsageFigures.$Properties} message UsageFigures message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            UsageFigures.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.storedBytes != null && $Object.hasOwnProperty.call(message, "storedBytes") && !$Object.is(message.storedBytes, 0))
+                    writer.uint32(/* id 1, wireType 1 =*/9).double(message.storedBytes);
+                if (message.keys != null && $Object.hasOwnProperty.call(message, "keys") && !$Object.is(message.keys, 0))
+                    writer.uint32(/* id 2, wireType 1 =*/17).double(message.keys);
+                if (message.calls != null && $Object.hasOwnProperty.call(message, "calls") && !$Object.is(message.calls, 0))
+                    writer.uint32(/* id 3, wireType 1 =*/25).double(message.calls);
+                if (message.work != null && $Object.hasOwnProperty.call(message, "work") && !$Object.is(message.work, 0))
+                    writer.uint32(/* id 4, wireType 1 =*/33).double(message.work);
+                if (message.delayed != null && $Object.hasOwnProperty.call(message, "delayed") && !$Object.is(message.delayed, 0))
+                    writer.uint32(/* id 5, wireType 1 =*/41).double(message.delayed);
+                if (message.refused != null && $Object.hasOwnProperty.call(message, "refused") && !$Object.is(message.refused, 0))
+                    writer.uint32(/* id 6, wireType 1 =*/49).double(message.refused);
+                if (message.watches != null && $Object.hasOwnProperty.call(message, "watches") && !$Object.is(message.watches, 0))
+                    writer.uint32(/* id 7, wireType 1 =*/57).double(message.watches);
+                if (message.connections != null && $Object.hasOwnProperty.call(message, "connections") && !$Object.is(message.connections, 0))
+                    writer.uint32(/* id 8, wireType 1 =*/65).double(message.connections);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a UsageFigures message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.UsageFigures
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.UsageFigures & raft.v1.UsageFigures.$Shape} UsageFigures
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            UsageFigures.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.UsageFigures();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.storedBytes = value;
+                            else
+                                delete message.storedBytes;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.keys = value;
+                            else
+                                delete message.keys;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.calls = value;
+                            else
+                                delete message.calls;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.work = value;
+                            else
+                                delete message.work;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.delayed = value;
+                            else
+                                delete message.delayed;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.refused = value;
+                            else
+                                delete message.refused;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.watches = value;
+                            else
+                                delete message.watches;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 1)
+                                break;
+                            if (!$Object.is(value = reader.double(), 0))
+                                message.connections = value;
+                            else
+                                delete message.connections;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Gets the type url for UsageFigures
+             * @function getTypeUrl
+             * @memberof raft.v1.UsageFigures
+             * @static
+             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns {string} The type url
+             */
+            UsageFigures.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/raft.v1.UsageFigures";
+            };
+
+            return UsageFigures;
+        })();
+
+        v1.UserUsage = (function() {
+
+            /**
+             * Properties of a UserUsage.
+             * @typedef {Object} raft.v1.UserUsage.$Properties
+             * @property {string|null} [name] UserUsage name
+             * @property {string|null} [tenantPrefix] UserUsage tenantPrefix
+             * @property {raft.v1.UsageFigures.$Properties|null} [figures] UserUsage figures
+             * @property {number|null} [storageLimitBytes] UserUsage storageLimitBytes
+             * @property {boolean|null} [isCounted] UserUsage isCounted
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a UserUsage.
+             * @memberof raft.v1
+             * @interface IUserUsage
+             * @augments raft.v1.UserUsage.$Properties
+             * @deprecated Use raft.v1.UserUsage.$Properties instead.
+             */
+
+            /**
+             * Shape of a UserUsage.
+             * @typedef {raft.v1.UserUsage.$Properties} raft.v1.UserUsage.$Shape
+             */
+
+            /**
+             * Constructs a new UserUsage.
+             * @memberof raft.v1
+             * @classdesc Represents a UserUsage.
+             * @constructor
+             * @param {raft.v1.UserUsage.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const UserUsage = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * UserUsage name.
+             * @member {string} name
+             * @memberof raft.v1.UserUsage
+             * @instance
+             */
+            UserUsage.prototype.name = "";
+
+            /**
+             * UserUsage tenantPrefix.
+             * @member {string} tenantPrefix
+             * @memberof raft.v1.UserUsage
+             * @instance
+             */
+            UserUsage.prototype.tenantPrefix = "";
+
+            /**
+             * UserUsage figures.
+             * @member {raft.v1.UsageFigures.$Properties|null|undefined} figures
+             * @memberof raft.v1.UserUsage
+             * @instance
+             */
+            UserUsage.prototype.figures = null;
+
+            /**
+             * UserUsage storageLimitBytes.
+             * @member {number} storageLimitBytes
+             * @memberof raft.v1.UserUsage
+             * @instance
+             */
+            UserUsage.prototype.storageLimitBytes = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * UserUsage isCounted.
+             * @member {boolean} isCounted
+             * @memberof raft.v1.UserUsage
+             * @instance
+             */
+            UserUsage.prototype.isCounted = false;
+
+            /**
+             * Creates a new UserUsage instance using the specified properties.
+             * @function create
+             * @memberof raft.v1.UserUsage
+             * @static
+             * @param {raft.v1.UserUsage.$Properties=} [properties] Properties to set
+             * @returns {raft.v1.UserUsage} UserUsage instance
+             * @type {{
+             *   (properties: raft.v1.UserUsage.$Shape): raft.v1.UserUsage & raft.v1.UserUsage.$Shape;
+             *   (properties?: raft.v1.UserUsage.$Properties): raft.v1.UserUsage;
+             * }}
+             */
+            UserUsage.create = function(properties) {
+                return new UserUsage(properties);
+            };
+
+            /**
+             * Encodes the specified UserUsage message. Does not implicitly {@link raft.v1.UserUsage.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.UserUsage
+             * @static
+             * @param {raft.v1.UserUsage.$Properties} message UserUsage message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            UserUsage.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                if (message.tenantPrefix != null && $Object.hasOwnProperty.call(message, "tenantPrefix") && message.tenantPrefix !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.tenantPrefix);
+                if (message.figures != null && $Object.hasOwnProperty.call(message, "figures"))
+                    $root.raft.v1.UsageFigures.encode(message.figures, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+                if (message.storageLimitBytes != null && $Object.hasOwnProperty.call(message, "storageLimitBytes") && (typeof message.storageLimitBytes === "object" ? message.storageLimitBytes.low || message.storageLimitBytes.high : message.storageLimitBytes !== 0))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.storageLimitBytes);
+                if (message.isCounted != null && $Object.hasOwnProperty.call(message, "isCounted") && message.isCounted !== false)
+                    writer.uint32(/* id 5, wireType 0 =*/40).bool(message.isCounted);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a UserUsage message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.UserUsage
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.UserUsage & raft.v1.UserUsage.$Shape} UserUsage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            UserUsage.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.UserUsage();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.tenantPrefix = value;
+                            else
+                                delete message.tenantPrefix;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.figures = $root.raft.v1.UsageFigures.decode(reader, reader.size(), $undefined, _depth + 1, message.figures);
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                                message.storageLimitBytes = value;
+                            else
+                                delete message.storageLimitBytes;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isCounted = value;
+                            else
+                                delete message.isCounted;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Gets the type url for UserUsage
+             * @function getTypeUrl
+             * @memberof raft.v1.UserUsage
+             * @static
+             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns {string} The type url
+             */
+            UserUsage.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/raft.v1.UserUsage";
+            };
+
+            return UserUsage;
+        })();
+
+        v1.PrefixUsage = (function() {
+
+            /**
+             * Properties of a PrefixUsage.
+             * @typedef {Object} raft.v1.PrefixUsage.$Properties
+             * @property {string|null} [tenant] PrefixUsage tenant
+             * @property {Uint8Array|null} [prefix] PrefixUsage prefix
+             * @property {raft.v1.UsageFigures.$Properties|null} [figures] PrefixUsage figures
+             * @property {boolean|null} [isRest] PrefixUsage isRest
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+
+            /**
+             * Properties of a PrefixUsage.
+             * @memberof raft.v1
+             * @interface IPrefixUsage
+             * @augments raft.v1.PrefixUsage.$Properties
+             * @deprecated Use raft.v1.PrefixUsage.$Properties instead.
+             */
+
+            /**
+             * Shape of a PrefixUsage.
+             * @typedef {raft.v1.PrefixUsage.$Properties} raft.v1.PrefixUsage.$Shape
+             */
+
+            /**
+             * Constructs a new PrefixUsage.
+             * @memberof raft.v1
+             * @classdesc Represents a PrefixUsage.
+             * @constructor
+             * @param {raft.v1.PrefixUsage.$Properties=} [properties] Properties to set
+             * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
+             */
+            const PrefixUsage = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            /**
+             * PrefixUsage tenant.
+             * @member {string} tenant
+             * @memberof raft.v1.PrefixUsage
+             * @instance
+             */
+            PrefixUsage.prototype.tenant = "";
+
+            /**
+             * PrefixUsage prefix.
+             * @member {Uint8Array} prefix
+             * @memberof raft.v1.PrefixUsage
+             * @instance
+             */
+            PrefixUsage.prototype.prefix = $util.newBuffer([]);
+
+            /**
+             * PrefixUsage figures.
+             * @member {raft.v1.UsageFigures.$Properties|null|undefined} figures
+             * @memberof raft.v1.PrefixUsage
+             * @instance
+             */
+            PrefixUsage.prototype.figures = null;
+
+            /**
+             * PrefixUsage isRest.
+             * @member {boolean} isRest
+             * @memberof raft.v1.PrefixUsage
+             * @instance
+             */
+            PrefixUsage.prototype.isRest = false;
+
+            /**
+             * Creates a new PrefixUsage instance using the specified properties.
+             * @function create
+             * @memberof raft.v1.PrefixUsage
+             * @static
+             * @param {raft.v1.PrefixUsage.$Properties=} [properties] Properties to set
+             * @returns {raft.v1.PrefixUsage} PrefixUsage instance
+             * @type {{
+             *   (properties: raft.v1.PrefixUsage.$Shape): raft.v1.PrefixUsage & raft.v1.PrefixUsage.$Shape;
+             *   (properties?: raft.v1.PrefixUsage.$Properties): raft.v1.PrefixUsage;
+             * }}
+             */
+            PrefixUsage.create = function(properties) {
+                return new PrefixUsage(properties);
+            };
+
+            /**
+             * Encodes the specified PrefixUsage message. Does not implicitly {@link raft.v1.PrefixUsage.verify|verify} messages.
+             * @function encode
+             * @memberof raft.v1.PrefixUsage
+             * @static
+             * @param {raft.v1.PrefixUsage.$Properties} message PrefixUsage message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            PrefixUsage.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.tenant != null && $Object.hasOwnProperty.call(message, "tenant") && message.tenant !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.tenant);
+                if (message.prefix != null && $Object.hasOwnProperty.call(message, "prefix") && message.prefix.length)
+                    writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.prefix);
+                if (message.figures != null && $Object.hasOwnProperty.call(message, "figures"))
+                    $root.raft.v1.UsageFigures.encode(message.figures, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+                if (message.isRest != null && $Object.hasOwnProperty.call(message, "isRest") && message.isRest !== false)
+                    writer.uint32(/* id 4, wireType 0 =*/32).bool(message.isRest);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a PrefixUsage message from the specified reader or buffer.
+             * @function decode
+             * @memberof raft.v1.PrefixUsage
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {raft.v1.PrefixUsage & raft.v1.PrefixUsage.$Shape} PrefixUsage
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            PrefixUsage.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.raft.v1.PrefixUsage();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.tenant = value;
+                            else
+                                delete message.tenant;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.prefix = value;
+                            else
+                                delete message.prefix;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            message.figures = $root.raft.v1.UsageFigures.decode(reader, reader.size(), $undefined, _depth + 1, message.figures);
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isRest = value;
+                            else
+                                delete message.isRest;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            /**
+             * Gets the type url for PrefixUsage
+             * @function getTypeUrl
+             * @memberof raft.v1.PrefixUsage
+             * @static
+             * @param {string} [prefix] Custom type url prefix, defaults to `"type.googleapis.com"`
+             * @returns {string} The type url
+             */
+            PrefixUsage.getTypeUrl = function(prefix) {
+                if (prefix === $undefined)
+                    prefix = "type.googleapis.com";
+                return prefix + "/raft.v1.PrefixUsage";
+            };
+
+            return PrefixUsage;
+        })();
+
         v1.Volumes = (function() {
 
             /**

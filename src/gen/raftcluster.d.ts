@@ -573,6 +573,10 @@ export interface SpecFields {
   readonly options?: {
     /** Largest request of a client, in bytes. */
     readonly "request-bytes-max"?: number;
+    /** A client's call that takes longer than this many milliseconds is logged. The default is 500, and 0 turns the slow-request log off. */
+    readonly "slow-request-ms"?: number;
+    /** Writes to keys with these prefixes are recorded in the audit log. Separate up to 1,000 prefixes by commas, without wildcards, or give `*` alone for all keys. */
+    readonly "audit-write-prefixes"?: string;
     /** Maximum number of unanswered proposals. */
     readonly "proposals-pending-max"?: number;
     /** Maximum total size of unanswered proposals, in bytes. */

@@ -2129,6 +2129,18 @@ export const RESOURCE_SCHEMA = {
        "minimum": 1024,
        "maximum": 67108864
       },
+      "slow-request-ms": {
+       "type": "integer",
+       "minimum": 0,
+       "maximum": 600000
+      },
+      "audit-write-prefixes": {
+       "type": "string",
+       "minLength": 1,
+       "maxLength": 30000,
+       "pattern": "^(\\*|[^*,\\x00]*(,[^*,\\x00]*){0,999})$",
+       "what": "writes to keys with these prefixes are recorded in the audit log"
+      },
       "proposals-pending-max": {
        "type": "integer",
        "minimum": 1,

@@ -1,4 +1,6 @@
 import type { FairBudgetDependencies } from "../fairness/fair-budget.ts";
+import type { CallTrace } from "../model/call-trace.ts";
+import { UNPROVEN } from "../model/caller.ts";
 import type { Identity } from "../tls/policy.ts";
 import type { Clock } from "../utils/clock.ts";
 import type { DeadlineTimers } from "../utils/deadline.ts";
@@ -14,7 +16,7 @@ import { Http2Call, type Http2CallOptions } from "./http2-call.ts";
 import { InflateQueue } from "./inflate-queue.ts";
 import { MessagePacer } from "./message-pacer.ts";
 import { RequestMemory } from "./request-memory.ts";
-import type { RpcMethod, RpcService } from "./rpc.ts";
+import type { RpcMethod, RpcService, TracedCall } from "./rpc.ts";
 import { RPC_CODE, RpcError, toInternalError } from "./rpc-error.ts";
 import { StreamCall } from "./stream-call.ts";
 import { UnaryCall, type UnaryListener } from "./unary-call.ts";
@@ -90,6 +92,7 @@ interface ServedMethod {
   readonly isCounted: boolean;
   readonly toStatus: (error: unknown) => RpcError;
   readonly admit: RpcService["admit"];
+  readonly trace: ((call: TracedCall) => CallTrace) | undefined;
   /** How long a client may read nothing of a response. */
   readonly unreadMs: number;
 }
@@ -168,7 +171,7 @@ export class CallServer {
   }
 
   add(services: readonly RpcService[], kind: { readonly isCounted: boolean }): void {
-    for (const { name, methods, admit, toStatus = toInternalError } of services) {
+    for (const { name, methods, admit, tracerOf, toStatus = toInternalError } of services) {
       for (const method of methods) {
         const shape = method.kind === "unary" ? "unary" : (method.shape ?? "bidi_stream");
         const mayPause = shape === "bidi_stream" || (method.kind === "stream" && method.mayPause);
@@ -182,6 +185,7 @@ export class CallServer {
           }),
           toStatus,
           admit,
+          trace: tracerOf?.(method),
           unreadMs: mayPause === true ? PAUSED_MS : UNREAD_MS,
           ...kind,
         };
@@ -243,7 +247,7 @@ export class CallServer {
       const sentence = `The server does not implement the method ${path}`;
       throw new RpcError(RPC_CODE.UNIMPLEMENTED, sentence);
     }
-    admit(route, request);
+    admit(route, request, stream.peerName);
     if (answersQueuedBytes > CONNECTION_ANSWERS_BYTES_MAX) {
       throw new RpcError(
         RPC_CODE.RESOURCE_EXHAUSTED,
@@ -316,6 +320,8 @@ export class CallServer {
     const { clock } = this.#dependencies;
     const startedAtMs = clock.now();
     this.#begin(served);
+    call.trace = served.trace?.(call);
+    let code: number = RPC_CODE.INTERNAL;
     try {
       let response: Awaited<ReturnType<UnaryMethod["call"]>>;
       try {
@@ -323,6 +329,7 @@ export class CallServer {
       } catch (error) {
         const failure = this.#failure(error, call.path, served.toStatus);
         served.calls.end(failure.code, (clock.now() - startedAtMs) / 1000);
+        ({ code } = failure);
         call.fail(failure);
         return;
       }
@@ -330,25 +337,34 @@ export class CallServer {
       if (response instanceof Uint8Array) {
         call.answer(response);
       } else {
+        call.trace?.enter("sending");
         await call.answerInParts(response, () => this.#limitUnread(call, served));
       }
+      code = RPC_CODE.OK;
     } finally {
       this.#end(call, served);
+      if (call.trace !== undefined) {
+        call.trace.bytes += request.byteLength;
+        call.trace.end(code);
+      }
     }
   }
 
   #serveStream(call: StreamCall, route: ServedMethod & { readonly method: StreamMethod }): void {
     this.#begin(route);
+    call.trace = route.trace?.(call);
     runStream(call, route.method, () => this.#limitUnread(call, route))
       .then(
         () => {
           route.calls.end(RPC_CODE.OK, null);
           call.end();
+          call.trace?.end(RPC_CODE.OK);
         },
         (error: unknown) => {
           const failure = this.#failure(error, call.path, route.toStatus);
           route.calls.end(failure.code, null);
           call.fail(failure);
+          call.trace?.end(failure.code);
         },
       )
       .finally(() => this.#end(call, route))
@@ -438,7 +454,11 @@ class NotGrpcRequest implements Http2StreamListener {
 }
 
 /** @throws RpcError if the service refuses the call. */
-function admit(route: Route, { headers, onAdmitted }: IncomingRequest): void {
+function admit(
+  route: Route,
+  { headers, onAdmitted, identity }: IncomingRequest,
+  peer: string,
+): void {
   if (route.admit === undefined) {
     return;
   }
@@ -446,7 +466,9 @@ function admit(route: Route, { headers, onAdmitted }: IncomingRequest): void {
     route.admit({ header: (name) => headers.get(name) });
   } catch (error) {
     route.calls.started += 1;
-    route.calls.end(route.toStatus(error).code, null);
+    const { code } = route.toStatus(error);
+    route.calls.end(code, null);
+    route.trace?.({ caller: UNPROVEN, identity: identity ?? null, peer }).end(code);
     throw error;
   }
   onAdmitted?.();

@@ -52,11 +52,18 @@ export interface ConnectionSharesOptions {
   readonly tlsConnectionsMax: number;
 }
 
+/** Counts the open connections of a port. */
+export interface ConnectionCounts {
+  all(): number;
+  of(party: Party): number;
+}
+
 export interface ConnectionSharesDependencies {
   readonly fairness: FairBudgetDependencies;
   readonly isLoginRequired: () => boolean;
   /** Returns true if the cluster has several users besides root. */
   readonly hasSeveralUsers: () => boolean;
+  readonly onOpened?: (counts: ConnectionCounts) => void;
 }
 
 /** One of the port's limits on connections. */
@@ -102,6 +109,10 @@ export class ConnectionShares implements Disposable {
     this.#all = limit("connections", connectionsMax);
     this.#tls =
       tlsConnectionsMax < connectionsMax ? limit("TLS connections", tlsConnectionsMax) : null;
+    dependencies.onOpened?.({
+      all: () => this.#all.open,
+      of: (party) => this.#all.budget.heldBy(party),
+    });
     this.#checks = fairness.clock.every(CHECK_INTERVAL_MS, () => this.#findGuests());
   }
 

@@ -2,6 +2,7 @@ import type { Buffer } from "node:buffer";
 import type { Hold } from "../fairness/holds.ts";
 import { isLimited, type Party } from "../fairness/party.ts";
 import type { Identity } from "../tls/policy.ts";
+import type { CallTrace } from "../model/call-trace.ts";
 import type { Caller } from "../model/caller.ts";
 import type { DeadlineTimers } from "../utils/deadline.ts";
 import type { MessageTraffic } from "./call-metrics.ts";
@@ -66,6 +67,7 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
   readonly identity: Identity | null;
   caller: Caller | null = null;
   party: Party;
+  trace: CallTrace | undefined = undefined;
   readonly #connection: CallerConnection;
   readonly stream: ResponseStream;
   protected readonly messageBytesMax: number;
@@ -276,7 +278,7 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
 
   protected send(message: Uint8Array): void {
     this.#begin();
-    this.traffic.sentBytes += message.byteLength;
+    this.#countSent(message.byteLength);
     this.stream.write({ head: messagePrefix(message), body: message });
   }
 
@@ -286,7 +288,7 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
    */
   protected beginMessage(message: { readonly byteLength: number }): void {
     this.#begin();
-    this.traffic.sentBytes += message.byteLength;
+    this.#countSent(message.byteLength);
     this.stream.write({ head: messagePrefix(message), body: NOTHING });
   }
 
@@ -334,6 +336,13 @@ export class Http2Call implements RpcContext, Http2StreamListener, Arriving {
     const inflated = await decompress(message, { encoding, messageBytesMax });
     hold(inflated.byteLength);
     return inflated;
+  }
+
+  #countSent(bytes: number): void {
+    this.traffic.sentBytes += bytes;
+    if (this.trace !== undefined) {
+      this.trace.bytes += bytes;
+    }
   }
 
   #releaseMemory(): void {

@@ -1,6 +1,7 @@
 import type { Reader } from "protobufjs";
 import type { Party } from "../fairness/party.ts";
 import type { Identity } from "../tls/policy.ts";
+import type { CallTrace } from "../model/call-trace.ts";
 import type { Caller } from "../model/caller.ts";
 import { limitFields } from "./field-limit.ts";
 import { RPC_CODE, RpcError } from "./rpc-error.ts";
@@ -78,6 +79,13 @@ export interface RpcContext {
   destroyConnection(): void;
   /** True if a unary method may produce its response in parts (as a `DividedAnswer`). */
   readonly takesParts?: boolean;
+  /** Collects what the call does. It is missing if the service is not traced. */
+  readonly trace?: CallTrace | undefined;
+}
+
+/** Says who makes a traced call. `caller` is set only after the trace has begun. */
+export interface TracedCall extends Readonly<Pick<RpcContext, "caller" | "identity">> {
+  readonly peer: string;
 }
 
 /** A response that is produced in parts, so that it is never in memory as a whole. */
@@ -141,6 +149,8 @@ export interface RpcService {
    * RpcError is INTERNAL.
    */
   readonly toStatus?: (error: unknown) => RpcError;
+  /** Returns the function that begins the trace of each call of a method. */
+  readonly tracerOf?: (method: RpcMethod) => (call: TracedCall) => CallTrace;
 }
 
 /** The encoder and decoder of a protobuf message type, as generated in `gen/`. */
@@ -158,9 +168,12 @@ interface MethodCodecs<Request, Response> {
 function decodeRequest<Request>(
   codecs: { readonly name: string; readonly request: Pick<MessageCodec<Request, never>, "decode"> },
   bytes: Uint8Array,
+  { trace }: RpcContext,
 ): Request {
   try {
-    return codecs.request.decode(limitFields(bytes));
+    const request = codecs.request.decode(limitFields(bytes));
+    trace?.requested(request);
+    return request;
   } catch (error) {
     if (error instanceof RpcError) {
       throw error;
@@ -184,7 +197,7 @@ export function unaryMethod<Request, Response>(
     kind: "unary",
     name: codecs.name,
     call: async (bytes, context) =>
-      codecs.response.encode(await call(decodeRequest(codecs, bytes), context)).finish(),
+      codecs.response.encode(await call(decodeRequest(codecs, bytes, context), context)).finish(),
   };
 }
 
@@ -237,6 +250,7 @@ export function withSignal(context: RpcContext, signal: AbortSignal): RpcContext
     onEnd: (callback) => context.onEnd(callback),
     destroyConnection: () => context.destroyConnection(),
     takesParts: context.takesParts === true,
+    trace: context.trace,
   };
 }
 
@@ -248,9 +262,12 @@ export function streamMethod<Request, Response>(
   },
   call: (requests: AsyncIterable<Request>, context: RpcContext) => AsyncIterable<Response>,
 ): RpcMethod {
-  async function* decoded(requests: AsyncIterable<Uint8Array>): AsyncIterable<Request> {
+  async function* decoded(
+    requests: AsyncIterable<Uint8Array>,
+    context: RpcContext,
+  ): AsyncIterable<Request> {
     for await (const bytes of requests) {
-      yield decodeRequest(codecs, bytes);
+      yield decodeRequest(codecs, bytes, context);
     }
   }
   async function* encoded(responses: AsyncIterable<Response>): AsyncIterable<Uint8Array> {
@@ -263,7 +280,7 @@ export function streamMethod<Request, Response>(
     name: codecs.name,
     shape: codecs.shape ?? "bidi_stream",
     mayPause: codecs.mayPause === true,
-    call: (requests, context) => encoded(call(decoded(requests), context)),
+    call: (requests, context) => encoded(call(decoded(requests, context), context)),
   };
 }
 

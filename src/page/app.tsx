@@ -8,6 +8,7 @@ import { KeySection } from "./key-section.tsx";
 import { MemberTable } from "./member-table.tsx";
 import { OperatorSection } from "./operator-section.tsx";
 import { Sentence } from "./sentence.tsx";
+import { UsageSection } from "./usage-section.tsx";
 import { type Seen, useCluster } from "./use-cluster.ts";
 
 export function App(): JSX.Element {
@@ -47,6 +48,7 @@ export function App(): JSX.Element {
               <ChangeList changes={state.changes} nowMs={seen.unixMs} />
             </div>
             <KeySection />
+            <UsageSection />
           </>
         )}
       </main>

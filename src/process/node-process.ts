@@ -152,6 +152,7 @@ export class NodeProcess implements ProcessControl {
     this.#ports = createPorts(options, {
       ...parts,
       control: this,
+      diskTime: this.#nodeMetrics.diskTime,
       integrity: this.#integrity,
       anonymousCalls: this.#anonymousCalls,
       readiness: this.#readiness,

@@ -26,6 +26,7 @@ import type { HostPort } from "../utils/host-port.ts";
 import { OptionReader, type OptionSpec, environmentName } from "./option-reader.ts";
 import { MIB } from "../utils/byte-units.ts";
 
+const AUDITED_PREFIXES_MAX = 1000;
 /** The maximum length of a member's name, which is the same as that of a host name. */
 const MEMBER_NAME_LENGTH_MAX = 253;
 /**
@@ -87,6 +88,10 @@ export interface NodeProcessOptions {
   readonly history: HistoryBounds;
   /** How often an idle watch that asked for progress notifications is sent the current revision. */
   readonly watchProgressMs: number;
+  /** A client's call that takes longer than this is logged. 0 turns that log off. */
+  readonly slowRequestMs: number;
+  /** Writes to keys with these prefixes are recorded in the audit log. "" stands for all keys. */
+  readonly auditedPrefixes: readonly string[];
   /** How long all members must support a new storage format before it is used. */
   readonly newFormatsAfterMs: number;
   /**
@@ -290,6 +295,16 @@ const SPECS = {
     default: "10",
     help: "kv state machine only: how often an idle watch with progress_notify gets the revision",
   },
+  "slow-request-ms": {
+    placeholder: "MS",
+    default: "500",
+    help: "a client's call that takes longer than this is logged; 0: none is",
+  },
+  "audit-write-prefixes": {
+    placeholder: "PREFIX,...",
+    default: "",
+    help: "kv state machine only: writes to keys with these prefixes are recorded in the audit log; * alone: all keys",
+  },
   "new-formats-after-seconds": {
     placeholder: "SECONDS",
     default: "86400",
@@ -398,6 +413,8 @@ function readOptions(reader: OptionReader): NodeProcessOptions {
     logRetainBytes: reader.integer("log-retain-bytes", { min: 64 * 1024, max: 64 * 1024 * MIB }),
     history: readHistory(reader),
     watchProgressMs: reader.integer("watch-progress-seconds", { min: 1, max: 86_400 }) * 1000,
+    slowRequestMs: reader.integer("slow-request-ms", { min: 0, max: 600_000 }),
+    auditedPrefixes: readAuditedPrefixes(reader),
     newFormatsAfterMs:
       reader.integer("new-formats-after-seconds", { min: 0, max: HISTORY_AGE_SECONDS_MAX }) * 1000,
     checks: {
@@ -528,4 +545,19 @@ export function nodeOptionsHelp(): string {
     "",
     "exit codes: 0 stopped, 64 wrong option, 69 an address to listen on is in use, 70 bug, 74 storage failed, 75 stopped before all requests were answered, 78 platform or configuration",
   ].join("\n");
+}
+
+function readAuditedPrefixes(reader: OptionReader): readonly string[] {
+  const text = reader.text("audit-write-prefixes", { required: false });
+  if (text === "*") {
+    return [""];
+  }
+  const prefixes = (text ?? "").split(",").map((prefix) => prefix.trim());
+  // A wildcard would silently match nothing, and the gap would be found only when it is too late.
+  if (prefixes.length > AUDITED_PREFIXES_MAX || text?.includes("*") === true) {
+    reader.problems.push(
+      `--audit-write-prefixes must be * alone, or up to ${AUDITED_PREFIXES_MAX} prefixes without wildcards, separated by commas, found ${JSON.stringify(text)}`,
+    );
+  }
+  return prefixes.filter((prefix) => prefix !== "");
 }

@@ -1,4 +1,3 @@
-import { isShared } from "../api/tenants/work-share.ts";
 import type { Registry } from "prom-client";
 import type { Storage } from "../storage/types.ts";
 import type { NodeTls } from "../tls/node-tls.ts";
@@ -10,9 +9,14 @@ import type { AnonymousCalls } from "../api/auth/auth-status.ts";
 import { createEtcdRegistry } from "../api/gateway/etcd-metrics.ts";
 import { ReleaseOfAll } from "../api/etcd-version.ts";
 import { createGateway } from "../api/gateway/gateway.ts";
-import { createPortServices } from "../api/services/port-services.ts";
+import { createPortServices, type PortServices } from "../api/services/port-services.ts";
 import type { ProcessControl } from "../api/process-control.ts";
 import type { ServiceEnvironment } from "../api/service-environment.ts";
+import { isShared } from "../api/tenants/work-share.ts";
+import { AuditLog } from "../api/tracing/audit-log.ts";
+import { type Tracing, traceService } from "../api/tracing/call-tracer.ts";
+import { SlowLog } from "../api/tracing/slow-log.ts";
+import { Activity } from "../api/usage/activity.ts";
 import { CallMetrics } from "../grpc/call-metrics.ts";
 import type { AbandonedClusters } from "./identity/abandoned-clusters.ts";
 import type { AssignedNode } from "./assigned-node.ts";
@@ -54,6 +58,8 @@ export interface NodeProcessDependencies {
   readonly memoryLimitBytes: () => number;
   readonly clock: Clock;
   readonly logger: Logger;
+  /** Receives the audit log at the level `info`. The default is `logger`. */
+  readonly auditLogger?: Logger;
   readonly version: string;
   readonly crashPoint: (name: string) => void;
 }
@@ -77,6 +83,7 @@ export interface ProcessParts extends NodeProcessDependencies {
 
 interface PortParts extends ProcessParts {
   readonly control: ProcessControl;
+  readonly diskTime: Tracing["diskTime"];
   readonly integrity: Integrity;
   readonly anonymousCalls: AnonymousCalls;
   readonly readiness: Pick<Readiness, "check">;
@@ -128,6 +135,9 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
     version,
   });
   const releases = new ReleaseOfAll(() => assigned()?.node.status().formats ?? null);
+  const machine = (): AssignedNode["kv"] => assigned()?.kv ?? null;
+  const meters = reportedMeters({ registry, fairness, machine });
+  const activity = new Activity({ clock, meters, hubs: watchHubs });
   const host: ServiceEnvironment = {
     running,
     transport: () => running().transport,
@@ -145,7 +155,8 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
     fairness,
     watchHubs,
     anonymousCalls,
-    meters: reportedMeters({ registry, fairness, machine: () => assigned()?.kv ?? null }),
+    meters,
+    activity,
     etcdRelease: () => releases.current(),
   };
   // The services that read data out of a member that was taken out of service get that member's
@@ -155,7 +166,12 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
   const calls = new CallMetrics({ registry });
   const etcdRegistry = createEtcdRegistry(registry, calls);
   return new Ports(options, {
-    services: createPortServices(host, { withdrawn, token: adminToken }),
+    services: withTracing(createPortServices(host, { withdrawn, token: adminToken }), options, {
+      ...parts,
+      activity,
+      meters,
+      machine,
+    }),
     clientHttp: createGateway({
       host,
       registry: etcdRegistry,
@@ -173,6 +189,9 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
     sharing: {
       fairness,
       isLoginRequired: () => assigned()?.kv?.auth.state.mode === "Require",
+      onOpened: (counts) => {
+        meters.connections = counts;
+      },
       hasSeveralUsers: () => {
         const state = assigned()?.kv?.auth.state;
         return state !== undefined && isShared(state);
@@ -187,4 +206,29 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
     clock,
     logger,
   });
+}
+
+/** Connects the services for clients and administrators to the slow-request and audit logs. */
+function withTracing(
+  services: PortServices,
+  options: NodeProcessOptions,
+  parts: PortParts & Pick<Tracing, "activity" | "meters" | "machine">,
+): PortServices {
+  const { clock, logger, auditLogger = logger, diskTime, activity, meters, machine } = parts;
+  const tracing = {
+    slowMs: options.slowRequestMs,
+    auditedPrefixes: options.auditedPrefixes.map((prefix) => Buffer.from(prefix)),
+    slow: new SlowLog({ clock, logger }),
+    audit: new AuditLog({ clock, logger: auditLogger }),
+    clock,
+    diskTime,
+    activity,
+    meters,
+    machine,
+  };
+  return {
+    client: services.client.map((service) => traceService(service, "client", tracing)),
+    admin: services.admin.map((service) => traceService(service, "admin", tracing)),
+    peer: services.peer,
+  };
 }

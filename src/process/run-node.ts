@@ -135,6 +135,9 @@ async function startNode(options: NodeProcessOptions, logger: Logger): Promise<N
     logger.warn("checksums are slower, because @node-rs/crc32 cannot be loaded", { reason });
   }
   const node = new NodeProcess(options, {
+    // The audit log is written whatever the log level is.
+    auditLogger:
+      options.logLevel === "info" ? logger : createLogger({ level: "info", name: "raft-node" }),
     storage,
     openError,
     notes,

@@ -59,6 +59,8 @@ export const BY_HAND: Readonly<Record<string, string>> = {
   '"type": "LoadBalancer"': "the tests have no load balancer; a scenario uses the node port",
   "tenant restore": "needs a tenant; a scenario has one, and runs the commands that use files",
   "tenant delete": "needs a deleted tenant; test/integration/tenants/retained.test.ts has one",
+  "raft top shared": "needs busy tenants; test/integration/tenants/top.test.ts has them",
+  'grep \'"msg":': "needs such lines; test/integration/tenants/request-logs.test.ts causes them",
   "user remove": "needs a restored user; the same scenario has one",
   "age-keygen -o backup.key": "needs age beside Kubernetes; a scenario creates such a Secret",
   "age-keygen -o new.key": "the same; that scenario also rotates the key",

@@ -160,7 +160,7 @@ export function clusterLogin(
 export class UserManager {
   readonly #client: UserClient;
 
-  constructor(node: Pick<RaftNodeProcess, "addresses" | "token">) {
+  constructor(node: { readonly addresses: { readonly admin: string }; readonly token: string }) {
     this.#client = new UserClient(node.addresses.admin, { headers: clusterLogin(node) });
   }
 
@@ -213,5 +213,20 @@ export class UserManager {
 
   close(): void {
     this.#client.close();
+  }
+}
+
+/** Adds a tenant through a member's admin port. Clients without a login keep working. */
+export async function addTenant(
+  { address, token }: { readonly address: string; readonly token: string },
+  user: Parameters<UserManager["put"]>[0],
+): Promise<void> {
+  const manager = new UserManager({ addresses: { admin: address }, token });
+  try {
+    await manager.setMode(v1.AuthMode.AUTH_MODE_REQUIRE);
+    await manager.put(user);
+    await manager.setMode(v1.AuthMode.AUTH_MODE_ALLOW);
+  } finally {
+    manager.close();
   }
 }

@@ -92,6 +92,7 @@ const allowed: Readonly<Record<string, readonly string[]>> = {
   page: [
     "cli/raftctl/live/live-state.ts",
     "cli/raftctl/live/key-views.ts",
+    "cli/raftctl/top/usage-tables.ts",
     "utils/assert.ts",
     "utils/bytes-text.ts",
   ],

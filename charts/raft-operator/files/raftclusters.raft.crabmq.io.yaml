@@ -1039,6 +1039,17 @@ spec:
                       type: integer
                       minimum: 1024
                       maximum: 67108864
+                    slow-request-ms:
+                      description: A client's call that takes longer than this many milliseconds is logged. The default is 500, and 0 turns the slow-request log off.
+                      type: integer
+                      minimum: 0
+                      maximum: 600000
+                    audit-write-prefixes:
+                      description: Writes to keys with these prefixes are recorded in the audit log. Separate up to 1,000 prefixes by commas, without wildcards, or give `*` alone for all keys.
+                      type: string
+                      minLength: 1
+                      maxLength: 30000
+                      pattern: '^(\*|[^*,\x00]*(,[^*,\x00]*){0,999})$'
                     proposals-pending-max:
                       description: Maximum number of unanswered proposals.
                       type: integer

@@ -5,11 +5,11 @@ import type {
 } from "../../state-machine/kv/commands/operations.ts";
 import type { KvRangeRequest } from "../../state-machine/kv/commands/query.ts";
 import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
-import { hasBounds, isInKeyOrder } from "../../state-machine/kv/reading/range.ts";
 import { LARGE_DELETION_KEYS_MAX } from "../../state-machine/kv/rows/large-deletions.ts";
 import { assertNever } from "../../utils/assert.ts";
 import { BYTES_A_CALL } from "../tenants/call-limit.ts";
 import { DEBT_CALLS_MAX, EXPENSIVE_ROWS, ROWS_A_CALL } from "../tenants/work-share.ts";
+import { rowsReadBy } from "./traced-keys.ts";
 
 /** Writing a key costs about as much as reading this many rows. */
 const ROWS_A_WRITE = 5;
@@ -57,12 +57,7 @@ function rowsOfValue(key: Uint8Array, machine: Counts): number {
 }
 
 function rowsOfRange(request: KvRangeRequest, machine: Counts): number {
-  if (request.countOnly) {
-    return 1;
-  }
-  // A sorted or filtered range reads every key, whatever its limit is.
-  const stopsAtLimit = request.limit > 0 && isInKeyOrder(request) && !hasBounds(request);
-  return Math.min(keysIn(request, machine), stopsAtLimit ? request.limit : Infinity);
+  return request.countOnly ? 1 : rowsReadBy(request, keysIn(request, machine));
 }
 
 function rowsOfTxn({ compares, success, failure }: KvTxnCommand, machine: Counts): number {

@@ -12,6 +12,7 @@ import { recordsBytes } from "./kv-responses.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
 import { evictIfUnread, holdUntilRead, reserveResponse } from "../limits/response-memory.ts";
 import { rejectionError } from "../status.ts";
+import { rowsReadBy, traceRows } from "./traced-keys.ts";
 
 /**
  * The largest range that is read into memory as a whole. A larger range is read while it is sent,
@@ -114,6 +115,7 @@ export class RangeReader {
           }
         : machine.get(query);
       if (result.kind === "range") {
+        traceRows(context, rowsReadBy(query, result.count));
         if (reservation !== null) {
           const { clock } = this.#dependencies;
           holdUntilRead(reservation, recordsBytes(result.kvs), { context, clock });
@@ -206,6 +208,7 @@ export class RangeReader {
     { reservation, context }: { reservation: Hold; context: RpcContext },
   ): AsyncGenerator<readonly KvRecord[], void, void> {
     for await (const page of pages) {
+      traceRows(context, page.length);
       reservation.resize(Math.max(LONG_RANGE_BYTES, 2 * recordsBytes(page)));
       using _timer = this.#dependencies.clock.after(TAKE_TIMEOUT_MS, () =>
         context.destroyConnection(),

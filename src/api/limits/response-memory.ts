@@ -20,7 +20,9 @@ export async function reserveResponse(
   bytes: number,
   { context, limit }: { readonly context: RpcContext; readonly limit: WaitLimit },
 ): Promise<Hold> {
+  context.trace?.enter("queue");
   const hold = await budget.take(context.party, bytes, limit);
+  context.trace?.enter("reading");
   context.onEnd(() => hold.release());
   return hold;
 }

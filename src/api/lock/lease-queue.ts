@@ -57,7 +57,7 @@ export interface QueueDependencies {
 }
 
 /** The deadline, abort signal and caller of one Lock or Election call. */
-export interface QueueCall {
+export interface QueueCall extends Pick<ProposalCall, "trace"> {
   readonly deadlineMs: number;
   readonly signal: AbortSignal;
   readonly caller: Caller | null;
@@ -207,7 +207,13 @@ export class LeaseQueue {
       // the deletion fails too, the key disappears when its lease ends.
       const { signal } = new AbortController();
       const caller = wait.call.caller === null ? null : CLUSTER;
-      const call = { deadlineMs: Number.POSITIVE_INFINITY, signal, caller, party: wait.call.party };
+      const call = {
+        deadlineMs: Number.POSITIVE_INFINITY,
+        signal,
+        caller,
+        party: wait.call.party,
+        trace: wait.call.trace,
+      };
       await Promise.allSettled([this.leave(entry, call)]);
       throw error;
     }
@@ -384,7 +390,7 @@ export class LeaseQueue {
    */
   #limit(call: QueueCall): ProposalCall {
     const deadlineMs = stepDeadline(call, { ...this.#options, ...this.#dependencies });
-    return { deadlineMs, caller: call.caller };
+    return { deadlineMs, caller: call.caller, trace: call.trace };
   }
 }
 

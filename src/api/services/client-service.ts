@@ -25,6 +25,7 @@ import { holdUntilRead, reserveResponse } from "../limits/response-memory.ts";
 import { BudgetError, type FairBudget } from "../../fairness/fair-budget.ts";
 import { stepDeadline } from "../limits/step-limit.ts";
 import type { NodeAccess } from "../node-access.ts";
+import { auditFailure } from "../propose-command.ts";
 import type { ServedNode } from "../served-node.ts";
 import type { ServiceRegistration } from "../service-environment.ts";
 import { LEADER_ADDRESS_TRAILER, refusalError, toRaftStatus } from "../status.ts";
@@ -124,7 +125,7 @@ async function openSession(
 
 async function propose(
   request: raft.v1.ProposeRequest,
-  { deadlineMs, caller }: Pick<RpcContext, "deadlineMs" | "caller">,
+  { deadlineMs, caller, trace }: Pick<RpcContext, "deadlineMs" | "caller" | "trace">,
   { access }: ClientServiceDependencies,
 ): Promise<raft.v1.ProposeResponse.$Shape> {
   const sequence = checkInteger(request.sequence, "sequence");
@@ -140,8 +141,18 @@ async function propose(
   if (request.requireLeader) {
     checkLeader(node);
   }
-  const outcome = await node.propose(data, { deadlineMs });
-  return { sequence, index: outcome.index, term: outcome.term, result: appliedResult(outcome) };
+  const audited = trace?.proposing(command);
+  trace?.enter("consensus");
+  let outcome: ProposalResult;
+  try {
+    outcome = await node.propose(data, { deadlineMs });
+  } catch (error) {
+    auditFailure(audited, error);
+    throw error;
+  }
+  const result = appliedResult(outcome);
+  audited?.(result);
+  return { sequence, index: outcome.index, term: outcome.term, result };
 }
 
 function proposeStream(
@@ -161,7 +172,11 @@ function proposeStream(
       propose: async (request) => {
         const deadlineMs = stepDeadline(context, { ...options, ...dependencies });
         try {
-          return await propose(request, { deadlineMs, caller: context.caller }, dependencies);
+          return await propose(
+            request,
+            { deadlineMs, caller: context.caller, trace: context.trace },
+            dependencies,
+          );
         } catch (error) {
           return failedOnStream(request, error);
         }
@@ -262,6 +277,7 @@ async function query(
   const limit = new ClientLimit(context, { clock });
   try {
     const { node, stateMachine, kv } = access.running();
+    context.trace?.enter("consensus");
     const index = request.serializable
       ? stateMachine.appliedIndex()
       : await node.read({ deadlineMs: context.deadlineMs });
@@ -272,6 +288,7 @@ async function query(
     if (kv?.auth.state.mode === "Allow") {
       checkRawAccess(() => decodeKvQuery(request.data), context, kv);
     }
+    context.trace?.enter("reading");
     const result = await stateMachine.query(request.data, limit);
     if (reservation !== null) {
       holdUntilRead(reservation, result.byteLength, { context, clock });

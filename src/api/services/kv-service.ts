@@ -56,6 +56,7 @@ import {
 } from "../kv/range-response.ts";
 import { checkStreamed, streamRange } from "../kv/range-stream.ts";
 import { RepairWait } from "../kv/repair-wait.ts";
+import { mainKeysOf, rowsReadByTxn, traceKeys, traceRows } from "../kv/traced-keys.ts";
 import { isLeaseKnown } from "../lease/known-lease.ts";
 import { ClientLimit } from "../limits/client-limit.ts";
 import { holdUntilRead } from "../limits/response-memory.ts";
@@ -183,6 +184,7 @@ class KvService {
   ): Promise<etcdserverpb.PutResponse.$Shape> {
     const space = keySpaceOf(context);
     const command = space.storedPut(toPutCommand(request));
+    traceKeys(context, command);
     if (context.caller !== null) {
       await this.#checkWrite(command, context);
     }
@@ -207,6 +209,7 @@ class KvService {
   ): Promise<etcdserverpb.DeleteRangeResponse.$Shape> {
     const space = keySpaceOf(context);
     const command = space.storedDeletion(toDeleteRangeCommand(request));
+    traceKeys(context, command);
     if (context.caller !== null) {
       await this.#checkWrite(command, context);
     }
@@ -214,6 +217,7 @@ class KvService {
     using _turn = turn === null ? null : await turn;
     const { header, result } = await proposeDeletion(command, this.#stepsOf(context));
     assert(result.type === "deleteRange", "a deletion is answered as one");
+    traceRows(context, result.deleted);
     return toDeleteRangeResponse(header, space.shownDeletion(result));
   }
 
@@ -223,6 +227,7 @@ class KvService {
   ): Promise<RangeAnswer | DividedAnswer> {
     const space = keySpaceOf(context);
     const query = space.storedRange(toRangeRequest(request));
+    traceKeys(context, query);
     await this.#catchUp([query], { isSerializable: request.serializable, context });
     const limit = new ClientLimit(context, this.#dependencies);
     const turn = isList(query)
@@ -234,6 +239,7 @@ class KvService {
       for (let repairs: RepairWait | null = null; ; ) {
         let range: KvRange | LongRange | null = null;
         try {
+          context.trace?.enter("reading");
           range = shown(await this.#ranges.read(query, { context, limit, canDivide }), space);
           const header = this.#headerOf(range);
           return range.kind === "long"
@@ -262,6 +268,7 @@ class KvService {
     const asked = toRangeRequest(request);
     checkStreamed(asked);
     const query = space.storedRange(asked);
+    traceKeys(context, query);
     using untilStopped = new UntilStopped(context);
     const { signal } = untilStopped;
     const catchingUp = this.#limitStep(context);
@@ -272,6 +279,7 @@ class KvService {
       return await this.#ranges.read(query, { context, limit, canDivide: true });
     };
     const range = shown(await read(), space);
+    context.trace?.enter("sending");
     const header = this.#headerOf(range);
     for await (const part of streamRange(range, { header, limit: query.limit })) {
       signal.throwIfAborted();
@@ -284,6 +292,7 @@ class KvService {
     context: RpcContext,
   ): Promise<etcdserverpb.TxnResponse.$Properties> {
     const command = keySpaceOf(context).storedTxn(toTxnCommand(request));
+    traceKeys(context, mainKeysOf(command));
     if (!isReadOnlyTxn(command)) {
       if (context.caller !== null) {
         await this.#checkWrite(command, context);
@@ -367,7 +376,7 @@ class KvService {
 
   #limitStep(context: RpcContext): ProposalCall {
     const deadlineMs = stepDeadline(context, { ...this.#options, ...this.#dependencies });
-    return { deadlineMs, caller: context.caller };
+    return { deadlineMs, caller: context.caller, trace: context.trace };
   }
 
   /**
@@ -389,13 +398,14 @@ class KvService {
    */
   async #catchUp(
     queries: readonly KvRangeRequest[],
-    { isSerializable, context }: ReadCall<Pick<RpcContext, "deadlineMs">>,
+    { isSerializable, context }: ReadCall<Pick<RpcContext, "deadlineMs" | "trace">>,
   ): Promise<void> {
     const { node, machine } = runningKv(this.#dependencies.access);
     const isBehind = queries.some(({ revision }) => revision > machine.revision());
     if (isSerializable && !isBehind) {
       checkServedState({ applied: machine.appliedIndex(), isStateMissing: false });
     } else {
+      context.trace?.enter("consensus");
       await node.read({ deadlineMs: context.deadlineMs });
     }
   }
@@ -417,10 +427,12 @@ class KvService {
         await repairs.waitOrThrow(error);
         return await read();
       });
+    context.trace?.enter("reading");
     const result = await read();
     if (result.type === "rejected") {
       throw rejectionError(result.code, result.message);
     }
+    traceRows(context, rowsReadByTxn(command, result, machine));
     if (reservation !== null) {
       holdUntilRead(reservation, txnAnswerBytes(result), {
         context,
@@ -446,8 +458,11 @@ class KvService {
     const lists = rangesOf(command).filter(isList);
     const reservation =
       lists.length === 0 ? null : await this.#ranges.reserve(lists, { context, limit: context });
-    const { header, result } = await proposeTxn(command, this.#stepsOf(context));
+    const steps = this.#stepsOf(context);
+    context.trace?.enter("reading");
+    const { header, result } = await proposeTxn(command, steps);
     assert(result.type === "txn", "a transaction is answered as one");
+    traceRows(context, rowsReadByTxn(command, result, steps.machine));
     const bytes = txnAnswerBytes(result);
     const { clock, keyBudget } = this.#dependencies;
     if (reservation !== null) {
@@ -466,7 +481,7 @@ class KvService {
    */
   #afford(
     operation: KvTxnOperation,
-    { caller }: RpcContext,
+    { caller, trace }: RpcContext,
     limit: WaitLimit,
   ): Promise<Disposable> | null {
     const { meters, access } = this.#dependencies;
@@ -475,7 +490,11 @@ class KvService {
       return null;
     }
     const rows = expectedRows(operation, runningKv(access).machine);
-    return onlyLists(operation) ? work.affordList(rows, limit) : work.afford(rows, limit);
+    const turn = onlyLists(operation) ? work.affordList(rows, limit) : work.afford(rows, limit);
+    if (turn !== null) {
+      trace?.enter("queue");
+    }
+    return turn;
   }
 
   async #proposeInTurn(

@@ -182,6 +182,7 @@ class LeaseService {
     const id = keySpaceOf(context).lease(ID);
     // Catch up first, because the lease's keys are read locally and may have been put through
     // another member.
+    context.trace?.enter("consensus");
     await node.read({ deadlineMs: context.deadlineMs });
     if (context.caller !== null && machine.auth.isKeptFromTenants(context.caller)) {
       checkLeases([id], { caller: context.caller, use: "read" }, machine);
@@ -208,6 +209,7 @@ class LeaseService {
   async list(context: RpcContext): Promise<Uint8Array> {
     const { node, machine } = runningKv(this.#dependencies.access);
     const { LeaseLeasesResponse } = etcdserverpb;
+    context.trace?.enter("consensus");
     await node.read({ deadlineMs: context.deadlineMs });
     const table = machine.leases();
     const space = keySpaceOf(context);

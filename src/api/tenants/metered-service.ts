@@ -69,7 +69,9 @@ async function callOnce(
 ): Promise<Uint8Array | DividedAnswer> {
   const turn = meter.calls.enter(request.byteLength, context);
   if (turn !== null) {
+    context.trace?.enter("queue");
     await turn;
+    context.trace?.enter("other");
   }
   let place: Hold | null = null;
   try {

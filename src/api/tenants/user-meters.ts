@@ -1,5 +1,6 @@
 import type { FairBudgetDependencies } from "../../fairness/fair-budget.ts";
 import { CLUSTER_PARTY, createParty, GUESTS, type Party } from "../../fairness/party.ts";
+import type { ConnectionCounts } from "../../grpc/connection-shares.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import type { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
 import { NO_LIMITS, type UserLimits } from "../../state-machine/kv/commands/managed-change.ts";
@@ -16,6 +17,9 @@ import { isShared, UserWork, WorkShares } from "./work-share.ts";
  */
 const OTHER_STREAMS_MAX = 500;
 
+/** What a limit or a shared budget has done to a call. */
+export type HeldBack = "delayed" | "refused";
+
 interface UserMeterDependencies extends CallLimitDependencies {
   readonly shares: WorkShares;
 }
@@ -28,6 +32,7 @@ export class UserMeter {
   readonly renewals: RecentRenewals;
   watches = 0;
   readonly refusals: { storage: number; watches: number } = { storage: 0, watches: 0 };
+  readonly heldBack: Record<HeldBack, number> = { delayed: 0, refused: 0 };
   #limits = NO_LIMITS;
   #streams = 0;
   #renewalStreams = 0;
@@ -41,6 +46,10 @@ export class UserMeter {
 
   get limits(): UserLimits {
     return this.#limits;
+  }
+
+  noteHeldBack(how: HeldBack): void {
+    this.heldBack[how] += 1;
   }
 
   setLimits(limits: UserLimits): void {
@@ -58,6 +67,7 @@ export class UserMeter {
       return null;
     }
     this.refusals.watches += 1;
+    this.noteHeldBack("refused");
     return `etcdserver: too many watches: this user may have ${max} at each member`;
   }
 
@@ -88,7 +98,7 @@ export class UserMeter {
 
 export interface UserMetersDependencies {
   /** Returns the key-value state machine, or null while this node does not run one. */
-  readonly machine: () => Pick<KvStateMachine, "auth" | "storedBytes"> | null;
+  readonly machine: () => Pick<KvStateMachine, "auth" | "storedBytes" | "storedKeys"> | null;
   readonly fairness: FairBudgetDependencies;
 }
 
@@ -99,6 +109,8 @@ export interface UserReading {
    * The bytes that the user stores, or null unless the user is a tenant whose bytes are counted.
    */
   readonly storedBytes: number | null;
+  readonly keys: number | null;
+  readonly connections: number;
 }
 
 /**
@@ -106,6 +118,8 @@ export interface UserReading {
  * appears in its metrics.
  */
 export class UserMeters {
+  /** The client port replaces these counts with its own whenever it opens. */
+  connections: ConnectionCounts = { all: () => 0, of: () => 0 };
   readonly #dependencies: UserMetersDependencies & UserMeterDependencies;
   readonly #meters = new Map<string, UserMeter>();
   /**
@@ -161,8 +175,16 @@ export class UserMeters {
       }
       const tenant = state.tenantOf(name);
       const storedBytes = tenant === null ? null : machine.storedBytes(tenant.prefix);
-      return [{ name, meter: this.#meterOf(name, state), storedBytes }];
+      const keys = tenant === null ? null : machine.storedKeys(tenant.prefix);
+      const meter = this.#meterOf(name, state);
+      return [{ name, meter, storedBytes, keys, connections: this.connections.of(meter.party) }];
     });
+  }
+
+  /** Returns the meters of all users that have called this member, by name. */
+  all(): ReadonlyMap<string, UserMeter> {
+    this.#follow();
+    return this.#meters;
   }
 
   #meterOf(name: string, state: AuthState): UserMeter {

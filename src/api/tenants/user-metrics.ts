@@ -84,6 +84,20 @@ export function registerMeters(registry: Registry, meters: Pick<UserMeters, "rea
     "Bytes that a tenant may store. Missing without a limit.",
     ({ meter }) => meter.limits.storageBytes || null,
   );
+  gauge("raft_user_keys", "Keys that a tenant stores.", ({ keys }) => keys);
+  gauge("raft_user_connections", "Open connections of a user.", ({ connections }) => connections);
+  counter(
+    {
+      name: "raft_user_held_back_calls_total",
+      help: "Calls of a user that a limit or a shared budget has delayed by 10 ms or more, or refused.",
+      labelNames: ["user", "outcome"],
+    },
+    ({ name, meter }, metric) => {
+      for (const [outcome, count] of Object.entries(meter.heldBack)) {
+        metric.inc({ user: name, outcome }, count);
+      }
+    },
+  );
   gauge("raft_user_watches", "Open watches of a user.", ({ meter }) => meter.watches);
   gauge(
     "raft_user_watches_limit",

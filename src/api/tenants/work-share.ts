@@ -7,6 +7,7 @@ import {
 import type { Hold } from "../../fairness/holds.ts";
 import type { Party } from "../../fairness/party.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import type { CallTrace } from "../../model/call-trace.ts";
 import type { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
 import type { Clock } from "../../utils/clock.ts";
 import { BUDGET_TRAILER, NOT_DONE_TRAILER } from "../status.ts";
@@ -47,6 +48,8 @@ const REST_MS_MIN = 2;
 const REST_MS_MAX = 2000;
 /** A member counts as shared for this long after the calls of two different users. */
 const SHARED_MS = 10_000;
+
+type WaitingCall = WaitLimit & { readonly trace?: CallTrace | undefined };
 
 /** Returns true if the cluster has several users besides root. */
 export function isShared({ users }: Pick<AuthState, "users">): boolean {
@@ -122,6 +125,8 @@ export class WorkShares {
 export class UserWork {
   /** All work that was charged to the user, in small calls. */
   total = 0;
+  /** The number of the user's calls, and of the requests on its streams. */
+  requests = 0;
   readonly #party: Party;
   readonly #shares: WorkShares;
   #credit = SHARE_CALLS;
@@ -144,6 +149,7 @@ export class UserWork {
 
   /** Charges a request, and returns true if the user was within its share before. */
   chargeRequest(bytes: number): boolean {
+    this.requests += 1;
     return this.#spend(1 + bytes / BYTES_A_CALL) > 0;
   }
 
@@ -151,7 +157,7 @@ export class UserWork {
    * Charges a call with a request of `bytes`, and admits it. Release the hold when the call ends.
    * The result is null if the user has no neighbours, and a promise only if the call must wait.
    */
-  enter(bytes: number, call: WaitLimit): Hold | Promise<Hold> | null {
+  enter(bytes: number, call: WaitingCall): Hold | Promise<Hold> | null {
     const weight = (this.chargeRequest(bytes) ? 1 : BUSY_WEIGHT) + Math.floor(bytes / BYTES_A_CALL);
     const { running } = this.#shares;
     if (!this.#shares.hasNeighbours(this.#party)) {
@@ -164,7 +170,7 @@ export class UserWork {
    * Charges the rows that a call is expected to read or write. Returns null if the call may run at
    * once, and otherwise a promise for its turn, to be disposed of when the work is done.
    */
-  afford(rows: number, call: WaitLimit): Promise<Disposable> | null {
+  afford(rows: number, call: WaitingCall): Promise<Disposable> | null {
     const turn = this.#affordExpensive(rows, call);
     return rows > FEW_ROWS && this.#shares.hasNeighbours(this.#party)
       ? this.#takeRows(Math.min(rows, EXPENSIVE_ROWS), turn, call)
@@ -174,7 +180,7 @@ export class UserWork {
   async #takeRows(
     rows: number,
     before: Promise<Disposable> | null,
-    call: WaitLimit,
+    call: WaitingCall,
   ): Promise<Disposable> {
     const turn = await before;
     try {
@@ -196,7 +202,7 @@ export class UserWork {
    * afford it. The user's next such call then waits for as long as this one took, so that the user
    * gets at most half of the time.
    */
-  #affordExpensive(rows: number, call: WaitLimit): Promise<Disposable> | null {
+  #affordExpensive(rows: number, call: WaitingCall): Promise<Disposable> | null {
     const calls = rows / ROWS_A_CALL;
     const credit = this.#spend(calls);
     return rows < EXPENSIVE_ROWS || credit >= calls || !this.#shares.hasNeighbours(this.#party)
@@ -205,14 +211,14 @@ export class UserWork {
   }
 
   /** Like `afford`, for a call that only reads, and returns the values of a key range. */
-  affordList(rows: number, call: WaitLimit): Promise<Disposable> | null {
+  affordList(rows: number, call: WaitingCall): Promise<Disposable> | null {
     return (
       this.#affordExpensive(rows, call) ??
       (this.#shares.hasNeighbours(this.#party) ? this.#takeTurn(this.#shares.lists, call) : null)
     );
   }
 
-  async #takeTurn(budget: FairBudget, call: WaitLimit): Promise<Disposable> {
+  async #takeTurn(budget: FairBudget, call: WaitingCall): Promise<Disposable> {
     const { clock } = this.#shares;
     const turn = budget.takeNow(this.#party, 1) ?? (await this.#wait(budget, 1, call));
     const startMs = clock.now();
@@ -232,8 +238,9 @@ export class UserWork {
    * Waits for at most half of the call's remaining time, because a write that began just before its
    * deadline would have an unknown outcome.
    */
-  async #wait(budget: FairBudget, amount: number, call: WaitLimit): Promise<Hold> {
+  async #wait(budget: FairBudget, amount: number, call: WaitingCall): Promise<Hold> {
     const deadlineMs = (this.#shares.clock.now() + call.deadlineMs) / 2;
+    call.trace?.enter("queue");
     try {
       return await budget.take(this.#party, amount, { signal: call.signal, deadlineMs });
     } catch (error) {
@@ -244,6 +251,8 @@ export class UserWork {
             cause: error,
           })
         : error;
+    } finally {
+      call.trace?.enter("other");
     }
   }
 

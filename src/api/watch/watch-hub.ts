@@ -132,6 +132,10 @@ export class WatchHub implements ChangeListener {
     this.memory = new WatchMemory({ bytesMax: options.watchesBytesMax }, dependencies.fairness);
   }
 
+  get watches(): ReadonlySet<Watch> {
+    return this.#watches;
+  }
+
   get progressIntervalMs(): number {
     return this.#options.progressIntervalMs ?? PROGRESS_INTERVAL_MS;
   }

@@ -328,6 +328,14 @@ export const COMMANDS: readonly CommandRow[] = [
     run: async (context) => (await import("./status/status.ts")).status(context),
   },
   {
+    name: "top",
+    ...OPTIONAL_NAME,
+    options: ["tenant", "sort", "limit", "interval", ...ADMIN],
+    summary:
+      "show which users and key prefixes take the space and cause the load; live on a terminal, otherwise once",
+    run: async (context) => (await import("./top/top.ts")).top(context),
+  },
+  {
     name: "check",
     ...OPTIONAL_NAME,
     options: ADMIN,

@@ -60,7 +60,7 @@ import { ForgottenDeletions } from "./rows/forgotten-deletions.ts";
 import { type KeyBounds, keyBounds, isEmpty } from "./rows/key-bounds.ts";
 import { LargeDeletions } from "./rows/large-deletions.ts";
 import { latestBounds, latestKey } from "./rows/layout.ts";
-import { LeaseTable, countLeaseKeys, leaseKeySteps } from "./rows/leases.ts";
+import { LeaseTable, countLeaseKeys, hasLeaseKeyWith, leaseKeySteps } from "./rows/leases.ts";
 import { PAGE_BYTES_MAX, runAtOnce } from "./rows/pages.ts";
 import { decodeHead } from "./rows/stored-record.ts";
 import { storedCompaction, storedRevision, storesOnce } from "./rows/stored-state.ts";
@@ -236,8 +236,7 @@ export class KvStateMachine implements StateMachine {
    * @throws StateMachineError CLOSED.
    */
   countKeys(): boolean {
-    const view = this.#views.open();
-    try {
+    return this.#read((view) => {
       // Background counting must read the same state that this object holds in memory. If the
       // applied indexes differ, the store already contains a batch of log entries that this object
       // has not been told about yet.
@@ -249,9 +248,7 @@ export class KvStateMachine implements StateMachine {
       const next = isKnown ? this.#counts.countNext(state, BLOCK_KEYS) : this.#counts;
       this.#counts = next ?? this.#counts;
       return next !== null;
-    } finally {
-      view.close();
-    }
+    });
   }
 
   /**
@@ -284,6 +281,20 @@ export class KvStateMachine implements StateMachine {
     return this.#storedBytes.of(prefix, this.#compaction.revision);
   }
 
+  storedKeys(prefix: string): number | null {
+    return this.#storedBytes.keysOf(prefix);
+  }
+
+  /** Runs a short, synchronous read of the rows of the applied state. */
+  readRows<Result>(read: (source: RangeSource) => Result): Result {
+    return this.#read((view) => read(this.#rangeSource(view)));
+  }
+
+  hasLeaseKeyWith(id: LeaseId, prefix: Uint8Array): boolean {
+    const lease = this.#leases.get(id);
+    return lease !== null && this.#read((view) => hasLeaseKeyWith(view, lease, prefix));
+  }
+
   /** Counts the keys of a range up to `max`, including those that a large deletion has left. */
   rangeKeyCount(range: Pick<KvRangeRequest, "key" | "rangeEnd">, max: number): number {
     const scan = { ...latestBounds(keyBounds(range)), limit: max, bytesMax: PAGE_BYTES_MAX };
@@ -298,15 +309,12 @@ export class KvStateMachine implements StateMachine {
 
   /** Returns the size of a key's current value, or null if the key does not exist. */
   valueBytes(key: Uint8Array): number | null {
-    const view = this.#views.open();
-    try {
+    return this.#read((view) => {
       const row = view.get(latestKey(key));
       return row === null || this.#deletions.deletionOf(key, row) !== null
         ? null
         : decodeHead(row).valueBytes;
-    } finally {
-      view.close();
-    }
+    });
   }
 
   /** The leases of the applied state. */
@@ -515,13 +523,10 @@ export class KvStateMachine implements StateMachine {
    * @throws StateMachineError CLOSED.
    */
   readChanges<Result>(read: (reader: ChangeReader) => Result): Result {
-    const view = this.#views.open();
-    try {
+    return this.#read((view) => {
       const remembered = this.#compactedChanges;
       return read(new ChangeReader(storedCompaction(view), { view, remembered }));
-    } finally {
-      view.close();
-    }
+    });
   }
 
   /**
@@ -533,8 +538,7 @@ export class KvStateMachine implements StateMachine {
    * @throws StateMachineError CLOSED.
    */
   unchangedThrough(bounds: KeyBounds, revision: number): number | null {
-    const view = this.#views.open();
-    try {
+    return this.#read((view) => {
       // The compaction and deletion state in memory may be used only if it matches the store view.
       // If the applied indexes differ, the store already contains a batch of log entries that this
       // object has not been told about yet.
@@ -547,9 +551,7 @@ export class KvStateMachine implements StateMachine {
         forgotten: isKnown ? this.#forgotten : ForgottenDeletions.load(view, compaction),
       };
       return areUnchanged(state, { bounds, revision }) ? compaction.revision : null;
-    } finally {
-      view.close();
-    }
+    });
   }
 
   /**

@@ -19,12 +19,12 @@ export class SharedNode {
   /** With the cluster's token. */
   readonly root: UserClient;
   readonly clientCa: TestCa;
-  readonly #memberCa: TestCa;
+  readonly memberCa: TestCa;
   readonly #clients: UserClient[] = [];
 
   private constructor(node: RaftNodeProcess, cas: { member: TestCa; client: TestCa }) {
     this.node = node;
-    this.#memberCa = cas.member;
+    this.memberCa = cas.member;
     this.clientCa = cas.client;
     this.users = new UserManager(node);
     this.root = this.connect({ headers: clusterLogin(node) });
@@ -66,7 +66,7 @@ export class SharedNode {
   }
 
   connectWith({ certificate, key }: KeyPair): UserClient {
-    const ca = Buffer.from(this.#memberCa.certificate);
+    const ca = Buffer.from(this.memberCa.certificate);
     const security = credentials.createSsl(ca, Buffer.from(key), Buffer.from(certificate));
     return this.connect({ security });
   }

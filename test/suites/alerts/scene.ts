@@ -32,7 +32,7 @@ export interface Expectation {
 
 /** The clusters that Prometheus scrapes, and the alerts that it raises. */
 export class Scene {
-  readonly #prometheus: Prometheus;
+  readonly prometheus: Prometheus;
   readonly #jobs: readonly Job[];
   readonly #rules: readonly Rule[];
   #written: Promise<void> = Promise.resolve();
@@ -46,7 +46,7 @@ export class Scene {
     readonly jobs: readonly Job[];
     readonly rules: readonly RuleFile[];
   }) {
-    this.#prometheus = options.prometheus;
+    this.prometheus = options.prometheus;
     this.#jobs = options.jobs;
     this.#rules = options.rules.flatMap(({ groups }) => groups.flatMap(({ rules }) => rules));
   }
@@ -83,7 +83,7 @@ export class Scene {
       `these alerts fire about ${about}: ${names.join(", ") || "none"}`,
       async () => {
         await sustain?.();
-        const alerts = firingOf(await this.#prometheus.alerts());
+        const alerts = firingOf(await this.prometheus.alerts());
         firing = alerts.filter((alert) => alert.about === about);
         return (
           firing.every(({ name }) => names.includes(name) || mayAlsoFire(name)) &&
@@ -121,7 +121,7 @@ export class Scene {
     this.#written = this.#written.then(async () => {
       const targets = this.#targets();
       for (const job of this.#jobs) {
-        await this.#prometheus.follow(job, targets);
+        await this.prometheus.follow(job, targets);
       }
     });
     await this.#written;

@@ -6,6 +6,8 @@ import { RaftCluster } from "../../support/raft-cluster.ts";
 import { SecretClient } from "../../support/secret-client.ts";
 import { WatchClient } from "../../support/watch-client.ts";
 import type { Fault } from "./member-faults.ts";
+import { dashboard } from "./shipped.ts";
+import { checkDashboard, isAboutTenants } from "./well-cluster.ts";
 import type { WatchedOperator } from "./watched-operator.ts";
 
 const NO_LIMITS = { storageBytes: 0, watches: 0, callsPerSecond: 0 };
@@ -40,6 +42,11 @@ export const USER_LIMITS: Fault = {
 
       await client.put("large", "x".repeat(90_000));
       await scene.expectAlerts(name, { ours: ["RaftUserNearStorageLimit"] });
+      await checkDashboard(
+        { panels: dashboard().panels.filter(isAboutTenants) },
+        { $namespace: "default", $cluster: name },
+        { prometheus: scene.prometheus, use: () => client.keys() },
+      );
 
       await limit({ watches: 1 });
       const watch = WatchClient.connect(addresses.client, { headers: await client.headers() });

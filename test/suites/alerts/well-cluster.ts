@@ -16,7 +16,12 @@ const RATE_INTERVAL = "10s";
 
 interface Subjects {
   readonly prometheus: Prometheus;
-  readonly cluster: OperatedCluster;
+  /** Makes some calls, so that rates have data. */
+  readonly use: () => Promise<unknown>;
+}
+
+export function isAboutTenants({ title }: Dashboard["panels"][number]): boolean {
+  return title.startsWith("Top tenants");
 }
 
 /** What must hold without a fault. `mixin`: null without etcd's dashboard. */
@@ -33,8 +38,10 @@ export function wellCluster(
       });
       const { name } = cluster;
       await scene.follow(name, cluster);
-      const subjects = { prometheus, cluster };
-      await checkDashboard(dashboard(), { $namespace: "default", $cluster: name }, subjects);
+      const subjects = { prometheus, use: () => useCluster(cluster) };
+      // This cluster has no tenants, so their panels are checked in user-faults.ts.
+      const panels = dashboard().panels.filter((panel) => !isAboutTenants(panel));
+      await checkDashboard({ panels }, { $namespace: "default", $cluster: name }, subjects);
       if (mixin !== null) {
         await checkDashboard(mixin, { $cluster: `etcd-default-${name}` }, subjects);
       }
@@ -46,10 +53,10 @@ export function wellCluster(
 }
 
 /** @throws Error naming the queries that find nothing while the cluster is used. */
-async function checkDashboard(
-  { panels }: Dashboard,
+export async function checkDashboard(
+  { panels }: Pick<Dashboard, "panels">,
   variables: Readonly<Record<string, string>>,
-  { prometheus, cluster }: Subjects,
+  { prometheus, use }: Subjects,
 ): Promise<void> {
   const values = Object.entries({ ...variables, $__rate_interval: RATE_INTERVAL });
   const queries = panels.flatMap(({ title, targets }) =>
@@ -62,7 +69,7 @@ async function checkDashboard(
   await waitUntil(
     "each query finds data",
     async () => {
-      await useCluster(cluster);
+      await use();
       const found = await Promise.all(
         empty.map(async ({ query }) => {
           const samples = await prometheus.query(query);

@@ -64,6 +64,7 @@ async function fitsEveryScreen(subject: Subject): Promise<string> {
     await page.getByText("All conditions").click();
     await chooseKey(page, "greeting");
     await page.getByRole("button", { name: "Revision 2", exact: true }).waitFor();
+    await page.getByRole("cell", { name: "listed/", exact: true }).waitFor();
     const excess = await page.evaluate("document.documentElement.scrollWidth - innerWidth");
     await shoot(subject, page, name);
     assert.deepEqual(await findBarriers(page), [], name);
@@ -240,6 +241,26 @@ async function refusesOthers({ address }: Subject): Promise<string> {
   return `${REFUSALS.length} requests`;
 }
 
+async function showsTenants(subject: Subject): Promise<string> {
+  const look = { width: 1440, colorScheme: "light" } as const;
+  const { page, context, faults } = await openWatched(subject.browser, subject.address, look);
+  const firstRow = (name: string) => page.getByRole("region", { name }).locator("tbody tr").first();
+  await firstRow("By key prefix").waitFor();
+  await subject.cluster.addTenant("shop", 4 * LARGE_BYTES);
+  for (const name of ["a", "b"]) {
+    await subject.cluster.raftctl(
+      ["kv", "put", `tenants/shop/<img src=x>/${name}`],
+      "x".repeat(LARGE_BYTES),
+    );
+  }
+  await firstRow("By user").filter({ hasText: "shop2.0 MiB4.0 MiB50%" }).waitFor();
+  await firstRow("By key prefix").filter({ hasText: "shop<img src=x>/2.0 MiB" }).waitFor();
+  await shoot(subject, page, "usage");
+  assert.deepEqual(faults, []);
+  await context.close();
+  return "a new tenant and its prefix come first, without a reload";
+}
+
 /** The last one ends the page. */
 const CLAIMS: readonly (readonly [string, (subject: Subject) => Promise<string>])[] = [
   ["others get nothing", refusesOthers],
@@ -247,6 +268,7 @@ const CLAIMS: readonly (readonly [string, (subject: Subject) => Promise<string>]
   ["all text is shown as text", showsTextAsText],
   ["a list shows that there is more", showsThatThereIsMore],
   ["the keyboard is enough", worksByKeyboard],
+  ["it shows who uses the cluster", showsTenants],
   ["it follows the cluster", followsTheCluster],
 ];
 

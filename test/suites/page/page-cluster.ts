@@ -1,6 +1,7 @@
 import { execFile } from "node:child_process";
 import { rm } from "node:fs/promises";
-import { readCluster } from "../../../src/cli/raftctl/clusters/local-clusters.ts";
+import { adminEndpoints, readCluster } from "../../../src/cli/raftctl/clusters/local-clusters.ts";
+import { addTenant } from "../../support/user-client.ts";
 import { commandOf } from "../../support/programs.ts";
 import { LivePage } from "./live-page.ts";
 import { createTempFolder } from "../../support/temp-folder.ts";
@@ -34,6 +35,11 @@ export class PageCluster {
       );
       child.stdin?.end(input);
     });
+  }
+
+  async addTenant(name: string, storageBytes: number): Promise<void> {
+    const [endpoint] = await adminEndpoints((await readCluster(this.#folder, KEY))!);
+    await addTenant(endpoint!, { name, limits: { storageBytes } });
   }
 
   /** Serves the live page; returns its address. */

@@ -17,6 +17,7 @@ const EXCEPTIONS: Readonly<Record<string, string>> = {
   "api/maintenance/serial-reads.ts": "Only root may hash the store.",
   "api/maintenance/snapshot-readers.ts": "Only root may read snapshots.",
   "api/tenants/call-limit.ts": "Each user has its own.",
+  "api/usage/activity.ts": "Only the cluster itself may call it.",
   "api/watch/watch-stream.ts": "Each stream has its own.",
   "grpc/grpc-wire.ts": "It limits the size of one request.",
   "grpc/inflate-queue.ts": "A request is decompressed before its user is known.",

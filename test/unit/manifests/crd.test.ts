@@ -161,6 +161,8 @@ const SPEC: DeepRequired<RaftClusterSpec> = {
   },
   options: {
     "request-bytes-max": 1024,
+    "slow-request-ms": 0,
+    "audit-write-prefixes": "a/,b/",
     "proposals-pending-max": 1,
     "proposals-pending-bytes-max": 1024,
     "reads-pending-max": 1,

@@ -36,3 +36,17 @@ it("allows in spec.options exactly what a node accepts", () => {
     expect(problemsWith(name, maximum + 1)).not.toEqual([]);
   }
 });
+
+it.each([
+  ["*", true],
+  ["a/, b/,", true],
+  ["a/*", false],
+  ["*,a", false],
+  [Array(1000).fill("a").join(), true],
+  [Array(1001).fill("a").join(), false],
+])("agrees with the node about the audited prefixes of case %#", (value, isAllowed) => {
+  const field = fieldOf(options, "audit-write-prefixes");
+
+  expect(field?.type === "string" && new RegExp(field.pattern ?? "").test(value)).toBe(isAllowed);
+  expect(problemsWith("audit-write-prefixes", value).length === 0).toBe(isAllowed);
+});

@@ -106,6 +106,8 @@ describe("node options", () => {
         volumeMayMove: true,
         history: { maxAgeSeconds: 0, maxRevisions: 0 },
         watchProgressMs: 10_000,
+        slowRequestMs: 500,
+        auditedPrefixes: [],
         newFormatsAfterMs: 86_400_000,
         crashPoint: null,
       },

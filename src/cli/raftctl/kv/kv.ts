@@ -6,7 +6,7 @@ import type { CommandContext } from "../shell/context.ts";
 import { KvClient } from "../connect/kv-client.ts";
 import type { KeyValueRow } from "../connect/kv-client.ts";
 import { explainingSpace, type KvTarget } from "./kv-space.ts";
-import { decodeUtf8, escapeUnprintable } from "../shell/printable.ts";
+import { decodeUtf8, escapeUnprintable } from "../../../utils/printable-bytes.ts";
 import { readStandardInput } from "../shell/standard-input.ts";
 import type { Terminal } from "../shell/terminal.ts";
 

@@ -37,8 +37,8 @@ const SECURITY_FIELDS = {
 } as const;
 
 /**
- * Handles an HTTP request about keys. Returns the status and the body to send as JSON, or null if
- * the path is unknown.
+ * Handles an HTTP request about keys or their usage. Returns the status and the body to send as
+ * JSON, or null if the path is unknown.
  */
 export type KeyQueries = (
   path: string,

@@ -15,6 +15,7 @@ import type { LiveSource } from "./live-state.ts";
 import { localSource } from "./local-source.ts";
 import { openBrowser, openerOf } from "./open-browser.ts";
 import { readPageFiles } from "./page-files.ts";
+import { usagePage } from "./usage-page.ts";
 
 const TOKEN_BYTES = 24;
 
@@ -26,13 +27,15 @@ export async function ui(context: CommandContext): Promise<ExitCode> {
   const source = await sourceOf(context);
   const feed = new LiveFeed(source, { source, unixMs: Date.now });
   const browser = new KeyBrowser({ store: source.keys, hasLeader: () => feed.hasLeader });
+  const [keys, usage] = [keyQueries(browser), usagePage(context)];
   const bug = createDeferred<never>();
   const server = new LiveServer(
     { port, token: randomBytes(TOKEN_BYTES).toString("base64url") },
     {
       files,
       feed,
-      keys: keyQueries(browser),
+      keys: async (path, ...rest) =>
+        path === "usage" ? { status: 200, body: await usage() } : await keys(path, ...rest),
       failed: (error) => bug.reject(toError(error)),
     },
   );

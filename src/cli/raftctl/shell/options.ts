@@ -28,6 +28,8 @@ export type OptionName =
   | "print-value-only"
   | "raw"
   | "limit"
+  | "sort"
+  | "tenant"
   | "serializable"
   | "encryption-key"
   | "recipient"
@@ -180,7 +182,21 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
   "keys-only": { type: "boolean", help: "print only the keys" },
   "print-value-only": { type: "boolean", help: "print only the values" },
   raw: { type: "boolean", help: "print the bytes of the value unchanged, without a line end" },
-  limit: { type: "string", placeholder: "N", help: "the maximum number of keys with --prefix" },
+  limit: {
+    type: "string",
+    placeholder: "N",
+    help: "the maximum number of keys with --prefix, or of rows in each table of top",
+  },
+  sort: {
+    type: "string",
+    placeholder: "COLUMN",
+    help: "order by stored, keys, calls, work, delayed, refused, watches or connections",
+  },
+  tenant: {
+    type: "string",
+    placeholder: "NAME",
+    help: "show only the tenant with this name or key prefix",
+  },
   serializable: {
     type: "boolean",
     help: "read the member's own state, which may be outdated",
@@ -257,7 +273,7 @@ export const OPTIONS: Readonly<Record<OptionName, OptionSpec>> = {
   interval: {
     type: "string",
     placeholder: "SECONDS",
-    help: "time between two updates with --watch (default 1; in Kubernetes 2)",
+    help: "time between two updates with --watch (default 1; in Kubernetes 2), or time that top measures for (default 2)",
   },
   port: {
     type: "string",

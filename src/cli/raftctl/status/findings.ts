@@ -3,7 +3,7 @@ import type { ClusterView } from "./cluster-view.ts";
 import { type CommandContext, givenOptions } from "../shell/context.ts";
 import { KUBECTL_OPTIONS } from "../shell/options.ts";
 import { isInKubernetes } from "../shell/in-kubernetes.ts";
-import { quotedBytes } from "../shell/printable.ts";
+import { quotedBytes } from "../../../utils/printable-bytes.ts";
 import { differenceSentence, newestComparison, stillDiffers } from "./differences.ts";
 import { type ComparisonView, damageSummary, type DamageView } from "./integrity-view.ts";
 

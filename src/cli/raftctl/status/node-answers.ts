@@ -42,9 +42,7 @@ export async function askNodes(
     } catch (error) {
       options.signal.throwIfAborted();
       if (error instanceof AdminError) {
-        const known = endpoint.local?.failure?.problem ?? endpoint.whyAway?.() ?? null;
-        const problem = known ?? (await problemOf(error, endpoint));
-        return { endpoint, status: null, problem };
+        return { endpoint, status: null, problem: await explainFailure(error, endpoint) };
       }
       throw error;
     }
@@ -52,10 +50,13 @@ export async function askNodes(
   return Promise.all(answers);
 }
 
-/**
- * Explains why a status request to a node failed, because gRPC's own message does not help the
- * user.
- */
+/** Explains why an admin call failed, because gRPC's own message does not help the user. */
+export async function explainFailure(error: AdminError, endpoint: AdminEndpoint): Promise<string> {
+  return (
+    endpoint.local?.failure?.problem ?? endpoint.whyAway?.() ?? (await problemOf(error, endpoint))
+  );
+}
+
 async function problemOf(error: AdminError, { security = null }: AdminEndpoint): Promise<string> {
   const { cause, detail } = error;
   if (detail.code !== "UNREACHABLE" || !isCallError(cause)) {

@@ -19,7 +19,7 @@ export const STORED_OVERHEAD_BYTES = 64;
  * How many past puts and deletions are read in one step of measuring the tenants' storage use. Each
  * may require reading the record that it replaced.
  */
-const CHANGES_AT_ONCE = 64;
+export const CHANGES_AT_ONCE = 64;
 
 /**
  * A put or deletion of one key, with the record that it wrote (null for a deletion) and the record
@@ -41,6 +41,8 @@ interface Account {
    * Existing keys are measured in the background, in key order.
    */
   latestBytes: number;
+  /** The number of those keys. */
+  keys: number;
   /**
    * The key at which measuring the size of the tenant's existing keys continues; null once all keys
    * are measured.
@@ -98,6 +100,12 @@ export class StoredBytes {
       : account.latestBytes + account.earlier.after(compacted) + account.later.after(compacted);
   }
 
+  /** Returns the number of a tenant's keys, or null if they are not counted yet. */
+  keysOf(prefix: string): number | null {
+    const account = this.#accountOf(prefix);
+    return account?.nextKey === null ? account.keys : null;
+  }
+
   /**
    * Sets the tenants whose storage use is measured, as they exist at `revision`. All later changes
    * must be passed to `take`.
@@ -137,6 +145,7 @@ export class StoredBytes {
       const before = sizeOf(key, isUndoing ? last.record : change.previous);
       if (account.nextKey === null || key < account.nextKey) {
         account.latestBytes += sizeOf(key, record) - before;
+        account.keys += Number(record !== null) - Number(before > 0);
       }
       const bytes = (isUndoing ? 0 : before) + (record === null ? deletionSize(key) : 0);
       if (record !== null && key === account.tenant.prefix) {
@@ -211,6 +220,7 @@ function newAccount(tenant: Tenant, openedAt: number): Account {
     tenant,
     openedAt,
     latestBytes: 0,
+    keys: 0,
     nextKey: tenant.prefix,
     earlier: new HistoryBytes(),
     later: new HistoryBytes(),
@@ -242,14 +252,15 @@ function countKeys(account: Account, { view, start }: { view: KeyValueView; star
   for (const { key, record } of page) {
     account.latestBytes += sizeOf(key, record);
   }
+  account.keys += page.length;
   const last = page.at(-1);
   account.nextKey = last === undefined ? null : `${toByteString(last.key)}\0`;
 }
 
-function sizeOf(key: { readonly length: number }, record: Uint8Array | null): number {
+export function sizeOf(key: { readonly length: number }, record: Uint8Array | null): number {
   return record === null ? 0 : deletionSize(key) + decodeHead(record).valueBytes;
 }
 
-function deletionSize(key: { readonly length: number }): number {
+export function deletionSize(key: { readonly length: number }): number {
   return key.length + STORED_OVERHEAD_BYTES;
 }

@@ -1,4 +1,5 @@
 import type { KeyValueView } from "../../../model/key-value.ts";
+import { compareBytes } from "../../bytes.ts";
 import type { LeaseId } from "../commands/operations.ts";
 import { LEASE_NUMBER_KEY, TABLE_LEASES } from "./layout.ts";
 import {
@@ -8,6 +9,7 @@ import {
   type Lease,
   leaseKey,
   leaseKeyBounds,
+  leaseKeyKey,
 } from "./lease-rows.ts";
 import { scanPages } from "./pages.ts";
 import type { PastRecords } from "./records-at.ts";
@@ -126,6 +128,17 @@ export class LeaseTable {
 /** Counts the keys of a lease, up to `max`. */
 export function countLeaseKeys(view: KeyValueView, { number }: Lease, max: number): number {
   return view.scan({ ...leaseKeyBounds(number), limit: max }).length;
+}
+
+/** Returns true if one of a lease's keys begins with `prefix`. */
+export function hasLeaseKeyWith(
+  view: KeyValueView,
+  { number }: Lease,
+  prefix: Uint8Array,
+): boolean {
+  const start = leaseKeyKey(number, prefix);
+  const [row] = view.scan({ ...leaseKeyBounds(number), start, limit: 1 });
+  return row !== undefined && compareBytes(row.key.subarray(0, start.length), start) === 0;
 }
 
 /** Passes the keys of a lease to `take`, page by page. */

@@ -81,6 +81,7 @@ function services(facts: { readonly isKv: boolean }): ReturnType<typeof createPo
     anonymousCalls: new AnonymousCalls(),
     meters: { of: () => null, partyOf: () => null },
     fairness: fakeFairness(new FakeClock()),
+    activity: { measure: refuse("the activity was asked") },
     etcdRelease: () => ETCD_3_7,
     ...facts,
   };

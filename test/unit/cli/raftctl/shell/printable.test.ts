@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { escapeUnprintable } from "../../../../../src/cli/raftctl/shell/printable.ts";
+import { escapeUnprintable } from "../../../../../src/utils/printable-bytes.ts";
 
 it.each([
   [Buffer.from("plain\ttext\nZürich 漢字 \\ 😀"), null],

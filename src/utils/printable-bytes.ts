@@ -1,4 +1,4 @@
-import { CONTROL } from "../../../utils/printable.ts";
+import { CONTROL } from "./printable.ts";
 
 /** Decodes bytes as UTF-8. Returns null if they are not valid UTF-8. */
 export function decodeUtf8(bytes: Uint8Array): string | null {
@@ -27,9 +27,13 @@ export function escapeUnprintable(bytes: Uint8Array): string | null {
 
 /** Shows any bytes in quotes on one line, so that a key cannot pass for a message. */
 export function quotedBytes(bytes: Uint8Array): string {
+  return `"${bytesOnOneLine(bytes)}"`;
+}
+
+/** Shows any bytes on one line, with `\xNN` for quotes and for everything that is not visible. */
+export function bytesOnOneLine(bytes: Uint8Array): string {
   const text = escapeUnprintable(bytes) ?? Buffer.from(bytes).toString().replaceAll("\\", "\\\\");
-  const escaped = text.replaceAll(/[\p{C}\p{Zl}\p{Zp}"]/gu, (found) => escapeBytes(found, false));
-  return `"${escaped}"`;
+  return text.replaceAll(/[\p{C}\p{Zl}\p{Zp}"]/gu, (found) => escapeBytes(found, false));
 }
 
 function escapeBytes(character: string, isByte: boolean): string {

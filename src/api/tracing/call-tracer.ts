@@ -1,0 +1,163 @@
+import type { RpcMethod, RpcService, TracedCall } from "../../grpc/rpc.ts";
+import { RPC_CODE, rpcCodeName } from "../../grpc/rpc-error.ts";
+import type { AuditedWrite, CallPhase, CallTrace, TracedKeys } from "../../model/call-trace.ts";
+import { CLUSTER } from "../../model/caller.ts";
+import type { KvStateMachine } from "../../state-machine/kv/kv-state-machine.ts";
+import type { BusyTime } from "../../utils/busy-time.ts";
+import type { Clock } from "../../utils/clock.ts";
+import type { UserMeters } from "../tenants/user-meters.ts";
+import type { Activity } from "../usage/activity.ts";
+import type { AuditEvent, AuditLog } from "./audit-log.ts";
+import { auditCall, auditEventOf } from "./audited-calls.ts";
+import { auditWrite } from "./audited-writes.ts";
+import { callerFields, keyFields, type LogFields } from "./log-fields.ts";
+import type { SlowLog } from "./slow-log.ts";
+
+/** A call counts as delayed if it has waited in queues for this long. */
+const DELAYED_MS = 10;
+
+export interface Tracing {
+  /** Calls that take longer than this are logged. 0 turns the slow-request log off. */
+  readonly slowMs: number;
+  readonly auditedPrefixes: readonly Uint8Array[];
+  readonly clock: Pick<Clock, "now">;
+  readonly diskTime: Pick<BusyTime, "totalMs">;
+  readonly slow: SlowLog;
+  readonly audit: AuditLog;
+  readonly activity: Pick<Activity, "note">;
+  readonly meters: Pick<UserMeters, "of">;
+  readonly machine: () => Pick<KvStateMachine, "auth" | "hasLeaseKeyWith"> | null;
+}
+
+interface TracedMethod {
+  readonly name: string;
+  readonly port: "client" | "admin";
+  readonly event: AuditEvent | null;
+  readonly slowMs: number;
+  readonly tracing: Tracing;
+}
+
+/** Makes the gRPC server trace each call of a service. */
+export function traceService(
+  service: RpcService,
+  port: TracedMethod["port"],
+  tracing: Tracing,
+): RpcService {
+  const tracerOf = ({ name, kind }: RpcMethod): ((call: TracedCall) => CallTrace) => {
+    // The other streaming methods, such as watches and locks, are meant to take long.
+    const isTimed = port === "client" && (kind === "unary" || name === "RangeStream");
+    const method = {
+      name: `${service.name}/${name}`,
+      port,
+      event: auditEventOf(port, service.name, name),
+      slowMs: isTimed && tracing.slowMs > 0 ? tracing.slowMs : Number.POSITIVE_INFINITY,
+      tracing,
+    };
+    return (call) => new Trace(call, method);
+  };
+  return { ...service, tracerOf };
+}
+
+/** Every call has a trace, so it only stores numbers and references until something is logged. */
+class Trace implements CallTrace {
+  keys: TracedKeys | null = null;
+  rowsRead = 0;
+  bytes = 0;
+  readonly #call: TracedCall;
+  readonly #method: TracedMethod;
+  readonly #spentMs = { queue: 0, consensus: 0, disk: 0, reading: 0, sending: 0, other: 0 };
+  readonly #startMs: number;
+  #phase: CallPhase = "other";
+  #phaseStartMs: number;
+  #diskBeforeMs = 0;
+  #request: unknown = null;
+
+  constructor(call: TracedCall, method: TracedMethod) {
+    this.#call = call;
+    this.#method = method;
+    this.#startMs = method.tracing.clock.now();
+    this.#phaseStartMs = this.#startMs;
+  }
+
+  enter(phase: CallPhase): void {
+    const { clock, diskTime } = this.#method.tracing;
+    const nowMs = clock.now();
+    const diskNowMs = diskTime.totalMs(nowMs);
+    // The run loop does nothing else while it writes, so a call that waits for it waits for the disk.
+    const diskMs = this.#phase === "consensus" ? diskNowMs - this.#diskBeforeMs : 0;
+    this.#spentMs.disk += diskMs;
+    this.#spentMs[this.#phase] += nowMs - this.#phaseStartMs - diskMs;
+    this.#phase = phase;
+    this.#phaseStartMs = nowMs;
+    this.#diskBeforeMs = diskNowMs;
+  }
+
+  requested(message: unknown): void {
+    if (this.#method.event !== null) {
+      this.#request ??= message;
+    }
+  }
+
+  proposing(command: Uint8Array): AuditedWrite | null {
+    const { auditedPrefixes: prefixes, audit } = this.#method.tracing;
+    const machine = prefixes.length === 0 ? null : this.#method.tracing.machine();
+    return (
+      machine && auditWrite(command, { prefixes, machine, audit, origin: () => this.#origin() })
+    );
+  }
+
+  end(code: number): void {
+    const { port, event, slowMs, tracing } = this.#method;
+    const { caller } = this.#call;
+    this.enter("other");
+    if (code === RPC_CODE.UNAUTHENTICATED || caller?.kind === "unproven") {
+      this.#audit("loginFailed", RPC_CODE.UNAUTHENTICATED);
+    } else if (event !== null) {
+      this.#audit(event, code);
+    }
+    if (port === "admin") {
+      return;
+    }
+    const isDelayed = this.#spentMs.queue >= DELAYED_MS;
+    const isRefused = code === RPC_CODE.RESOURCE_EXHAUSTED;
+    if (isDelayed || isRefused) {
+      tracing.meters.of(caller)?.noteHeldBack(isRefused ? "refused" : "delayed");
+    }
+    tracing.activity.note(this, caller, isRefused ? "refused" : isDelayed ? "delayed" : null);
+    if (this.#phaseStartMs - this.#startMs > slowMs) {
+      tracing.slow.record(caller?.kind === "user" ? caller.name : "", () => this.#slowFields(code));
+    }
+  }
+
+  /** Whoever gets past the check of the admin port has the cluster's token. */
+  #identified(): TracedCall {
+    const { caller, identity, peer } = this.#call;
+    return { identity, peer, caller: caller ?? (this.#method.port === "admin" ? CLUSTER : null) };
+  }
+
+  #origin(): LogFields {
+    return { method: this.#method.name, ...callerFields(this.#identified()) };
+  }
+
+  #audit(event: AuditEvent, code: number): void {
+    const { name: method, tracing } = this.#method;
+    const isUser = (name: string): boolean =>
+      tracing.machine()?.auth.state.users.has(name) === true;
+    const request = event === this.#method.event ? this.#request : null;
+    auditCall({ event, method, call: this.#identified(), request, code }, { ...tracing, isUser });
+  }
+
+  #slowFields(code: number): LogFields {
+    const spent = Object.entries(this.#spentMs);
+    return {
+      ...this.#origin(),
+      ...(this.keys === null ? {} : keyFields(this.keys)),
+      rowsRead: this.rowsRead,
+      bytes: this.bytes,
+      outcome: rpcCodeName(code),
+      durationMs: Math.round(this.#phaseStartMs - this.#startMs),
+      cause: spent.reduce((longest, one) => (one[1] > longest[1] ? one : longest))[0],
+      ...Object.fromEntries(spent.map(([phase, ms]) => [`${phase}Ms`, Math.round(ms)])),
+    };
+  }
+}

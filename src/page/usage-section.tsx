@@ -1,0 +1,77 @@
+import { useEffect, useState } from "preact/hooks";
+import type { JSX } from "preact";
+import type { UsagePage, UsageTable } from "../cli/raftctl/top/usage-tables.ts";
+import { countText } from "./format.ts";
+import { useAnswer } from "./use-answer.ts";
+
+const PAUSE_MS = 2000;
+
+/** Shows the users and key prefixes that use the cluster most, as `raftctl top` does. */
+export function UsageSection(): JSX.Element {
+  const [round, setRound] = useState(0);
+  const answer = useAnswer<UsagePage>(`usage?round=${round}`);
+  useEffect(() => {
+    // Measuring costs the members some work, so a tab that nobody sees does not ask.
+    const timer = setInterval(() => {
+      if (answer.kind !== "waiting" && !document.hidden) {
+        clearInterval(timer);
+        setRound((last) => last + 1);
+      }
+    }, PAUSE_MS);
+    return () => clearInterval(timer);
+  }, [answer]);
+  const { tables, problems } =
+    answer.kind === "answered"
+      ? answer.value
+      : { tables: [], problems: [answer.kind === "waiting" ? "Measuring…" : answer.sentence] };
+  return (
+    <section aria-labelledby="usage">
+      <h2 id="usage">Usage</h2>
+      {problems.map((problem) => (
+        <p key={problem} class="aside text">
+          {tables.length > 0 && "Incomplete: "}
+          {problem}
+        </p>
+      ))}
+      {tables.map((table) => (
+        <Table key={table.title} table={table} />
+      ))}
+    </section>
+  );
+}
+
+function Table({ table }: { readonly table: UsageTable }): JSX.Element {
+  const { title, headings, nameColumns, rows, omitted } = table;
+  const classOf = (column: number): string => (column < nameColumns ? "name" : "number");
+  return (
+    <div class="usage" role="region" aria-label={title} tabIndex={0}>
+      <table>
+        <thead>
+          <tr>
+            {headings.map((heading, at) => (
+              <th key={heading} scope="col" class={classOf(at)}>
+                {heading}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {rows.map((row) => (
+            <tr key={row.slice(0, nameColumns).join("\n")}>
+              {row.map((cell, at) => (
+                <td key={headings[at]} class={classOf(at)}>
+                  {cell}
+                </td>
+              ))}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+      {omitted > 0 && (
+        <p class="aside">
+          The command <code>top</code> shows {countText(omitted)} more.
+        </p>
+      )}
+    </div>
+  );
+}

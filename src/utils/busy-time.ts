@@ -1,0 +1,21 @@
+/** Adds up the time of operations that run one after another. */
+export class BusyTime {
+  #finishedMs = 0;
+  #sinceMs = 0;
+  #isBusy = false;
+
+  begin(nowMs: number): void {
+    this.#sinceMs = nowMs;
+    this.#isBusy = true;
+  }
+
+  end(nowMs: number): void {
+    this.#finishedMs = this.totalMs(nowMs);
+    this.#isBusy = false;
+  }
+
+  /** The total includes the running operation, so that one that hangs shows before it ends. */
+  totalMs(nowMs: number): number {
+    return this.#finishedMs + (this.#isBusy ? nowMs - this.#sinceMs : 0);
+  }
+}
