@@ -24,6 +24,7 @@ import { LocalCall } from "./local-call.ts";
 import { limitConnections } from "../utils/connection-limit.ts";
 import type { Entrance } from "../tls/entrance.ts";
 import type { Identity } from "../tls/policy.ts";
+import { type Revocations, RevokedConnections } from "./revoked-connections.ts";
 import type { RpcService } from "./rpc.ts";
 import { UnprovenConnections } from "./unproven-connections.ts";
 import { UNREAD_MS, UnreadLimit } from "./unread-limit.ts";
@@ -53,7 +54,7 @@ const UNFINISHED_PER_STREAM = 10;
  * because it serves one request at a time.
  */
 const UNLOADED = { answersQueuedBytes: 0, unfinishedCount: 0 };
-/** How long the open calls of a connection may continue after it had to give way to others. */
+/** How long the open calls of a connection may continue after its client was told to leave. */
 const DISMISSAL_MS = 1000;
 /** How long the last answers may take to be sent when the process stops. */
 const FLUSH_TIMEOUT_MS = 500;
@@ -86,6 +87,8 @@ export interface GrpcFrontDependencies {
   readonly entrance?: Entrance;
   /** Shares connections and memory among users. It is missing on a port without users. */
   readonly sharing?: ConnectionSharesDependencies;
+  /** Says which client certificates are revoked. It is missing on a port without users. */
+  readonly revocations?: Revocations;
   readonly clock: Clock;
   /** Aborted when the process stops. */
   readonly stopping: AbortSignal;
@@ -145,6 +148,7 @@ export class GrpcFront {
   readonly #http1: Http1Server | null;
   readonly #http1Connections = new WeakMap<Socket, CallerConnection>();
   readonly #shares: ConnectionShares | null;
+  readonly #revoked: RevokedConnections | null;
   readonly #unread: UnreadLimit;
   readonly #timers: DeadlineTimers;
   readonly #slabs = new SlabPool();
@@ -161,13 +165,15 @@ export class GrpcFront {
     this.#dependencies = dependencies;
     this.#timers = new DeadlineTimers({ stepMs: 20 }, dependencies);
     this.#unread = new UnreadLimit({ timers: this.#timers, logger: dependencies.logger });
-    const { sharing, entrance } = dependencies;
+    const { sharing, entrance, revocations } = dependencies;
     const { connectionsMax } = options;
     const tlsConnectionsMax = entrance?.connectionsMax ?? connectionsMax;
     this.#shares =
       sharing === undefined
         ? null
         : new ConnectionShares({ connectionsMax, tlsConnectionsMax }, sharing);
+    this.#revoked =
+      revocations === undefined ? null : new RevokedConnections(revocations, dependencies);
     this.#calls = new CallServer(
       {
         port: options.port,
@@ -283,6 +289,7 @@ export class GrpcFront {
     }
     this.#http1?.close();
     this.#shares?.[Symbol.dispose]();
+    this.#revoked?.[Symbol.dispose]();
     this.#timers.clear();
   }
 
@@ -292,12 +299,23 @@ export class GrpcFront {
     }
     const connection = this.#shares.open((sentence) => {
       this.#countRefused();
-      client.http2?.drain(sentence);
-      this.#timers.after(DISMISSAL_MS, () => socket.destroy());
+      this.#dismiss(socket, client, sentence);
     });
     const client: Client = { connection, http2: null };
     socket.once("close", () => connection.closed());
     return client;
+  }
+
+  /** Sends a GOAWAY if the client uses HTTP/2, and soon closes the connection with its streams. */
+  #dismiss(socket: Socket, client: Client, sentence: string): void {
+    client.http2?.drain(sentence);
+    this.#timers.after(DISMISSAL_MS, () => socket.destroy());
+  }
+
+  #closeWhenRevoked(socket: Socket, client: Client, identity: Identity): void {
+    const dismiss = (sentence: string): void => this.#dismiss(socket, client, sentence);
+    this.#revoked?.add(client.connection, { identity, dismiss });
+    socket.once("close", () => this.#revoked?.remove(client.connection));
   }
 
   #settleDrain(): void {
@@ -329,6 +347,7 @@ export class GrpcFront {
         entrance.admitTls(socket, (secured, proved) => {
           wait.end();
           client.connection.secured?.();
+          this.#closeWhenRevoked(secured, client, proved);
           this.#accept(secured, { ...acceptance, identity: proved });
         });
         return;
@@ -394,6 +413,7 @@ export class GrpcFront {
         messagePacer: this.#calls.messagePacer,
         open: (options) => {
           const call = new LocalCall({ ...options, reader: exchange });
+          this.#revoked?.noteCall(load.connection, call.headers);
           this.#calls.receive(call, { headers: call.headers, ...load });
           return call;
         },
@@ -427,7 +447,8 @@ export class GrpcFront {
         memory: this.#calls.requestMemory,
         logger,
         mayContinue: client.connection.mayContinue,
-        onRequest: (stream, headers) =>
+        onRequest: (stream, headers) => {
+          this.#revoked?.noteCall(client.connection, headers);
           this.#calls.receive(stream, {
             headers,
             connection: client.connection,
@@ -435,7 +456,8 @@ export class GrpcFront {
             ...(onAdmitted === undefined ? {} : { onAdmitted }),
             answersQueuedBytes: http2.queuedBytes,
             unfinishedCount: http2.unfinishedCount,
-          }),
+          });
+        },
       },
     );
     client.http2 = http2;

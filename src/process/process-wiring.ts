@@ -7,6 +7,7 @@ import type { Logger } from "../utils/logger.ts";
 import type { AdminToken } from "../api/admin-token.ts";
 import { reportedMeters } from "../api/tenants/user-metrics.ts";
 import type { AnonymousCalls } from "../api/auth/auth-status.ts";
+import { revocationsOf } from "../api/auth/callers.ts";
 import { createEtcdRegistry } from "../api/gateway/etcd-metrics.ts";
 import { ReleaseOfAll } from "../api/etcd-version.ts";
 import { createGateway } from "../api/gateway/gateway.ts";
@@ -178,6 +179,7 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
         return state !== undefined && isShared(state);
       },
     },
+    revocations: revocationsOf(() => assigned()?.kv?.auth.state ?? null),
     tls,
     clientRequestsBytesMax: Math.min(
       REQUESTS_BYTES_MAX,

@@ -1,3 +1,4 @@
+import type { Revocations } from "../../grpc/revoked-connections.ts";
 import type { RpcContext } from "../../grpc/rpc.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
 import {
@@ -44,6 +45,17 @@ export function callersOf(holder: TokenHolder): Callers {
   return new Callers({ tokens: tokensOf(holder), clusterToken: holder.adminToken });
 }
 
+/** Tells the client port about revocations. `current` returns null while there are no users. */
+export function revocationsOf(current: () => AuthState | null): Revocations {
+  return {
+    hasToken: (headers) => TOKEN_HEADERS.some((name) => headers.get(name) !== null),
+    isRevoked: (identity) => {
+      const auth = current();
+      return auth !== null && auth.mode !== "Off" && byIdentity(identity, auth) === REVOKED;
+    },
+  };
+}
+
 type Call = Pick<RpcContext, "header" | "identity">;
 
 /** Identifies the caller of each call from its token or client certificate. */
@@ -69,13 +81,7 @@ export class Callers {
         return this.#byToken(value, auth);
       }
     }
-    const { identity } = call;
-    if (identity?.kind === "member") {
-      return CLUSTER;
-    }
-    return identity?.kind === "client" && identity.name !== null
-      ? byCertificate({ ...identity, name: identity.name }, auth)
-      : ANONYMOUS;
+    return byIdentity(call.identity, auth);
   }
 
   #byToken(value: string, auth: AuthState): Caller {
@@ -86,6 +92,15 @@ export class Callers {
     // The token's user may have been deleted, or its password changed, since the token was issued.
     return authorizationOf(user, auth).kind === "refused" ? UNPROVEN : withTenant(user, auth);
   }
+}
+
+function byIdentity(identity: Call["identity"], auth: AuthState): Caller {
+  if (identity?.kind === "member") {
+    return CLUSTER;
+  }
+  return identity?.kind === "client" && identity.name !== null
+    ? byCertificate({ ...identity, name: identity.name }, auth)
+    : ANONYMOUS;
 }
 
 /**

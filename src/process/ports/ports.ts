@@ -12,6 +12,7 @@ import type { ConnectionSharesDependencies } from "../../grpc/connection-shares.
 import { GrpcFront } from "../../grpc/grpc-front.ts";
 import type { HttpService } from "../../grpc/http/http-exchange.ts";
 import type { ReceiveWindows } from "../../grpc/http2/frame-receiver.ts";
+import type { Revocations } from "../../grpc/revoked-connections.ts";
 import type { Entrance, EntranceOptions } from "../../tls/entrance.ts";
 import type { NodeTls } from "../../tls/node-tls.ts";
 import { ClientPort } from "./client-port.ts";
@@ -40,6 +41,7 @@ export interface PortsDependencies {
   readonly metrics: CallMetrics;
   /** What the client port needs to share its connections and memory among users. */
   readonly sharing: ConnectionSharesDependencies;
+  readonly revocations: Revocations;
   readonly tls: Pick<NodeTls, "entranceOf">;
   /**
    * The memory limit for clients' unanswered requests. Clients' streaming calls have a separate
@@ -102,7 +104,7 @@ export class Ports {
     const names = dependencies.services.client.map((service) => service.name);
     this.#health = new GrpcHealth(["", ...names]);
     const connectionsMax = options.limits.connectionsMax ?? CONNECTIONS_MAX_DEFAULT;
-    const { metrics, memoryLimitBytes } = dependencies;
+    const { metrics, memoryLimitBytes, revocations } = dependencies;
     const clientConnectionsMax = planConnections({
       memoryLimitBytes,
       openFilesMax: readOpenFilesMax(),
@@ -151,7 +153,7 @@ export class Ports {
         {
           services: dependencies.services[port],
           ...(port === "client"
-            ? { http: dependencies.clientHttp, sharing: dependencies.sharing }
+            ? { http: dependencies.clientHttp, sharing: dependencies.sharing, revocations }
             : {}),
           entrance: entrances[port],
           extensions:
