@@ -3,6 +3,8 @@ import type { RpcService } from "../grpc/rpc.ts";
 import type { Clock } from "../utils/clock.ts";
 import type { AdminToken } from "./admin-token.ts";
 import type { AnonymousCalls } from "./auth/auth-status.ts";
+import type { Callers } from "./auth/callers.ts";
+import type { Tokens } from "./auth/tokens.ts";
 import type { EtcdRelease } from "./etcd-version.ts";
 import type { IntegrityPort } from "./integrity/integrity-port.ts";
 import type { NodeAccess } from "./node-access.ts";
@@ -19,6 +21,8 @@ export interface ServiceEnvironment extends NodeAccess {
   readonly integrity: IntegrityPort;
   readonly clock: Clock;
   readonly adminToken: Pick<AdminToken, "accepts" | "authorization">;
+  readonly tokens: Pick<Tokens, "issue">;
+  readonly callers: Pick<Callers, "identify">;
   /** The version of this program. */
   readonly version: string;
   /** True for the built-in key-value state machine, and false for a custom state machine. */

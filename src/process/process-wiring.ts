@@ -7,7 +7,7 @@ import type { Logger } from "../utils/logger.ts";
 import type { AdminToken } from "../api/admin-token.ts";
 import { reportedMeters } from "../api/tenants/user-metrics.ts";
 import type { AnonymousCalls } from "../api/auth/auth-status.ts";
-import { revocationsOf } from "../api/auth/callers.ts";
+import { createLogins, revocationsOf } from "../api/auth/callers.ts";
 import { createEtcdRegistry } from "../api/gateway/etcd-metrics.ts";
 import { ReleaseOfAll } from "../api/etcd-version.ts";
 import { createGateway } from "../api/gateway/gateway.ts";
@@ -136,6 +136,7 @@ export function createPorts(options: NodeProcessOptions, parts: PortParts): Port
     integrity,
     clock,
     adminToken,
+    ...createLogins(parts),
     version,
     isKv: options.stateMachine.kind === "kv",
     advertisePeerAddress: options.advertisePeerAddress,

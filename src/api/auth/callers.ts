@@ -19,6 +19,7 @@ import type { NodeAccess } from "../node-access.ts";
 import { rejectionError } from "../status.ts";
 import type { AnonymousCalls } from "./auth-status.ts";
 import type { MethodRule } from "./method-rules.ts";
+import { isRotatedOut } from "./password-hashes.ts";
 import { Tokens } from "./tokens.ts";
 
 /**
@@ -27,22 +28,27 @@ import { Tokens } from "./tokens.ts";
  */
 const TOKEN_HEADERS = ["token", "authorization"] as const;
 
-/** What is needed to identify callers: the cluster's admin token and the running node. */
+/** What is needed to identify the callers of a running node. */
 export interface TokenHolder extends Pick<NodeAccess, "running"> {
-  readonly adminToken: Pick<AdminToken, "accepts" | "authorization">;
+  readonly callers: Pick<Callers, "identify">;
   readonly anonymousCalls: Pick<AnonymousCalls, "note">;
 }
 
-/** Creates the issuer and verifier of login tokens for this node's cluster. */
-export function tokensOf({ adminToken, running }: Omit<TokenHolder, "anonymousCalls">): Tokens {
-  return new Tokens({
+interface LoginsDependencies extends Pick<NodeAccess, "running"> {
+  readonly adminToken: Pick<AdminToken, "accepts" | "authorization">;
+}
+
+/** Creates the objects that all services of a process share to issue and to check logins. */
+export function createLogins(dependencies: LoginsDependencies): {
+  readonly tokens: Tokens;
+  readonly callers: Callers;
+} {
+  const { adminToken, running } = dependencies;
+  const tokens = new Tokens({
     secret: () => adminToken.authorization(),
     clusterId: () => running().node.position().clusterId,
   });
-}
-
-export function callersOf(holder: TokenHolder): Callers {
-  return new Callers({ tokens: tokensOf(holder), clusterToken: holder.adminToken });
+  return { tokens, callers: new Callers({ tokens, clusterToken: adminToken }) };
 }
 
 /** Tells the client port about revocations. `current` returns null while there are no users. */
@@ -60,11 +66,11 @@ type Call = Pick<RpcContext, "header" | "identity">;
 
 /** Identifies the caller of each call from its token or client certificate. */
 export class Callers {
-  readonly #tokens: Pick<Tokens, "read">;
+  readonly #tokens: Pick<Tokens, "read" | "extend">;
   readonly #clusterToken: Pick<AdminToken, "accepts">;
 
   constructor(dependencies: {
-    readonly tokens: Pick<Tokens, "read">;
+    readonly tokens: Pick<Tokens, "read" | "extend">;
     readonly clusterToken: Pick<AdminToken, "accepts">;
   }) {
     this.#tokens = dependencies.tokens;
@@ -85,12 +91,19 @@ export class Callers {
   }
 
   #byToken(value: string, auth: AuthState): Caller {
-    const user = this.#tokens.read(value.replace(/^Bearer /, ""));
-    if (user === null) {
+    const token = this.#tokens.read(value.replace(/^Bearer /, ""));
+    if (token === null) {
       return this.#clusterToken.accepts(value) ? CLUSTER : UNPROVEN;
     }
+    const user = { kind: "user", name: token.name, revision: token.revision } as const;
     // The token's user may have been deleted, or its password changed, since the token was issued.
-    return authorizationOf(user, auth).kind === "refused" ? UNPROVEN : withTenant(user, auth);
+    if (authorizationOf(user, auth).kind === "refused") {
+      return UNPROVEN;
+    }
+    if (!isRotatedOut(token.passwordId, auth.users.get(token.name))) {
+      this.#tokens.extend(token);
+    }
+    return withTenant(user, auth);
   }
 }
 

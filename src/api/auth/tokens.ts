@@ -1,11 +1,8 @@
 import { Buffer } from "node:buffer";
 import { createHmac, timingSafeEqual } from "node:crypto";
-import type { Caller } from "../../model/caller.ts";
+import { UsedTokens, type VerifiedToken } from "./used-tokens.ts";
 
-/**
- * How long a login token is valid. Clients log in again when it expires, or at once if their
- * password changes.
- */
+/** How long a login token is valid after it was issued, and after each use. */
 const LIFETIME_S = 3600;
 /** Longer tokens are rejected without parsing. The tokens that members issue are far shorter. */
 const TOKEN_LENGTH_MAX = 4096;
@@ -25,10 +22,12 @@ export interface TokensDependencies {
 /**
  * Issues and verifies the login tokens (JWTs) that users get for their password. Every member
  * accepts every token, because all members sign with the same secret. So a login writes nothing,
- * and a snapshot contains no signing key.
+ * and a snapshot contains no signing key. Each member extends the tokens that are used at it, so a
+ * process must have only one instance of this class.
  */
 export class Tokens {
   readonly #dependencies: TokensDependencies;
+  #signer: Signer | null = null;
 
   constructor(dependencies: TokensDependencies) {
     this.#dependencies = dependencies;
@@ -38,44 +37,83 @@ export class Tokens {
    * Issues a login token. `revision` is the version number that the stored users and roles had when
    * the password was checked.
    */
-  issue({ name, revision }: { readonly name: string; readonly revision: number }): string {
-    const exp = Math.floor(this.#now() / 1000) + LIFETIME_S;
-    const signed = `${HEADER}.${encode({ username: name, revision, exp })}`;
-    return `${signed}.${this.#sign(signed).toString("base64url")}`;
+  issue({ name, revision, passwordId }: Omit<VerifiedToken, "text">): string {
+    const exp = this.#nowSeconds() + LIFETIME_S;
+    const signed = `${HEADER}.${encode({ username: name, revision, exp, pid: passwordId })}`;
+    return `${signed}.${this.#sign(signed)}`;
   }
 
-  /** Returns the user of a login token, or null if no member issued the token or it has expired. */
-  read(token: string): Extract<Caller, { kind: "user" }> | null {
-    const [header, payload, signature, ...rest] =
-      token.length > TOKEN_LENGTH_MAX ? [] : token.split(".");
+  /** Returns what a login token says, or null if no member issued the token or it has expired. */
+  read(text: string): VerifiedToken | null {
+    if (text.length > TOKEN_LENGTH_MAX || !text.startsWith(HEADER)) {
+      return null;
+    }
+    return this.#currentSigner().used.find(text, this.#nowSeconds()) ?? this.#verify(text);
+  }
+
+  /**
+   * Starts the lifetime of a token again, which also spares its next uses the signature check. Call
+   * this right after `read` has returned the token.
+   */
+  extend(token: VerifiedToken): void {
+    const now = this.#nowSeconds();
+    // The secret is not read again, so that the token stays tied to the one that has verified it.
+    this.#signer?.used.keep(token, now, now + LIFETIME_S);
+  }
+
+  #verify(text: string): VerifiedToken | null {
+    const [header, payload, signature, ...rest] = text.split(".");
     if (header !== HEADER || payload === undefined || signature === undefined || rest.length > 0) {
       return null;
     }
-    const expected = this.#sign(`${header}.${payload}`);
-    const found = Buffer.from(signature, "base64url");
+    // Comparing the encoded signatures gives each token a single spelling to be remembered under.
+    const expected = Buffer.from(this.#sign(`${header}.${payload}`));
+    const found = Buffer.from(signature);
     if (found.length !== expected.length || !timingSafeEqual(found, expected)) {
       return null;
     }
     const claims: unknown = JSON.parse(Buffer.from(payload, "base64url").toString());
-    return !isClaims(claims) || claims.exp * 1000 <= this.#now()
-      ? null
-      : { kind: "user", name: claims.username, revision: claims.revision };
+    if (!isClaims(claims) || claims.exp <= this.#nowSeconds()) {
+      return null;
+    }
+    const passwordId = typeof claims.pid === "string" ? claims.pid : null;
+    return { text, name: claims.username, revision: claims.revision, passwordId };
   }
 
-  #sign(text: string): Buffer {
-    const { secret, clusterId } = this.#dependencies;
-    return createHmac("sha256", `users of ${clusterId()}: ${secret()}`).update(text).digest();
+  #sign(text: string): string {
+    const { secret, clusterId } = this.#currentSigner();
+    return createHmac("sha256", `users of ${clusterId}: ${secret}`)
+      .update(text)
+      .digest("base64url");
   }
 
-  #now(): number {
-    return (this.#dependencies.time ?? Date.now)();
+  #currentSigner(): Signer {
+    const secret = this.#dependencies.secret();
+    const clusterId = this.#dependencies.clusterId();
+    if (this.#signer?.secret !== secret || this.#signer.clusterId !== clusterId) {
+      this.#signer = { secret, clusterId, used: new UsedTokens() };
+    }
+    return this.#signer;
   }
+
+  #nowSeconds(): number {
+    return Math.floor((this.#dependencies.time ?? Date.now)() / 1000);
+  }
+}
+
+/** A signing key, and the tokens that it has verified. They are forgotten when the key changes. */
+interface Signer {
+  readonly secret: string;
+  readonly clusterId: string;
+  readonly used: UsedTokens;
 }
 
 interface Claims {
   readonly username: string;
   readonly revision: number;
   readonly exp: number;
+  /** The id of the password. Older releases neither write nor read it. */
+  readonly pid?: unknown;
 }
 
 function isClaims(claims: unknown): claims is Claims {

@@ -2,7 +2,7 @@ import type { Registry } from "prom-client";
 import { isLimited, type Party } from "../../fairness/party.ts";
 import type { HttpExchange, HttpService } from "../../grpc/http/http-exchange.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
-import { callersOf, whyNotCall, type TokenHolder } from "../auth/callers.ts";
+import { whyNotCall, type TokenHolder } from "../auth/callers.ts";
 import type { ServiceEnvironment } from "../service-environment.ts";
 import { isShared } from "../tenants/work-share.ts";
 import { type HealthAccess, clientChecks } from "./health.ts";
@@ -77,7 +77,7 @@ function sharingParty(
     return null;
   }
   const call = { header: (name: string) => metadata[name] ?? null, identity: null };
-  const party = host.meters.partyOf(callersOf(host).identify(call, auth));
+  const party = host.meters.partyOf(host.callers.identify(call, auth));
   return party !== null && isLimited(party) ? party : null;
 }
 
@@ -126,7 +126,7 @@ function whyNotServeMetrics(
     return null;
   }
   const call = { header: (name: string) => exchange.header(name), identity: null };
-  const caller = callersOf(holder).identify(call, auth);
+  const caller = holder.callers.identify(call, auth);
   if (caller.kind === "anonymous") {
     holder.anonymousCalls.note("/metrics", exchange.peerName);
   }

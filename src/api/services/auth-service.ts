@@ -12,8 +12,9 @@ import {
   USER_NOT_FOUND,
 } from "../../state-machine/kv/auth/auth-texts.ts";
 import type { ProposalRefusal } from "../../state-machine/types.ts";
-import { callersOf, type Callers, whyNotCall, tokensOf } from "../auth/callers.ts";
+import { type Callers, whyNotCall } from "../auth/callers.ts";
 import { checkRoot } from "../auth/key-rights.ts";
+import { passwordIdOf, validHashes } from "../auth/password-hashes.ts";
 import { Passwords } from "../auth/passwords.ts";
 import type { Tokens } from "../auth/tokens.ts";
 import { type NodeAccess, runningKv } from "../node-access.ts";
@@ -46,8 +47,8 @@ export const registration: ServiceRegistration = {
   create: (environment) =>
     createAuthService({
       access: environment,
-      tokens: tokensOf(environment),
-      callers: callersOf(environment),
+      tokens: environment.tokens,
+      callers: environment.callers,
       passwords: new Passwords(environment.fairness),
       meters: environment.meters,
     }),
@@ -211,14 +212,16 @@ class AuthService {
     if (auth.mode === "Off") {
       throw refusal(AUTH_NOT_ENABLED);
     }
-    const { hash = null, managed, since = 0 } = auth.users.get(name) ?? {};
-    const previous = managed?.previous ?? null;
-    const isRight =
-      (await passwords.isRight({ name, password, hash }, context)) ||
-      (previous !== null &&
-        Date.now() < previous.untilSeconds * 1000 &&
-        (await passwords.isRight({ name, password, hash: previous.hash }, context)));
-    if (!isRight) {
+    const user = auth.users.get(name);
+    const { managed, since = 0 } = user ?? {};
+    let passwordId: string | null = null;
+    for (const hash of validHashes(user)) {
+      if ((await passwords.isRight({ name, password, hash }, context)) && hash !== null) {
+        passwordId = passwordIdOf(hash);
+        break;
+      }
+    }
+    if (passwordId === null) {
       throw refusal(AUTH_FAILED);
     }
     // A login token normally holds the current auth revision (the counter of changes to users and
@@ -230,7 +233,7 @@ class AuthService {
     // The connection now belongs to the user, even if the client makes no other call for a while.
     context.party = meters.partyOf({ kind: "user", name, revision }) ?? context.party;
     context.chargeParty?.();
-    return { header, token: tokens.issue({ name, revision }) };
+    return { header, token: tokens.issue({ name, revision, passwordId }) };
   }
 
   async addUser(

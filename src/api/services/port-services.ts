@@ -1,6 +1,5 @@
 import type { RpcService } from "../../grpc/rpc.ts";
 import { type AdminToken, requireToken } from "../admin-token.ts";
-import { callersOf } from "../auth/callers.ts";
 import { actAsCluster, guardService } from "../auth/guarded-service.ts";
 import { honorLeaderRequirement } from "./leader-requirement.ts";
 import type { ServiceEnvironment, ServiceRegistration } from "../service-environment.ts";
@@ -26,7 +25,7 @@ export function createPortServices(
   const on = (port: ServiceRegistration["port"]): readonly ServiceRegistration[] =>
     all.filter((registration) => registration.port === port);
   const guarded = (service: RpcService): RpcService => requireToken(service, token);
-  const callers = callersOf(environment);
+  const { callers } = environment;
   const forClients = (service: RpcService): RpcService =>
     guardService(meterService(service, environment.meters), { access: environment, callers });
   return {

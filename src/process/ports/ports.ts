@@ -18,7 +18,7 @@ import type { NodeTls } from "../../tls/node-tls.ts";
 import { ClientPort } from "./client-port.ts";
 import { HttpServer } from "./http-server.ts";
 import type { NodeProcessOptions } from "../options.ts";
-import { callersOf, type TokenHolder } from "../../api/auth/callers.ts";
+import type { TokenHolder } from "../../api/auth/callers.ts";
 import { guardService } from "../../api/auth/guarded-service.ts";
 import { GrpcHealth } from "../../api/services/grpc-health.ts";
 import { type HealthAccess, probeChecks } from "../../api/gateway/health.ts";
@@ -109,7 +109,7 @@ export class Ports {
       memoryLimitBytes,
       openFilesMax: readOpenFilesMax(),
     });
-    const callers = callersOf(dependencies.health);
+    const { callers } = dependencies.health;
     const entranceOf = (guarded: EntranceOptions): Entrance => {
       const { port } = guarded;
       const entrance = dependencies.tls.entranceOf(guarded, {

@@ -64,6 +64,8 @@ function services(facts: { readonly isKv: boolean }): ReturnType<typeof createPo
     },
     clock,
     adminToken: { accepts: () => false, authorization: () => TOKEN },
+    tokens: { issue: refuse("a token was asked for") },
+    callers: { identify: refuse("the caller was asked for") },
     version: "1.2.3",
     advertisePeerAddress: null,
     requestTimeoutMs: 1000,
