@@ -102,7 +102,7 @@ type Route = ServedMethod &
   );
 
 /** A connection, and the resources that earlier requests still occupy on it. */
-export interface ConnectionLoad {
+interface ConnectionLoad {
   readonly connection: CallerConnection;
   /** Bytes of answers on this connection that the client has not read yet. */
   readonly answersQueuedBytes: number;
@@ -113,7 +113,7 @@ export interface ConnectionLoad {
 /** A new request, together with the load of the connection that it arrived on. */
 export interface IncomingRequest extends ConnectionLoad {
   readonly headers: RequestHeaders;
-  /** Who the client's certificate says it is. Missing for plaintext and in-process calls. */
+  /** Who the client's certificate says it is. It is missing on a plaintext connection. */
   readonly identity?: Identity;
   /**
    * Called once the service has checked a call's headers, such as its token, and accepted the call.

@@ -6,7 +6,7 @@ import type { HostPort } from "../utils/host-port.ts";
 import { listen } from "../utils/listen.ts";
 import type { Logger } from "../utils/logger.ts";
 import type { CallMetrics } from "./call-metrics.ts";
-import { CallServer, type ConnectionLoad } from "./call-server.ts";
+import { CallServer, type IncomingRequest } from "./call-server.ts";
 import {
   type CallerConnection,
   ConnectionShares,
@@ -146,7 +146,7 @@ export class GrpcFront {
    */
   readonly #unproven: UnprovenConnections | null;
   readonly #http1: Http1Server | null;
-  readonly #http1Connections = new WeakMap<Socket, CallerConnection>();
+  readonly #http1Connections = new WeakMap<Socket, Pick<IncomingRequest, "connection" | "identity">>();
   readonly #shares: ConnectionShares | null;
   readonly #revoked: RevokedConnections | null;
   readonly #unread: UnreadLimit;
@@ -213,12 +213,12 @@ export class GrpcFront {
               clock: dependencies.clock,
               memory: this.#calls.requestMemory,
               serve: (exchange, socket) => {
-                const connection = this.#http1Connections.get(socket);
+                const accepted = this.#http1Connections.get(socket);
                 assert(
-                  connection !== undefined,
+                  accepted !== undefined,
                   "an HTTP/1.1 request came on a socket that was not accepted",
                 );
-                void this.#serveHttp(exchange, { ...UNLOADED, connection });
+                void this.#serveHttp(exchange, { ...UNLOADED, ...accepted });
               },
               onClosed: () => this.#settleDrain(),
             },
@@ -396,7 +396,11 @@ export class GrpcFront {
     acceptance: Acceptance & { readonly deadlineMs: number },
   ): void {
     if (protocol === "http1" && this.#http1 !== null) {
-      this.#http1Connections.set(socket, acceptance.client.connection);
+      const { client, identity } = acceptance;
+      this.#http1Connections.set(socket, {
+        connection: client.connection,
+        ...(identity === null ? {} : { identity }),
+      });
       this.#http1.accept(socket);
     } else {
       this.#serveHttp2(socket, acceptance);
@@ -404,10 +408,11 @@ export class GrpcFront {
   }
 
   /** Passes a request that is not gRPC to the port's HTTP service. */
-  async #serveHttp(exchange: HttpExchange, load: ConnectionLoad): Promise<void> {
+  async #serveHttp(exchange: HttpExchange, load: Omit<IncomingRequest, "headers">): Promise<void> {
     const { http, logger } = this.#dependencies;
     try {
       await http?.(exchange, {
+        identity: load.identity ?? null,
         messageBytesMax: this.#calls.messageBytesMax,
         requestMemory: this.#calls.requestMemory,
         messagePacer: this.#calls.messagePacer,

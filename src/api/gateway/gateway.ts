@@ -2,6 +2,7 @@ import type { Registry } from "prom-client";
 import { isLimited, type Party } from "../../fairness/party.ts";
 import type { HttpExchange, HttpService } from "../../grpc/http/http-exchange.ts";
 import { RPC_CODE, RpcError } from "../../grpc/rpc-error.ts";
+import type { Identity } from "../../tls/policy.ts";
 import { whyNotCall, type TokenHolder } from "../auth/callers.ts";
 import type { ServiceEnvironment } from "../service-environment.ts";
 import { isShared } from "../tenants/work-share.ts";
@@ -36,7 +37,7 @@ export function createGateway(dependencies: GatewayDependencies): HttpService {
     const module = await import("./json-calls.ts");
     return new module.JsonCalls({
       fairness: host.fairness,
-      partyOf: (metadata) => sharingParty(metadata, host),
+      partyOf: (metadata, identity) => sharingParty(metadata, identity, host),
     });
   };
   return async (exchange, calls) => {
@@ -52,7 +53,7 @@ export function createGateway(dependencies: GatewayDependencies): HttpService {
     }
     const [, api = null] = API_PATH.exec(url.pathname) ?? [];
     if (api === null) {
-      await answerPage(exchange, url, dependencies);
+      await answerPage(exchange, { url, identity: calls.identity }, dependencies);
       return;
     }
     const path = METHOD_PATHS.get(api);
@@ -67,23 +68,24 @@ export function createGateway(dependencies: GatewayDependencies): HttpService {
   };
 }
 
-/** Returns the party that sent this metadata, or null if it need not leave time for others. */
+/** Returns the party with these credentials, or null if it need not leave time for others. */
 function sharingParty(
   metadata: Readonly<Record<string, string>>,
+  identity: Identity | null,
   host: GatewayDependencies["host"],
 ): Party | null {
   const auth = host.running().kv?.auth.state;
   if (auth === undefined || auth.mode === "Off" || !isShared(auth)) {
     return null;
   }
-  const call = { header: (name: string) => metadata[name] ?? null, identity: null };
+  const call = { header: (name: string) => metadata[name] ?? null, identity };
   const party = host.meters.partyOf(host.callers.identify(call, auth));
   return party !== null && isLimited(party) ? party : null;
 }
 
 async function answerPage(
   exchange: HttpExchange,
-  url: URL,
+  { url, identity }: { readonly url: URL; readonly identity: Identity | null },
   { host, registry }: Omit<GatewayDependencies, "isOwnName">,
 ): Promise<void> {
   const { pathname } = url;
@@ -103,7 +105,7 @@ async function answerPage(
       JSON.stringify({ etcdserver: server, etcdcluster: storage, storage }),
     );
   } else {
-    const refusal = whyNotServeMetrics(exchange, host);
+    const refusal = whyNotServeMetrics(exchange, identity, host);
     if (refusal !== null) {
       answerError(exchange, refusal);
       return;
@@ -119,16 +121,21 @@ async function answerPage(
  */
 function whyNotServeMetrics(
   exchange: Pick<HttpExchange, "header" | "peerName">,
+  identity: Identity | null,
   holder: TokenHolder,
 ): RpcError | null {
   const auth = holder.running().kv?.auth.state;
   if (auth === undefined || auth.mode === "Off") {
     return null;
   }
-  const call = { header: (name: string) => exchange.header(name), identity: null };
+  const call = { header: (name: string) => exchange.header(name), identity };
   const caller = holder.callers.identify(call, auth);
   if (caller.kind === "anonymous") {
     holder.anonymousCalls.note("/metrics", exchange.peerName);
   }
-  return whyNotCall("root", caller, auth);
+  const refusal = whyNotCall("root", caller, auth);
+  // The mode Allow serves anonymous scrapers, so a certificate must not make a scraper worse off.
+  return refusal !== null && identity !== null && auth.mode === "Allow"
+    ? whyNotServeMetrics(exchange, null, holder)
+    : refusal;
 }

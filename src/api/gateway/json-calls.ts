@@ -31,8 +31,8 @@ interface Requested {
 
 export interface JsonCallsDependencies {
   readonly fairness: FairBudgetDependencies;
-  /** Returns the party of a call with this gRPC metadata, or null if it has no neighbours. */
-  readonly partyOf: (metadata: Readonly<Record<string, string>>) => Party | null;
+  /** Returns the party of a call with these credentials, or null if it has no neighbours. */
+  readonly partyOf: (metadata: Readonly<Record<string, string>>, identity: LocalCalls["identity"]) => Party | null;
 }
 
 /** Calls gRPC methods for requests in JSON, as etcd's gateway does. */
@@ -71,7 +71,7 @@ export class JsonCalls {
     try {
       using body = new RequestBody(requested);
       const text = await this.#readBody(body);
-      const party = (): Party | null => this.#partyOf(metadataOf(exchange));
+      const party = (): Party | null => this.#partyOf(metadataOf(exchange), calls.identity);
       const request = await this.#turns.run(
         { characters: text.length, party, memory: calls.requestMemory },
         () => messageFromJson(method.request, text),

@@ -1,3 +1,4 @@
+import type { Identity } from "../../tls/policy.ts";
 import type { LocalCall, LocalCallOptions } from "../local-call.ts";
 import type { MessagePacer } from "../message-pacer.ts";
 import type { RequestMemory } from "../request-memory.ts";
@@ -42,6 +43,8 @@ export interface HttpExchange extends ResponseReader {
 
 /** Lets an HTTP service call the gRPC services of its port within the process. */
 export interface LocalCalls {
+  /** Who the client's TLS certificate says it is, or null for a plaintext connection. */
+  readonly identity: Identity | null;
   /** The size limit for the protobuf message of a call. */
   readonly messageBytesMax: number;
   /** The memory budget that all HTTP and gRPC requests on this listening port share. */

@@ -2,7 +2,7 @@ import { request as httpsRequest } from "node:https";
 import { join } from "node:path";
 import { type ChannelCredentials, credentials } from "@grpc/grpc-js";
 import { expect, it, onTestFinished } from "vitest";
-import { authpb, etcdserverpb } from "../../../src/gen/proto.js";
+import { authpb, etcdserverpb, raft } from "../../../src/gen/proto.js";
 import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
 import type { KeyPair } from "../../../src/operator/cluster-certificates/issue.ts";
 import { parseHostPort } from "../../../src/utils/host-port.ts";
@@ -10,6 +10,7 @@ import { eventually } from "../../support/eventually.ts";
 import { createNodeFolder, RaftNodeProcess } from "../../support/raft-node-process.ts";
 import { TestCa, writeCertificates } from "../../support/test-certificates.ts";
 import { tellPolicy } from "../../support/tls-cluster.ts";
+import { UserManager } from "../../support/user-client.ts";
 import { WatchClient } from "../../support/watch-client.ts";
 import { bytes, type Codec, TestClient } from "./grpc-client.ts";
 
@@ -112,10 +113,13 @@ it("Kamaji's tenants are users by their certificates, until they are deleted", a
   const watch = WatchClient.connect(address, { security: securityOf(pair) });
   watch.create({ key: "/t1/", rangeEnd: "/t10" });
   expect(await watch.receive()).toMatchObject({ created: true, canceled: false });
-  // The gateway never uses a certificate: otherwise it could be the server's own.
-  expect(await rangeAsJson(address, { ca: cluster.certificate, pair })).toMatchObject({
-    message: "etcdserver: user name is empty",
-  });
+  const server = { address, ca: cluster.certificate };
+  expect(await askByHttp1(server, pair, "/t1/a")).toContain('"count":"1"');
+  expect(await askByHttp1(server, pair, "/t2/a")).toContain("permission denied");
+  expect(await askByHttp1(server, null, "/t1/a")).toContain("user name is empty");
+  expect(await askByHttp1(server, await clients.issueTo("root"))).toContain("# HELP");
+  expect(await askByHttp1(server, pair)).toContain("permission denied");
+  expect(await askByHttp1(server, null)).toContain("user name is empty");
 
   await auth("RoleDelete", pb.AuthRoleDeleteRequest, pb.AuthRoleDeleteResponse, { role: "t1" });
   const remove = { request: pb.DeleteRangeRequest, response: pb.DeleteRangeResponse };
@@ -128,21 +132,30 @@ it("Kamaji's tenants are users by their certificates, until they are deleted", a
   await expect(tenant.get("/t1/a")).rejects.toMatchObject(DENIED);
   await expect(connect(pair).put("/t1/a", "2")).rejects.toMatchObject(DENIED);
   await watch.leave();
+
+  const users = new UserManager(node);
+  onTestFinished(() => users.close());
+  await users.put({ name: "scraper" });
+  await users.setMode(raft.v1.AuthMode.AUTH_MODE_ALLOW);
+  expect(await askByHttp1(server, await clients.issueTo("scraper"))).toContain("# HELP");
 });
 
-async function rangeAsJson(
-  address: string,
-  { ca, pair }: { readonly ca: string; readonly pair: KeyPair },
-): Promise<unknown> {
-  const options = { ...parseHostPort(address), path: "/v3/kv/range", method: "POST", ca };
+/** Reads a key through the JSON API, or `/metrics` if no key is given. */
+async function askByHttp1(
+  { address, ca }: { readonly address: string; readonly ca: string },
+  pair: KeyPair | null,
+  key?: string,
+): Promise<string> {
+  const target = key === undefined ? { path: "/metrics" } : { path: "/v3/kv/range", method: "POST" };
+  const options = { ...parseHostPort(address), ...target, ca };
   return await new Promise((resolve, reject) => {
-    const identity = { cert: pair.certificate, key: pair.key };
+    const identity = pair === null ? {} : { cert: pair.certificate, key: pair.key };
     const request = httpsRequest({ ...options, ...identity }, (response) => {
       const chunks: Buffer[] = [];
       response.on("data", (chunk: Buffer) => chunks.push(chunk));
-      response.on("end", () => resolve(JSON.parse(Buffer.concat(chunks).toString())));
+      response.on("end", () => resolve(Buffer.concat(chunks).toString()));
     });
     request.on("error", reject);
-    request.end(JSON.stringify({ key: Buffer.from("/t1/a").toString("base64") }));
+    request.end(key === undefined ? "" : JSON.stringify({ key: Buffer.from(key).toString("base64") }));
   });
 }

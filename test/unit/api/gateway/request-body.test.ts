@@ -31,6 +31,7 @@ function exchangeOf(pieces: readonly string[], length: number | null = null): Ht
 
 function callsWith(options: { readonly bytesMax?: number } = {}): LocalCalls {
   return {
+    identity: null,
     messageBytesMax: 3000,
     requestMemory: new RequestMemory({ bytesMax: options.bytesMax ?? 1_000_000 }),
     messagePacer: new MessagePacer(),
