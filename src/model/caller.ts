@@ -21,7 +21,7 @@ export interface Tenant {
 export type Caller =
   | { readonly kind: "anonymous" }
   /** The caller has presented credentials that are not valid, or no longer valid. */
-  | { readonly kind: "unproven"; readonly isRevoked?: true }
+  | { readonly kind: "unproven"; readonly isRevoked?: true; readonly needsPassword?: true }
   /**
    * The caller is a cluster member, the operator, or whoever else has the cluster's shared
    * authentication token.
@@ -44,6 +44,8 @@ export type Caller =
 export const ANONYMOUS: Caller = { kind: "anonymous" };
 export const UNPROVEN: Caller = { kind: "unproven" };
 export const REVOKED: Caller = { kind: "unproven", isRevoked: true };
+/** The caller has only the certificate of a root user that must log in with its password. */
+export const NEEDS_PASSWORD: Caller = { kind: "unproven", needsPassword: true };
 export const CLUSTER: Caller = { kind: "cluster" };
 
 /**

@@ -13,17 +13,19 @@ interface Tally {
   nextLogAtMs: number;
 }
 
-/** Logs why connections are refused: each reason at once, and then at most once a minute. */
+/** Logs why clients are refused: each reason at once, and then at most once a minute. */
 export class RefusalLog {
   readonly #port: string;
+  readonly #message: string;
   readonly #dependencies: { readonly clock: Clock; readonly logger: Logger };
   readonly #tallies = new Map<string, Tally>();
 
   constructor(
-    options: { readonly port: string },
+    options: { readonly port: string; readonly message?: string },
     dependencies: { readonly clock: Clock; readonly logger: Logger },
   ) {
     this.#port = options.port;
+    this.#message = options.message ?? "connection refused";
     this.#dependencies = dependencies;
   }
 
@@ -33,7 +35,7 @@ export class RefusalLog {
     tally.count += 1;
     if (now >= tally.nextLogAtMs) {
       const { count } = tally;
-      this.#dependencies.logger.warn("connection refused", {
+      this.#dependencies.logger.warn(this.#message, {
         port: this.#port,
         reason,
         peer,

@@ -5,15 +5,19 @@ import {
   ANONYMOUS,
   type Caller,
   CLUSTER,
+  NEEDS_PASSWORD,
   REVOKED,
   tenantOfCaller,
   UNPROVEN,
 } from "../../model/caller.ts";
-import type { AuthState } from "../../state-machine/kv/auth/auth-state.ts";
+import { type AuthState, needsPassword } from "../../state-machine/kv/auth/auth-state.ts";
 import type { AuthTable } from "../../state-machine/kv/auth/auth-table.ts";
-import { PERMISSION_DENIED } from "../../state-machine/kv/auth/auth-texts.ts";
+import { PERMISSION_DENIED, ROOT_PASSWORD_ADVICE } from "../../state-machine/kv/auth/auth-texts.ts";
 import type { Rights } from "../../state-machine/kv/auth/rights.ts";
 import type { ProposalRefusal } from "../../state-machine/types.ts";
+import { RefusalLog } from "../../tls/refusal-log.ts";
+import type { Clock } from "../../utils/clock.ts";
+import type { Logger } from "../../utils/logger.ts";
 import type { AdminToken } from "../admin-token.ts";
 import type { NodeAccess } from "../node-access.ts";
 import { rejectionError } from "../status.ts";
@@ -36,6 +40,8 @@ export interface TokenHolder extends Pick<NodeAccess, "running"> {
 
 interface LoginsDependencies extends Pick<NodeAccess, "running"> {
   readonly adminToken: Pick<AdminToken, "accepts" | "authorization">;
+  readonly clock: Clock;
+  readonly logger: Logger;
 }
 
 /** Creates the objects that all services of a process share to issue and to check logins. */
@@ -48,7 +54,8 @@ export function createLogins(dependencies: LoginsDependencies): {
     secret: () => adminToken.authorization(),
     clusterId: () => running().node.position().clusterId,
   });
-  return { tokens, callers: new Callers({ tokens, clusterToken: adminToken }) };
+  const refusals = new RefusalLog({ port: "client", message: "login refused" }, dependencies);
+  return { tokens, callers: new Callers({ tokens, clusterToken: adminToken, refusals }) };
 }
 
 /** Tells the client port about revocations. `current` returns null while there are no users. */
@@ -62,19 +69,22 @@ export function revocationsOf(current: () => AuthState | null): Revocations {
   };
 }
 
-type Call = Pick<RpcContext, "header" | "identity">;
+type Call = Pick<RpcContext, "header" | "identity" | "peer">;
 
 /** Identifies the caller of each call from its token or client certificate. */
 export class Callers {
   readonly #tokens: Pick<Tokens, "read" | "extend">;
   readonly #clusterToken: Pick<AdminToken, "accepts">;
+  readonly #refusals: Pick<RefusalLog, "note"> | undefined;
 
   constructor(dependencies: {
     readonly tokens: Pick<Tokens, "read" | "extend">;
     readonly clusterToken: Pick<AdminToken, "accepts">;
+    readonly refusals?: Pick<RefusalLog, "note">;
   }) {
     this.#tokens = dependencies.tokens;
     this.#clusterToken = dependencies.clusterToken;
+    this.#refusals = dependencies.refusals;
   }
 
   /**
@@ -87,7 +97,14 @@ export class Callers {
         return this.#byToken(value, auth);
       }
     }
-    return byIdentity(call.identity, auth);
+    const { identity } = call;
+    const caller = byIdentity(identity, auth);
+    // A lookup without an address only finds out whom to charge. The call itself follows.
+    if (caller === NEEDS_PASSWORD && identity?.kind === "client" && call.peer !== undefined) {
+      const reason = `user ${JSON.stringify(identity.name)}: ${ROOT_PASSWORD_ADVICE}`;
+      this.#refusals?.note(reason, call.peer);
+    }
+    return caller;
   }
 
   #byToken(value: string, auth: AuthState): Caller {
@@ -137,8 +154,7 @@ function byCertificate(
       ? withTenant(caller, auth)
       : REVOKED;
   }
-  const rights = authorizationOf(caller, auth);
-  return user.hash !== null && rights.kind === "rights" && rights.isRoot ? UNPROVEN : caller;
+  return needsPassword(user) ? NEEDS_PASSWORD : caller;
 }
 
 /** A caller's permissions, or the reason why the caller may do nothing at all. */

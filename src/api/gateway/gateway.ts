@@ -128,7 +128,7 @@ function whyNotServeMetrics(
   if (auth === undefined || auth.mode === "Off") {
     return null;
   }
-  const call = { header: (name: string) => exchange.header(name), identity };
+  const call = { header: (name: string) => exchange.header(name), identity, peer: exchange.peerName };
   const caller = holder.callers.identify(call, auth);
   if (caller.kind === "anonymous") {
     holder.anonymousCalls.note("/metrics", exchange.peerName);

@@ -19,7 +19,7 @@ import type { KeyValueWrite } from "../../model/key-value.ts";
 import { ConfigurationError } from "../../process/process-outcome.ts";
 import { BboltFile } from "./bbolt-file.ts";
 import { type EventPosition, parseEventKey } from "./etcd-keys.ts";
-import { readEtcdUsers } from "./etcd-users.ts";
+import { lostFromEtcd, readEtcdUsers } from "./etcd-users.ts";
 import { readPieces, type SeekableFile } from "../seekable-file.ts";
 import type { Snapshot } from "../snapshot.ts";
 import { SnapshotCheck } from "../snapshot-check.ts";
@@ -81,7 +81,7 @@ export async function openEtcdSnapshot(
     origin: "an etcd",
     stageTo: async (stage) => {
       await reading(source, (file) => stageEtcd(path, { facts, file, stage }));
-      return [];
+      return lostFromEtcd(facts.auth);
     },
   };
 }

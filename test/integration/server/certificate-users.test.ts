@@ -1,5 +1,6 @@
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { credentials } from "@grpc/grpc-js";
+import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import { authpb, etcdserverpb as pb } from "../../../src/gen/proto.js";
 import type { KeyPair } from "../../../src/operator/cluster-certificates/issue.ts";
 import { eventually } from "../../support/eventually.ts";
@@ -83,6 +84,16 @@ it("makes nobody a member, or a root that has a password, by a CA for clients", 
   expect(await mayPut(await members.issue(), "other")).toBe(true);
   expect(await mayPut(await clients.issue(), "other")).toBe(false);
   expect(await mayPut(await clients.issueTo("root"), "other")).toBe(false);
+});
+
+it("tells a root user and the log that its password keeps its certificate from working", async () => {
+  const { certificate, key } = await clients.issueTo("root");
+  const security = credentials.createSsl(Buffer.from(members.certificate), Buffer.from(key), Buffer.from(certificate));
+  const client = new TestClient(node.addresses.client, security);
+  onTestFinished(() => client.close());
+
+  await expect(client.put("a", "1")).rejects.toThrow(/role root and a password.*--no-password/);
+  await eventually(() => expect(node.logLines.join("\n")).toMatch(/login refused.*user \W+root.*--no-password/));
 });
 
 it("counts a certificate of any other CA as none", async () => {

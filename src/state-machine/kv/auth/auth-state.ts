@@ -16,6 +16,7 @@ import {
   INVALID_MANAGEMENT,
   INVALID_TOKEN,
   OLD_REVISION,
+  PASSWORD_NEEDED,
   PERMISSION_DENIED,
   PERMISSION_NOT_GRANTED,
   ROLE_EMPTY,
@@ -71,6 +72,11 @@ export interface User {
    * user was created through etcd's API.
    */
   readonly managed?: Management;
+}
+
+/** Returns true for a root user of etcd's API that a client certificate alone cannot log in. */
+export function needsPassword({ hash, roles, managed }: User): boolean {
+  return managed === undefined && hash !== null && roles.includes(ROOT);
 }
 
 export interface Role {
@@ -317,6 +323,9 @@ export class AuthState {
       return mode === "Allow" ? ALL_RIGHTS : USER_EMPTY;
     }
     if (caller.kind === "unproven") {
+      if (caller.needsPassword === true) {
+        return PASSWORD_NEEDED;
+      }
       return caller.isRevoked === true ? CERTIFICATE_REVOKED : INVALID_TOKEN;
     }
     const user = this.users.get(caller.name);

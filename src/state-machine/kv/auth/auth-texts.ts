@@ -32,12 +32,19 @@ export const PERMISSION_DENIED: ProposalRefusal = {
   message: "etcdserver: permission denied",
 };
 /**
- * The error for a client whose certificate was revoked. Unlike the other errors in this file, its
+ * The error for a client whose certificate was revoked. Unlike the errors above, its
  * message does not exist in etcd.
  */
 export const CERTIFICATE_REVOKED: ProposalRefusal = {
   code: "UNAUTHENTICATED",
   message: "etcdserver: the client's certificate has been revoked",
+};
+/** Explains a rule that etcd does not have, for the error, the log and the restore. */
+export const ROOT_PASSWORD_ADVICE =
+  "a client certificate cannot log in a user that has both the role root and a password. Log in with the password, or delete the user, add it again with etcdctl user add NAME --no-password and grant its roles again. The user named root can only be deleted while authentication is off";
+export const PASSWORD_NEEDED: ProposalRefusal = {
+  code: "UNAUTHENTICATED",
+  message: `etcdserver: ${ROOT_PASSWORD_ADVICE}`,
 };
 
 function failed(text: string): ProposalRefusal {
