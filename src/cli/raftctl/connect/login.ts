@@ -27,7 +27,10 @@ export function givenLogin({
     return null;
   }
   const colon = user.indexOf(":");
-  if (given === undefined && colon > 0) {
+  // A password in `--login` overrides ETCDCTL_PASSWORD, as every option overrides the environment.
+  const isGivenApart =
+    given !== undefined || (!values.has("login") && (environment["ETCDCTL_PASSWORD"] ?? "") !== "");
+  if (!isGivenApart && colon > 0) {
     return { name: user.slice(0, colon), password: user.slice(colon + 1) };
   }
   const password = given ?? environment["ETCDCTL_PASSWORD"];

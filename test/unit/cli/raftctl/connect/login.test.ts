@@ -32,6 +32,10 @@ describe("the user of a command", () => {
 
   it("may have a colon in its name if the password is given apart", () => {
     expect(login(["--login=a:b", "--password=c"])).toEqual({ name: "a:b", password: "c" });
+    const variables = { ETCDCTL_USER: "a:b", ETCDCTL_PASSWORD: "c" };
+    expect(login([], variables)).toEqual({ name: "a:b", password: "c" });
+    expect(login(["--login=ann:a:b"], variables)).toEqual(ANN);
+    expect(login([], { ETCDCTL_USER: "ann:a:b", ETCDCTL_PASSWORD: "" })).toEqual(ANN);
   });
 
   it("needs a name and a password", () => {
