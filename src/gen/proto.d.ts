@@ -1967,6 +1967,9 @@ export namespace etcdserverpb {
         /** AuthUserAddRequest options. */
         options?: (authpb.UserAddOptions.$Properties|null);
 
+        /** AuthUserAddRequest hashedPassword. */
+        hashedPassword: string;
+
         /**
          * Creates a new AuthUserAddRequest instance using the specified properties.
          * @param [properties] Properties to set
@@ -2014,6 +2017,9 @@ export namespace etcdserverpb {
 
             /** AuthUserAddRequest options */
             options?: (authpb.UserAddOptions.$Properties|null);
+
+            /** AuthUserAddRequest hashedPassword */
+            hashedPassword?: (string|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
@@ -2558,6 +2564,9 @@ export namespace etcdserverpb {
         /** AuthUserChangePasswordRequest password. */
         password: string;
 
+        /** AuthUserChangePasswordRequest hashedPassword. */
+        hashedPassword: string;
+
         /**
          * Creates a new AuthUserChangePasswordRequest instance using the specified properties.
          * @param [properties] Properties to set
@@ -2602,6 +2611,9 @@ export namespace etcdserverpb {
 
             /** AuthUserChangePasswordRequest password */
             password?: (string|null);
+
+            /** AuthUserChangePasswordRequest hashedPassword */
+            hashedPassword?: (string|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];

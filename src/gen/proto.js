@@ -4399,6 +4399,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @property {string|null} [name] AuthUserAddRequest name
          * @property {string|null} [password] AuthUserAddRequest password
          * @property {authpb.UserAddOptions.$Properties|null} [options] AuthUserAddRequest options
+         * @property {string|null} [hashedPassword] AuthUserAddRequest hashedPassword
          * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
          */
 
@@ -4455,6 +4456,14 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
         AuthUserAddRequest.prototype.options = null;
 
         /**
+         * AuthUserAddRequest hashedPassword.
+         * @member {string} hashedPassword
+         * @memberof etcdserverpb.AuthUserAddRequest
+         * @instance
+         */
+        AuthUserAddRequest.prototype.hashedPassword = "";
+
+        /**
          * Creates a new AuthUserAddRequest instance using the specified properties.
          * @function create
          * @memberof etcdserverpb.AuthUserAddRequest
@@ -4492,6 +4501,8 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
                 writer.uint32(/* id 2, wireType 2 =*/18).string(message.password);
             if (message.options != null && $Object.hasOwnProperty.call(message, "options"))
                 $root.authpb.UserAddOptions.encode(message.options, writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+            if (message.hashedPassword != null && $Object.hasOwnProperty.call(message, "hashedPassword") && message.hashedPassword !== "")
+                writer.uint32(/* id 4, wireType 2 =*/34).string(message.hashedPassword);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -4558,6 +4569,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
                         if (wireType !== 2)
                             break;
                         message.options = $root.authpb.UserAddOptions.decode(reader, reader.size(), $undefined, _depth + 1, message.options);
+                        continue;
+                    }
+                case 4: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.hashedPassword = value;
+                        else
+                            delete message.hashedPassword;
                         continue;
                     }
                 }
@@ -5770,6 +5790,7 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
          * @typedef {Object} etcdserverpb.AuthUserChangePasswordRequest.$Properties
          * @property {string|null} [name] AuthUserChangePasswordRequest name
          * @property {string|null} [password] AuthUserChangePasswordRequest password
+         * @property {string|null} [hashedPassword] AuthUserChangePasswordRequest hashedPassword
          * @property {Array.<Uint8Array>} [$unknowns] Unknown fields preserved while decoding when enabled
          */
 
@@ -5818,6 +5839,14 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
         AuthUserChangePasswordRequest.prototype.password = "";
 
         /**
+         * AuthUserChangePasswordRequest hashedPassword.
+         * @member {string} hashedPassword
+         * @memberof etcdserverpb.AuthUserChangePasswordRequest
+         * @instance
+         */
+        AuthUserChangePasswordRequest.prototype.hashedPassword = "";
+
+        /**
          * Creates a new AuthUserChangePasswordRequest instance using the specified properties.
          * @function create
          * @memberof etcdserverpb.AuthUserChangePasswordRequest
@@ -5853,6 +5882,8 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
                 writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
             if (message.password != null && $Object.hasOwnProperty.call(message, "password") && message.password !== "")
                 writer.uint32(/* id 2, wireType 2 =*/18).string(message.password);
+            if (message.hashedPassword != null && $Object.hasOwnProperty.call(message, "hashedPassword") && message.hashedPassword !== "")
+                writer.uint32(/* id 3, wireType 2 =*/26).string(message.hashedPassword);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -5913,6 +5944,15 @@ export const etcdserverpb = $root.etcdserverpb = (() => {
                             message.password = value;
                         else
                             delete message.password;
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        if ((value = reader.stringVerify()).length)
+                            message.hashedPassword = value;
+                        else
+                            delete message.hashedPassword;
                         continue;
                     }
                 }
