@@ -146,7 +146,10 @@ export class GrpcFront {
    */
   readonly #unproven: UnprovenConnections | null;
   readonly #http1: Http1Server | null;
-  readonly #http1Connections = new WeakMap<Socket, Pick<IncomingRequest, "connection" | "identity">>();
+  readonly #http1Connections = new WeakMap<
+    Socket,
+    Pick<IncomingRequest, "connection" | "identity">
+  >();
   readonly #shares: ConnectionShares | null;
   readonly #revoked: RevokedConnections | null;
   readonly #unread: UnreadLimit;

@@ -52,8 +52,8 @@ export function passwordIdOf(hash: string): string {
 }
 
 /**
- * Returns true if a token may stem from a password whose time after a rotation is over. Such a token
- * must not be extended. Every other change of a password ends the user's tokens at once.
+ * Returns true if a token may stem from a password whose time after a rotation is over. Such a
+ * token must not be extended. Every other change of a password ends the user's tokens at once.
  */
 export function isRotatedOut(passwordId: string | null, user: User | undefined): boolean {
   return (

@@ -128,7 +128,11 @@ function whyNotServeMetrics(
   if (auth === undefined || auth.mode === "Off") {
     return null;
   }
-  const call = { header: (name: string) => exchange.header(name), identity, peer: exchange.peerName };
+  const call = {
+    header: (name: string) => exchange.header(name),
+    identity,
+    peer: exchange.peerName,
+  };
   const caller = holder.callers.identify(call, auth);
   if (caller.kind === "anonymous") {
     holder.anonymousCalls.note("/metrics", exchange.peerName);

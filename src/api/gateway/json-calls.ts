@@ -32,7 +32,10 @@ interface Requested {
 export interface JsonCallsDependencies {
   readonly fairness: FairBudgetDependencies;
   /** Returns the party of a call with these credentials, or null if it has no neighbours. */
-  readonly partyOf: (metadata: Readonly<Record<string, string>>, identity: LocalCalls["identity"]) => Party | null;
+  readonly partyOf: (
+    metadata: Readonly<Record<string, string>>,
+    identity: LocalCalls["identity"],
+  ) => Party | null;
 }
 
 /** Calls gRPC methods for requests in JSON, as etcd's gateway does. */

@@ -1,6 +1,12 @@
 import { fromByteString, toByteString } from "../../state-machine/bytes.ts";
 import { type Permission, PERMISSION_TYPES } from "../../state-machine/kv/commands/auth-change.ts";
-import { AuthState, needsPassword, type Role, ROOT, type User } from "../../state-machine/kv/auth/auth-state.ts";
+import {
+  AuthState,
+  needsPassword,
+  type Role,
+  ROOT,
+  type User,
+} from "../../state-machine/kv/auth/auth-state.ts";
 import { ROOT_PASSWORD_ADVICE } from "../../state-machine/kv/auth/auth-texts.ts";
 import { ByteReader, ByteWriter } from "../../utils/bytes.ts";
 import { someNames } from "../../utils/some-names.ts";
@@ -49,7 +55,9 @@ export function lostFromEtcd({ users }: AuthState): readonly string[] {
   const names = [...users].flatMap(([name, user]) => (needsPassword(user) ? [name] : []));
   return names.length === 0
     ? []
-    : [`these users need their password to log in: ${someNames(names)}. Unlike in etcd, ${ROOT_PASSWORD_ADVICE}`];
+    : [
+        `these users need their password to log in: ${someNames(names)}. Unlike in etcd, ${ROOT_PASSWORD_ADVICE}`,
+      ];
 }
 
 /** Encodes the users, roles and authentication settings as the entries of etcd's buckets. */

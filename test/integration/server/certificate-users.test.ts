@@ -88,12 +88,18 @@ it("makes nobody a member, or a root that has a password, by a CA for clients", 
 
 it("tells a root user and the log that its password keeps its certificate from working", async () => {
   const { certificate, key } = await clients.issueTo("root");
-  const security = credentials.createSsl(Buffer.from(members.certificate), Buffer.from(key), Buffer.from(certificate));
+  const security = credentials.createSsl(
+    Buffer.from(members.certificate),
+    Buffer.from(key),
+    Buffer.from(certificate),
+  );
   const client = new TestClient(node.addresses.client, security);
   onTestFinished(() => client.close());
 
   await expect(client.put("a", "1")).rejects.toThrow(/role root and a password.*--no-password/);
-  await eventually(() => expect(node.logLines.join("\n")).toMatch(/login refused.*user \W+root.*--no-password/));
+  await eventually(() =>
+    expect(node.logLines.join("\n")).toMatch(/user \W+root.*--no-password.*login refused/),
+  );
 });
 
 it("counts a certificate of any other CA as none", async () => {

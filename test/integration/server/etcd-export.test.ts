@@ -47,11 +47,14 @@ async function exported(machine: KvStateMachine): Promise<string> {
   return target;
 }
 
-async function thereAndBack(machine: KvStateMachine): Promise<KvStateMachine> {
+async function thereAndBack(
+  machine: KvStateMachine,
+  notes: readonly unknown[] = [],
+): Promise<KvStateMachine> {
   const stage = new MemoryStateStage();
   const snapshot = await openSnapshot(await exported(machine));
   expect(snapshot).toMatchObject({ revision: machine.revision(), origin: "an etcd" });
-  expect(await snapshot.stageTo(stage)).toEqual([]);
+  expect(await snapshot.stageTo(stage)).toEqual(notes);
   const store = new MemoryStateStore();
   store.install(stage, 1);
   return new KvStateMachine({}, { store });
@@ -144,7 +147,8 @@ it("users and roles come with it", async () => {
   ];
   await kv.apply(...changes.map((change) => ({ type: "auth", change }) as const));
 
-  const { settings, users, roles } = (await thereAndBack(kv.machine)).auth.state;
+  const notes = [expect.stringMatching(/need their password to log in: root\. .*--no-password/)];
+  const { settings, users, roles } = (await thereAndBack(kv.machine, notes)).auth.state;
 
   const before = kv.machine.auth.state;
   const { revision } = before.settings;

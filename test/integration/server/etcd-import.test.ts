@@ -174,7 +174,7 @@ describe.skipIf(etcd === null)(
         const file = join(folder.path, "with-auth.snapshot");
         await etcdctl("--user=root:secret", "snapshot", "save", file);
 
-        expect(lost).toEqual([]);
+        expect(lost).toEqual([expect.stringContaining("need their password to log in: root.")]);
         expect(machine.auth.state.mode).toBe("Off");
         const { hash = "", roles } = machine.auth.state.users.get("root") ?? {};
         expect(roles).toEqual(["root"]);

@@ -146,7 +146,8 @@ async function askByHttp1(
   pair: KeyPair | null,
   key?: string,
 ): Promise<string> {
-  const target = key === undefined ? { path: "/metrics" } : { path: "/v3/kv/range", method: "POST" };
+  const target =
+    key === undefined ? { path: "/metrics" } : { path: "/v3/kv/range", method: "POST" };
   const options = { ...parseHostPort(address), ...target, ca };
   return await new Promise((resolve, reject) => {
     const identity = pair === null ? {} : { cert: pair.certificate, key: pair.key };
@@ -156,6 +157,8 @@ async function askByHttp1(
       response.on("end", () => resolve(Buffer.concat(chunks).toString()));
     });
     request.on("error", reject);
-    request.end(key === undefined ? "" : JSON.stringify({ key: Buffer.from(key).toString("base64") }));
+    request.end(
+      key === undefined ? "" : JSON.stringify({ key: Buffer.from(key).toString("base64") }),
+    );
   });
 }

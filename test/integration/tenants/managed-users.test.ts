@@ -1,7 +1,9 @@
 import { X509Certificate } from "node:crypto";
+import { once } from "node:events";
 import bcrypt from "bcrypt";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { etcdserverpb as pb, raft } from "../../../src/gen/proto.js";
+import { messagePrefix } from "../../../src/grpc/grpc-wire.ts";
 import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
 import { eventually } from "../../support/eventually.ts";
 import { clusterLogin, latin1, type UserClient } from "../../support/user-client.ts";
@@ -107,6 +109,26 @@ describe("a managed user", () => {
     await watch.leave();
   });
 
+  it("is told to reconnect after a revocation, even if it only holds a watch stream", async () => {
+    const pair = await shared.clientCa.issueTo("watcher");
+    const notBefore = Date.parse(new X509Certificate(pair.certificate).validFrom) / 1000;
+    await shared.users.put({ name: "watcher" });
+    const session = shared.openSession(pair);
+    onTestFinished(() => session.destroy());
+    const headers = { ":method": "POST", "content-type": "application/grpc" };
+    const watch = session.request({ ...headers, ":path": "/etcdserverpb.Watch/Watch" });
+    const create = pb.WatchRequest.encode({ createRequest: { key: latin1("a") } }).finish();
+    watch.write(Buffer.concat([messagePrefix(create), create]));
+    await once(watch.resume(), "data");
+    const ended = Promise.all([once(session, "goaway"), once(session, "close")]);
+
+    await shared.users.put({ name: "watcher", certificatesNotBeforeSeconds: notBefore + 1 });
+
+    const [goaway] = await ended;
+    expect(goaway[0]).toBe(0);
+    expect(String(goaway[2])).toContain("revoked: connect again");
+  });
+
   it("keeps its previous password during the overlap, and until a revocation", async () => {
     const user = { name: "rotated" };
     const previousPasswordUntilSeconds = Math.floor(Date.now() / 1000) + 86_400;
@@ -136,7 +158,10 @@ describe("a hashed password", () => {
     const hashOf = async (password: string): Promise<string> =>
       btoa(name + (await bcrypt.hash(password, 4)).slice(3));
     const changeTo = async (hashedPassword: string): Promise<unknown> =>
-      await shared.root.call("etcdserverpb.Auth/UserChangePassword", change, { name, hashedPassword });
+      await shared.root.call("etcdserverpb.Auth/UserChangePassword", change, {
+        name,
+        hashedPassword,
+      });
 
     const user = { name, hashedPassword: await hashOf("first") };
     await shared.root.call("etcdserverpb.Auth/UserAdd", add, user);

@@ -1,3 +1,4 @@
+import { type ClientHttp2Session, connect } from "node:http2";
 import { join } from "node:path";
 import { credentials } from "@grpc/grpc-js";
 import { expect } from "vitest";
@@ -6,7 +7,7 @@ import type { KeyPair } from "../../../src/operator/cluster-certificates/issue.t
 import { eventually } from "../../support/eventually.ts";
 import { PATIENT_NODE } from "../../support/patience.ts";
 import { createNodeFolder, RaftNodeProcess } from "../../support/raft-node-process.ts";
-import { TestCa, writeCertificates } from "../../support/test-certificates.ts";
+import { TestCa, tlsOptions, writeCertificates } from "../../support/test-certificates.ts";
 import { tellPolicy } from "../../support/tls-cluster.ts";
 import { clusterLogin, type Login, UserClient, UserManager } from "../../support/user-client.ts";
 
@@ -69,6 +70,11 @@ export class SharedNode {
     const ca = Buffer.from(this.#memberCa.certificate);
     const security = credentials.createSsl(ca, Buffer.from(key), Buffer.from(certificate));
     return this.connect({ security });
+  }
+
+  /** Opens a single connection, which never reconnects. The caller must close it. */
+  openSession(pair: KeyPair): ClientHttp2Session {
+    return connect(`https://${this.node.addresses.client}`, tlsOptions(this.#memberCa, pair));
   }
 
   async logIn(name: string, password: string): Promise<UserClient> {

@@ -6,7 +6,10 @@ import type {
   AuthChange,
   AuthMode,
 } from "../../../../src/state-machine/kv/commands/auth-change.ts";
-import { type ManagedChange, NO_LIMITS } from "../../../../src/state-machine/kv/commands/managed-change.ts";
+import {
+  type ManagedChange,
+  NO_LIMITS,
+} from "../../../../src/state-machine/kv/commands/managed-change.ts";
 import type { AuthState } from "../../../../src/state-machine/kv/auth/auth-state.ts";
 import type { Identity } from "../../../../src/tls/policy.ts";
 import type { Caller } from "../../../../src/model/caller.ts";
@@ -81,7 +84,13 @@ describe("a call is made on behalf of", () => {
     const forged = [header, Buffer.from(claims).toString("base64url"), signature].join(".");
     const others = new Tokens({ secret: () => CLUSTER_TOKEN, clusterId: () => "c2" });
 
-    for (const wrong of [forged, others.issue({ name: "ann", revision: 9, passwordId: null }), "", "a.b.c", "x"]) {
+    for (const wrong of [
+      forged,
+      others.issue({ name: "ann", revision: 9, passwordId: null }),
+      "",
+      "a.b.c",
+      "x",
+    ]) {
       expect(identify({ headers: { token: wrong } })).toBe("unproven");
     }
   });

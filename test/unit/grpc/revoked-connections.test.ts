@@ -1,0 +1,63 @@
+import { beforeEach, expect, it } from "vitest";
+import { revocationsOf } from "../../../src/api/auth/callers.ts";
+import { type CallerConnection, unsharedConnection } from "../../../src/grpc/connection-shares.ts";
+import { RevokedConnections } from "../../../src/grpc/revoked-connections.ts";
+import { FakeClock } from "../../support/service-fakes.ts";
+
+let clock: FakeClock;
+let connections: RevokedConnections;
+let revoked: string | null;
+let closed: string[];
+
+beforeEach(() => {
+  clock = new FakeClock();
+  revoked = null;
+  closed = [];
+  connections = new RevokedConnections(
+    {
+      ...revocationsOf(() => null),
+      isRevoked: (identity) => identity.kind === "client" && identity.name === revoked,
+    },
+    { clock },
+  );
+});
+
+function connect(name: string): CallerConnection {
+  const connection = unsharedConnection();
+  const identity = { kind: "client", name, notBeforeSeconds: 0 } as const;
+  connections.add(connection, { identity, dismiss: () => void closed.push(name) });
+  return connection;
+}
+
+function closedWithin(ms: number): readonly string[] {
+  clock.advance(ms);
+  return closed.splice(0);
+}
+
+it("closes a revoked connection at once, and the next one only after a pause", () => {
+  connect("ann");
+  connect("bob");
+  revoked = "ann";
+  expect(closedWithin(1000)).toEqual(["ann"]);
+
+  connect("ann");
+  expect(closedWithin(9000)).toEqual([]);
+  expect(closedWithin(1000)).toEqual(["ann"]);
+});
+
+it("spreads many connections over several seconds", () => {
+  for (let count = 0; count < 70; count += 1) {
+    connect("ann");
+  }
+  revoked = "ann";
+
+  expect([closedWithin(1000).length, closedWithin(1000).length]).toEqual([50, 20]);
+});
+
+it("leaves connections alone that log in with a token, or are already closed", () => {
+  connections.noteCall(connect("ann"), { get: (name) => (name === "token" ? "a.b.c" : null) });
+  connections.remove(connect("ann"));
+  revoked = "ann";
+
+  expect(closedWithin(60_000)).toEqual([]);
+});
