@@ -1,14 +1,23 @@
 import type { RpcContext, RpcMethod, RpcService } from "../../grpc/rpc.ts";
 import { RpcError } from "../../grpc/rpc-error.ts";
-import { CLUSTER, tenantOfCaller } from "../../model/caller.ts";
+import { CLUSTER, NEEDS_PASSWORD, REVOKED, tenantOfCaller } from "../../model/caller.ts";
 import type { AuthTable } from "../../state-machine/kv/auth/auth-table.ts";
+import type { Clock } from "../../utils/clock.ts";
 import { type Callers, type TokenHolder, whyNotAnonymousCall, whyNotCall } from "./callers.ts";
 import { type MethodRule, ruleOf } from "./method-rules.ts";
 import { asTenant, TENANT_HEADER, withoutTenants } from "./named-tenant.ts";
 
+/**
+ * How long the watches of a refused certificate wait for their refusal. kube-apiserver opens such a
+ * watch again without a pause, which would keep the member busy until it has a new certificate.
+ */
+const REFUSED_WATCH_MS = 1000;
+
 export interface GuardDependencies {
   readonly access: Pick<TokenHolder, "running" | "anonymousCalls">;
   readonly callers: Pick<Callers, "identify">;
+  /** Times the delay of refused watches. Services without watches need no clock. */
+  readonly clock?: Clock;
 }
 
 /**
@@ -39,7 +48,7 @@ export function guardService(service: RpcService, dependencies: GuardDependencie
         const waiting = guard.admit(context);
         return waiting === null
           ? method.call(requests, context)
-          : after(waiting, () => method.call(requests, context));
+          : after(waiting, () => method.call(guard.paced(requests, context), context));
       },
     };
   };
@@ -110,6 +119,19 @@ class MethodGuard {
     }
     this.#noteAdmitted(context);
     return null;
+  }
+
+  /**
+   * Delays a stream's requests if its certificate is refused. The stream itself begins at once, so
+   * that its memory counts against the share of clients without a login.
+   */
+  paced(requests: AsyncIterable<Uint8Array>, { caller }: RpcContext): AsyncIterable<Uint8Array> {
+    const { clock } = this.#dependencies;
+    if (clock === undefined || (caller !== REVOKED && caller !== NEEDS_PASSWORD)) {
+      return requests;
+    }
+    const pause = new Promise<void>((resolve) => void clock.after(REFUSED_WATCH_MS, resolve));
+    return after(pause, () => requests);
   }
 
   async #admitLater(context: RpcContext): Promise<void> {

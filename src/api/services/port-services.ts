@@ -25,9 +25,13 @@ export function createPortServices(
   const on = (port: ServiceRegistration["port"]): readonly ServiceRegistration[] =>
     all.filter((registration) => registration.port === port);
   const guarded = (service: RpcService): RpcService => requireToken(service, token);
-  const { callers } = environment;
+  const { callers, clock } = environment;
   const forClients = (service: RpcService): RpcService =>
-    guardService(meterService(service, environment.meters), { access: environment, callers });
+    guardService(meterService(service, environment.meters), {
+      access: environment,
+      callers,
+      clock,
+    });
   return {
     client: on("client")
       .filter(({ isEtcd }) => isEtcd !== true || environment.isKv)

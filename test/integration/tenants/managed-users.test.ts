@@ -107,6 +107,14 @@ describe("a managed user", () => {
     expect(await watch.receive()).toMatchObject({ canceled: true });
     await expect(client.list()).rejects.toThrow("certificate has been revoked");
     await watch.leave();
+
+    // The refusal of a new watch is delayed, because kube-apiserver would repeat it at once.
+    const startMs = performance.now();
+    const next = client.watch();
+    next.create({ key: "a" });
+    expect((await next.receive())?.cancelReason).toContain("certificate has been revoked");
+    expect(performance.now() - startMs).toBeGreaterThan(900);
+    await next.leave();
   });
 
   it("is told to reconnect after a revocation, even if it only holds a watch stream", async () => {
