@@ -190,5 +190,7 @@ spec:
   #   defaultLimits: { storage: 1Gi, watches: 1000, callsPerSecond: 500 }
   #   # No tenant of another namespace gets more.
   #   maxLimits: { storage: 4Gi, watches: 5000, callsPerSecond: 2000 }
+  #   # No RaftUser gets a certificate that is valid for longer.
+  #   maxCertificateDays: 90
   #   # Another namespace gets no new tenant once this many of its deleted tenants have left data.
   #   maxRetained: 10

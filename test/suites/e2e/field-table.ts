@@ -259,6 +259,11 @@ export const REFUSED: readonly RefusedCase[] = [
     spec: { auth: { maxRetained: 0 } },
     says: "spec.auth.maxRetained",
   },
+  {
+    what: "certificates that could outlive their CA",
+    spec: { auth: { maxCertificateDays: 731 } },
+    says: "spec.auth.maxCertificateDays",
+  },
   { what: "a misspelt field", spec: { replica: 1 }, says: 'unknown field "spec.replica"' },
 ];
 

@@ -137,6 +137,7 @@ const SPEC: DeepRequired<RaftClusterSpec> = {
     namespaceSelector: SELECTOR,
     defaultLimits: LIMITS,
     maxLimits: LIMITS,
+    maxCertificateDays: 1,
     maxRetained: 1,
   },
   tls: {
