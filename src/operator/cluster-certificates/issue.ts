@@ -50,6 +50,7 @@ export async function issueLeaf(
     readonly commonName: string;
     readonly names: CertificateNames | null;
     readonly nowMs: number;
+    readonly lifeMs?: number;
   },
 ): Promise<KeyPair> {
   const [signer] = readCertificates(ca.certificate);
@@ -59,14 +60,14 @@ export async function issueLeaf(
   const x509 = await import("./x509.ts");
   const issuer = new x509.X509Certificate(ca.certificate);
   const keys = await generateKeys();
-  const { names } = options;
+  const { names, lifeMs = LEAF_LIFE_MS } = options;
   const certificate = await x509.X509CertificateGenerator.create({
     subject: nameOf(options.commonName),
     issuer: issuer.subjectName,
     publicKey: keys.publicKey,
     signingKey: await importKey(ca.key),
     notBefore: wholeSeconds(options.nowMs - BACKDATED_MS),
-    notAfter: wholeSeconds(Math.min(options.nowMs + LEAF_LIFE_MS, issuer.notAfter.getTime())),
+    notAfter: wholeSeconds(Math.min(options.nowMs + lifeMs, issuer.notAfter.getTime())),
     signingAlgorithm: ALGORITHM,
     extensions: [
       new x509.BasicConstraintsExtension(false, undefined, true),

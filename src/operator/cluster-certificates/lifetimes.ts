@@ -1,5 +1,5 @@
 const MINUTE_MS = 60_000;
-const DAY_MS = 24 * 60 * MINUTE_MS;
+export const DAY_MS: number = 24 * 60 * MINUTE_MS;
 const YEAR_MS = 365 * DAY_MS;
 
 /**
@@ -10,14 +10,19 @@ export const BACKDATED_MS: number = 5 * MINUTE_MS;
 
 export const CA_LIFE_MS: number = 10 * YEAR_MS;
 /**
- * A CA is replaced when it has less than this time left, long before its expiry could shorten the
- * life of a certificate that it signs.
+ * A CA is renewed when it has less than this time left. The CRDs allow no longer lifetime for a
+ * user's certificate, so that neither its signer nor the `ca.crt` beside it expires earlier.
  */
 export const CA_RENEWED_BEFORE_MS: number = 2 * YEAR_MS;
 
 export const LEAF_LIFE_MS: number = 90 * DAY_MS;
 /** A leaf certificate is renewed when this fraction of its lifetime is left. */
 export const LEAF_RENEWED_AT_PART: number = 1 / 3;
+/**
+ * A RaftUser's certificate is renewed at this age at the latest. A program that reads its Secret
+ * only when it starts then always gets most of a long lifetime, and not just the last third.
+ */
+export const USER_LEAF_AGE_MAX_MS: number = 60 * DAY_MS;
 
 /**
  * Defines when a certificate counts as close to expiry: when it has less than `leftMs` left, or

@@ -4,8 +4,9 @@ import { credentialsOf } from "../../tls/certificate-folder.ts";
 import { type Certificate, readCertificates } from "../../tls/pem.ts";
 import type { CertificateFiles } from "../cluster-certificates/inspect.ts";
 import { issueLeaf, type KeyPair } from "../cluster-certificates/issue.ts";
-import { BACKDATED_MS } from "../cluster-certificates/lifetimes.ts";
+import { BACKDATED_MS, DAY_MS, LEAF_LIFE_MS, USER_LEAF_AGE_MAX_MS } from "../cluster-certificates/lifetimes.ts";
 import { isValidFor } from "../cluster-certificates/user-certificates.ts";
+import type { RaftCluster } from "../crd/api-types.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import type { KubeObject } from "../kube-runtime/kube-object.ts";
 import type { UserFacts } from "./look-at-user.ts";
@@ -84,16 +85,28 @@ export function passwordOf(
   );
 }
 
+/** Returns how long the user's certificates are valid, within the maximum of its cluster. */
+export function certificateLifeMs(user: RaftUser, cluster: RaftCluster): number {
+  const defaultDays = LEAF_LIFE_MS / DAY_MS;
+  const wantedDays = user.spec.authentication.certificateDays ?? defaultDays;
+  return Math.min(wantedDays, cluster.spec.auth?.maxCertificateDays ?? defaultDays) * DAY_MS;
+}
+
 interface Signing {
   readonly ca: CertificateFiles;
   readonly record: CredentialsRecord;
   readonly nowMs: number;
+  /** The lifetime from `certificateLifeMs`. The default is 90 days. */
+  readonly lifeMs?: number;
 }
 
-/** The certificate in the Secret; null if it is missing, damaged, revoked or due for renewal. */
+/**
+ * Returns the certificate in the Secret. Returns null if it is missing, damaged, revoked or due for
+ * renewal, or if it was issued with another lifetime.
+ */
 export function keptCertificate(
   facts: UserFacts,
-  { ca, record, nowMs }: Signing,
+  { ca, record, nowMs, lifeMs = LEAF_LIFE_MS }: Signing,
 ): (KeyPair & { readonly leaf: Certificate }) | null {
   const secret = ownSecret(facts);
   const pair = { certificate: textIn(secret, "tls.crt"), key: textIn(secret, "tls.key") };
@@ -102,15 +115,30 @@ export function keptCertificate(
   return files !== null &&
     leaf?.subject === `CN=${userNameOf(facts.user)}` &&
     leaf.notBeforeMs >= Date.parse(record.validFrom) &&
+    nowMs - leaf.notBeforeMs < USER_LEAF_AGE_MAX_MS &&
+    hasLifetime(leaf, lifeMs, ca) &&
     isValidFor(files, ca, nowMs)
     ? { ...pair, leaf }
     : null;
 }
 
-export function issueCertificate(user: RaftUser, { ca, record, nowMs }: Signing): Promise<KeyPair> {
+/**
+ * A certificate that was cut short by the expiry of the current CA counts as having the lifetime,
+ * because a new certificate would not last longer.
+ */
+function hasLifetime(leaf: Certificate, lifeMs: number, ca: CertificateFiles): boolean {
+  const caEndMs = readCertificates(ca.certificate)[0]?.notAfterMs ?? Infinity;
+  return leaf.notAfterMs === Math.min(leaf.notBeforeMs + BACKDATED_MS + lifeMs, caEndMs);
+}
+
+export function issueCertificate(
+  user: RaftUser,
+  { ca, record, nowMs, lifeMs = LEAF_LIFE_MS }: Signing,
+): Promise<KeyPair> {
   return issueLeaf(ca, {
     commonName: userNameOf(user),
     names: null,
+    lifeMs,
     nowMs: Math.max(nowMs, Date.parse(record.validFrom) + BACKDATED_MS),
   });
 }

@@ -1,11 +1,11 @@
 import { isDeepStrictEqual } from "node:util";
 import type { CertificateFiles } from "../cluster-certificates/inspect.ts";
-import { WARNING } from "../cluster-certificates/lifetimes.ts";
+import { DAY_MS, WARNING } from "../cluster-certificates/lifetimes.ts";
 import { FINALIZER } from "../crd/api-types.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import type { AdminTarget } from "../facts/admin-client.ts";
 import type { ManagedUser } from "../facts/user-admin.ts";
-import { keptCertificate, ownSecret, passwordOf, recordOf } from "./credentials.ts";
+import { certificateLifeMs, keptCertificate, ownSecret, passwordOf, recordOf } from "./credentials.ts";
 import {
   reach,
   type ReachedFacts,
@@ -131,8 +131,14 @@ function report(verdict: UserVerdict): UserStep {
  * RaftUsers.
  */
 function isOnlyUnavailable(facts: UserFacts, { reason }: UserVerdict, nowMs: number): boolean {
-  const { metadata, status } = facts.user;
-  const expiresSoon = Date.parse(status?.certificateExpiresAt ?? "") - nowMs < WARNING.leftMs;
+  const { user, cluster } = facts;
+  if (cluster.kind !== "found") {
+    return false;
+  }
+  const { metadata, status } = user;
+  const lifeMs = certificateLifeMs(user, cluster.observation.cluster);
+  const soonMs = Math.min(WARNING.leftMs, lifeMs * WARNING.part);
+  const expiresSoon = Date.parse(status?.certificateExpiresAt ?? "") - nowMs < soonMs;
   return (
     (reason === "ClusterUnavailable" || reason === "ClusterPaused") &&
     ownSecret(facts) !== null &&
@@ -175,7 +181,8 @@ function planSecret(
     return report(signer.verdict);
   }
   const { ca } = signer;
-  const kept = keptCertificate(facts, { ca, record, nowMs });
+  const lifeMs = certificateLifeMs(user, cluster.observation.cluster);
+  const kept = keptCertificate(facts, { ca, record, nowMs, lifeMs });
   if (kept !== null) {
     return keep(kept, { certificateExpiresAt: rfc3339(kept.leaf.notAfterMs) });
   }
@@ -197,10 +204,18 @@ function reportInForce(facts: ReachedFacts, fields: RaftUserStatus): UserStep {
     kind: "report",
     verdict: whyNotIsolated(facts) ?? {
       reason: "Ready",
-      message: `the credentials are in the Secret ${secretName}${note}`,
+      message: `the credentials are in the Secret ${secretName}${note}${lifetimeNote(facts)}`,
     },
     fields: { ...fields, secretName, limits, ...(storedBytes === null ? {} : { storedBytes }) },
   };
+}
+
+function lifetimeNote({ user, cluster }: ReachedFacts): string {
+  const wantedDays = user.spec.authentication.certificateDays;
+  const days = certificateLifeMs(user, cluster.observation.cluster) / DAY_MS;
+  return wantedDays === undefined || wantedDays === days
+    ? ""
+    : `; spec.auth.maxCertificateDays of the cluster lowers certificateDays from ${wantedDays} to ${days}`;
 }
 
 function planDeletion(facts: UserFacts, { isLastChance }: UserPlanContext): UserStep {

@@ -12,7 +12,7 @@ import type { EventSubject } from "../kube-runtime/event-recorder.ts";
 import { RAFT_USERS, SECRETS } from "../kube-runtime/kube-kinds.ts";
 import type { ObjectRef } from "../kube-runtime/kube-object.ts";
 import type { Reconciler } from "../kube-runtime/main-loop.ts";
-import { issueCertificate } from "./credentials.ts";
+import { certificateLifeMs, issueCertificate } from "./credentials.ts";
 import type { UserVerdict } from "./judge-user.ts";
 import {
   CALL_DEADLINE_MS,
@@ -195,7 +195,8 @@ export class UserReconciler implements Reconciler {
       case "issue": {
         const { source, ca } = step;
         const nowMs = this.#dependencies.nowMs();
-        const login = await issueCertificate(user, { ca, record: source.record, nowMs });
+        const lifeMs = certificateLifeMs(user, source.observation.cluster);
+        const login = await issueCertificate(user, { ca, record: source.record, nowMs, lifeMs });
         return await this.#writeSecret(facts, { source, login }, signal);
       }
       case "remove":

@@ -357,6 +357,68 @@ describe("a RaftUser", () => {
   );
 });
 
+describe("the lifetime of a RaftUser's certificate", () => {
+  const lasting = (certificateDays: number) => ({ authentication: { certificateDays } });
+  const daysLeft = (world: UserWorld, path: string): number => {
+    const { validTo } = new X509Certificate(world.secret(path)["tls.crt"] ?? "");
+    return Math.round((Date.parse(validTo) - world.nowMs) / DAY_MS);
+  };
+
+  it("follows the spec within the cluster's maximum, and a change revokes nothing", async () => {
+    const world = await UserWorld.start(node);
+    const path = "default/lasting";
+    const allow = async (maxCertificateDays: number): Promise<number> => {
+      world.server.change("raftclusters", "demo", { spec: { auth: { maxCertificateDays } } });
+      await world.reconcile(path);
+      return daysLeft(world, path);
+    };
+    expect(await world.create(path, lasting(700))).toBe("Ready");
+    const first = world.secret(path);
+    expect(daysLeft(world, path)).toBe(90);
+    expect(world.status(path).conditions?.[0]?.message).toContain("from 700 to 90");
+
+    expect(await allow(730)).toBe(700);
+    expect(world.status(path).conditions?.[0]?.message).not.toContain("lowers");
+    expect(await world.client(path).put("a")).toBe("OK");
+    expect(await allow(30)).toBe(30);
+    expect(await world.client(first).put("a")).toBe("OK");
+  });
+
+  it.each([
+    [730, 60],
+    [9, 6],
+  ])("of %i days starts again after %i days", async (days, renewalDays) => {
+    const world = await UserWorld.start(node, { maxCertificateDays: 730 });
+    const path = `default/days-${days}`;
+    await world.create(path, lasting(days));
+
+    world.nowMs += (renewalDays - 1) * DAY_MS;
+    await world.reconcile(path);
+    expect(daysLeft(world, path)).toBe(days - renewalDays + 1);
+    world.nowMs += DAY_MS;
+    await world.reconcile(path);
+    expect(daysLeft(world, path)).toBe(days);
+  });
+
+  it("ends with a CA whose renewal is overdue, without endless new certificates", async () => {
+    const world = await UserWorld.start(node, { maxCertificateDays: 730 });
+    world.nowMs += 9 * 365 * DAY_MS;
+
+    expect(await world.create("default/late", lasting(730))).toBe("Ready");
+    expect(daysLeft(world, "default/late")).toBe(365);
+  });
+
+  it("decides how long the RaftUser stays ready during an outage of its cluster", async () => {
+    const world = await UserWorld.start(node);
+    await world.create("default/brief", lasting(6));
+    world.isReachable = false;
+
+    expect(await world.reconcile("default/brief")).toBe("Ready");
+    world.nowMs += 5 * DAY_MS;
+    expect(await world.reconcile("default/brief")).toBe("ClusterUnavailable");
+  });
+});
+
 describe("a RaftUser of another namespace", () => {
   const namespaceSelector = { matchLabels: { tenant: "yes" } };
 
