@@ -2,7 +2,8 @@ import { assertNever } from "../../utils/assert.ts";
 import { parseHostPort } from "../../utils/host-port.ts";
 import { certificateNames, type CertificateNames } from "./names.ts";
 import { type CertificateFiles, whyNotValidPair, isFor } from "./inspect.ts";
-import { createCa, issueLeaf, type KeyPair } from "./issue.ts";
+import { createCa, extendCa, issueLeaf, type KeyPair } from "./issue.ts";
+import { credentialsOf } from "../../tls/certificate-folder.ts";
 import { findChainProblem } from "../../tls/chain.ts";
 import { readCertificates } from "../../tls/pem.ts";
 import {
@@ -171,8 +172,9 @@ async function readSource(
 }
 
 /**
- * Uses the cluster's own CA as the source of certificates. The CA is created if it is missing or
- * due for renewal.
+ * Uses the cluster's own CA as the source of certificates. The CA is created if it is missing. A
+ * renewal keeps its key, because clients such as vCluster read `ca.crt` only when they start, and
+ * would refuse the members as soon as a new key had signed their certificate.
  */
 async function readCa(
   cluster: RaftCluster,
@@ -183,7 +185,8 @@ async function readCa(
   const [root] = ca === null ? [] : readCertificates(ca.certificate);
   if (ca === null || root === undefined || isCaRenewalDue(root, nowMs)) {
     const commonName = `${cluster.metadata.namespace}/${cluster.metadata.name}`;
-    ca = await createCa({ commonName, nowMs });
+    const intact = ca && credentialsOf({ ...ca, trusted: ca.certificate, clientAuthorities: null });
+    ca = intact === null ? await createCa({ commonName, nowMs }) : await extendCa(intact, nowMs);
     await store.writeCa(cluster, ca, signal);
   }
   const [leaf] = stored === null ? [] : readCertificates(stored.certificate);

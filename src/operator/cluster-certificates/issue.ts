@@ -1,4 +1,4 @@
-import { createPrivateKey, KeyObject, webcrypto } from "node:crypto";
+import { createPrivateKey, createPublicKey, KeyObject, webcrypto } from "node:crypto";
 import { CA_LIFE_MS, BACKDATED_MS, LEAF_LIFE_MS } from "./lifetimes.ts";
 import type { CertificateNames } from "./names.ts";
 import { CertificateError, readCertificates } from "../../tls/pem.ts";
@@ -18,13 +18,34 @@ export async function createCa(options: {
   readonly commonName: string;
   readonly nowMs: number;
 }): Promise<KeyPair> {
+  return await signCa(nameOf(options.commonName), await generateKeys(), options.nowMs);
+}
+
+/**
+ * Gives a CA a new certificate with the same name and key. Whoever trusts only the earlier
+ * certificate accepts everything that the CA signs, until that certificate expires.
+ */
+export async function extendCa(ca: KeyPair, nowMs: number): Promise<KeyPair> {
   const x509 = await import("./x509.ts");
-  const keys = await generateKeys();
+  const spki = createPublicKey(ca.key).export({ type: "spki", format: "der" });
+  const keys = {
+    privateKey: await importKey(ca.key),
+    publicKey: await webcrypto.subtle.importKey("spki", spki, ALGORITHM, true, ["verify"]),
+  };
+  return await signCa(new x509.X509Certificate(ca.certificate).subjectName.toJSON(), keys, nowMs);
+}
+
+async function signCa(
+  name: Record<string, string[]>[],
+  keys: webcrypto.CryptoKeyPair,
+  nowMs: number,
+): Promise<KeyPair> {
+  const x509 = await import("./x509.ts");
   const certificate = await x509.X509CertificateGenerator.createSelfSigned({
-    name: nameOf(options.commonName),
+    name,
     keys,
-    notBefore: wholeSeconds(options.nowMs - BACKDATED_MS),
-    notAfter: wholeSeconds(options.nowMs + CA_LIFE_MS),
+    notBefore: wholeSeconds(nowMs - BACKDATED_MS),
+    notAfter: wholeSeconds(nowMs + CA_LIFE_MS),
     signingAlgorithm: ALGORITHM,
     extensions: [
       new x509.BasicConstraintsExtension(true, 0, true),
@@ -97,7 +118,7 @@ function generateKeys(): Promise<webcrypto.CryptoKeyPair> {
 
 function importKey(pem: string): Promise<webcrypto.CryptoKey> {
   const key = createPrivateKey(pem).export({ type: "pkcs8", format: "der" });
-  return webcrypto.subtle.importKey("pkcs8", key, ALGORITHM, false, ["sign"]);
+  return webcrypto.subtle.importKey("pkcs8", key, ALGORITHM, true, ["sign"]);
 }
 
 function nameOf(commonName: string): { readonly CN: string[] }[] {

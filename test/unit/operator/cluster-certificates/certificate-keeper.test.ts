@@ -8,6 +8,9 @@ import {
   type CertificateState,
   keepCertificates,
 } from "../../../../src/operator/cluster-certificates/certificate-keeper.ts";
+import { keepUsersCa } from "../../../../src/operator/cluster-certificates/user-certificates.ts";
+import { findChainProblem } from "../../../../src/tls/chain.ts";
+import { readCertificates } from "../../../../src/tls/pem.ts";
 import { MemoryCertificates } from "../../../support/memory-certificates.ts";
 import { TestCa } from "../../../support/test-certificates.ts";
 import { sampleCluster } from "../crd/sample-cluster.ts";
@@ -108,6 +111,49 @@ describe("the certificates of a cluster", () => {
 
     expect(store.files?.certificate).not.toBe(first?.certificate);
     expect(store.files?.trusted).toBe(first?.trusted);
+  });
+
+  const chainProblem = (certificate = "", trusted = ""): string | null =>
+    findChainProblem(readCertificates(certificate), readCertificates(trusted), nowMs);
+
+  it("are accepted for 730 days by a client that read ca.crt just before its renewal", async () => {
+    await settle();
+    nowMs += (8 * 365 - 1) * DAY_MS;
+    await settle();
+    const known = store.files?.trusted;
+
+    for (const days of [2, 728]) {
+      nowMs += days * DAY_MS;
+      await settle();
+      expect(store.files?.trusted).not.toContain(known);
+      expect(chainProblem(store.files?.certificate, known)).toBeNull();
+    }
+  });
+
+  it("get a CA with a new key if the CA is deleted", async () => {
+    await settle();
+    const known = store.files?.trusted;
+
+    store.authority = null;
+    await settle();
+
+    expect(chainProblem(store.files?.certificate, known)).toContain("but not the key");
+  });
+
+  it("admit a user for 730 days whose CA is renewed right after it has signed", async () => {
+    const cluster = sampleCluster({ auth: {} });
+    const caAfter = async (days: number) => {
+      nowMs += days * DAY_MS;
+      return (await keepUsersCa(cluster, { store, nowMs }, signal))!;
+    };
+    await caAfter(0);
+    const ca = await caAfter(8 * 365 - 1);
+    const lifeMs = 730 * DAY_MS;
+    const user = await issueLeaf(ca, { commonName: "vc1", names: null, nowMs, lifeMs });
+
+    expect((await caAfter(2)).key).not.toBe(ca.key);
+    expect(chainProblem(user.certificate, (await caAfter(727)).trusted)).toBeNull();
+    expect(readCertificates(user.certificate)[0]?.notAfterMs).toBeGreaterThan(nowMs);
   });
 
   it("wait for a member that has not loaded the last ones", async () => {
