@@ -1,3 +1,4 @@
+import { createPrivateKey } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { isTextMap, listAt, textAt, valueAt } from "../../utils/json.ts";
 import type { CertificateFiles } from "../cluster-certificates/inspect.ts";
@@ -92,11 +93,22 @@ function textsOf(
     // The CA that signs users' certificates comes first, because Kamaji (which hosts Kubernetes
     // control planes) signs with the first certificate in `ca.crt` and trusts all of them.
     ...(trusted === null ? {} : { "ca.crt": `${signer?.certificate ?? ""}${trusted}` }),
-    ...(signer === null ? {} : { "ca.key": signer.key }),
+    ...(signer === null ? {} : { "ca.key": toSec1(signer.key) }),
     ...("password" in login
       ? { username: userNameOf(user), password: login.password }
       : { "tls.crt": login.certificate, "tls.key": login.key }),
   };
+}
+
+/**
+ * Converts an elliptic-curve key to SEC1 (`EC PRIVATE KEY`), because Kamaji before 26.7.5-edge
+ * cannot parse PKCS#8. Other kinds of keys have no such form, and stay as they are.
+ */
+function toSec1(pem: string): string {
+  const key = createPrivateKey(pem);
+  return key.asymmetricKeyType === "ec"
+    ? key.export({ type: "sec1", format: "pem" }).toString()
+    : pem;
 }
 
 /** Returns the Secret without owner references, for when the API server forbids restoring them. */

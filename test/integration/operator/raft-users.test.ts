@@ -258,6 +258,19 @@ describe("a RaftUser", () => {
     ).rejects.toThrow("already exists");
   });
 
+  it("has ca.key as SEC1, also in a Secret that was written with PKCS#8", async () => {
+    const world = await UserWorld.start(node);
+    await world.create("default/sec1", { access: "Root", secret: { authorityKey: true } });
+    const first = world.secret("default/sec1");
+    expect(first["ca.key"]).toMatch(/^-----BEGIN EC PRIVATE KEY-----/);
+    const pkcs8 = node.secrets["demo-users"]?.["tls.key"] ?? "";
+    world.patch("secrets", "default/sec1", { data: encode({ "ca.key": pkcs8 }) });
+
+    expect(await world.reconcile("default/sec1")).toBe("Ready");
+
+    expect(world.secret("default/sec1")).toEqual(first);
+  });
+
   it("has a name of its own, however long it is", async () => {
     const world = await UserWorld.start(node);
     const paths = ["a", "b"].map((end) => `default/${"long".repeat(40)}${end}`);
