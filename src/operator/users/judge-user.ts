@@ -167,7 +167,8 @@ export function whySecretIsTaken({ user, secret }: UserFacts): UserVerdict | nul
   const owner = secret === null ? "own" : ownerOf(user, secret);
   const name = secretNameOf(user);
   if (owner === "foreign") {
-    const message = `the Secret ${name} exists and does not belong to this RaftUser: delete it, or set spec.secret.name`;
+    // Never advise deleting the Secret: it may hold a cluster's CA or another user's credentials.
+    const message = `the Secret ${name} exists and does not belong to this RaftUser: choose another name in spec.secret.name`;
     return { reason: "SecretTaken", message };
   }
   const message = `the Secret ${name} still belongs to a deleted RaftUser: waiting for the garbage collector`;

@@ -290,8 +290,12 @@ describe("a RaftUser", () => {
     const reason = await world.create("default/thief", { secret: { name: "demo-admin-token" } });
 
     expect(reason).toBe("SecretTaken");
+    expect(world.status("default/thief").conditions?.[0]?.message).toMatch(
+      /RaftUser: choose another name in spec.secret.name$/,
+    );
     expect(world.secret("default/demo-admin-token")).toEqual(node.secrets["demo-admin-token"]);
     expect(world.events.at(-1)).toMatchObject({ type: "Warning", reason: "SecretTaken" });
+    expect(await world.change("default/thief", { secret: { name: "free" } })).toBe("Ready");
   });
 
   it("gets no Secret as a tenant while clients need not be users", async () => {
