@@ -25,6 +25,12 @@ export interface ApiServerStore {
   readonly files: Readonly<Record<string, string>>;
 }
 
+async function writeFiles(folder: string, files: ApiServerStore["files"]): Promise<void> {
+  for (const [name, text] of Object.entries(files)) {
+    await writeFile(join(folder, name), text, { mode: 0o600 });
+  }
+}
+
 /** A real kube-apiserver on loopback, with the default `--etcd-prefix`. */
 export class KubeApiServer implements AsyncDisposable {
   readonly #child: ChildProcess;
@@ -51,9 +57,7 @@ export class KubeApiServer implements AsyncDisposable {
       "accounts.key": String(privateKey.export({ type: "pkcs1", format: "pem" })),
       "tokens.csv": `${TOKEN},admin,admin,system:masters\n`,
     };
-    for (const [name, text] of Object.entries(all)) {
-      await writeFile(join(folder, name), text, { mode: 0o600 });
-    }
+    await writeFiles(folder, all);
     const port = await freePort();
     const child = spawn(
       program,
@@ -88,6 +92,11 @@ export class KubeApiServer implements AsyncDisposable {
       throw error;
     }
     return server;
+  }
+
+  /** Replaces the files of the running process, as the kubelet does when a Secret changes. */
+  updateFiles(files: ApiServerStore["files"]): Promise<void> {
+    return writeFiles(this.#folder, files);
   }
 
   call(method: string, path: string, body?: object): Promise<ApiAnswer> {

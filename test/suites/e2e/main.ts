@@ -68,7 +68,7 @@ import { DNS_OUTAGE } from "./scenarios/dns-outage.ts";
 import { MEMORY_RESIZE } from "./scenarios/memory-resize.ts";
 import { SUSPENSION } from "./scenarios/suspension.ts";
 import { TENANT_BACKUPS } from "./scenarios/tenant-backups.ts";
-import { TENANTS } from "./scenarios/tenants.ts";
+import { TENANT_REVOCATION, TENANTS } from "./scenarios/tenants.ts";
 import {
   ARCHIVE_OUTAGE,
   ARCHIVE_SUSPENSION,
@@ -127,6 +127,7 @@ const SCENARIOS: readonly Scenario[] = [
   TLS,
   USERS,
   TENANTS,
+  TENANT_REVOCATION,
   TENANT_BACKUPS,
   LIVE_PAGE,
   VOLUME_GROWTH,

@@ -1,9 +1,11 @@
+import { X509Certificate } from "node:crypto";
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { DAY_MS } from "../../../../src/operator/cluster-certificates/lifetimes.ts";
 import { CLIENT_PORT, HTTP_PORT, podName } from "../../../../src/operator/crd/names.ts";
 import type { RaftUser } from "../../../../src/operator/users/raft-user.ts";
 import { textAt } from "../../../../src/utils/json.ts";
-import { KubeApiServer } from "../../../support/kube-apiserver.ts";
+import { type ApiAnswer, KubeApiServer } from "../../../support/kube-apiserver.ts";
 import { readCommands } from "../../../support/manual.ts";
 import { TcpProxy } from "../../../support/tcp-proxy.ts";
 import { decodeSecret, type SecretTexts, SecretClient } from "../../../support/secret-client.ts";
@@ -24,13 +26,16 @@ function apiServerProgram({ kubernetes }: ScenarioContext): string {
   return process.env["KUBE_APISERVER_BIN"] ?? besideKubectl;
 }
 
+function whyNotRunnable(context: ScenarioContext): string | null {
+  return context.testCluster === null || !existsSync(apiServerProgram(context))
+    ? "it needs a kube-apiserver, and a machine that reaches the pods"
+    : null;
+}
+
 export const TENANTS: Scenario = {
   name: "tenants: the page's commands, two API servers and a flood",
   smoke: false,
-  unable: (context) =>
-    context.testCluster === null || !existsSync(apiServerProgram(context))
-      ? "it needs a kube-apiserver, and a machine that reaches the pods"
-      : null,
+  unable: whyNotRunnable,
   run: async (context) => {
     try {
       await context.step(PAGE, () => followPage(context));
@@ -41,6 +46,72 @@ export const TENANTS: Scenario = {
     }
   },
 };
+
+export const TENANT_REVOCATION: Scenario = {
+  name: "tenants: an API server recovers from a revocation without a restart",
+  smoke: false,
+  unable: whyNotRunnable,
+  run: async (context) => {
+    const { kubernetes, step } = context;
+    const namespace = await context.createNamespace("revocation");
+    const metadata = { namespace, name: "revoked" };
+    const files = await step("a cluster with a tenant", async () => {
+      const common = { apiVersion: "raft.crabmq.io/v1alpha1", metadata };
+      const spec = { replicas: 3, tls: { client: { mode: "Require" } }, auth: { mode: "Require" } };
+      await kubernetes.apply({ ...common, kind: "RaftCluster", spec });
+      await kubernetes.apply({ ...common, kind: "RaftUser", spec: { clusterName: metadata.name } });
+      await waitReady(context, metadata, READY_MAX_MS);
+      return await secretOf(context, metadata.name, namespace);
+    });
+    const pod = await kubernetes.get("pod", { namespace, name: podName(metadata.name, 1) });
+    const host = textAt(pod, "status", "podIP");
+    check(host !== null, "the member has no address");
+    const proxy = await TcpProxy.start(() => ({ host, port: CLIENT_PORT }));
+    try {
+      await using server = await step("an API server as that tenant", () =>
+        KubeApiServer.start(apiServerProgram(context), { address: proxy.address, files }),
+      );
+      await revokeAndRecover(context, server, metadata);
+      console.log(`             it opened ${proxy.accepted} connections in all`);
+      using old = new SecretClient(proxy.address, files);
+      check((await old.put("a")) !== "OK", "the revoked certificate works again");
+    } finally {
+      await proxy.close();
+    }
+  },
+};
+
+async function revokeAndRecover(
+  context: ScenarioContext,
+  server: KubeApiServer,
+  { namespace, name }: { readonly namespace: string; readonly name: string },
+): Promise<void> {
+  const { kubernetes, step } = context;
+  const path = "/api/v1/namespaces/default/configmaps";
+  const create = (generateName: string): Promise<ApiAnswer> =>
+    server.call("POST", path, { metadata: { generateName } });
+  const until = (call: () => Promise<ApiAnswer>, expected: RegExp): Promise<boolean> =>
+    waitFor(`a response that matches ${expected}`, READY_MAX_MS, async () => {
+      const { status, body } = await call();
+      check(expected.test(`${status} ${body}`), `the API server answered ${status} ${body}`);
+      return true;
+    });
+  await until(() => create("before-"), /^201/);
+  const renewed = await step("its credentials are revoked, and its writes fail", async () => {
+    const patch = ["--type=merge", "--patch", '{"spec": {"authentication": {"generation": 2}}}'];
+    await kubernetes.kubectl(["patch", "raftuser", name, "--namespace", namespace, ...patch]);
+    await until(() => create("during-"), /^5/);
+    await until(() => server.call("GET", "/readyz"), /^500.*etcd failed/s);
+    return await secretOf(context, name, namespace);
+  });
+  await step("with the new files, the same process writes, watches and is ready", async () => {
+    await server.updateFiles(renewed);
+    await until(() => create("later-"), /^201/);
+    // Version 0 is served from the watch cache, which only a working watch keeps up to date.
+    await until(() => server.call("GET", `${path}?resourceVersion=0`), /^200.*before-.*later-/s);
+    await until(() => server.call("GET", "/readyz"), /^200/);
+  });
+}
 
 async function followPage(context: ScenarioContext): Promise<void> {
   const script = readCommands(PAGE, "kubernetes")
@@ -57,6 +128,8 @@ async function followPage(context: ScenarioContext): Promise<void> {
     const keys = Object.keys(await secretOf(context, name, namespace));
     check(names?.every((key) => keys.includes(key)) === true, `${name} has only ${keys.join()}`);
   }
+  const { validTo } = new X509Certificate((await secretOf(context, "vc1"))["tls.crt"] ?? "");
+  check(Date.parse(validTo) > Date.now() + 729 * DAY_MS, `vCluster's certificate ends ${validTo}`);
   const where = { namespace: CLUSTER.namespace, name: "kamaji" };
   await context.kubernetes.kubectl(["delete", "raft", where.name, "--namespace", where.namespace]);
 }
