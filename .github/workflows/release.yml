@@ -54,7 +54,12 @@ jobs:
           SYFT: ${{ steps.syft.outputs.cmd }}
         run: |
           PATH="$(dirname "$SYFT"):$PATH"
-          npm run release -- --github "$GITHUB_REPOSITORY"
+          earlier=$(gh release list --limit=1 --exclude-drafts --json=tagName --jq=length)
+          options=()
+          if [ "$earlier" = 0 ]; then
+            options+=(--first-release)
+          fi
+          npm run release -- --github "$GITHUB_REPOSITORY" "${options[@]}"
       - name: Sign the image and the chart
         id: signed
         env:

@@ -21,11 +21,18 @@ export function valuesFor(values: string, tag: string, { repository, digest }: I
   return replaceIn(named, '\n  tag: ""\n', `\n  tag: "${tag}@${digest}"\n`);
 }
 
+/** Adds the source repository to Chart.yaml, which Helm publishes like the label of an image. */
+export function chartFor(chart: string, { source }: Release): string {
+  return source === null ? chart : `${chart}sources: ${JSON.stringify([source])}\n`;
+}
+
 export function packChart(release: Release, image: Image, { folder, scratch }: Place): void {
   const chart = join(scratch, "raft-operator");
   cpSync(join(ROOT, "charts/raft-operator"), chart, { recursive: true });
   const values = join(chart, "values.yaml");
   writeFileSync(values, valuesFor(readFileSync(values, "utf8"), release.version, image));
+  const about = join(chart, "Chart.yaml");
+  writeFileSync(about, chartFor(readFileSync(about, "utf8"), release));
   run("helm", ["lint", "--quiet", chart]);
   const archive = join(folder, `raft-operator-${release.version}.tgz`);
   pack(archive, scratch, ["raft-operator"]);

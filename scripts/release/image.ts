@@ -9,6 +9,11 @@ export interface Release {
   readonly commit: string;
   /** When the commit was made, as in an image's labels. */
   readonly time: string;
+  /**
+   * The address of the source repository. ghcr.io links a package to the repository that it names,
+   * and only then lets that repository's workflows write to a package that was pushed by hand.
+   */
+  readonly source: string | null;
 }
 
 /** The image for all processors, in a folder that `skopeo` reads. */
@@ -53,15 +58,14 @@ export function prepareImage(
   return { layout, digest, repository: `${registry.place}/raftcluster`, isPublished };
 }
 
-function buildImage(
-  { version, commit, time }: Release,
-  layout: string,
-  options: readonly string[],
-): void {
-  const list = `raftcluster-release-${process.pid}`;
-  const labels = Object.entries({ version, revision: commit, created: time }).map(
-    ([name, value]) => `--label=org.opencontainers.image.${name}=${value}`,
+export function labelOptions({ version, commit, time, source }: Release): readonly string[] {
+  return Object.entries({ version, revision: commit, created: time, source }).flatMap(
+    ([name, value]) => (value === null ? [] : `--label=org.opencontainers.image.${name}=${value}`),
   );
+}
+
+function buildImage(release: Release, layout: string, options: readonly string[]): void {
+  const list = `raftcluster-release-${process.pid}`;
   const own = process.arch === "x64" ? "amd64" : process.arch;
   try {
     run("buildah", [
@@ -72,7 +76,7 @@ function buildImage(
       `--platform=${ARCHITECTURES.map((name) => `linux/${name}`).join(",")}`,
       `--build-arg=BUILDPLATFORM=linux/${own}`,
       `--build-arg=ARCHITECTURES=${ARCHITECTURES.join(",")}`,
-      ...labels,
+      ...labelOptions(release),
       `--manifest=${list}`,
       ...options,
       ".",

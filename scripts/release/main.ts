@@ -7,6 +7,7 @@
  * Without `--registry`, `config.registry` in package.json names the place. `--plain-http` is for a
  * registry without TLS; one on loopback needs no option. `--since REVISION` is where the notes
  * begin, by default at the newest tag. Options after `--` are for `buildah build`.
+ * `--first-release` is for a registry that denies access to packages that do not exist yet.
  *
  * Exit codes: 0, 1 if something failed, 64 for wrong options, 69 if a program is missing.
  */
@@ -38,7 +39,7 @@ import {
 import { Registry } from "./registry.ts";
 
 const USAGE =
-  "usage: npm run release -- [--registry HOST/PATH] [--github OWNER/REPOSITORY] [--dry-run] [--plain-http] [--since REVISION] [-- OPTION OF BUILDAH BUILD...]";
+  "usage: npm run release -- [--registry HOST/PATH] [--github OWNER/REPOSITORY] [--dry-run] [--first-release] [--plain-http] [--since REVISION] [-- OPTION OF BUILDAH BUILD...]";
 
 interface Options {
   readonly registry: Registry;
@@ -60,6 +61,7 @@ function readOptions(args: readonly string[]): Options | null {
       github: { type: "string" },
       since: { type: "string" },
       "dry-run": { type: "boolean", default: false },
+      "first-release": { type: "boolean", default: false },
       "plain-http": { type: "boolean", default: false },
     },
   });
@@ -67,7 +69,7 @@ function readOptions(args: readonly string[]): Options | null {
   return place === null || !/^[\w.-]+(:\d+)?(\/[a-z0-9._-]+)+$/.test(place)
     ? null
     : {
-        registry: new Registry(place, values["plain-http"]),
+        registry: new Registry(place, { isPlain: values["plain-http"], isFirstRelease: values["first-release"] }),
         github: values.github ?? null,
         isDryRun: values["dry-run"],
         since: values.since ?? null,
@@ -76,7 +78,7 @@ function readOptions(args: readonly string[]): Options | null {
 }
 
 /** @throws ReleaseError if files differ from the commit, unless nothing is published. */
-function currentRelease(isDryRun: boolean): Release {
+function currentRelease({ isDryRun, github }: Options): Release {
   const changed = read("git", ["status", "--porcelain"]).toString().trim();
   if (changed !== "" && !isDryRun) {
     throw new ReleaseError(`commit these files first, or try with --dry-run:\n${changed}`);
@@ -85,7 +87,8 @@ function currentRelease(isDryRun: boolean): Release {
     .toString()
     .split(" ");
   const time = new Date(Number(seconds) * 1000).toISOString().replace(".000", "");
-  return { version: stringIn(PACKAGE, "version") ?? "", commit, time };
+  const source = github === null ? null : `https://github.com/${github}`;
+  return { version: stringIn(PACKAGE, "version") ?? "", commit, time, source };
 }
 
 function step<T>(title: string, work: () => T): T {
@@ -111,7 +114,7 @@ function prepareFiles(release: Release, image: Image, options: Options, place: P
     writeManifest(release, image, folder);
   });
   step("kubectl-raft with Node.js inside, and its manifest for Krew", () => {
-    const home = github === null ? null : `https://github.com/${github}`;
+    const home = release.source;
     const uriOf = (file: string): string =>
       home === null ? file : `${home}/releases/download/v${version}/${file}`;
     const manifest = krewManifest(buildPlugins(place), { version, homepage: home, uriOf });
@@ -194,6 +197,14 @@ function publish(release: Release, options: Options, place: Place): void {
       step(`publish ${title}`, upload);
     }
   }
+  if (!isDryRun) {
+    for (const hidden of [name, chart].filter((one) => registry.needsLogin(one))) {
+      const mark = process.env["GITHUB_ACTIONS"] === "true" ? "::warning::" : "== warning: ";
+      console.log(
+        `${mark}${registry.place}/${hidden} cannot be pulled without a login: make the package public in the registry's settings, unless it is meant to be private`,
+      );
+    }
+  }
   const where = relative(ROOT, folder);
   if (github !== null && !isDryRun) {
     step(`publish the files at github.com/${github}`, () =>
@@ -221,7 +232,7 @@ function main(args: readonly string[]): number {
     console.error(`release: ${missing.join("\nrelease: ")}`);
     return 69;
   }
-  const release = currentRelease(options.isDryRun);
+  const release = currentRelease(options);
   const folder = join(ROOT, "release", release.version);
   const scratch = mkdtempSync(join(tmpdir(), "raftcluster-release-"));
   try {

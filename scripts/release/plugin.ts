@@ -1,10 +1,18 @@
 import { chmodSync, copyFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stringify } from "yaml";
-import { pack, type Place, ROOT, run, sha256OfFile } from "./programs.ts";
+import { pack, type Place, ReleaseError, ROOT, run, sha256OfFile } from "./programs.ts";
 
 /** The same major version as in the image. */
 const NODE_VERSION = "24.21.0";
+/**
+ * The SHA-256 of `bin/node` in that version, by architecture. The executables come from npm
+ * packages that the lock file does not cover, and a release runs, ships and attests them.
+ */
+const NODE_SHA256: Readonly<Record<string, string>> = {
+  x64: "7fde7b8afa198da66257f42ee2001d874c7355631e6d1579a5fb5ef1f246df4c",
+  arm64: "0f8949d1028f6d61506b2d5bc57e7e6fe893d7b1997509b7847294fc9c616584",
+};
 /** Marks the place for the program in the executable of Node.js. */
 const FUSE = "NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2";
 
@@ -60,14 +68,24 @@ export function buildPlugins({ folder, scratch }: Place): readonly PluginArchive
   });
 }
 
-/** The executable of Node.js for another processor, as the npm registry has it. */
-function fetchNode(architecture: string, scratch: string): string {
+/**
+ * Downloads the executable of Node.js for a processor from the npm registry, and returns its path.
+ *
+ * @throws ReleaseError if the executable does not have the pinned hash.
+ */
+export function fetchNode(architecture: string, scratch: string): string {
   const place = join(scratch, `node-${architecture}`);
   mkdirSync(place);
   const name = `node-linux-${architecture}`;
   run("npm", ["pack", "--silent", `--pack-destination=${place}`, `${name}@${NODE_VERSION}`]);
   run("tar", ["-xzf", join(place, `${name}-${NODE_VERSION}.tgz`), "-C", place]);
   const program = join(place, "package/bin/node");
+  const [found, pinned] = [sha256OfFile(program), NODE_SHA256[architecture]];
+  if (found !== pinned) {
+    throw new ReleaseError(
+      `bin/node of ${name}@${NODE_VERSION} has the SHA-256 ${found}, but scripts/release/plugin.ts pins ${pinned}: change NODE_SHA256 only to the hash of the executable from nodejs.org`,
+    );
+  }
   chmodSync(program, 0o755);
   return program;
 }

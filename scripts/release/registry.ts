@@ -1,14 +1,25 @@
 import { read, ReleaseError, run, sha256, stringIn } from "./programs.ts";
 
 const ABSENT = /manifest unknown|name unknown|not known to registry|not found/i;
+const DENIED = /denied|unauthorized|forbidden|authentication required/i;
+
+class DeniedError extends ReleaseError {}
 
 /** A place in a container registry, such as `ghcr.io/OWNER/raftcluster`. */
 export class Registry {
   readonly place: string;
   readonly isPlain: boolean;
+  readonly #isFirstRelease: boolean;
 
-  /** Without TLS if `isPlain`, as for a registry on this machine. */
-  constructor(place: string, isPlain: boolean) {
+  /**
+   * `isPlain` turns TLS off, as for a registry on this machine. With `isFirstRelease`, a package to
+   * which access is denied counts as absent, because some registries answer so until it exists.
+   */
+  constructor(
+    place: string,
+    { isPlain, isFirstRelease }: { readonly isPlain: boolean; readonly isFirstRelease: boolean },
+  ) {
+    this.#isFirstRelease = isFirstRelease;
     this.place = place;
     this.isPlain = isPlain || /^(localhost|127\.0\.0\.1)(:|\/)/.test(place);
   }
@@ -19,8 +30,27 @@ export class Registry {
 
   /** The digest of a published image or chart; null if there is none. */
   digestOf(name: string): string | null {
-    const raw = this.#inspect(["--raw"], name);
-    return raw === null ? null : `sha256:${sha256(raw)}`;
+    try {
+      const raw = this.#inspect(["--raw"], name);
+      return raw === null ? null : `sha256:${sha256(raw)}`;
+    } catch (error) {
+      if (error instanceof DeniedError && this.#isFirstRelease) {
+        return null;
+      }
+      throw error;
+    }
+  }
+
+  /** Returns true if a published image or chart is hidden from users who have not logged in. */
+  needsLogin(name: string): boolean {
+    try {
+      return this.#inspect(["--raw", "--no-creds"], name) === null;
+    } catch (error) {
+      if (error instanceof DeniedError) {
+        return true;
+      }
+      throw error;
+    }
   }
 
   /** The commit that a published image names. */
@@ -43,6 +73,12 @@ export class Registry {
       const words = error instanceof Error && "stderr" in error ? String(error.stderr).trim() : "";
       if (ABSENT.test(words)) {
         return null;
+      }
+      if (DENIED.test(words)) {
+        throw new DeniedError(
+          `access to ${this.place}/${name} is denied; log in with \`skopeo login\`, or add --first-release if this package does not exist yet: ${words}`,
+          { cause: error },
+        );
       }
       throw new ReleaseError(
         `cannot read ${this.place}/${name}; log in with \`skopeo login\` if it needs that: ${words}`,

@@ -1,12 +1,14 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
-import { replaceIn, valuesFor } from "../../../scripts/release/files.ts";
+import { chartFor, replaceIn, valuesFor } from "../../../scripts/release/files.ts";
+import { labelOptions } from "../../../scripts/release/image.ts";
 import { releaseNotes } from "../../../scripts/release/notes.ts";
 import { krewManifest } from "../../../scripts/release/plugin.ts";
 import { repositoryPath } from "../manifests/repository.ts";
 
 const DIGEST = `sha256:${"0a".repeat(32)}`;
+const RELEASE = { version: "1.2.3", commit: "abc", time: "2026-01-01T00:00:00Z", source: null };
 const IMAGE = {
   layout: "oci:/image:1.2.3",
   digest: DIGEST,
@@ -21,6 +23,17 @@ it("the published chart runs the published image, and changes nothing else", () 
 
   const image = { repository: IMAGE.repository, tag: `1.2.3@${DIGEST}` };
   expect(after).toEqual({ ...before, image: { ...before.image, ...image } });
+});
+
+it("the image and the chart name their source repository if it is known", () => {
+  const chart = readFileSync(repositoryPath("charts/raft-operator/Chart.yaml"), "utf8");
+  const source = "https://github.com/team/raft";
+  const release = { ...RELEASE, source };
+
+  expect(labelOptions(release)).toContain(`--label=org.opencontainers.image.source=${source}`);
+  expect(parse(chartFor(chart, release))).toMatchObject({ sources: [source] });
+  expect(labelOptions(RELEASE).join()).not.toContain("source");
+  expect(chartFor(chart, RELEASE)).toBe(chart);
 });
 
 it("reports a text that cannot be replaced", () => {
@@ -59,8 +72,7 @@ it("Krew finds an archive for each processor where the release is", () => {
 });
 
 it("the notes say how to install, and what changed since the last release", () => {
-  const release = { version: "1.2.3", commit: "abc", time: "2026-01-01T00:00:00Z" };
-  const notes = releaseNotes(release, IMAGE, {
+  const notes = releaseNotes(RELEASE, IMAGE, {
     revision: "v1.2.2",
     changes: ["Do more", "Fix it"],
   });
