@@ -69,7 +69,10 @@ function readOptions(args: readonly string[]): Options | null {
   return place === null || !/^[\w.-]+(:\d+)?(\/[a-z0-9._-]+)+$/.test(place)
     ? null
     : {
-        registry: new Registry(place, { isPlain: values["plain-http"], isFirstRelease: values["first-release"] }),
+        registry: new Registry(place, {
+          isPlain: values["plain-http"],
+          isFirstRelease: values["first-release"],
+        }),
         github: values.github ?? null,
         isDryRun: values["dry-run"],
         since: values.since ?? null,

@@ -4,7 +4,12 @@ import { credentialsOf } from "../../tls/certificate-folder.ts";
 import { type Certificate, readCertificates } from "../../tls/pem.ts";
 import type { CertificateFiles } from "../cluster-certificates/inspect.ts";
 import { issueLeaf, type KeyPair } from "../cluster-certificates/issue.ts";
-import { BACKDATED_MS, DAY_MS, LEAF_LIFE_MS, USER_LEAF_AGE_MAX_MS } from "../cluster-certificates/lifetimes.ts";
+import {
+  BACKDATED_MS,
+  DAY_MS,
+  LEAF_LIFE_MS,
+  USER_LEAF_AGE_MAX_MS,
+} from "../cluster-certificates/lifetimes.ts";
 import { isValidFor } from "../cluster-certificates/user-certificates.ts";
 import type { RaftCluster } from "../crd/api-types.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";

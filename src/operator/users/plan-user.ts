@@ -5,7 +5,13 @@ import { FINALIZER } from "../crd/api-types.ts";
 import { rfc3339 } from "../crd/rfc3339.ts";
 import type { AdminTarget } from "../facts/admin-client.ts";
 import type { ManagedUser } from "../facts/user-admin.ts";
-import { certificateLifeMs, keptCertificate, ownSecret, passwordOf, recordOf } from "./credentials.ts";
+import {
+  certificateLifeMs,
+  keptCertificate,
+  ownSecret,
+  passwordOf,
+  recordOf,
+} from "./credentials.ts";
 import {
   reach,
   type ReachedFacts,
