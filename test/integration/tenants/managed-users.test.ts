@@ -1,6 +1,9 @@
 import { X509Certificate } from "node:crypto";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { once } from "node:events";
+import bcrypt from "bcrypt";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { etcdserverpb as pb, raft } from "../../../src/gen/proto.js";
+import { messagePrefix } from "../../../src/grpc/grpc-wire.ts";
 import { RPC_CODE } from "../../../src/grpc/rpc-error.ts";
 import { eventually } from "../../support/eventually.ts";
 import { clusterLogin, latin1, type UserClient } from "../../support/user-client.ts";
@@ -106,6 +109,26 @@ describe("a managed user", () => {
     await watch.leave();
   });
 
+  it("is told to reconnect after a revocation, even if it only holds a watch stream", async () => {
+    const pair = await shared.clientCa.issueTo("watcher");
+    const notBefore = Date.parse(new X509Certificate(pair.certificate).validFrom) / 1000;
+    await shared.users.put({ name: "watcher" });
+    const session = shared.openSession(pair);
+    onTestFinished(() => session.destroy());
+    const headers = { ":method": "POST", "content-type": "application/grpc" };
+    const watch = session.request({ ...headers, ":path": "/etcdserverpb.Watch/Watch" });
+    const create = pb.WatchRequest.encode({ createRequest: { key: latin1("a") } }).finish();
+    watch.write(Buffer.concat([messagePrefix(create), create]));
+    await once(watch.resume(), "data");
+    const ended = Promise.all([once(session, "goaway"), once(session, "close")]);
+
+    await shared.users.put({ name: "watcher", certificatesNotBeforeSeconds: notBefore + 1 });
+
+    const [goaway] = await ended;
+    expect(goaway[0]).toBe(0);
+    expect(String(goaway[2])).toContain("revoked: connect again");
+  });
+
   it("keeps its previous password during the overlap, and until a revocation", async () => {
     const user = { name: "rotated" };
     const previousPasswordUntilSeconds = Math.floor(Date.now() / 1000) + 86_400;
@@ -124,6 +147,32 @@ describe("a managed user", () => {
     const expired = { password: "newest", previousPasswordUntilSeconds: 1 };
     await shared.users.put({ ...user, revocation: "leak" }, expired);
     await expect(shared.logIn("rotated", "new")).rejects.toThrow("authentication failed");
+  });
+});
+
+describe("a hashed password", () => {
+  const add = [pb.AuthUserAddRequest, pb.AuthUserAddResponse] as const;
+  const change = [pb.AuthUserChangePasswordRequest, pb.AuthUserChangePasswordResponse] as const;
+
+  it.each(["$2a", "$2b", "$2y"])("of the kind %s is set, unless it is unusable", async (name) => {
+    const hashOf = async (password: string): Promise<string> =>
+      btoa(name + (await bcrypt.hash(password, 4)).slice(3));
+    const changeTo = async (hashedPassword: string): Promise<unknown> =>
+      await shared.root.call("etcdserverpb.Auth/UserChangePassword", change, {
+        name,
+        hashedPassword,
+      });
+
+    const user = { name, hashedPassword: await hashOf("first") };
+    await shared.root.call("etcdserverpb.Auth/UserAdd", add, user);
+    await expect(shared.logIn(name, "")).rejects.toThrow("authentication failed");
+    await shared.logIn(name, "first");
+
+    await changeTo(await hashOf("second"));
+    await expect(changeTo("third")).rejects.toThrow("hashedPassword must be the base64 encoding");
+    await expect(changeTo(btoa(`$2b$31$${"a".repeat(53)}`))).rejects.toThrow("4 to 14, found 31");
+    await expect(shared.logIn(name, "first")).rejects.toThrow("authentication failed");
+    await shared.logIn(name, "second");
   });
 });
 
